@@ -25,6 +25,7 @@ export interface Refusal extends Explanation {
     | 'conditions-not-met'
     | 'journal-failed'
     | 'wrong-state'
+    | 'standby'
   /** With `conditions-not-met`: the plan with the conditions as they are now. */
   readonly plan?: Plan
 }
@@ -33,17 +34,15 @@ export type Refusable<Value> = Value | { readonly refusal: Refusal }
 
 const runCall = call<Refusable<{ readonly run: Run }>>('operate', { scope: 'cluster' })
 const id = v.object({ id: planId })
+const waive = v.pipe(v.array(codeSchema), v.maxLength(32))
+/** The only condition that is checked again is that of the election, with high availability. */
+const resumption = v.object({ id: planId, waive: v.exactOptional(waive) })
 
 export const operationsContract = {
   'operations.verbs': call<readonly OfferedVerb[]>('read')(v.object({ clusterId }), []),
   /** Polls the members, makes a plan and checks its conditions. Changes nothing in the cluster. */
   'operations.plan': call<Refusable<{ readonly plan: Plan }>>('operate')(
-    v.object({
-      clusterId,
-      verb: codeSchema,
-      input: verbInputSchema,
-      waive: v.pipe(v.array(codeSchema), v.maxLength(32)),
-    }),
+    v.object({ clusterId, verb: codeSchema, input: verbInputSchema, waive }),
     [],
     PREFLIGHT_TIMEOUT_MS,
   ),
@@ -59,8 +58,8 @@ export const operationsContract = {
   ),
   /** Rolls a run back at the next safe point. An unfinished run that is not running is abandoned as it is. */
   'operations.cancel': runCall(id, []),
-  'operations.continue': runCall(id, [], PREFLIGHT_TIMEOUT_MS),
-  'operations.undo': runCall(id, [], PREFLIGHT_TIMEOUT_MS),
+  'operations.continue': runCall(resumption, [], PREFLIGHT_TIMEOUT_MS),
+  'operations.undo': runCall(resumption, [], PREFLIGHT_TIMEOUT_MS),
   /** `run` is null if the plan was not applied. The steps of an interrupted run are checked against the members. */
   'operations.get': call<{ readonly plan: Plan; readonly run: Run | null }>('read', { scope: 'cluster' })(
     id,

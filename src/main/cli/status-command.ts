@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import path from 'node:path'
 import { Command } from 'commander'
 import type { ClusterStatus, Section, StatusReport } from '../../contract/clusters'
+import type { HaStatus } from '../../contract/ha'
 import { ok, type Result } from '../../core/base'
 import type { ConsoleClient } from '../../wire/client'
 import { publicClusterStatus } from '../public-json/status'
@@ -29,10 +30,10 @@ const LABELS: Readonly<Record<Section, string>> = {
 export const requestStatus = (client: ConsoleClient): Promise<Result<StatusReport>> =>
   client.call('clusters.status', {}, { timeoutMs: RESPONSE_TIMEOUT_MS })
 
-/** Matches the keys of the notices about stored data that cannot be parsed. */
-const STORED_DATA_NOTICE = /(set-aside|-invalid|-unreadable)/
+/** Matches the keys of the notices about stored data that cannot be parsed, or shared. */
+const STORED_DATA_NOTICE = /(set-aside|-invalid|-unreadable|ha-isolated)/
 
-type Status = StatusReport & { readonly warnings: readonly string[] }
+type Status = StatusReport & { readonly warnings: readonly string[]; readonly ha?: HaStatus | undefined }
 
 /** Requests the status, with warnings of stored data that may be missing from it. */
 async function requestWithWarnings(client: ConsoleClient): Promise<Result<Status>> {
@@ -42,9 +43,10 @@ async function requestWithWarnings(client: ConsoleClient): Promise<Result<Status
   const notices = (system.ok ? system.value.notices : []).filter(({ sentence }) =>
     STORED_DATA_NOTICE.test(sentence.key),
   )
-  if (notices.length === 0) return ok({ ...report.value, warnings: [] })
+  const status = { ...report.value, ha: system.ok ? system.value.ha : undefined }
+  if (notices.length === 0) return ok({ ...status, warnings: [] })
   const { formatInEnglish } = await import('../console/messages')
-  return ok({ ...report.value, warnings: notices.map(({ sentence }) => formatInEnglish(sentence)) })
+  return ok({ ...status, warnings: notices.map(({ sentence }) => formatInEnglish(sentence)) })
 }
 
 /** Queries the running console. If there is none, a read-only console polls every cluster once. */
@@ -103,6 +105,12 @@ const LIST: Listing = {
   exitCodeOf: () => EXIT.ok,
 }
 
+function formatServers({ name, role, peers }: HaStatus): string {
+  const rows = (peers ?? []).map((each) => [each.name, each.isActive ? 'active' : 'standby', each.url ?? ''])
+  const table = formatColumns([['SERVER', 'ROLE', 'ADDRESS'], [name, role, 'this server'], ...rows])
+  return peers === null ? `${table}\nThe other servers are unknown.` : table
+}
+
 async function listClusters(listing: Listing, dataDirectory: string, name?: string): Promise<Outcome> {
   const report = await readStatus(dataDirectory)
   if (!report.ok) return failed(report.error)
@@ -117,6 +125,7 @@ async function listClusters(listing: Listing, dataDirectory: string, name?: stri
   if (named?.ok === false) return failed(named.error)
   const clusters = all.filter(({ cluster }) => named === null || cluster === named.value)
   const text = clusters.length === 0 ? NO_CLUSTERS : formatColumns([listing.headings, ...clusters.map(listing.rowOf)])
+  const ha = listing === STATUS ? report.value.ha : undefined
   const warning = isDataMissing(dataDirectory)
     ? `No data directory was found at ${dataDirectory}. If the console uses another, add --data DIR.`
     : !isLive &&
@@ -124,7 +133,12 @@ async function listClusters(listing: Listing, dataDirectory: string, name?: stri
       'No console is running: the clusters were polled once, and no alerts are raised.'
   const warnings = [...report.value.warnings, ...(warning === false ? [] : [warning])]
   return {
-    ...printed(text, listing.exitCodeOf(clusters), { atMs, isLive, clusters: clusters.map(publicClusterStatus) }),
+    ...printed(ha ? `${text}\n\n${formatServers(ha)}` : text, listing.exitCodeOf(clusters), {
+      atMs,
+      isLive,
+      clusters: clusters.map(publicClusterStatus),
+      ...(ha && { ha }),
+    }),
     ...(warnings.length > 0 && { stderr: warnings.map((each) => `! ${each}\n`).join('') }),
   }
 }

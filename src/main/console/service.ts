@@ -238,6 +238,7 @@ export class ConsoleService {
           .cluster(clusterId)
           ?.file.nodes.flatMap((node) => (node.host ? [{ ...node, host: this.hosts.remote(node.host) }] : [])) ?? [],
       openStoredList: (name, schema) => this.document(`${name}.json`, schema, []),
+      sharing: this.ha,
       lab: (clusterId) => this.managed.cluster(clusterId)?.state() ?? null,
       onPlanned: (clusterId) => this.live.markPlannedChange(clusterId),
       hosts: (clusterId) => this.usedHosts.statusesFor(clusterId),
@@ -314,6 +315,7 @@ export class ConsoleService {
       directory,
       notices: this.notices,
       portOwner,
+      haStatus: () => this.ha.status(),
       clusters: this.registry.list,
       viewOf: this.live.lastPublishedView,
       alertsOf: (clusterId) => this.recorder.health.open(clusterId),
@@ -575,6 +577,8 @@ export class ConsoleService {
     const operations = new Operations({
       ...this.options,
       directory: directory.isReadOnly ? null : directory.file('operations'),
+      ha: this.ha,
+      onInterrupted: () => void this.warnOfInterruptedOperations(),
       cluster: async (clusterId) => {
         await this.resumed
         const info = this.registry.get(clusterId)
@@ -618,6 +622,8 @@ export class ConsoleService {
   }
 
   private async warnOfInterruptedOperations(): Promise<void> {
+    // Another server may have finished them.
+    await this.ha.joined()
     for (const { plan } of await this.operations.interrupted()) {
       const { id, clusterName: cluster } = plan
       this.options.log.warn(`An operation on ${cluster} was interrupted. See: quorate operations show ${id}`)

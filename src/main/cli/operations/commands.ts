@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import path from 'node:path'
 import { Command } from 'commander'
 import * as v from 'valibot'
+import { HA_CONDITION } from '../../../contract/ha'
 import { PREFLIGHT_TIMEOUT_MS, type Refusable } from '../../../contract/operations'
 import { codeSchema, planId, verbInputSchema, type Plan, type Run, type RunState } from '../../../contract/plans'
 import { oneLine, parseDuration, type Result } from '../../../core/base'
@@ -23,6 +24,7 @@ import { formatNextCommand, formatOutcome, formatPlan, formatRun, formatVerbs } 
 const SLOW_CALL = { timeoutMs: PREFLIGHT_TIMEOUT_MS }
 
 interface Flags {
+  readonly waive?: readonly string[]
   readonly data: string
   readonly json?: boolean
   readonly yes?: boolean
@@ -35,7 +37,6 @@ interface PlanFlags extends Flags {
   readonly group?: string
   readonly all?: boolean
   readonly maxPause?: string
-  readonly waive?: readonly string[]
   readonly acceptLoss?: boolean
   readonly peerUrl?: string
   readonly slot?: string
@@ -284,9 +285,13 @@ export function operationsCommand(dataDirectory: string, finish: Finish): Comman
       finish(await withOperations(flags, true, ({ client }) => listRuns(client, cluster))),
     )
   const sub = (name: string, description: string): Command => command(name, description, dataDirectory)
+  const withWaiver = (name: string, subcommand: Command): Command =>
+    name === 'cancel'
+      ? subcommand
+      : subcommand.option('--waive <code>', `${HA_CONDITION}: go on although this server is isolated`, (code) => [code])
   const request = (name: 'continue' | 'cancel' | 'undo', description: string, wanted: readonly RunState[]): Command =>
     withId(
-      sub(name, description)
+      withWaiver(name, sub(name, description))
         .option('--no-wait', 'return at once')
         .option('-y, --yes', 'accepted, as by apply; nothing is asked'),
       finish,
@@ -294,7 +299,11 @@ export function operationsCommand(dataDirectory: string, finish: Finish): Comman
         followRequest(
           connection,
           id,
-          await connection.client.call(`operations.${name}`, { id }, SLOW_CALL),
+          await connection.client.call(
+            `operations.${name}`,
+            { id, ...(flags.waive && { waive: [...flags.waive] }) },
+            SLOW_CALL,
+          ),
           flags,
           wanted,
         ),

@@ -39,7 +39,14 @@ import {
   type NewEvent,
 } from './events'
 import { HISTORY_FILE, type DataDirectory } from '../data-directory'
-import { Health, Receivers, type AlertPersistence, type AlertTransition, type OpenStoredList } from '../health'
+import {
+  Health,
+  Receivers,
+  type AlertPersistence,
+  type AlertTransition,
+  type OpenStoredList,
+  type Sharing,
+} from '../health'
 import { groupsWithMetrics, historyHandlers, openHistory, type History } from '../history'
 import {
   explainsIssues,
@@ -65,6 +72,7 @@ export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thre
   readonly settings: () => Settings
   /** Opens one of the user's stored alert settings. */
   readonly openStoredList: OpenStoredList
+  readonly sharing?: Sharing
   readonly cluster: (clusterId: string) => ClusterInfo | null
   /** Returns a detached cluster whose history was retained. */
   readonly detached?: (clusterId: string) => Pick<ClusterInfo, 'name' | 'kind' | 'engine'> | undefined
@@ -116,6 +124,7 @@ export class Recorder {
     this.health = new Health({
       alerts: this.history?.alerts ?? NO_ALERT_PERSISTENCE,
       openStoredList: dependencies.openStoredList,
+      sharing: dependencies.sharing,
       isKnown: (clusterId) => dependencies.cluster(clusterId) !== null,
       engineRules: (clusterId) => [
         ...new Set(

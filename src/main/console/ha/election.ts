@@ -38,8 +38,6 @@ export interface ElectionPorts {
   readonly open: (endpoint: string) => Promise<Store>
   readonly replica: Replica
   readonly self: () => Omit<HaServer, 'isActive'>
-  /** Called once the replica is current on a new connection. */
-  readonly onConnected: () => void
   /** Called whenever the role or the peers may have changed. */
   readonly onChange: () => void
 }
@@ -146,7 +144,7 @@ export class Election {
 
   /** Throws when the connection fails, or the election is closed. */
   async #participate(store: Store): Promise<never> {
-    const { replica, onConnected, onChange } = this.#ports
+    const { replica, onChange } = this.#ports
     const failed = new AbortController()
     // Until the replica is read again, it may show a term that has ended.
     const renewal = await this.#renew(store)
@@ -155,7 +153,6 @@ export class Election {
       this.#pause.abort()
     })
     this.#accept(renewal)
-    onConnected()
     for (;;) {
       this.#pause = new AbortController()
       failed.signal.throwIfAborted()
@@ -215,6 +212,7 @@ export class Election {
     if (count > this.#ports.endpoints.length && performance.now() - sinceMs >= ELECTION_TIMING.isolatedAfterMs)
       this.#whyIsolated ??= `etcd: ${error instanceof Error ? error.message : String(error)}`
         .replace(/[\p{C}\s]+/gu, ' ')
+        .trim()
         .slice(0, REASON_CHARACTERS_MAX)
     this.#ports.onChange()
   }

@@ -35,8 +35,6 @@ export interface HaPorts extends Omit<ListsPorts, 'replica' | 'clusters'> {
   readonly openStore?: OpenStore
 }
 
-const isDeclared = (info: ClusterInfo): boolean => 'isDeclared' in info && info.isDeclared === true
-
 const openEtcdStore: OpenStore = async (...args) => (await import('./etcd-store')).openEtcdStore(...args)
 
 export class Ha {
@@ -68,7 +66,6 @@ export class Ha {
     if (isDeepStrictEqual(settings, this.#settings)) return this.#changes.publish()
     this.#settings = settings
     const left = this.#election?.close()
-    this.#lists.leave()
     if (left !== undefined) await left
     if (settings !== this.#settings) return
     const { openStore = openEtcdStore, version } = this.#ports
@@ -79,7 +76,6 @@ export class Ha {
         open: (endpoint) => openStore(endpoint, settings),
         replica: this.#replica,
         self: () => ({ name: this.#name, url: this.#url, version }),
-        onConnected: () => this.#lists.join(),
         onChange: () => this.#publish(),
       })
     this.#publish()
@@ -90,14 +86,14 @@ export class Ha {
     await waitUntil(() => this.role() !== 'electing', { timeoutMs: JOIN_TIMEOUT_MS, intervalMs: 20 })
   }
 
-  /** Null unless the cluster is declared: one that was attached by hand belongs to this server alone. */
+  /** Null unless other servers have the cluster: one that was attached by hand belongs to this server alone. */
   nameOf(clusterId: string): string | null {
     const info = this.#ports.registry.get(clusterId)
-    return info !== null && isDeclared(info) ? info.name : null
+    return info?.isDeclared ? info.name : null
   }
 
   idOf(name: string): string | null {
-    return this.#ports.registry.list().find((each) => each.name === name && isDeclared(each))?.id ?? null
+    return this.#ports.registry.list().find((each) => each.name === name && each.isDeclared)?.id ?? null
   }
 
   /** Tells the peers where this server listens. */
@@ -126,6 +122,10 @@ export class Ha {
 
   /** Subscribes to changes of the role and of the peers. Returns the unsubscribe function. */
   readonly onChange = (listener: () => void): (() => void) => this.#changes.subscribe(listener)
+
+  has(key: string): boolean {
+    return this.#replica.get(key) !== undefined
+  }
 
   /** Returns the value of a key as it was last seen, unvalidated; undefined if there is none. */
   read(key: string): unknown {
@@ -168,7 +168,6 @@ export class Ha {
     if (this.#election === null) return
     await withTimeoutOr(this.#lists.flush(), FLUSH_TIMEOUT_MS, undefined)
     this.#settings = null
-    this.#lists.leave()
     await this.#election.close()
   }
 

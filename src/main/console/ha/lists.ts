@@ -78,8 +78,6 @@ export class SharedLists {
   /** By key, oldest first. */
   #pending: Map<string, Change>
   #lastNumber: number
-  /** False until the replica shows the configured etcd. */
-  #isJoined = false
   #flushing: Promise<void> | null = null
 
   constructor(ports: ListsPorts) {
@@ -88,7 +86,8 @@ export class SharedLists {
     this.#writer = writer
     this.#pending = new Map(pending.map((each) => [each.key, each]))
     this.#lastNumber = pending.at(-1)?.number ?? 0
-    ports.replica.changes.subscribe((keys) => void (this.#isJoined && this.#refresh(keys)))
+    ports.replica.attached.subscribe(() => this.#join())
+    ports.replica.changes.subscribe((keys) => this.#refresh(keys))
   }
 
   readonly open: OpenSharedList = <Entry extends Identified>(
@@ -106,8 +105,8 @@ export class SharedLists {
     }
   }
 
-  /** Reconciles the lists with etcd. Call it when the replica has become current. */
-  join(): void {
+  /** Reconciles the lists and the pending changes with etcd. */
+  #join(): void {
     const { replica } = this.#ports
     const applied = decode(replica.get(WRITERS + (this.#writer ?? ''))?.value)
     if (typeof applied === 'number') {
@@ -119,21 +118,15 @@ export class SharedLists {
       for (const { prefix, entries } of this.#lists)
         for (const [key, entry] of byKey(prefix, entries)) if (!replica.get(key)) this.#enqueue(key, entry, true)
     this.#writer ??= randomBytes(8).toString('hex')
-    this.#isJoined = true
     this.#saveState()
     const cached = this.#lists.flatMap(({ prefix, entries }) => [...byKey(prefix, entries).keys()])
     this.#refresh([...cached, ...replica.under(LISTS).map(({ key }) => key)])
     void this.flush()
   }
 
-  /** Stops following the replica, which will next show another etcd. */
-  leave(): void {
-    this.#isJoined = false
-  }
-
   /** Resolves when all changes are sent, or sending has failed. The next connection retries. */
   flush(): Promise<void> {
-    if (!this.#isJoined || !this.#ports.replica.isCurrent || this.#pending.size === 0) return Promise.resolve()
+    if (!this.#ports.replica.isCurrent || this.#pending.size === 0) return Promise.resolve()
     this.#flushing ??= this.#sendPending().finally(() => {
       this.#flushing = null
       void this.flush()

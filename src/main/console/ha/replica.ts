@@ -8,6 +8,8 @@ const CATCH_UP_TIMEOUT_MS = 3_000
 export class Replica {
   /** The keys that have changed. */
   readonly changes = createTopic<readonly string[]>()
+  /** All keys were read on a new connection. Their changes follow. */
+  readonly attached = createTopic<void>()
   #entries = new Map<string, KeyValue>()
   #revision = 0
   /** `fail` ends the connection. Null unless the copy is current. */
@@ -48,6 +50,7 @@ export class Replica {
       throw new Error('The watch has ended.')
     }
     follow().catch(connection.fail)
+    this.attached.publish()
     const keys = new Set([...before.keys(), ...this.#entries.keys()])
     this.changes.publish([...keys].filter((key) => !isSame(before.get(key), this.get(key))))
   }

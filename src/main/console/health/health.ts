@@ -14,6 +14,7 @@ import { diff, fail, ok, type Result } from '../../../core/base'
 import { DEFAULT_THRESHOLDS, type ClusterDerivation, type HealthIssue, type Thresholds } from '../../../core/observe'
 import type { CommonErrorCode } from '../../../contract/define'
 import type { CallContext, Handlers } from '../../../wire/handlers'
+import { Acknowledgements, type Sharing } from './acknowledgements'
 import { updateOpenAlerts, EMPTY_TRACKER, restoreTracker, stepAlerts, type AlertTracker } from './alerts'
 import type { OpenStoredList } from './stored-list'
 import { noSuchRule, RuleRegistry } from './rule-registry'
@@ -36,6 +37,7 @@ export interface HealthPorts {
   readonly alerts: AlertPersistence
   /** Opens a stored list of user settings. */
   readonly openStoredList: OpenStoredList
+  readonly sharing?: Sharing | undefined
   readonly isKnown: (clusterId: string) => boolean
   /** Returns the rules of a cluster's engine, or those of all engines for null. */
   readonly engineRules: (clusterId: string | null) => readonly EngineRule[]
@@ -80,6 +82,7 @@ export class Health {
   private readonly listeners = new Set<() => void>()
   readonly rules: RuleRegistry
   readonly silences: Silences
+  private readonly acknowledgements: Acknowledgements | undefined
   /** The members of each cluster, as they were last observed. */
   private readonly members = new Map<string, readonly AlertMember[]>()
   /** The silences that the open alerts were last matched against. */
@@ -97,7 +100,9 @@ export class Health {
   constructor(ports: HealthPorts) {
     this.ports = ports
     this.rules = new RuleRegistry(ports.openStoredList, ports.engineRules)
-    this.silences = new Silences(ports.openStoredList, ports.nowMs)
+    const { sharing } = ports
+    this.silences = new Silences(sharing?.openList ?? ports.openStoredList, ports.nowMs, () => this.applySilences())
+    this.acknowledgements = sharing && new Acknowledgements(sharing, () => this.applyAcknowledgements())
     const left = ports.alerts.open()
     this.silences.migrateLegacySilences(left)
     this.activeSilences = this.silences.active()
@@ -121,6 +126,7 @@ export class Health {
         acknowledged: { atMs: this.ports.nowMs(), note, ...(context && { by: context.caller.name }) },
       }
       this.updateAlerts(alert.clusterId, [alert])
+      this.acknowledgements?.add(alert)
       this.ports.onTransition(alert, 'alert-acknowledged')
       this.publishChange()
       return ok(null)
@@ -197,6 +203,7 @@ export class Health {
       },
     })
     this.trackers.set(clusterId, tracker)
+    this.acknowledgements?.prune(clusterId, tracker.open, changed, atMs)
     if (changed.length === 0) return
     // A change of text alone is published, but not saved as a transition.
     const transitions = changed.filter((alert) => {
@@ -214,6 +221,7 @@ export class Health {
     for (const alert of fired) {
       this.ports.onTransition(alert, 'alert-fired')
     }
+    this.applyAcknowledgements()
     this.publishChange()
   }
 
@@ -323,6 +331,7 @@ export class Health {
   forget(clusterId: string): void {
     this.rules.forget(clusterId)
     this.silences.forget(clusterId)
+    this.acknowledgements?.forget(clusterId)
     this.resolveAll(clusterId)
   }
 
@@ -396,6 +405,16 @@ export class Health {
       }
     }
     this.publishChange()
+  }
+
+  /** Takes over the acknowledgements that were made on other servers. */
+  private applyAcknowledgements(): void {
+    const alerts = this.acknowledgements?.applyTo((id, key) => this.trackers.get(id)?.open.get(key)?.alert) ?? []
+    for (const alert of alerts) {
+      this.updateAlerts(alert.clusterId, [alert])
+      this.ports.onTransition(alert, 'alert-acknowledged')
+    }
+    if (alerts.length > 0) this.publishChange()
   }
 
   private updateAlerts(clusterId: string, alerts: readonly AlertState[]): void {

@@ -11,17 +11,29 @@ import {
   type Silence,
 } from '../../../contract/silences'
 import { fail, ok, type Result } from '../../../core/base'
-import { writeList, type OpenStoredList, type StoredList } from './stored-list'
+import { writeList, type StoredList } from './stored-list'
+
+const listSchema: v.GenericSchema<unknown, Silence[]> = v.array(silenceSchema)
+const latestFirst = (one: Silence, other: Silence): number => other.fromMs - one.fromMs
 
 export class Silences {
   private readonly stored: StoredList<Silence>
   private readonly nowMs: () => number
   private all: readonly Silence[]
 
-  constructor(open: OpenStoredList, nowMs: () => number) {
-    this.stored = open('silences', v.array(silenceSchema))
+  /** `onChange` is called when another server has changed them. */
+  constructor(
+    open: (name: 'silences', schema: typeof listSchema) => StoredList<Silence>,
+    nowMs: () => number,
+    onChange: () => void,
+  ) {
+    this.stored = open('silences', listSchema)
     this.nowMs = nowMs
-    this.all = this.stored.get()
+    this.all = this.stored.get().toSorted(latestFirst)
+    this.stored.onChange?.(() => {
+      this.all = this.stored.get().toSorted(latestFirst)
+      onChange()
+    })
   }
 
   list(): readonly Silence[] {
@@ -94,7 +106,7 @@ export class Silences {
     const next = [...silences]
       .sort((one, other) => other.untilMs - one.untilMs)
       .slice(0, 2 * SILENCE_LIMITS.silencesMax)
-      .sort((one, other) => other.fromMs - one.fromMs)
+      .sort(latestFirst)
     const written = writeList(this.stored, next)
     if (written.ok) this.all = next
     return written

@@ -7,6 +7,8 @@ export interface StoredList<Entry> {
   readonly isNew: boolean
   get(): readonly Entry[]
   set(entries: Entry[]): Result<null>
+  /** Subscribes to the changes that other servers make, if they share the list. */
+  onChange?(listener: () => void): unknown
 }
 
 /** Opens a list. Entries that do not match the schema are hidden, and stay in the file. */

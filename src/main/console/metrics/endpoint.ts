@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { hostname } from 'node:os'
 import type { ClusterInfo } from '../../../contract/clusters'
+import type { HaStatus } from '../../../contract/ha'
 import { METRICS_PATH, type MetricsAccess, type metricsContract } from '../../../contract/metrics'
 import type { Settings } from '../../../contract/system'
 import { decodeText, fail, ok, type Failure, type Result } from '../../../core/base'
@@ -21,6 +22,7 @@ export interface MetricsEndpointOptions {
   readonly clusters: () => readonly ClusterInfo[]
   readonly viewOf: (clusterId: string) => ScrapeInput['view']
   readonly alertsOf: (clusterId: string) => ScrapeInput['alerts']
+  readonly haStatus?: () => HaStatus | null
   readonly portOwner: (port: number) => Promise<string | null>
   readonly notices: {
     raise(id: string, severity: 'warning', key: string, parameters: Readonly<Record<string, string>>): void
@@ -102,6 +104,7 @@ export class MetricsEndpoint {
       clusters().map((info) => ({ info, view: viewOf(info.id), alerts: alertsOf(info.id) })),
       version,
       nowMs(),
+      this.#ports.haStatus?.(),
     )
     const format = negotiateFormat(headers.accept)
     reply(response, 200, exposition(families, format), { 'Content-Type': CONTENT_TYPES[format] })

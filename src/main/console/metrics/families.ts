@@ -1,5 +1,6 @@
 /** The Prometheus metrics that Quorate exports, as a table. Unknown and stale values are omitted. Pure. */
 import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
+import { HA_ROLES, type HaStatus } from '../../../contract/ha'
 import type { AlertState } from '../../../contract/health'
 import {
   isUnknown,
@@ -334,10 +335,21 @@ export function metricFamilies(
   scraped: readonly ScrapeInput[],
   version: string,
   nowMs: number,
+  ha: HaStatus | null = null,
 ): readonly MetricFamily[] {
   const clusters = scraped.map((each) => clusterOf(each, nowMs))
   return [
     { name: 'quorate_build_info', help: 'The version of Quorate.', lines: [[{ version }, 1]] },
+    {
+      name: 'quorate_ha_role',
+      help: '1 for the current role of this server, with high availability.',
+      lines: ha === null ? [] : oneOf('role', HA_ROLES, ha.role),
+    },
+    {
+      name: 'quorate_ha_peers',
+      help: 'Number of other servers that take part in the election.',
+      lines: ha?.peers ? [[{}, ha.peers.length]] : [],
+    },
     ...FAMILIES.map(([name, help, read]) => ({
       name: `quorate_${name}`,
       help,

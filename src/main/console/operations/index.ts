@@ -1,11 +1,13 @@
 /** The operations domain: the one path on which a cluster is changed. It runs one operation per cluster at a time. */
 import { isDeepStrictEqual } from 'node:util'
 import { needsApproval } from '../../../contract/approvals'
+import { HA_CONDITION } from '../../../contract/ha'
 import type { operationsContract, Refusable, Refusal } from '../../../contract/operations'
-import { isRunning, type Explanation, type Plan, type Run } from '../../../contract/plans'
+import { isRunning, type Explanation, type Plan, type Run, type RunState } from '../../../contract/plans'
 import { fail, confirmsName, ok, type Result } from '../../../core/base'
 import type { Handlers } from '../../../wire/handlers'
 import { withTimeoutOr } from '../time/with-timeout'
+import { NO_FENCE, type Fence } from './fence'
 import type { PlanBasis } from './journal'
 import { allConditions, describeStep, freshSnapshot, makePlan, snapshotOf, whyNotAllowed } from './planner'
 import type { OperableCluster, OperationsPorts } from './ports'
@@ -13,6 +15,7 @@ import { checkConditions, isSatisfied, topologyChange } from './preflight'
 import * as refusals from './refusals'
 import { JOURNAL_FAILED, Runner } from './runner'
 import { Session } from './session'
+import { electionConditions, SharedOperations, TERM_ENDED } from './shared'
 import { OperationStore, type StoredOperation } from './store'
 import type { Procedure, Verb } from './verb'
 
@@ -39,11 +42,13 @@ interface Restored {
   readonly session: Session
   readonly runner: Runner
 }
+type Direction = 'continue' | 'undo'
 type RunResult = Result<Refusable<{ readonly run: Run }>, 'not-found'>
 
 export class Operations {
   readonly #ports: OperationsPorts
   readonly #store: OperationStore
+  readonly #shared: SharedOperations
   /** By cluster id: the request that is being checked. */
   readonly #starting = new Map<string, Promise<unknown>>()
   /** By plan id. */
@@ -53,6 +58,7 @@ export class Operations {
   constructor(ports: OperationsPorts) {
     this.#ports = ports
     this.#store = new OperationStore(ports)
+    this.#shared = new SharedOperations(ports, this.#store, (...args) => this.#takeOver(...args))
   }
 
   readonly handlers: Handlers<typeof operationsContract> = {
@@ -88,6 +94,7 @@ export class Operations {
       if (!this.#store.add(made.header, made.basis)) return ok({ refusal: NO_JOURNAL })
       const { plan } = made.header
       if (plan.needsApproval && plan.canApply) this.#ports.requireApproval(plan)
+      await this.#shared.publishPlan(plan.id)
       return ok({ plan })
     },
     'operations.apply': ({ id, confirm, reason }, { caller }) =>
@@ -102,17 +109,17 @@ export class Operations {
           return this.#store.begin(restored.operation, change) ? () => restored.runner.forward() : NO_JOURNAL
         },
       ),
-    'operations.continue': ({ id }) => this.#resume(id, 'continue'),
-    'operations.undo': ({ id }) => this.#resume(id, 'undo'),
-    'operations.cancel': ({ id }) => {
+    'operations.continue': ({ id, waive }) => this.#resume(id, 'continue', { waive }),
+    'operations.undo': ({ id, waive }) => this.#resume(id, 'undo', { waive }),
+    'operations.cancel': async ({ id }) => {
       const operation = this.#store.get(id)
       if (operation === undefined) return NO_OPERATION
       const run = this.#store.runOf(operation)
       if (!run?.canCancel) return ok({ refusal: refusals.wrongState(run) })
-      if (isRunning(run)) this.#running.get(id)?.runner.cancel()
-      else if (this.#starting.has(run.plan.clusterId)) return ok({ refusal: { code: 'busy', ...refusals.STARTING } })
-      else this.#store.record(operation, { type: 'state', state: 'abandoned', failure: run.failure })
-      return ok({ run: this.#store.runOf(operation) ?? run })
+      const running = isRunning(run) ? this.#running.get(id) : undefined
+      running?.runner.cancel()
+      const refusal = running === undefined ? await this.#stop(operation, 'abandoned', run.failure) : null
+      return ok(refusal === null ? { run: this.#store.runOf(operation) ?? run } : { refusal })
     },
     'operations.get': async ({ id }) => {
       const operation = this.#store.get(id)
@@ -195,7 +202,8 @@ export class Operations {
     )
       return refusals.SETTINGS_CHANGED
     const asked = allConditions(verb, procedure, request, { allowed: null, idle: this.#whyBusy(session.cluster) })
-    const conditions = await checkConditions(session, asked, request.waive)
+    const election = electionConditions(this.#ports, session.cluster.info.id)
+    const conditions = await checkConditions(session, [...election, ...asked], request.waive)
     // A condition that timed out may still occupy a connection.
     session.close()
     return conditions.every(isSatisfied)
@@ -203,19 +211,60 @@ export class Operations {
       : refusals.conditionsNotMet({ ...operation.progress.plan, conditions, canApply: false })
   }
 
-  async #resume(id: string, direction: 'continue' | 'undo'): Promise<RunResult> {
+  /** Ends a run that no runner has. That sends nothing, so an isolated server needs no waiver for it. */
+  async #stop(operation: StoredOperation, state: RunState, failure: Explanation | null): Promise<Refusal | null> {
+    if (this.#starting.has(operation.progress.plan.clusterId)) return { code: 'busy', ...refusals.STARTING }
+    const fence = this.#shared.claim(operation, true)
+    if ('code' in fence) return fence
+    this.#store.record(operation, { type: 'state', state, failure })
+    await fence.release()
+    return null
+  }
+
+  /** Resumes the run of a server that is no longer active. If it cannot, the user must decide. */
+  async #takeOver(operation: StoredOperation, direction: Direction | null): Promise<void> {
+    const { id, clusterName } = operation.progress.plan
+    await this.#running.get(id)?.ended
+    if (this.#isClosed) return
+    this.#ports.log.warn(`Operation ${id} on ${clusterName} was left unfinished, and this server takes it over.`)
+    const resumed = direction && (await this.#resume(id, direction, { isTakeover: true }).catch(() => null))
+    const refusal = resumed?.ok && 'refusal' in resumed.value ? resumed.value.refusal : null
+    if ((resumed?.ok && refusal === null) || !this.#isOrphaned(operation) || this.#ports.ha?.role() !== 'active') return
+    const failure = refusal && { message: refusal.message, ...(refusal.advice && { advice: refusal.advice }) }
+    if ((await this.#stop(operation, 'interrupted', failure)) === null) this.#ports.onInterrupted?.()
+  }
+
+  #isOrphaned(operation: StoredOperation): boolean {
+    const run = this.#store.runOf(operation)
+    return run !== null && isRunning(run) && !this.#running.has(run.plan.id)
+  }
+
+  async #resume(
+    id: string,
+    direction: Direction,
+    {
+      waive = [],
+      isTakeover = false,
+    }: { readonly waive?: readonly string[] | undefined; readonly isTakeover?: boolean },
+  ): Promise<RunResult> {
     // The check of an interrupted run holds the cluster for a moment.
     await this.#starting.get(this.clusterOf(id) ?? '')
     return this.#start(
       id,
-      (_operation, run) => (run?.[direction === 'undo' ? 'canUndo' : 'canContinue'] ? null : refusals.wrongState(run)),
+      (operation, run) =>
+        (isTakeover ? this.#isOrphaned(operation) : run?.[direction === 'undo' ? 'canUndo' : 'canContinue'])
+          ? null
+          : refusals.wrongState(run),
       async ({ operation, runner }) => {
         await runner.reconcile()
         // Writes may be paused, so the run goes on even if this cannot be journaled.
-        const change = { type: 'state', state: 'running', failure: null } as const
+        const state = direction === 'undo' && isTakeover ? 'rolling-back' : 'running'
+        const cause = isTakeover ? (this.#store.runOf(operation)?.failure ?? null) : null
+        const change = { type: 'state', state, failure: cause } as const
         if (!this.#store.begin(operation, change)) this.#store.record(operation, change)
-        return direction === 'undo' ? () => runner.rollBack(null) : () => runner.forward()
+        return direction === 'undo' ? () => runner.rollBack(cause) : () => runner.forward()
       },
+      waive.includes(HA_CONDITION),
     )
   }
 
@@ -224,11 +273,13 @@ export class Operations {
     id: string,
     whyNot: (operation: StoredOperation, run: Run | null, cluster: OperableCluster) => Refusal | null,
     prepare: (restored: Restored) => Promise<Refusal | (() => Promise<void>)>,
+    isWaived = false,
   ): Promise<RunResult> {
     const operation = this.#store.get(id)
     if (operation === undefined) return NO_OPERATION
     const cluster = await this.#ports.cluster(operation.progress.plan.clusterId)
     if (cluster === null) return NO_CLUSTER
+    await this.#shared.elected(cluster.info.id)
     const notAllowed = whyNotAllowed(cluster.info, this.#ports)
     const refusal =
       (notAllowed && { code: 'read-only' as const, ...notAllowed }) ??
@@ -236,23 +287,35 @@ export class Operations {
       this.#whyNotApproved(operation.progress.plan, cluster) ??
       (this.#starting.has(cluster.info.id) ? { code: 'busy' as const, ...refusals.STARTING } : null) ??
       (await this.#holding(cluster, async () => {
-        const restored = await this.#restore(operation, cluster)
-        const work = restored === null ? refusals.NOT_REPRODUCIBLE : await prepare(restored)
-        if (typeof work !== 'function') return work
-        if (restored !== null && !this.#isClosed)
-          this.#running.set(id, { ...restored, ended: this.#run(operation, work) })
-        return null
+        const fence = this.#shared.claim(operation, isWaived)
+        if ('code' in fence) return fence
+        let isStarted = false
+        try {
+          const restored = await this.#restore(operation, cluster, fence)
+          const work = restored === null ? refusals.NOT_REPRODUCIBLE : await prepare(restored)
+          if (typeof work !== 'function') return work
+          await fence.commit()
+          if (!fence.holds()) return TERM_ENDED
+          if (restored === null || this.#isClosed) return null
+          this.#running.set(id, { ...restored, ended: this.#run(operation, work, fence) })
+          isStarted = true
+          return null
+        } finally {
+          if (!isStarted) await fence.release()
+        }
       }))
     const run = this.#store.runOf(operation)
     return ok(refusal === null && run !== null ? { run } : { refusal: refusal ?? refusals.wrongState(run) })
   }
 
-  async #run(operation: StoredOperation, work: () => Promise<void>): Promise<void> {
+  async #run(operation: StoredOperation, work: () => Promise<void>, fence: Fence): Promise<void> {
     await work()
     const { id, clusterId, verb } = operation.progress.plan
     this.#running.delete(id)
     const run = this.#store.runOf(operation)
-    if (run === null || isRunning(run)) return
+    const isOwn = fence.holds()
+    void fence.release()
+    if (run === null || isRunning(run) || !isOwn) return
     const { operator, state, pausedForMs, failure } = run
     this.#ports.audit({
       caller: operator,
@@ -293,7 +356,7 @@ export class Operations {
   }
 
   /** Returns null unless the verb derives exactly the steps that the user saw. */
-  async #restore(operation: StoredOperation, cluster: OperableCluster): Promise<Restored | null> {
+  async #restore(operation: StoredOperation, cluster: OperableCluster, fence = NO_FENCE): Promise<Restored | null> {
     const { journal, progress } = operation
     const verb = (await cluster.verbs()).find(({ id }) => id === progress.plan.verb)
     const logins = await this.#ports.logins(cluster.info.id)
@@ -303,7 +366,7 @@ export class Operations {
       if (verb === undefined || procedure === undefined || 'code' in procedure) return null
       const untitled = (steps: Plan['steps']): object[] => steps.map(({ title: _title, ...step }) => step)
       if (!isDeepStrictEqual(untitled(procedure.steps.map(describeStep)), untitled(progress.plan.steps))) return null
-      const session = new Session(cluster, basis.snapshot, logins, this.#ports.shell)
+      const session = new Session(cluster, basis.snapshot, logins, this.#ports.shell, fence)
       const runner = new Runner(procedure, progress, session, (change) => this.#store.record(operation, change))
       return { operation, basis, verb, procedure, session, runner }
     } catch (error) {

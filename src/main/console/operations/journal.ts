@@ -6,7 +6,7 @@ import fs from 'node:fs'
 import path from 'node:path'
 import type { Plan } from '../../../contract/plans'
 import { crc32, fromJson, toJson, utf8Encode } from '../../../core/base'
-import { flushDirectory, writeDurably } from '../data-directory/durable-files'
+import { flushDirectory, replaceFile, writeDurably } from '../data-directory/durable-files'
 import type { JournalRecord } from './progress'
 import type { ClusterSnapshot, VerbRequest } from './verb'
 
@@ -47,12 +47,13 @@ export class Journal {
     this.#endBytes = endBytes
   }
 
-  static create(directory: string, header: JournalHeader, basis: PlanBasis): Journal {
+  /** Without a basis, the operation can be shown but not run. */
+  static create(directory: string, header: JournalHeader, basis: PlanBasis | null): Journal {
     const line = encode(header)
     const journal = new Journal(directory, header, Buffer.byteLength(line))
     try {
       fs.mkdirSync(directory, { recursive: true, mode: 0o700 })
-      writeDurably(journal.#file('basis'), encode(basis))
+      if (basis !== null) writeDurably(journal.#file('basis'), encode(basis))
       writeDurably(journal.#file('journal'), line)
       flushDirectory(directory)
     } catch (error) {
@@ -88,6 +89,14 @@ export class Journal {
 
   append(record: JournalRecord): void {
     this.#endBytes += this.#write(encode(record))
+  }
+
+  /** Replaces all records. */
+  rewrite(records: readonly JournalRecord[]): void {
+    const content = [this.header, ...records].map(encode).join('')
+    const written = replaceFile(this.#file('journal'), content)
+    if (!written.ok) throw new Error(written.error.message)
+    this.#endBytes = Buffer.byteLength(content)
   }
 
   /** Frees the reserved space and the basis of a run that is over. */

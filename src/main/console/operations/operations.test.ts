@@ -77,9 +77,10 @@ function setUp() {
     const moment = { clusterId: 'c', atMs: NOW, expected: expectedMembers(ids), observations }
     return { moment, derivation: derive(moment, NOW, thresholdsFor(1_000)) }
   }
-  const startConsole = () => {
+  const startConsole = (ports = {}) => {
     const operations = new Operations({
       directory,
+      ...ports,
       nowMs: () => world.nowMs,
       log: { info() {}, warn() {}, error() {} },
       cluster: async () => ({
@@ -312,4 +313,122 @@ test('a record that a crash has cut is ignored, and the journal goes on after it
   expect((await next.call('get', { id })).run.steps[0]).toBe('done')
   expect(await next.finish('continue', { id })).toMatchObject({ state: 'done' })
   expect((await world.startConsole().call('get', { id })).run.state).toBe('done')
+})
+
+/** Two servers over one set of keys. `elect` gives a server a new term; null isolates both. */
+function setUpServers() {
+  const world = setUp()
+  const [keys, listeners, servers] = [new Map(), { keys: [], role: [] }, []]
+  const shared = { active: 0, term: 1, onWrite: async () => {} }
+  const put = (key, value) => (keys.set(key, structuredClone(value)), listeners.keys.forEach((each) => each([key])))
+  for (const at of [0, 1]) {
+    const role = () => (shared.active === null ? 'isolated' : shared.active === at ? 'active' : 'standby')
+    const term = () => (shared.active === at ? shared.term : null)
+    const ha = {
+      role,
+      term,
+      status: () => ({ role: role(), reason: 'Down.', peers: [{ name: 'b', url: 'https://b/', isActive: true }] }),
+      onChange: (listener) => listeners.role.push(listener),
+      onKeys: (listener) => listeners.keys.push(listener),
+      nameOf: () => 'Shop',
+      idOf: () => 'c',
+      has: (key) => keys.has(key),
+      read: (key) => structuredClone(keys.get(key)),
+      keys: (prefix) => [...keys.keys()].filter((key) => key.startsWith(prefix)),
+      async write(key, value, fence = null) {
+        await shared.onWrite(value)
+        const isAllowed = shared.active !== null && (fence === null || fence === term())
+        if (isAllowed) put(key, value)
+        return isAllowed
+      },
+    }
+    folders.push(fs.mkdtempSync(path.join(tmpdir(), 'quorate-operations-')))
+    servers.push(world.startConsole({ ha, directory: folders.at(-1) }))
+  }
+  const elect = (active) => {
+    Object.assign(shared, { active, term: shared.term + 1 })
+    for (const listener of listeners.role) listener()
+  }
+  return { world, servers, shared, keys, put, elect }
+}
+
+function onceAt(phase, stepId, act) {
+  const listener = (event) => {
+    if (event.phase !== phase || event.stepId !== stepId) return
+    unsubscribe('quorate:operation:step', listener)
+    act()
+  }
+  subscribe('quorate:operation:step', listener)
+}
+
+test('a standby plans, names the active server, and shows its run', async () => {
+  const [active, standby] = setUpServers().servers
+  const plan = await standby.plan()
+  expect((await standby.finish('apply', plan)).message.en).toContain('b (https://b/)')
+  expect((await active.finish('apply', plan)).state).toBe('done')
+  expect((await standby.ended()).state).toBe('done')
+})
+
+test.each(['pause', 'promote', 'resume'])(
+  'a server that loses its term after recording %s does not send it, and its successor finishes',
+  async (stepId) => {
+    const { world, servers, shared, elect } = setUpServers()
+    // As after a freeze: no listener has run yet.
+    onceAt('before', stepId, () => {
+      Object.assign(shared, { active: 1 })
+      setImmediate(() => (world.cluster.sent.push('handover'), elect(1)))
+    })
+    await servers[0].call('apply', await servers[0].plan())
+    for (const server of servers) expect((await server.ended()).state).toBe('done')
+    const steps = ['pause', 'promote', 'repoint', 'resume']
+    expect(world.cluster.sent).toEqual(steps.toSpliced(steps.indexOf(stepId), 0, 'handover'))
+  },
+)
+
+test('a step whose record is refused is not sent, and the run waits for a waiver or an election', async () => {
+  const { world, servers, shared, elect } = setUpServers()
+  const plan = await servers[0].plan()
+  shared.onWrite = async (records) => void (shared.term === 1 && records.at(-1).index === 2 && elect(null))
+  expect((await servers[0].finish('apply', plan)).state).toBe('interrupted')
+  expect(world.cluster.sent).toEqual(['pause'])
+  expect((await servers[0].finish('undo', plan)).code).toBe('conditions-not-met')
+  expect((await servers[0].finish('undo', { ...plan, waive: ['ha-election'] })).state).toBe('rolled-back')
+  await servers[0].finish('apply', await servers[0].plan({}, ['ha-election']))
+  elect(0)
+  await vi.waitUntil(async () => (await servers[1].call('get', plan)).run.state === 'rolled-back')
+})
+
+test('a point of no return is not sent if recording it has used up the pause budget', async () => {
+  const { world, servers, shared } = setUpServers()
+  const plan = await servers[0].plan()
+  shared.onWrite = async (records) => {
+    if (records.at(-1).index === 2 && records.at(-1).status === 'sent')
+      vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 5_000)
+  }
+  expect((await servers[0].finish('apply', plan)).state).toBe('rolled-back')
+  expect(world.cluster.sent).toEqual(['pause'])
+})
+
+test('an isolated server applies only a plan that has the waiver', async () => {
+  const { servers, elect } = setUpServers()
+  const early = await servers[0].plan()
+  elect(null)
+  expect((await servers[0].finish('apply', early)).advice.en).toContain('--waive ha-election')
+  expect((await servers[0].plan()).canApply).toBe(false)
+  expect((await servers[0].finish('apply', await servers[0].plan({}, ['ha-election']))).state).toBe('done')
+  elect(1)
+  await vi.waitUntil(() => servers[1].operations.latestRun('c')?.state === 'done')
+})
+
+test('a published plan brings no host command, and a malformed one is ignored', async () => {
+  const { world, servers, keys, put } = setUpServers()
+  const published = keys.get(`operations/plans/${(await servers[0].plan()).id}`)
+  published.header.plan.id = '0000000a'
+  published.basis.snapshot.services = { n1: { host: 'db1', stop: 'true', start: 'true' } }
+  put('operations/plans/0000000a', published)
+  put('operations/runs/0000000a', [{ type: 'applied', atMs: NOW, operator: 'ann', reason: null }])
+  expect(await servers[0].ended()).toMatchObject({ state: 'interrupted', failure: { message: {} } })
+  expect(world.cluster.sent).toEqual([])
+  put('operations/plans/0000000b', { cluster: 'Shop', header: { version: 1, plan: { id: '0000000b' } } })
+  expect(await servers[0].call('get', { id: '0000000b' })).toBeUndefined()
 })

@@ -9,6 +9,7 @@ import type { JournalHeader, PlanBasis } from './journal'
 import type { OperableCluster, OperationsPorts } from './ports'
 import { checkConditions, isSatisfied } from './preflight'
 import { Session } from './session'
+import { electionConditions } from './shared'
 import {
   text,
   type ClusterSnapshot,
@@ -162,7 +163,10 @@ export async function makePlan(
     }
     const procedure = verb.plan(snapshot, request, facts)
     if ('code' in procedure) return procedure
-    const asked = allConditions(verb, procedure, request, { allowed: whyNotAllowed(info, ports), idle: whyBusy() })
+    const asked = [
+      ...electionConditions(ports, info.id),
+      ...allConditions(verb, procedure, request, { allowed: whyNotAllowed(info, ports), idle: whyBusy() }),
+    ]
     const unknownCode = waive.find((code) => !asked.some((each) => each.code === code))
     if (unknownCode !== undefined) {
       const codes = asked.flatMap(({ code, canWaive }) => (canWaive ? [code] : [])).join(', ')

@@ -2,6 +2,7 @@
 import type { AuditRecord } from '../../../contract/audit'
 import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
 import type { Login } from '../../../contract/engines'
+import type { HaRole, HaStatus } from '../../../contract/ha'
 import type { OperationSettings, Service } from '../../../contract/operation-settings'
 import type { Refusal } from '../../../contract/operations'
 import type { Explanation, Plan } from '../../../contract/plans'
@@ -33,7 +34,31 @@ export interface OperableCluster {
   whyBusy?(): Explanation | null
 }
 
+/** The election, and the keys that the servers share. */
+export interface Coordinator {
+  /** Null without high availability. */
+  role(): HaRole | null
+  status(): HaStatus | null
+  /** Null unless this server is active. */
+  term(): number | null
+  onChange(listener: () => void): unknown
+  /** The name under which the other servers have a cluster; null if they do not. */
+  nameOf(clusterId: string): string | null
+  idOf(name: string): string | null
+  has(key: string): boolean
+  /** Unvalidated. */
+  read(key: string): unknown
+  /** Oldest change first. */
+  keys(prefix: string): readonly string[]
+  onKeys(listener: (keys: readonly string[]) => void): void
+  /** Null deletes the key. With a term, it succeeds only during that term. */
+  write(key: string, content: unknown, term?: number | null): Promise<boolean>
+}
+
 export interface OperationsPorts {
+  readonly ha?: Coordinator
+  /** Called when a run of another server cannot be resumed, so that the user must decide. */
+  readonly onInterrupted?: () => void
   /** The folder of plans and journals; null if nothing may be stored. */
   readonly directory: string | null
   readonly nowMs: () => number

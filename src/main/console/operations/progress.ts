@@ -17,6 +17,8 @@ export type Change =
   | { readonly type: 'step'; readonly index: number; readonly status: StepStatus | 'rejected' }
   | { readonly type: 'remembered'; readonly key: string; readonly value: string }
   | { readonly type: 'reported'; readonly result: Translations }
+  /** What follows was done with a waiver, while the server was isolated. */
+  | { readonly type: 'unfenced' }
 
 export class Progress {
   readonly plan: Plan
@@ -33,6 +35,12 @@ export class Progress {
     // The end of a plan is not a place to roll back to.
     this.#safePoints = safePoints.filter((index) => index < plan.steps.length - 1)
     this.#statuses = plan.steps.map(() => 'pending')
+  }
+
+  static of(plan: Plan, safePoints: readonly number[], records: readonly JournalRecord[]): Progress {
+    const progress = new Progress(plan, safePoints)
+    for (const record of records) progress.apply(record)
+    return progress
   }
 
   apply(record: JournalRecord): void {

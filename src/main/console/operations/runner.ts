@@ -7,6 +7,7 @@ import type { Translations } from '../../../contract/engines'
 import type { Explanation, RunState } from '../../../contract/plans'
 import { formatDuration } from '../../../core/observe'
 import { sleep } from '../time/wait'
+import { NO_FENCE } from './fence'
 import { topologyChange } from './preflight'
 import type { Change, Progress } from './progress'
 import { AttemptTimeout, type RunServices, type Session } from './session'
@@ -15,6 +16,8 @@ import { joined, OperationError, text, type Context, type Procedure, type Step }
 const STEP_TIMEOUT_MS = 30_000
 const POLL_INTERVAL_MS = { paused: 10, usual: 100 }
 const RECONCILE_TIMEOUT_MS = 3_000
+/** If the other servers take longer to learn of a step, the cluster is checked again before it is sent. */
+const CHECK_VALID_MS = 250
 
 /** Publishes `{ id, stepId, phase }` before a step is sent, after `send` has returned, and once the step is done. */
 const STEP_CHANNEL = channel('quorate:operation:step')
@@ -43,7 +46,7 @@ export class Runner {
   /** By `performance.now()`. A run that is continued gets a new budget. */
   #pausedAtMs: number | null = null
   #isCancelled = false
-  #isDetached = false
+  #hasDetached = false
 
   constructor(
     procedure: Procedure<unknown>,
@@ -57,6 +60,10 @@ export class Runner {
     this.#record = (change) => !this.#isDetached && record(change)
   }
 
+  get #isDetached(): boolean {
+    return this.#hasDetached || !this.#session.fence.holds()
+  }
+
   /** Rolls back as soon as that is possible: past a point of no return, at the next safe point. */
   cancel(): void {
     this.#isCancelled = true
@@ -64,7 +71,7 @@ export class Runner {
 
   /** Sends and records nothing more. The next console finds the run interrupted. */
   detach(): void {
-    this.#isDetached = true
+    this.#hasDetached = true
     this.#session.close()
   }
 
@@ -111,6 +118,7 @@ export class Runner {
     for (const [index, step] of [...this.#procedure.steps.entries()].slice(rollbackLimit).reverse()) {
       if (!progress.sent.has(index) && !progress.isDone(index)) continue
       try {
+        await this.#session.fence.commit()
         if (progress.sent.has(index)) await this.#undo(step)
         this.#record({ type: 'step', index, status: 'undone' })
       } catch (error) {
@@ -163,14 +171,7 @@ export class Runner {
     }
     try {
       if (!(await observe(() => true))) {
-        await this.#attempt((context) => this.#guard(context, step), Math.min(STEP_TIMEOUT_MS, this.#budgetLeftMs()))
-        this.#throwIfStopped()
-        if (this.#budgetLeftMs() <= 0) throw new AttemptTimeout()
-        const mustGoOn = progress.isPaused || progress.isPastPointOfNoReturn
-        if (!this.#record({ type: 'step', index, status: 'sent' }) && !mustGoOn) {
-          this.#record({ type: 'step', index, status: 'undone' })
-          throw new OperationError(JOURNAL_FAILED)
-        }
+        await this.#announce(step, index)
         ;[isSent, lastError, endMs] = [true, null, performance.now() + timeoutMs]
         publish('before')
         try {
@@ -194,6 +195,29 @@ export class Runner {
       const cause = error instanceof AttemptTimeout ? lastError : error
       const detail = cause === null ? undefined : this.#session.explain(cause).message
       return { explanation: this.#describeFailure(step, { isOverBudget, detail }), isUnknown: isSent }
+    }
+  }
+
+  /** Checks the cluster, and records that the step is about to be sent. Throws if it must not be. */
+  async #announce(step: Step<unknown>, index: number): Promise<void> {
+    const progress = this.#progress
+    const guard = (): Promise<void> =>
+      this.#attempt((context) => this.#guard(context, step), Math.min(STEP_TIMEOUT_MS, this.#budgetLeftMs()))
+    await guard()
+    this.#throwIfStopped()
+    // The record of a point of no return lifts the budget, which must hold until the step is sent.
+    const [checkedAtMs, budgetMs] = [performance.now(), this.#budgetLeftMs()]
+    if (budgetMs <= 0) throw new AttemptTimeout()
+    const [mustGoOn, wasSent] = [progress.isPaused || progress.isPastPointOfNoReturn, progress.mayBeInEffect(index)]
+    try {
+      if (!this.#record({ type: 'step', index, status: 'sent' }) && !mustGoOn) throw new OperationError(JOURNAL_FAILED)
+      if (this.#session.fence === NO_FENCE) return
+      await this.#session.fence.commit()
+      if (performance.now() - checkedAtMs > CHECK_VALID_MS) await guard()
+      if (performance.now() - checkedAtMs >= budgetMs) throw new AttemptTimeout()
+    } catch (error) {
+      if (!wasSent) this.#record({ type: 'step', index, status: 'undone' })
+      throw error
     }
   }
 

@@ -1,6 +1,7 @@
 /** The connections of one preflight or run, and the attempts that use them. */
 import type { Translations } from '../../../contract/engines'
 import type { Explanation } from '../../../contract/plans'
+import { fenced, NO_FENCE, type Fence } from './fence'
 import type { Logins, OperableCluster, OperationsPorts } from './ports'
 import { memberName, OperationError, text, type ClusterSnapshot, type Context } from './verb'
 
@@ -16,18 +17,37 @@ export type RunServices = Pick<Context<unknown>, 'remember' | 'recall' | 'report
 export class Session {
   readonly cluster: OperableCluster
   readonly snapshot: ClusterSnapshot
+  readonly fence: Fence
   readonly #logins: Logins
   readonly #shell: OperationsPorts['shell']
   readonly #controls = new Map<string, { close(): void }>()
+  /** Ends each attempt in progress. */
+  readonly #attempts = new Set<() => void>()
 
-  constructor(cluster: OperableCluster, snapshot: ClusterSnapshot, logins: Logins, shell: OperationsPorts['shell']) {
+  constructor(
+    cluster: OperableCluster,
+    snapshot: ClusterSnapshot,
+    logins: Logins,
+    shell: OperationsPorts['shell'],
+    fence: Fence = NO_FENCE,
+  ) {
     this.cluster = cluster
     this.snapshot = snapshot
+    this.fence = fence
     this.#logins = logins
     this.#shell = shell
+    // Its signal never aborts, and would retain every session.
+    if (fence === NO_FENCE) return
+    fence.signal.addEventListener('abort', () => {
+      for (const expire of this.#attempts) expire()
+      this.close()
+    })
   }
 
-  /** Runs `work`. After `timeoutMs` it throws AttemptTimeout, and `work` gets no further connection or shell. */
+  /**
+   * Runs `work`. After `timeoutMs`, or without the fence, it throws AttemptTimeout, and `work` gets no further
+   * connection or shell.
+   */
   async attempt<Value>(
     work: (context: Context<unknown>) => Value | Promise<Value>,
     timeoutMs: number,
@@ -35,35 +55,39 @@ export class Session {
   ): Promise<Value> {
     const controller = new AbortController()
     const { signal } = controller
+    const throwIfOver = (): void => {
+      if (!this.fence.holds()) this.fence.signal.throwIfAborted()
+      signal.throwIfAborted()
+    }
     const context: Context<unknown> = {
       ...services,
       signal,
       observe: () => this.cluster.observe(),
       control: (memberId) => {
-        signal.throwIfAborted()
+        throwIfOver()
         return this.#control(memberId)
       },
       shell: async (memberId, script) => {
-        signal.throwIfAborted()
+        throwIfOver()
         const service = this.snapshot.services[memberId]
         if (service === undefined) throw new Error(`${memberName(this.snapshot, memberId)} has no host commands.`)
         return this.#shell(service, script, signal)
       },
     }
-    let timer: NodeJS.Timeout | undefined
+    let expire = (): void => undefined
     const timeout = new Promise<never>((_resolve, reject) => {
-      timer = setTimeout(
-        () => {
-          reject(new AttemptTimeout())
-          controller.abort()
-        },
-        Math.max(0, timeoutMs),
-      )
+      expire = () => {
+        reject(new AttemptTimeout())
+        controller.abort()
+      }
     })
+    const timer = setTimeout(expire, Math.max(0, timeoutMs))
+    this.#attempts.add(expire)
     try {
       return await Promise.race([(async () => work(context))(), timeout])
     } finally {
       clearTimeout(timer)
+      this.#attempts.delete(expire)
     }
   }
 
@@ -95,7 +119,7 @@ export class Session {
     // The login for changes goes only to the members that the plan names.
     if (!this.snapshot.moment.expected.some(({ id }) => id === memberId))
       throw new Error(`${memberId} is not a member in this plan.`)
-    const control = this.#controls.get(memberId) ?? this.cluster.openControl(memberId, this.#logins)
+    const control = this.#controls.get(memberId) ?? fenced(this.cluster.openControl(memberId, this.#logins), this.fence)
     this.#controls.set(memberId, control)
     return control
   }

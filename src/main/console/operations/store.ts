@@ -2,18 +2,24 @@
 import fs from 'node:fs'
 import path from 'node:path'
 import { isRunning, type Plan, type Run } from '../../../contract/plans'
+import { toJson } from '../../../core/base'
 import { createTopic } from '../../../wire/topic'
 import { Journal, type JournalHeader, type PlanBasis } from './journal'
 import type { OperationsPorts } from './ports'
-import { Progress, type Change } from './progress'
+import { Progress, type Change, type JournalRecord } from './progress'
 
 /** Older ones are deleted. The audit log retains their outcome. */
 const RETAINED = { runs: 1_000, plans: 100 }
 
 export interface StoredOperation {
   readonly journal: Journal
-  readonly progress: Progress
+  /** Both are replaced when another server has run it. */
+  progress: Progress
+  records: readonly JournalRecord[]
 }
+
+const isOver = (change: Change | undefined): boolean =>
+  change?.type === 'state' && ['done', 'rolled-back', 'abandoned'].includes(change.state)
 
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
@@ -60,13 +66,13 @@ export class OperationStore {
   }
 
   /** Returns false if the plan could not be stored. */
-  add(header: JournalHeader, basis: PlanBasis): boolean {
+  add(header: JournalHeader, basis: PlanBasis | null): boolean {
     const [{ directory }, all] = [this.#ports, this.#all]
     if (directory === null) return false
     return this.#tryToWrite(header.plan.id, () => {
       this.#prune()
       const journal = Journal.create(directory, header, basis)
-      all.set(header.plan.id, { journal, progress: new Progress(header.plan, header.safePoints) })
+      all.set(header.plan.id, { journal, progress: new Progress(header.plan, header.safePoints), records: [] })
     })
   }
 
@@ -76,6 +82,7 @@ export class OperationStore {
     const record = { ...change, atMs: this.#ports.nowMs() }
     if (!this.#tryToWrite(progress.plan.id, () => (journal.reserve(), journal.append(record)))) return false
     progress.apply(record)
+    operation.records = [...operation.records, record]
     this.#markLatest(this.#all, operation)
     this.#publish(operation)
     return true
@@ -87,11 +94,40 @@ export class OperationStore {
     const record = { ...change, atMs: this.#ports.nowMs() }
     const isWritten = this.#tryToWrite(progress.plan.id, () => {
       journal.append(record)
-      if (change.type === 'state' && ['done', 'rolled-back', 'abandoned'].includes(change.state)) journal.seal()
+      if (isOver(change)) journal.seal()
     })
     progress.apply(record)
+    operation.records = [...operation.records, record]
     this.#publish(operation)
     return isWritten
+  }
+
+  /** Takes the records that the servers share. `isInterrupted`: no server is known to go on with an unfinished run. */
+  replaceRecords(
+    operation: StoredOperation,
+    records: readonly JournalRecord[],
+    { isInterrupted }: { readonly isInterrupted: boolean },
+  ): void {
+    const { journal } = operation
+    const { id, clusterId } = journal.header.plan
+    const progress = this.#fold(journal.header, records, isInterrupted)
+    const [before, run] = [operation.progress.toRun(false), progress.toRun(false)]
+    if (toJson(records) !== toJson(operation.records))
+      this.#tryToWrite(id, () => (journal.rewrite(records), isOver(records.at(-1)) && journal.seal()))
+    else if (before?.state === run?.state) return
+    Object.assign(operation, { progress, records })
+    const latest = this.#latest.get(clusterId)
+    if (run === null && latest === operation) {
+      this.#latest.delete(clusterId)
+      const earlier = this.runs().find(({ plan }) => plan.clusterId === clusterId)
+      const stored = earlier && this.get(earlier.plan.id)
+      if (stored !== undefined) this.#latest.set(clusterId, stored)
+    }
+    // The clocks of two servers may differ, but only the latest run can be in progress.
+    if (run === null || !(isRunning(run) || run.startedAtMs >= (latest?.progress.toRun(false)?.startedAtMs ?? 0)))
+      return
+    this.#markLatest(this.#all, operation)
+    this.#publish(operation)
   }
 
   get #all(): Map<string, StoredOperation> {
@@ -114,16 +150,19 @@ export class OperationStore {
   #read(file: string): StoredOperation[] {
     try {
       const { journal, records } = Journal.read(file)
-      const progress = new Progress(journal.header.plan, journal.header.safePoints)
-      for (const record of records) progress.apply(record)
-      const run = progress.toRun(false)
-      if (run !== null && isRunning(run))
-        progress.apply({ type: 'state', state: 'interrupted', failure: run.failure, atMs: this.#ports.nowMs() })
-      return [{ journal, progress }]
+      return [{ journal, progress: this.#fold(journal.header, records, true), records }]
     } catch (error) {
       this.#ports.log.warn(`The operation in ${file} is ignored: ${messageOf(error)}.`)
       return []
     }
+  }
+
+  #fold({ plan, safePoints }: JournalHeader, records: readonly JournalRecord[], isInterrupted: boolean): Progress {
+    const progress = Progress.of(plan, safePoints, records)
+    const run = progress.toRun(false)
+    if (isInterrupted && run !== null && isRunning(run))
+      progress.apply({ type: 'state', state: 'interrupted', failure: run.failure, atMs: this.#ports.nowMs() })
+    return progress
   }
 
   #markLatest(all: Map<string, StoredOperation>, operation: StoredOperation): void {

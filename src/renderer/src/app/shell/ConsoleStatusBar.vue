@@ -18,6 +18,7 @@ const count = computed(() => ranking.countOf(worst.value))
 const isLoading = computed(
   () => worst.value === 'well' && (clusters.list?.some(({ id }) => ranking.isLoading(id)) ?? true),
 )
+const role = computed(() => (connection.state === 'connected' ? system.status?.ha?.role : undefined))
 const database = computed(() => {
   const bytes = system.status?.databaseBytes
   return bytes === undefined || bytes === null
@@ -44,6 +45,9 @@ const database = computed(() => {
       :title="t('access.signedIn', { name: access.identity.name })"
       ><span>{{ access.identity.name }}</span> · {{ t(`access.roles.${access.identity.role}`) }}</RouterLink
     >
+    <RouterLink v-if="role" class="cell need" :class="{ watch: role === 'isolated' }" to="/settings">{{
+      t('shell.status.server', { role: t(`shell.status.roles.${role}`) })
+    }}</RouterLink>
     <span v-if="connection.state !== 'connected'" class="cell firing" role="status">{{
       t(`shell.connection.${connection.state}`)
     }}</span>

@@ -116,7 +116,13 @@ export default {
       atLive: 'Live, {time}',
       atPast: '{time}, {age} ago',
     },
-    status: { clusters: '{n} cluster | {n} clusters', database: 'History {size}', noHistory: 'No history' },
+    status: {
+      clusters: '{n} cluster | {n} clusters',
+      database: 'History {size}',
+      noHistory: 'No history',
+      server: 'Server: {role}',
+      roles: { active: 'Active', standby: 'Standby', electing: 'Electing', isolated: 'Isolated' },
+    },
     palette: {
       title: 'Commands',
       placeholder: 'Search for clusters, pages and actions',

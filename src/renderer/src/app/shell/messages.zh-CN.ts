@@ -102,7 +102,13 @@ export default {
       atLive: '实时，{time}',
       atPast: '{time}，{age}前',
     },
-    status: { clusters: '{n} 个集群', database: '历史 {size}', noHistory: '无历史记录' },
+    status: {
+      clusters: '{n} 个集群',
+      database: '历史 {size}',
+      noHistory: '无历史记录',
+      server: '服务器：{role}',
+      roles: { active: '主用', standby: '备用', electing: '选举中', isolated: '已隔离' },
+    },
     palette: {
       title: '命令',
       placeholder: '搜索集群、页面和操作',

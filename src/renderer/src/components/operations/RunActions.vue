@@ -2,13 +2,22 @@
 /** The buttons that cancel, continue, undo or abandon a run. The slot holds further ones. */
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { HA_CONDITION } from '../../../../contract/ha'
 import type { Refusal } from '../../../../contract/operations'
 import { isRunning, needsDecision, type Run } from '../../../../contract/plans'
-import { useAccess, useConnection, useConsole, useFailureFormatter, useOperations, useRequest } from '../../composables'
+import {
+  useAccess,
+  useConnection,
+  useConsole,
+  useFailureFormatter,
+  useOperations,
+  useRequest,
+  useSystem,
+} from '../../composables'
 import type { RunAction } from '../../composables/operations/operations'
 import { isPastPointOfNoReturn } from '../../composables/operations/runs'
 import { PREFLIGHT } from '../../composables/operations/usePlanning'
-import { Button, ConfirmDialog, FailureNotice } from '../../ui'
+import { Button, Checkbox, ConfirmDialog, FailureNotice } from '../../ui'
 import ExplanationNotice from './ExplanationNotice.vue'
 
 const props = defineProps<{ run: Run; suggested?: RunAction }>()
@@ -22,12 +31,21 @@ const refusal = shallowRef<Refusal | null>(null)
 const pending = ref<RunAction | null>(null)
 const isAbandoning = ref(false)
 const isCancelled = ref(false)
+const system = useSystem()
+const isWaived = ref(false)
+const needsWaiver = computed(
+  () =>
+    props.run.canContinue &&
+    system.status?.ha?.role === 'isolated' &&
+    props.run.plan.conditions.some(({ code }) => code === HA_CONDITION),
+)
 
 const { run: act, failure } = useRequest(async (_signal, action: RunAction) => {
   const store = operations.expectRuns()
   pending.value = action
   refusal.value = null
-  const result = await client.call(`operations.${action}`, { id: props.run.plan.id }, PREFLIGHT)
+  const input = { id: props.run.plan.id, ...(needsWaiver.value && isWaived.value && { waive: [HA_CONDITION] }) }
+  const result = await client.call(`operations.${action}`, input, PREFLIGHT)
   pending.value = null
   isAbandoning.value = false
   isCancelled.value = action === 'cancel' && result.ok && 'run' in result.value
@@ -69,6 +87,7 @@ const note = computed(() => {
   <div class="actions">
     <ExplanationNotice v-if="refusal" class="whole" :explanation="refusal" />
     <FailureNotice v-if="failure" class="whole" :words="formatFailure(failure)" />
+    <Checkbox v-if="needsWaiver" v-model="isWaived" class="whole" :label="t('operate.run.waiveElection')" />
     <!-- At the far end, so that a double click on Apply or Continue cannot cancel the run. -->
     <template v-if="run.canCancel">
       <Button v-if="isRunning(run)" v-bind="buttonOf('cancel')" @press="act('cancel')">{{

@@ -126,6 +126,7 @@ export default {
       reason: 'reason: {reason}',
       plan: 'Impact and conditions as planned',
       checking: 'Checking the steps against the members…',
+      waiveElection: 'This server is isolated. I have made sure that no other server runs this operation.',
       goesOn: 'The operation goes on if you leave this view.',
       stale: 'The connection to the console was lost. These are the steps as last seen.',
       cancel: 'Cancel and roll back',

@@ -125,6 +125,7 @@ export default {
       reason: '原因：{reason}',
       plan: '计划时的影响与前提条件',
       checking: '正在向各成员核实步骤…',
+      waiveElection: '此服务器已隔离。我已确认没有其他服务器在执行此操作。',
       goesOn: '离开此视图后，操作仍会继续。',
       stale: '与控制台的连接已断开。以下是最后看到的步骤状态。',
       cancel: '取消并回滚',

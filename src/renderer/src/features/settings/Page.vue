@@ -8,6 +8,7 @@ import BrowserPermission from '../../components/incidents/BrowserPermission.vue'
 import DeclaredNote from '../../components/config/DeclaredNote.vue'
 import { CopyButton, AgeText, Field, LoadingState, NumberInput, Panel, Segmented, Select, Switch } from '../../ui'
 import ConfigPanel from './ConfigPanel.vue'
+import HaPanel from './HaPanel.vue'
 import MetricsPanel from './MetricsPanel.vue'
 import Receivers from './Receivers.vue'
 import Tokens from './Tokens.vue'
@@ -66,6 +67,7 @@ watchPostEffect(() => {
         <dd>{{ access.identity.clusters?.join(', ') ?? t('access.allClusters') }}</dd>
       </dl>
     </Panel>
+    <HaPanel v-if="status?.ha" :status="status.ha" />
     <Panel :heading="t('settings.appearance')">
       <div class="fields">
         <div class="line">

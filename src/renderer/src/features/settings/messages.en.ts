@@ -33,6 +33,19 @@ export default {
       hint: 'A file on this computer: the binary or its archive. If empty, Node.js is downloaded when a host needs it.',
       rule: 'Enter the absolute path of the file.',
     },
+    ha: {
+      title: 'High availability',
+      self: 'This server',
+      noPeers: 'No other server is running.',
+      peersUnknown: 'The other servers are unknown.',
+      meanings: {
+        active: 'This server sends the notifications and runs the operations.',
+        standby: 'This server observes. Another one sends the notifications and runs the operations.',
+        electing: 'This server does not know yet which one is active.',
+        isolated:
+          'This server cannot take part in the election. It sends notifications, and an operation needs a waiver.',
+      },
+    },
     about: 'About',
     version: 'Version',
     data: 'Data directory',

@@ -1,0 +1,92 @@
+/** Plans and journals as other servers publish them. They are input, so they are validated before use. */
+import * as v from 'valibot'
+import { codeSchema, planId, RUN_STATES, STEP_STATUSES, verbInputSchema } from '../../../contract/plans'
+
+const DATE_MS_MAX = 8.64e15
+
+const translations = v.object({ en: v.string(), 'zh-CN': v.string() })
+const explanation = v.object({ message: translations, advice: v.exactOptional(translations) })
+const dateMs = v.pipe(v.number(), v.minValue(0), v.maxValue(DATE_MS_MAX))
+const index = v.pipe(v.number(), v.safeInteger(), v.minValue(0))
+const count = v.nullable(v.number())
+const flag = v.exactOptional(v.literal(true))
+
+const planSchema = v.object({
+  id: planId,
+  clusterId: v.string(),
+  clusterName: v.string(),
+  verb: codeSchema,
+  title: translations,
+  input: verbInputSchema,
+  members: v.record(v.string(), v.string()),
+  author: v.string(),
+  createdAtMs: dateMs,
+  expiresAtMs: dateMs,
+  summary: translations,
+  candidate: v.nullable(v.object({ memberId: v.string(), why: v.nullable(translations) })),
+  risk: v.picklist(['none', 'pauses-writes', 'can-lose-data']),
+  tolerates: v.object({ now: count, during: count, after: count }),
+  pause: v.nullable(v.object({ expectedMs: v.number(), budgetMs: v.number() })),
+  loss: v.nullable(translations),
+  undo: translations,
+  conditions: v.array(
+    v.object({
+      code: v.string(),
+      text: translations,
+      command: v.exactOptional(v.string()),
+      status: v.picklist(['met', 'not-met', 'unknown']),
+      reason: v.nullable(explanation),
+      canWaive: v.boolean(),
+      isWaived: v.boolean(),
+    }),
+  ),
+  warnings: v.array(translations),
+  steps: v.array(
+    v.object({
+      id: v.string(),
+      memberId: v.nullable(v.string()),
+      title: translations,
+      command: v.string(),
+      host: v.exactOptional(v.string()),
+      pausesWrites: flag,
+      resumesWrites: flag,
+      isPointOfNoReturn: flag,
+    }),
+  ),
+  canApply: v.boolean(),
+  needsConfirmation: v.boolean(),
+  needsApproval: flag,
+})
+
+/** The rest of a basis is checked by its use: it must yield the plan's steps again. */
+const basisSchema = v.object({
+  snapshot: v.looseObject({
+    moment: v.looseObject({
+      expected: v.array(v.looseObject({ id: v.string(), name: v.string() })),
+      observations: v.array(v.looseObject({ nodeId: v.string(), groups: v.array(v.looseObject({})) })),
+    }),
+    services: v.record(v.string(), v.unknown()),
+  }),
+  request: v.strictObject({ ...verbInputSchema.entries, waive: v.array(codeSchema) }),
+  facts: v.optional(v.unknown()),
+})
+
+export const sharedPlanSchema = v.object({
+  cluster: v.string(),
+  header: v.object({ version: v.literal(1), plan: planSchema, safePoints: v.array(index) }),
+  basis: v.nullable(basisSchema),
+})
+
+const record = <Type extends string, Entries extends v.ObjectEntries>(type: Type, entries: Entries) =>
+  v.looseObject({ type: v.literal(type), atMs: dateMs, ...entries })
+
+export const sharedRecordsSchema = v.array(
+  v.variant('type', [
+    record('applied', { operator: v.string(), reason: v.nullable(v.string()) }),
+    record('state', { state: v.picklist(RUN_STATES), failure: v.nullable(explanation) }),
+    record('step', { index, status: v.picklist([...STEP_STATUSES, 'rejected']) }),
+    record('remembered', { key: v.string(), value: v.string() }),
+    record('reported', { result: translations }),
+    record('unfenced', {}),
+  ]),
+)
