@@ -258,6 +258,21 @@ export const LAYERS = [
   row('src/main/console/prometheus', ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines'], true, [
     'valibot',
   ]),
+  // A client of other consoles.
+  row(
+    'src/main/console/sites',
+    [
+      'src/contract',
+      'src/core',
+      'src/wire',
+      'src/main/remote',
+      'src/main/ssh',
+      'src/main/console/messages',
+      'src/main/console/stored-secret',
+    ],
+    true,
+    ['valibot'],
+  ),
   // How a host is reached: configuration, known keys, connections. The console and the command line use it.
   row('src/main/ssh', ['src/contract', 'src/core', 'src/main/text-file'], true, ['ssh2', 'valibot']),
   row(

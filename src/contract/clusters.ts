@@ -29,6 +29,8 @@ export interface ClusterInfo {
   readonly paused: boolean
   /** The configuration file declares it, so its settings can be changed only there. */
   readonly isDeclared?: true
+  /** The name of the site that observes it. Absent for the console's own clusters. */
+  readonly site?: string
 }
 
 /** A cluster as the console sees it: the members' observations, their derivation, and the thresholds used. */

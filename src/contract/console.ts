@@ -26,11 +26,15 @@ import { shardsContract } from './shards'
 import { theoryContract } from './theory'
 import { transactionsContract } from './transactions'
 import { silencesContract } from './silences'
+import { sitesContract } from './sites'
+import { summariesContract } from './summaries'
 import { systemContract } from './system'
 
 export const consoleContract = {
   ...clustersContract,
   ...groupsContract,
+  ...summariesContract,
+  ...sitesContract,
   ...conflictsContract,
   ...operationsContract,
   ...approvalsContract,

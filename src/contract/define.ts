@@ -16,6 +16,7 @@ export type CommonErrorCode =
   | 'forbidden'
   | 'read-only'
   | 'approval-needed'
+  | 'site-not-connected'
   | 'declared'
 
 /**

@@ -3,7 +3,14 @@ import * as v from 'valibot'
 import type { OptionDescription, OptionValue } from '../core/machine'
 import { OPTIONS, type ProtocolOptions } from '../core/protocols'
 
-export const clusterId = v.pipe(v.string(), v.regex(/^[a-z0-9][a-z0-9-]{0,63}$/))
+/** The pattern of a site's name. Ids from a site start with it and a tilde. */
+export const SITE_NAME = String.raw`[A-Za-z0-9][\w.-]{0,31}`
+const OWN_CLUSTER_ID = '[a-z0-9][a-z0-9-]{0,63}'
+/** `ID`, `SITE~ID`, or `SITE~` for all clusters of a site. */
+export const clusterId = v.pipe(
+  v.string(),
+  v.regex(new RegExp(`^(${OWN_CLUSTER_ID}|${SITE_NAME}~(${OWN_CLUSTER_ID})?)$`)),
+)
 export const nodeId = v.pipe(v.string(), v.minLength(1), v.maxLength(64))
 /** The id of a node in a managed cluster. */
 export const managedNodeId = v.pipe(v.string(), v.regex(/^n[1-9]\d{0,3}$/))

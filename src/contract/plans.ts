@@ -1,7 +1,7 @@
 /** Operations as the window and the command line see them: the verbs of a cluster, a plan, and the run of a plan. */
 import * as v from 'valibot'
 import type { Translations } from './engines'
-import { groupId, nodeId } from './fields'
+import { groupId, nodeId, SITE_NAME } from './fields'
 
 /** A plan runs once, and only this long after it was made. */
 export const PLAN_LIFETIME_MS = 15 * 60_000
@@ -9,7 +9,7 @@ export const PLAN_LIFETIME_MS = 15 * 60_000
 const line = (charactersMax: number) => v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(charactersMax))
 /** The id of a verb or a condition. */
 export const codeSchema = v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]{0,63}$/))
-export const planId = v.pipe(v.string(), v.regex(/^[0-9a-f]{8}$/))
+export const planId = v.pipe(v.string(), v.regex(new RegExp(`^(${SITE_NAME}~)?[0-9a-f]{8}$`)))
 
 /** The arguments of all verbs. Each verb takes some of them. */
 export const verbInputSchema = v.strictObject({

@@ -35,6 +35,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       alerts: async () => (await import('./alerts/list-commands')).alertsCommand(dataDirectory, finish),
       incidents: async () => (await import('./alerts/list-commands')).incidentsCommand(dataDirectory, finish),
       events: async () => (await import('./alerts/list-commands')).eventsCommand(dataDirectory, finish),
+      site: async () => (await import('./site-command')).siteCommand(dataDirectory, finish),
       serve: async () => (await import('./serve-command')).serveCommand(options, finish),
     },
     'Operate:': {

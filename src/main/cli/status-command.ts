@@ -4,6 +4,7 @@ import path from 'node:path'
 import { Command } from 'commander'
 import type { ClusterStatus, Section, StatusReport } from '../../contract/clusters'
 import type { HaStatus } from '../../contract/ha'
+import { fullNameOf } from '../../contract/sites'
 import { ok, type Result } from '../../core/base'
 import type { ConsoleClient } from '../../wire/client'
 import { publicClusterStatus } from '../public-json/status'
@@ -17,7 +18,7 @@ import { connectToRunning, isDataMissing, isRemote } from './running-console'
 /** Longer than a console waits for its first polls. A suspended console accepts the connection but never responds. */
 const RESPONSE_TIMEOUT_MS = 12_000
 /** A data directory with none of these has no clusters. */
-const CLUSTER_RECORDS = ['clusters.json', 'engines.json', 'sandboxes']
+const CLUSTER_RECORDS = ['clusters.json', 'engines.json', 'sandboxes', 'sites.json']
 
 const LABELS: Readonly<Record<Section, string>> = {
   'needs-you': 'needs attention',
@@ -85,7 +86,7 @@ interface Listing {
 const STATUS: Listing = {
   headings: ['CLUSTER', 'ENGINE', 'STATUS', 'SUMMARY'],
   rowOf: ({ cluster, section, hasOpenIncident, summary }) => [
-    cluster.name,
+    fullNameOf(cluster),
     cluster.engine,
     LABELS[section],
     `${summary.sentence}${hasOpenIncident && summary.state === 'quorate' ? ' An incident is open.' : ''}`,
@@ -95,11 +96,11 @@ const STATUS: Listing = {
 
 const LIST: Listing = {
   headings: ['CLUSTER', 'ID', 'ENGINE', 'KIND', 'STATUS'],
-  rowOf: ({ cluster: { name, id, engine, isManaged }, section }) => [
-    name,
-    id,
-    engine,
-    isManaged ? 'managed' : 'attached',
+  rowOf: ({ cluster, section }) => [
+    fullNameOf(cluster),
+    cluster.id,
+    cluster.engine,
+    cluster.isManaged ? 'managed' : 'attached',
     LABELS[section],
   ],
   exitCodeOf: () => EXIT.ok,
@@ -119,11 +120,11 @@ async function listClusters(listing: Listing, dataDirectory: string, name?: stri
     name === undefined
       ? null
       : findCluster(
-          all.map(({ cluster }) => cluster),
+          all.map(({ cluster }) => ({ ...cluster, name: fullNameOf(cluster) })),
           name,
         )
   if (named?.ok === false) return failed(named.error)
-  const clusters = all.filter(({ cluster }) => named === null || cluster === named.value)
+  const clusters = all.filter(({ cluster }) => named === null || cluster.id === named.value.id)
   const text = clusters.length === 0 ? NO_CLUSTERS : formatColumns([listing.headings, ...clusters.map(listing.rowOf)])
   const ha = listing === STATUS ? report.value.ha : undefined
   const warning = isDataMissing(dataDirectory)
@@ -153,7 +154,7 @@ export const listCommand = (defaultDirectory: string, finish: Finish): Command =
 export const statusCommand = (defaultDirectory: string, finish: Finish): Command =>
   new Command('status')
     .description('list every cluster with its summary, worst first')
-    .argument('[cluster]', 'name or id (default: all clusters)')
+    .argument('[cluster]', 'name, SITE/NAME or id (default: all clusters)')
     .addOption(jsonOption())
     .addOption(dataOption(defaultDirectory))
     .action(async (name: string | undefined, { data }: { data: string }, command: Command) =>

@@ -56,6 +56,8 @@ import { openConnectionPool, removeStaleTunnels, Tunnels } from '../ssh'
 import { openSavedSecrets } from './hosts/saved-secrets'
 import { createPromptBroker, type PromptBroker } from './hosts/prompts'
 import { createRegistry, declaredSchema, detachedSchema, registrySchema, type Registry } from './registry'
+import { ownsSites, siteDialer, Sites, storedSitesSchema, withSites, WITHOUT_SITES } from './sites'
+import { summaryHandlers } from './clusters/summaries'
 import { ManagedClusters } from './managed'
 import {
   createManagedCluster,
@@ -163,6 +165,9 @@ export class ConsoleService {
   private readonly tokens: Tokens
   private readonly prometheus: Prometheus
   private readonly usedHosts: UsedHosts
+  private readonly sites: Sites
+  /** The handlers for the user that runs the console, which reach its sites too. */
+  private readonly handlersWithSites: Handlers<ConsoleContract>
   private readonly sleep: SleepDetector
   private readonly roaming: Roaming
   /** The last published state of each managed cluster. */
@@ -174,8 +179,11 @@ export class ConsoleService {
   private readonly badge = new BadgePublisher(
     () =>
       badgeOf(
-        this.recorder.health.open(),
-        this.registry.list().flatMap(({ id, paused }) => (paused ? [] : [this.live.lastPublished(id)])),
+        [...this.recorder.health.open(), ...this.sites.alerts()],
+        [
+          ...this.registry.list().flatMap(({ id, paused }) => (paused ? [] : [this.live.lastPublished(id)])),
+          ...this.sites.statuses(),
+        ],
       ),
     (badge) => this.options.onBadge?.(badge),
   )
@@ -214,6 +222,13 @@ export class ConsoleService {
       options.onTheme?.(settings.theme)
       void this.updates?.applySettings(settings)
       this.metrics.applySettings(settings.metrics)
+    })
+    this.sites = new Sites({
+      ...options,
+      stored: this.document('sites.json', storedSitesSchema, []),
+      dial: siteDialer(options.version, this.tunnels),
+      notify: (...args) => this.recorder.notify(...args),
+      onStatus: () => this.badge.refresh(),
     })
     const list = this.document('clusters.json', registrySchema, { version: 2, clusters: [] })
     this.isFirstStart = list.isNew
@@ -340,6 +355,7 @@ export class ConsoleService {
     })
     this.roaming = watchNetworkChanges(this.hosts, this.usedHosts)
     this.handlers = refusingDeclared(this.createHandlers(), this.registry.get, options.config?.file)
+    this.handlersWithSites = withSites(this.sites, this.handlers)
     this.reloadConfig = createReloader({
       log,
       file: options.config?.file,
@@ -372,6 +388,7 @@ export class ConsoleService {
     // Other commands must not join a console that saves nothing.
     if (!this.directory.isReadOnly) await runInBackground(this.options.log, 'commands', () => this.listenForCommands())
     removeStaleTunnels()
+    if (!runsForCommand(this.options.mode)) this.sites.start()
     if (!runsForCommand(this.options.mode))
       void runInBackground(this.options.log, 'the interrupted operations', () => this.warnOfInterruptedOperations())
     // Clusters on remote hosts are always resumed, because they never stopped running.
@@ -449,7 +466,8 @@ export class ConsoleService {
       this.channels.delete(channel)
       caller.signal?.removeEventListener('abort', close)
     })
-    serveChannel(channel, consoleContract, this.handlers, { log: this.options.log, caller, guard: this.guard })
+    const handlers = ownsSites(caller) ? this.handlersWithSites : this.handlers
+    serveChannel(channel, consoleContract, handlers, { log: this.options.log, caller, guard: this.guard })
   }
 
   /** Stops every process that it started and closes the database, within five seconds. Idempotent. */
@@ -467,6 +485,7 @@ export class ConsoleService {
     for (const part of [
       this.sleep,
       this.roaming,
+      this.sites,
       this.live,
       this.canaries,
       this.engines,
@@ -723,6 +742,7 @@ export class ConsoleService {
   private onSleepGap(fromMs: number, toMs: number): void {
     this.live.resetBaseline()
     void this.roaming.reconnect()
+    this.sites.wake()
     if (toMs - fromMs < GAP_EVENT_MIN_MS) return
     this.activeRecorder?.event(
       consoleEvent('console-gap', 'event.console-gap', { atMs: toMs, clusterId: null }, { forMs: toMs - fromMs }),
@@ -792,6 +812,8 @@ export class ConsoleService {
         startedAtMs: this.startedAtMs,
         isLive: !runsForCommand(this.options.mode),
       }),
+      ...summaryHandlers({ registry, live, recorder, nowMs: this.options.nowMs }),
+      ...WITHOUT_SITES,
       ...groupHandlers({ registry, live, past: recorder.past }),
       ...managedClusterHandlers(this.managedOptions()),
       ...shardHandlers(this.managedOptions()),

@@ -5,14 +5,16 @@ import type { Badge } from '../options'
 
 const WORST_FIRST = ['no-quorum', 'unknown', 'at-risk', 'quorate'] as const
 
-const stateOf = (derivation: ClusterDerivation | null) =>
+type BadgeStatus = Pick<ClusterDerivation, 'clusterId' | 'need' | 'state' | 'writes' | 'isReadOnly'>
+
+const stateOf = (derivation: BadgeStatus | null) =>
   derivation === null ? 'unknown' : hasOutage(derivation) ? 'no-quorum' : derivation.state
 
 /**
  * Computes the tray badge for all clusters. A deliberately stopped cluster is ignored. A cluster that is starting
  * counts as unknown, as does any cluster while the console lags behind.
  */
-export function badgeOf(alerts: readonly AlertState[], clusters: readonly (ClusterDerivation | null)[]): Badge {
+export function badgeOf(alerts: readonly AlertState[], clusters: readonly (BadgeStatus | null)[]): Badge {
   const alerting = new Set(alerts.filter(isFiringUnsilenced).map(({ clusterId }) => clusterId))
   const firing = clusters.filter((each) => each?.need === 'needs-you' && alerting.has(each.clusterId)).length
   const states = clusters.map(stateOf)

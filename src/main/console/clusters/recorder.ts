@@ -419,11 +419,12 @@ export class Recorder {
     })
   }
 
-  private notify({ id, clusterId, untilMs }: Incident, messages: readonly LocalizedMessage[]): void {
+  /** Notifies the desktop and the browsers. `name` is given for a cluster of a site. */
+  notify({ id, clusterId, untilMs }: Incident, messages: readonly LocalizedMessage[], name?: string): void {
     const { settings, cluster, options } = this.dependencies
     if (!settings().notifications) return
     const notification = {
-      title: oneLine(cluster(clusterId)?.name ?? clusterId),
+      title: oneLine(name ?? cluster(clusterId)?.name ?? clusterId),
       body: escapeControls(notificationText(messages, settings().language, options.locale)),
       clusterId,
       incidentId: id,

@@ -56,7 +56,7 @@ async function waitForFirstPolls({ registry, live, nowMs, startedAtMs }: StatusS
     await sleep(RECHECK_MS)
 }
 
-function derivedStatus(cluster: ClusterInfo, view: ClusterView, atMs: number): Status {
+export function derivedStatus(cluster: ClusterInfo, view: ClusterView, atMs: number): Status {
   if (isStoppedOnPurpose(cluster, view)) {
     const sentence = { key: 'state.stopped', parameters: { voters: view.derivation.margin.voters } }
     return { state: 'stopped', need: 'well', writes: 'refused', sentence }

@@ -35,6 +35,7 @@ export const DOCUMENTS = [
   'receivers.json',
   'settings.json',
   'silences.json',
+  'sites.json',
   'ssh-secrets.json',
   'tokens.json',
 ] as const

@@ -15,6 +15,7 @@ const WITHOUT_OWN_MESSAGE = [
   'notices',
   'operation-settings',
   'outboxes',
+  'sites',
   'ssh-secrets',
 ]
 

@@ -17,6 +17,7 @@ const COMMON: Readonly<Record<CommonErrorCode, true>> = {
   forbidden: true,
   'approval-needed': true,
   'read-only': true,
+  'site-not-connected': true,
   declared: true,
 }
 const AGENT: Readonly<Record<AgentFailureCode, true>> = {

@@ -10,6 +10,7 @@ import {
   useClusters,
   useDerivation,
   useRanking,
+  useSites,
   useHistorySubscription,
   useOperations,
   useTime,
@@ -22,6 +23,8 @@ import PageLinks from '../../components/navigation/PageLinks.vue'
 import OperateMenu from '../../components/operations/OperateMenu.vue'
 import UrgencyMark from '../../components/ranking/UrgencyMark.vue'
 import StateSummary from '../../components/ranking/StateSummary.vue'
+import SiteBadge from '../../components/sites/SiteBadge.vue'
+import SiteNotice from '../../components/sites/SiteNotice.vue'
 import { Badge, Button, EmptyState, Spinner, StaleBadge } from '../../ui'
 import { CLUSTER_PAGES } from '../pages'
 import ClusterLinks from './ClusterLinks.vue'
@@ -39,6 +42,11 @@ const time = useTime()
 const ranking = useRanking()
 useHistorySubscription(() => props.clusterId, 'page')
 const cluster = computed(() => clusters.byId(props.clusterId))
+const sites = useSites()
+const site = computed(() => sites.of(props.clusterId))
+/** The pages of a site load their data again after each reconnection. */
+const connections = computed(() => sites.connectionsOf(props.clusterId))
+const isCutOff = computed(() => site.value !== null && site.value.state !== 'connected')
 const protocol = computed(() => PROTOCOL_NAMES.find((name) => PROTOCOLS[name].title === cluster.value?.engine))
 const status = computed(() => ranking.statusOf(props.clusterId))
 const { moment } = useClusterMoment(() => props.clusterId)
@@ -60,7 +68,7 @@ const lastSeenAtMs = computed(() =>
 const stale = computed(
   () =>
     lastSeenAtMs.value > 0 &&
-    time.atMs - lastSeenAtMs.value > STALE_AFTER_MS &&
+    time.atMs + (site.value?.server?.clockAheadMs ?? 0) - lastSeenAtMs.value > STALE_AFTER_MS &&
     status.value?.state !== 'stopped' &&
     status.value?.state !== 'behind',
 )
@@ -82,10 +90,11 @@ const group = computed({
   <EmptyState v-if="!cluster" :title="t('shell.header.notFound')" :text="t('shell.header.notFoundHint')">
     <Button variant="primary" @press="router.push('/')">{{ t('shell.header.toOverview') }}</Button>
   </EmptyState>
-  <div v-else class="frame">
+  <div v-else :key="connections" class="frame">
     <header class="head" :class="{ critical: cluster.critical }">
       <div class="title">
         <h1>{{ cluster.name }}</h1>
+        <SiteBadge v-if="site" :site="site" />
         <span class="faint">{{ protocol ? t(`simulator.protocols.${protocol}`) : cluster.engine }}</span>
         <span v-if="derivation?.shards" class="faint">{{
           t('shards.shape', { nodes: derivation.topology.nodes.length }, derivation.shards.groups.length)
@@ -128,8 +137,11 @@ const group = computed({
       :label="t('navigation.views', { tab: tab.text })"
       :links="tab.views"
     />
+    <SiteNotice v-if="site && isCutOff" :site="site" />
     <div class="content">
+      <EmptyState v-if="isCutOff && !moment" :title="t('sites.noDetails')" :text="t('sites.goesOn')" />
       <GroupScope
+        v-else
         v-slot="{ groupId }"
         v-model="group"
         :cluster-id="clusterId"

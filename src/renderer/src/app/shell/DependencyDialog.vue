@@ -22,7 +22,9 @@ void read().then(() => {
 const suggested = computed(() => clusters.byId(found.value?.suggested ?? ''))
 const options = computed(() => [
   { value: '', text: t('depends.none') },
-  ...(clusters.list ?? []).flatMap(({ id, name }) => (id === clusterId ? [] : [{ value: id, text: name }])),
+  ...(clusters.list ?? []).flatMap(({ id, name, site }) =>
+    id === clusterId || site !== props.cluster.site ? [] : [{ value: id, text: name }],
+  ),
 ])
 
 const { run, busy, failure } = useRequest(() =>

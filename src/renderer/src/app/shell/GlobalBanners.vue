@@ -6,6 +6,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { History } from 'lucide-vue-next'
+import { fullNameOf } from '../../../../contract/sites'
 import { needsDecision } from '../../../../contract/plans'
 import type { SystemNotice } from '../../../../contract/system'
 import {
@@ -54,9 +55,9 @@ const viewing = computed(() =>
 const clusters = useClusters()
 const operations = useOperations()
 const unfinished = computed(() =>
-  (clusters.list ?? []).flatMap(({ id, name }) => {
-    const [run] = operations.of(id)
-    return run && needsDecision(run) ? [{ name, run }] : []
+  (clusters.list ?? []).flatMap((cluster) => {
+    const [run] = operations.of(cluster.id)
+    return run && needsDecision(run) ? [{ name: fullNameOf(cluster), run }] : []
   }),
 )
 /** An interrupted run has its own banner, with buttons. */

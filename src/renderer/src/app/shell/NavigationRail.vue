@@ -63,7 +63,7 @@ function moveBy(clusterId: string, by: 1 | -1): void {
     void (by < 0 ? clusters.move(clusterId, neighbour) : clusters.move(neighbour, clusterId))
 }
 const isAt = (...names: readonly string[]): boolean => names.includes(String(route.name))
-const add = (id: string): void => void router.push({ name: id })
+const add = (id: string): void => void router.push(id === 'site' ? '/settings/sites' : { name: id })
 </script>
 
 <template>
@@ -115,6 +115,7 @@ const add = (id: string): void => void router.push({ name: id })
         { id: 'attach', text: t('shell.rail.attach') },
         { id: 'welcome', text: t('shell.rail.startLocal') },
         { id: 'adopt', text: t('hosts.takeUp.title') },
+        ...(access.identity?.isSignedIn ? [] : [{ id: 'site', text: t('sites.connect') }]),
       ]"
       @choose="add"
     >

@@ -2,6 +2,7 @@
 /** One cluster in the rail. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { fullNameOf } from '../../../../contract/sites'
 import { useIncidents, useRanking, useMessageFormatter, useHistorySubscription } from '../../composables'
 import type { RankedCluster } from '../../composables/ranking/model'
 import UrgencyMark from '../../components/ranking/UrgencyMark.vue'
@@ -30,7 +31,7 @@ const statusText = computed(() =>
 )
 const label = computed(() =>
   [
-    `${cluster.value.name}: ${statusText.value}`,
+    `${fullNameOf(cluster.value)}: ${statusText.value}`,
     ...(open.value > 0 ? [t('overview.open', { n: open.value }, open.value)] : []),
   ].join(', '),
 )
@@ -60,11 +61,11 @@ const label = computed(() =>
       </span>
       <span v-if="rail.isExpanded" class="names"
         ><span class="rail-name">{{ cluster.name }}</span><span class="visually-hidden">: </span
-        ><small>{{ statusText }}</small
+        ><small>{{ cluster.site ? `${cluster.site} · ${statusText}` : statusText }}</small
         ><span v-if="open > 0" class="visually-hidden">, {{ t('overview.open', { n: open }, open) }}</span></span
       >
     </RouterLink>
-    <template #content> <strong>{{ cluster.name }}</strong><br />{{ summary }} </template>
+    <template #content> <strong>{{ fullNameOf(cluster) }}</strong><br />{{ summary }} </template>
   </Tooltip>
 </template>
 

@@ -5,6 +5,7 @@
 import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
+import { fullNameOf } from '../../../../contract/sites'
 import { useAccess, useClusters, useConnection, useRanking, useMessageFormatter } from '../../composables'
 import { useScenarioCommands } from '../../features/theory/commands'
 import NoAccess from '../../components/access/NoAccess.vue'
@@ -40,7 +41,7 @@ const clusterId = computed(() => String(route.params['clusterId'] ?? ''))
 const title = computed(() => {
   const cluster = clusters.byId(clusterId.value)
   const status = cluster && ranking.statusOf(cluster.id)
-  if (cluster) return [cluster.name, status && formatMessage(status.sentence)].filter(Boolean).join(': ')
+  if (cluster) return [fullNameOf(cluster), status && formatMessage(status.sentence)].filter(Boolean).join(': ')
   return t(route.meta.title ?? 'shell.rail.overview')
 })
 watch(title, (next) => (document.title = `${next} · ${t('shell.product')}`), { immediate: true })

@@ -1,6 +1,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
+import { fullNameOf } from '../../../../contract/sites'
 import {
   useAccess,
   TIME_LIMITS,
@@ -113,7 +114,7 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
       ),
       ...list.value.map((cluster, at) => ({
         id: `cluster.${cluster.id}`,
-        text: cluster.name,
+        text: fullNameOf(cluster),
         group: goTo,
         words: cluster.engine,
         ...(at < NUMBERED_MAX ? { keys: `Mod+${at + 1}` } : {}),
@@ -132,6 +133,13 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
             },
           ]
         : []),
+      {
+        id: 'go.sites',
+        text: t('sites.title'),
+        group: t('shell.rail.settings'),
+        words: t('sites.connect'),
+        run: () => void router.push('/settings/sites'),
+      },
       {
         id: 'go.guide',
         text: t('navigation.guide'),

@@ -32,7 +32,7 @@ const spans = computed(() =>
     .slice(-SPANS_MAX)
     .map((span) => ({
       ...span,
-      text: `${props.namesCluster ? `${clusters.byId(span.incident.clusterId)?.name}: ` : ''}${incidentText.line(span.incident)}`,
+      text: `${props.namesCluster ? `${clusters.nameOf(span.incident.clusterId)}: ` : ''}${incidentText.line(span.incident)}`,
     })),
 )
 const focusSibling = (event: Event, to: 'previousElementSibling' | 'nextElementSibling'): void =>

@@ -1,6 +1,7 @@
 import { defineStore } from 'pinia'
 import { shallowRef } from 'vue'
 import type { NewSilence, Silence } from '../../../../contract/silences'
+import { siteOf } from '../../../../contract/sites'
 import { useConsole } from '../connection/console'
 import { useStream } from '../connection/useStream'
 
@@ -10,9 +11,11 @@ export const useSilences = defineStore('silences', () => {
   /** Null until first received. */
   const all = shallowRef<readonly Silence[] | null>(null)
   useStream('silences.watch', {}, (silences) => (all.value = silences))
-  /** Returns the silences of a cluster, including those that apply to all clusters. */
+  /** Returns the silences of a cluster, including those that apply to all clusters of its site. */
   const of = (clusterId: string): readonly Silence[] =>
-    (all.value ?? []).filter((each) => (each.clusterId ?? clusterId) === clusterId)
+    (all.value ?? []).filter(
+      (each) => (each.clusterId ?? clusterId) === clusterId && siteOf(each.id) === siteOf(clusterId),
+    )
   return {
     all,
     of,

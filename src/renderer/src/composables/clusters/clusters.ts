@@ -1,6 +1,7 @@
 import { defineStore } from 'pinia'
 import { shallowRef } from 'vue'
 import type { ClusterInfo } from '../../../../contract/clusters'
+import { fullNameOf } from '../../../../contract/sites'
 import { useConsole } from '../connection/console'
 import { useStream } from '../connection/useStream'
 
@@ -13,17 +14,30 @@ export const useClusters = defineStore('clusters', () => {
   const byId = (clusterId: string): ClusterInfo | null =>
     list.value?.find((cluster) => cluster.id === clusterId) ?? null
   const isDeclared = (clusterId: string): boolean => byId(clusterId)?.isDeclared === true
+  /** With its site, if it has one. */
+  function nameOf(clusterId: string): string {
+    const cluster = byId(clusterId)
+    return cluster === null ? clusterId : fullNameOf(cluster)
+  }
   /**
-   * Moves a cluster before another, or to the end. Declared ones keep the file's order. Updates the list
-   * optimistically.
+   * Moves a cluster before another, or to the end. Declared ones keep the file's order, and a site's its own. Updates
+   * the list optimistically.
    */
   async function move(clusterId: string, beforeId: string | null): Promise<void> {
     const moved = byId(clusterId)
-    if (!list.value || !moved || isDeclared(clusterId) || isDeclared(beforeId ?? '') || clusterId === beforeId) return
+    if (
+      !list.value ||
+      !moved ||
+      moved.site ||
+      isDeclared(clusterId) ||
+      isDeclared(beforeId ?? '') ||
+      clusterId === beforeId
+    )
+      return
     const others = list.value.filter((cluster) => cluster.id !== clusterId)
     const at = beforeId === null ? others.length : others.findIndex((cluster) => cluster.id === beforeId)
     list.value = others.toSpliced(at < 0 ? others.length : at, 0, moved)
     await client.call('clusters.order', { clusterIds: list.value.map((cluster) => cluster.id) })
   }
-  return { list, byId, isDeclared, move }
+  return { list, byId, isDeclared, nameOf, move }
 })

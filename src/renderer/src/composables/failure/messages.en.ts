@@ -17,6 +17,7 @@ export default {
       text: 'This change needs the approval of somebody else.',
       hint: "They approve it in the cluster's Operations tab. Then repeat it.",
     },
+    'site-not-connected': { text: 'The site of this cluster is not connected.', hint: 'See its state under Settings.' },
     'not-approved': {
       text: 'The host commands were not approved.',
       hint: 'Allow them in the system dialog, or set them in a terminal with quorate cluster service.',

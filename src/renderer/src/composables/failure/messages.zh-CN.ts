@@ -13,6 +13,7 @@ export default {
     },
     forbidden: { text: '你没有执行此操作所需的权限。', hint: '请联系此控制台的管理员。' },
     'approval-needed': { text: '此变更需要他人批准。', hint: '请对方在集群的“操作”页中批准，然后重试。' },
+    'site-not-connected': { text: '此集群所在的站点未连接。', hint: '请在设置中查看其状态。' },
     'not-approved': {
       text: '主机命令未获批准。',
       hint: '请在系统对话框中允许，或在终端中用 quorate cluster service 设置。',

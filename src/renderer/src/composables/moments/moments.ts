@@ -14,8 +14,17 @@ import {
   type MaybeRefOrGetter,
 } from 'vue'
 import type { ClusterView } from '../../../../contract/clusters'
+import { SITE_LIMITS, siteOf } from '../../../../contract/sites'
 import type { ClusterMoment } from '../../../../core/observation'
-import { withStaleness, DEFAULT_THRESHOLDS, derive, type ClusterDerivation } from '../../../../core/observe'
+import {
+  withStaleness,
+  DEFAULT_THRESHOLDS,
+  derive,
+  type ClusterDerivation,
+  type Thresholds,
+} from '../../../../core/observe'
+import { useClusters } from '../clusters/clusters'
+import { useSites } from '../sites/sites'
 import { useTime } from '../time/time'
 import { findRecording, momentAt, type MomentView } from './recording'
 import { useLiveViews } from './useLiveViews'
@@ -44,11 +53,14 @@ function perCluster<Value>(make: (clusterId: string) => ComputedRef<Value>): (cl
 }
 
 export const useMoments = defineStore('moments', () => {
-  const time = useTime()
-  const live = useLiveViews()
-  const recordings = useRecordings((clusterId) => live.get(clusterId)?.moment.observations.length ?? 1)
+  const [time, clusters, sites] = [useTime(), useClusters(), useSites()]
+  const recordings = useRecordings((clusterId): number => live.get(clusterId)?.moment.observations.length ?? 1)
+  // Details cross the link to a site only while a page shows them.
+  const live = useLiveViews(() =>
+    [...recordings.pages.value].filter((id) => siteOf(id) !== null && clusters.byId(id) !== null),
+  )
   const lacksGroups = (clusterId: string): boolean => recordings.of(clusterId).some(({ lacksGroups: lacks }) => lacks)
-  const past = usePastViews(() => (time.isLive ? [] : [...live.keys()].filter(lacksGroups)))
+  const past = usePastViews(() => (time.isLive ? [] : (clusters.list ?? []).map(({ id }) => id).filter(lacksGroups)))
 
   const statusOf = perCluster((clusterId) =>
     computed<ViewStatus>(() => {
@@ -79,13 +91,24 @@ export const useMoments = defineStore('moments', () => {
             : recording.value && momentAt(recording.value, atMs.value)) ?? null,
     )
   })
-  const thresholdsOf = perCluster((clusterId) => computed(() => live.get(clusterId)?.thresholds ?? DEFAULT_THRESHOLDS))
+  const thresholdsOf = perCluster((clusterId) =>
+    computed<Thresholds>(() => {
+      const { staleAfterMs } = sites.summaryOf(clusterId) ?? DEFAULT_THRESHOLDS
+      return live.get(clusterId)?.thresholds ?? { ...DEFAULT_THRESHOLDS, staleAfterMs }
+    }),
+  )
+  /** A site's view is judged by the site's clock, and is stale as soon as the link is down. */
+  function withAge({ derivation, thresholds }: ClusterView): ClusterDerivation {
+    const server = sites.of(derivation.clusterId)?.server
+    if (server === undefined) return withStaleness(derivation, time.nowMs, thresholds)
+    const staleAfterMs = server === null ? -Infinity : thresholds.staleAfterMs + SITE_LIMITS.clockNoiseMs
+    return withStaleness(derivation, time.nowMs + (server?.clockAheadMs ?? 0), { staleAfterMs })
+  }
   const derivationOf = perCluster((clusterId) =>
     computed<ClusterDerivation | null>(() => {
       const now = viewOf(clusterId).value
       if (!now) return null
-      if ('derivation' in now)
-        return time.isLive ? withStaleness(now.derivation, time.nowMs, now.thresholds) : now.derivation
+      if ('derivation' in now) return time.isLive ? withAge(now) : now.derivation
       // Derive locally, with the console's function and thresholds, so that scrubbing does not wait for a response.
       return derive(now.moment, now.moment.atMs, thresholdsOf(clusterId).value, now.earlier)
     }),

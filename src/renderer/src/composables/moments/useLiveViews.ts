@@ -1,6 +1,6 @@
 /** Live views of all clusters. State changes are shown on the next frame; metrics wait for the next clock tick. */
 import { onScopeDispose, shallowReactive, watch } from 'vue'
-import type { ClusterView } from '../../../../contract/clusters'
+import type { ClusterView, ViewChange } from '../../../../contract/clusters'
 import { applyPatch } from '../../../../core/base'
 import type { ClusterDerivation } from '../../../../core/observe'
 import { useNow } from '../../ui/clock'
@@ -32,7 +32,8 @@ const hasStateChange = (before: ClusterDerivation, after: ClusterDerivation): bo
     'domain',
   ])
 
-export function useLiveViews(): ReadonlyMap<string, ClusterView> {
+/** Of the sites' clusters, only those in `siteClusterIds` have a view. */
+export function useLiveViews(siteClusterIds: () => readonly string[]): ReadonlyMap<string, ClusterView> {
   const client = useConsole()
   const shown = shallowReactive(new Map<string, ClusterView>())
   const received = new Map<string, ClusterView>()
@@ -47,15 +48,19 @@ export function useLiveViews(): ReadonlyMap<string, ClusterView> {
   const nowMs = useNow()
   watch(nowMs, () => show(() => true), { flush: 'sync' })
 
-  // The stream sends only patches. If one was missed, reopen it to get full views.
-  const open = (): (() => void) =>
-    client.open('clusters.views', {}, ({ clusterId, patch, isPartial }, missed) => {
+  /** Applies the changes of a stream, which `open` opens. Returns the function that closes it. */
+  function follow(
+    open: (onChange: (change: ViewChange, missed: number) => void) => () => void,
+    isOwnClock: boolean,
+  ): () => void {
+    // The stream sends only patches. If one was missed, reopen it to get full views.
+    function onChange({ clusterId, patch, isPartial }: ViewChange, missed: number): void {
       if (missed > 0) return reopen()
       const view = applyPatch(partial.get(clusterId) ?? received.get(clusterId), patch) as ClusterView
       if (isPartial) return void partial.set(clusterId, view)
       partial.delete(clusterId)
       received.set(clusterId, view)
-      if (Date.now() - Math.max(openedAtMs, view.moment.atMs) > LAG_MS_MAX) reopen()
+      if (isOwnClock && Date.now() - Math.max(openedAtMs, view.moment.atMs) > LAG_MS_MAX) reopen()
       const before = shown.get(clusterId)?.derivation
       if (
         before &&
@@ -65,13 +70,32 @@ export function useLiveViews(): ReadonlyMap<string, ClusterView> {
         return
       changedIds.add(clusterId)
       showStateChanges()
-    })
-  let [close, openedAtMs] = [open(), Date.now()]
-  function reopen(): void {
-    close()
-    close = open()
-    openedAtMs = Date.now()
+    }
+    let [close, openedAtMs] = [open(onChange), Date.now()]
+    function reopen(): void {
+      close()
+      close = open(onChange)
+      openedAtMs = Date.now()
+    }
+    return () => close()
   }
-  onScopeDispose(() => close())
+  onScopeDispose(follow((onChange) => client.open('clusters.views', {}, onChange), true))
+
+  const followed = new Map<string, () => void>()
+  function followOnly(clusterIds: readonly string[]): void {
+    for (const [clusterId, close] of followed) {
+      if (clusterIds.includes(clusterId)) continue
+      close()
+      for (const byId of [followed, received, partial, shown]) byId.delete(clusterId)
+    }
+    for (const clusterId of clusterIds)
+      if (!followed.has(clusterId))
+        followed.set(
+          clusterId,
+          follow((onChange) => client.open('clusters.follow', { clusterId }, onChange), false),
+        )
+  }
+  watch(siteClusterIds, followOnly, { immediate: true })
+  onScopeDispose(() => followOnly([]))
   return shown
 }

@@ -124,5 +124,5 @@ export function useRecordings(membersOf: (clusterId: string) => number) {
     }
     fetchMissing()
   })
-  return { sights, failures, of: (clusterId: string): readonly Recording[] => shown.get(clusterId) ?? [] }
+  return { sights, pages, failures, of: (clusterId: string): readonly Recording[] => shown.get(clusterId) ?? [] }
 }

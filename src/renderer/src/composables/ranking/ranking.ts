@@ -2,6 +2,7 @@ import { defineStore } from 'pinia'
 import { computed, shallowRef, watch } from 'vue'
 import { isClusterSilenced, rankOf, withOpenRecords, type OpenRecords, type Status } from '../../../../contract/ranking'
 import { isSilenceActive } from '../../../../contract/silences'
+import { statusWithoutLink } from '../../../../contract/sites'
 import { diff } from '../../../../core/base'
 import type { AttentionLevel } from '../../../../core/observe'
 import { useAlerts } from '../alerts/alerts'
@@ -11,6 +12,7 @@ import { useIncidents } from '../incidents/incidents'
 import { isOpenAt } from '../incidents/model'
 import { useMoments } from '../moments/moments'
 import { useStable } from '../moments/useStable'
+import { useSites } from '../sites/sites'
 import { useTime } from '../time/time'
 import { sectionOf, debounceRank, worstFirst, type Rank, type RankedCluster, type DebouncedRank } from './model'
 
@@ -28,6 +30,7 @@ export const useRanking = defineStore('ranking', () => {
     useSilences(),
     useIncidents(),
   ]
+  const sites = useSites()
   const firing = computed(() =>
     Map.groupBy(
       (time.isLive ? (alerts.active ?? []) : []).filter(({ phase }) => phase === 'firing'),
@@ -51,7 +54,10 @@ export const useRanking = defineStore('ranking', () => {
 
   /** Null until data has arrived. */
   function statusOf(clusterId: string): Status | null {
-    const found = moments.derivationOf(clusterId).value
+    const [derivation, site] = [moments.derivationOf(clusterId).value, sites.of(clusterId)]
+    if (site !== null && site.state !== 'connected' && (time.isLive || derivation === null))
+      return statusWithoutLink(site, time.nowMs)
+    const found = derivation ?? (time.isLive ? sites.summaryOf(clusterId)?.status : null) ?? null
     return found && withOpenRecords(found, recordsOf(clusterId))
   }
   function isSilenced(clusterId: string): boolean {

@@ -4,6 +4,7 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Undo2 } from 'lucide-vue-next'
 import { RULE_SET_NAMES, type AlertRule } from '../../../../contract/health'
+import { allClustersBeside } from '../../../../contract/sites'
 import { useAccess, useClusters, useFailureFormatter, useTime } from '../../composables'
 import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
 import { FailureNotice, IconButton, LoadingState, NumberInput, Panel, Segmented, Switch } from '../../ui'
@@ -20,7 +21,9 @@ const DURATION_SECONDS_MAX = 24 * 3600
 const DURATIONS = ['pendingForMs', 'resolveAfterMs'] as const
 
 const scope = ref<'cluster' | 'all'>('cluster')
-const { rules, set, failure, change, reset, useSet } = useRules(() => (scope.value === 'all' ? null : props.clusterId))
+const { rules, set, failure, change, reset, useSet } = useRules(() =>
+  scope.value === 'all' ? allClustersBeside(props.clusterId) : props.clusterId,
+)
 const scopes = computed(() =>
   (['cluster', 'all'] as const).map((value) => ({ value, text: t(`rules.scopes.${value}`) })),
 )

@@ -6,6 +6,7 @@
 import { computed, onMounted, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { BellOff, X } from 'lucide-vue-next'
+import { allClustersBeside, siteOf } from '../../../../contract/sites'
 import { parseTime } from '../../../../core/base'
 import {
   isSilenceActive,
@@ -100,12 +101,16 @@ const action = computed(() =>
 /** The firing alerts that would notify without this silence. */
 const firing = computed(() => {
   const others = (silences.all ?? []).filter(
-    (each) => each.id !== props.replaces?.id && isSilenceActive(each, time.nowMs),
+    (each) =>
+      each.id !== props.replaces?.id &&
+      siteOf(each.id) === siteOf(props.clusterId) &&
+      isSilenceActive(each, time.nowMs),
   )
   const open = props.planned ? [] : (alerts.active ?? [])
   return open.filter(
     (alert) =>
       alert.phase === 'firing' &&
+      siteOf(alert.clusterId) === siteOf(props.clusterId) &&
       alert.clusterId === (scope.value.clusterId ?? alert.clusterId) &&
       silenceEndMs(others, alert) === null,
   )
@@ -120,7 +125,9 @@ onMounted(() => {
   reasonInput.value?.focus()
 })
 const wasSubmitted = ref(false)
-const { run, busy, failure } = useRequest((_signal, wanted: NewSilence) => silences.add(wanted))
+const { run, busy, failure } = useRequest((_signal, wanted: NewSilence) =>
+  silences.add({ ...wanted, clusterId: wanted.clusterId ?? allClustersBeside(props.clusterId) }),
+)
 async function set(): Promise<void> {
   wasSubmitted.value = true
   if (reason.value.trim() === '') return reasonInput.value?.focus()

@@ -1,6 +1,7 @@
 import { shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { AlertRule, RuleChange, RuleSetName } from '../../../../contract/health'
+import { allClustersBeside } from '../../../../contract/sites'
 import { ok, type Failure, type Result } from '../../../../core/base'
 import { useConsole, useToasts } from '../../composables'
 
@@ -20,7 +21,7 @@ export function useRules(clusterId: () => string | null) {
     const id = clusterId()
     const [listed, ruleSet] = await Promise.all([
       client.call('health.rules', scope(id)),
-      id === null ? ok(null) : client.call('health.ruleSet', { clusterId: id }),
+      id === null || id === allClustersBeside(id) ? ok(null) : client.call('health.ruleSet', { clusterId: id }),
     ])
     if (id !== clusterId()) return
     failure.value = listed.ok ? null : listed.error

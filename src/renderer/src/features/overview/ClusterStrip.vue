@@ -2,15 +2,16 @@
 /** The status history of a cluster over the last hours. A click on an incident seeks to its time. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { STRIP_POINTS, type Segment, type Span } from '../../../../contract/availability'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import type { Incident } from '../../../../contract/incidents'
 import { isMaintenance } from '../../../../contract/silences'
 import { useFormat, useIncidents, useSilences } from '../../composables'
 import { visibleAtMs } from '../../composables/incidents/model'
 import { useIncidentText } from '../../composables/incidents/useIncidentText'
-import { overlaps, placeOn, STRIP_POINTS, type Span, type Segment } from './strip'
+import { overlaps, placeOn } from './strip'
 import StripSegment from './StripSegment.vue'
-import { AVAILABILITY_REFRESH, useAvailability } from './useAvailability'
+import { useAvailability } from './useAvailability'
 
 const props = defineProps<{ cluster: ClusterInfo; axis: Span }>()
 defineEmits<{ open: [atMs: number] }>()
@@ -22,12 +23,7 @@ const silences = useSilences()
 const availability = useAvailability(props.cluster, () => props.axis)
 const segments = computed(() =>
   [
-    // The last segment extends until the next refresh.
-    ...availability.value.map((each) => ({
-      ...each,
-      toMs: each.toMs + (each === availability.value.at(-1) ? AVAILABILITY_REFRESH.everyMs : 0),
-      reason: '',
-    })),
+    ...availability.value.map((each) => ({ ...each, reason: '' })),
     ...silences
       .of(props.cluster.id)
       .filter((each) => isMaintenance(each) || (each.rule === null && each.members.length === 0))

@@ -31,7 +31,7 @@ const latest = computed(() =>
     <RouterLink v-for="each in latest" :key="each.id" class="line" :to="cardRoute(each)">
       <time class="faint tabular">{{ incidentText.short(each.sinceMs) }}</time>
       <IncidentMark :standing="each.isSilenced ? 'silenced' : each.need" />
-      <b>{{ clusters.byId(each.clusterId)?.name }}</b>
+      <b>{{ clusters.nameOf(each.clusterId) }}</b>
       {{ time.isLive ? incidentText.whole(each) : incidentText.head(each) }}
     </RouterLink>
   </Panel>

@@ -3,14 +3,18 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { BellOff } from 'lucide-vue-next'
+import { HOUR_MS, type Span } from '../../../../contract/availability'
+import { fullNameOf } from '../../../../contract/sites'
+import { overviewMarginOf, overviewMetricsOf, type OverviewMetrics } from '../../../../contract/summaries'
 import { isUnknown, unknown, type Measured } from '../../../../core/observation'
-import { leaderOf } from '../../../../core/observe'
 import {
   useClusterMoment,
   useDerivation,
   useFormat,
   useIncidents,
   useRanking,
+  useSites,
+  useTime,
   useMessageFormatter,
   useHistorySubscription,
 } from '../../composables'
@@ -20,8 +24,7 @@ import UrgencyMark from '../../components/ranking/UrgencyMark.vue'
 import StateSummary from '../../components/ranking/StateSummary.vue'
 import ClusterStrip from './ClusterStrip.vue'
 import MetricCell from './MetricCell.vue'
-import { overviewMetricsOf, type Size } from './model'
-import { HOUR_MS, type Span } from './strip'
+import type { Size } from './model'
 
 const props = defineProps<{ ranked: RankedCluster; size: Size; axis: Span }>()
 defineEmits<{ open: [atMs?: number] }>()
@@ -40,20 +43,20 @@ const status = useStable(() => {
 })
 const title = computed(() => status.value && formatMessage(status.value.sentence))
 const section = computed(() => t(`overview.needs.${sectionOf(props.ranked)}`))
-const metrics = computed(() => overviewMetricsOf(moment.value, derivation.value))
+const [sites, time] = [useSites(), useTime()]
+/** A live row of a site has no view, only its summary. */
+const isSummarized = computed(() => cluster.value.site !== undefined && time.isLive)
+const summary = computed(() => (isSummarized.value ? sites.summaryOf(cluster.value.id) : null))
+const isReady = computed(() => summary.value !== null || (!isSummarized.value && loadStatus.value === 'ready'))
+const metrics = computed(() => summary.value ?? overviewMetricsOf(moment.value, derivation.value))
 const formatMetric = (value: Measured<number>, decimals = 0) =>
   isUnknown(value) ? value : format.value.number(value, decimals)
 const margin = computed(() => {
-  if (derivation.value === null || derivation.value.margin.canLose === null) return unknown('unreachable')
-  const { canLose, voters, needed, answering, agreeing } = derivation.value.margin
-  const { configuration, store } = derivation.value
-  if (canLose >= 0)
-    return t('overview.marginOf', { n: canLose, built: configuration?.canLoseAsBuilt ?? voters - needed })
-  if (configuration ?? store) return t('overview.short', { n: needed - agreeing })
-  if (leaderOf(derivation.value) !== null) return t('overview.waits')
-  return answering < needed ? t('overview.short', { n: needed - answering }) : t('overview.noLeader')
+  const found = summary.value ? summary.value.margin : overviewMarginOf(derivation.value)
+  if (found === null) return unknown('unreachable')
+  return t(`overview.${found.kind === 'tolerates' ? 'marginOf' : found.kind}`, { ...found })
 })
-const lagText = ({ lag, lagBytes }: ReturnType<typeof overviewMetricsOf>) =>
+const lagText = ({ lag, lagBytes }: OverviewMetrics) =>
   isUnknown(lag) && !isUnknown(lagBytes) ? format.value.bytes(lagBytes) : formatMetric(lag)
 const cells = useStable(() => ({
   requests: formatMetric(metrics.value.requests),
@@ -74,8 +77,8 @@ const silenced = computed(() => lastDayIncidents.value.length - count.value)
 <template>
   <tr
     class="row"
-    :class="[size, status?.need, status?.state, { old: loadStatus !== 'ready' }]"
-    :aria-busy="loadStatus === 'loading'"
+    :class="[size, status?.need, status?.state, { old: !isReady }]"
+    :aria-busy="!isSummarized && loadStatus === 'loading'"
     @click="$emit('open')"
     @keydown.enter.self="$emit('open')"
   >
@@ -87,8 +90,9 @@ const silenced = computed(() => lastDayIncidents.value.length - count.value)
           :is-silenced="ranked.isSilenced"
           :size-px="size === 'low' ? 12 : 16"
         />
-        <span class="clipped" :title="cluster.name">
-          <span class="name">{{ cluster.name }}</span> <small>{{
+        <span class="clipped" :title="fullNameOf(cluster)">
+          <span v-if="cluster.site" class="site">{{ cluster.site }}/</span
+          ><span class="name">{{ cluster.name }}</span> <small>{{
             [cluster.critical && t('overview.critical'), cluster.engine, cluster.group].filter(Boolean).join(' · ')
           }}</small>
         </span>
@@ -146,6 +150,9 @@ th {
 small {
   color: var(--text-3);
   font-size: var(--text-s);
+}
+.site {
+  color: var(--text-2);
 }
 .row:not(.low) .name {
   font-weight: var(--weight-strong);

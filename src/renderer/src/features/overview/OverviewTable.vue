@@ -2,10 +2,11 @@
 /** The overview table. Only the visible rows are rendered. */
 import { computed, nextTick, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { HOUR_MS } from '../../../../contract/availability'
 import { useFormat, useHeight, useRanking, useTime } from '../../composables'
 import type { Line, Order } from './model'
 import OverviewRow from './OverviewRow.vue'
-import { axisOf, HOUR_MS, placeOn, ticksOf } from './strip'
+import { axisOf, placeOn, ticksOf } from './strip'
 
 const props = defineProps<{ lines: readonly Line[]; order: Order }>()
 defineEmits<{ open: [clusterId: string, atMs?: number] }>()
@@ -129,12 +130,14 @@ defineExpose({ walk })
           >
             <td colspan="2">
               <b :class="order === 'need' && line.section">{{
-                order === 'need' ? t(`overview.needs.${line.section}`) : line.section || t('overview.group.none')
+                order === 'need'
+                  ? t(`overview.needs.${line.section}`)
+                  : line.section || t(order === 'site' ? 'sites.own' : 'overview.group.none')
               }}</b> <b>{{ line.count }}</b>
               {{
                 order === 'need'
                   ? t(`overview.means.${line.section}`)
-                  : line.section === ''
+                  : line.section === '' && order === 'group'
                     ? t('overview.group.how')
                     : ''
               }}

@@ -3,12 +3,13 @@
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { useClusters, useRanking, useTime } from '../../composables'
+import { useClusters, useRanking, useSites, useTime } from '../../composables'
 import { Button, EmptyState, LoadingState, Segmented, TextInput } from '../../ui'
 import AttachInvitation from './AttachInvitation.vue'
 import LatestIncidents from './LatestIncidents.vue'
 import { changesBetween, FEW_MAX, linesOf, ORDERS, type Line, type Order } from './model'
 import OverviewTable from './OverviewTable.vue'
+import SiteStates from './SiteStates.vue'
 import StripSegment from './StripSegment.vue'
 
 const LEGEND = ['well', 'watch', 'needs-you', 'maintenance', 'stopped', 'no-word'] as const
@@ -22,6 +23,8 @@ const table = useTemplateRef<{ walk: (by: number) => Promise<void> }>('table')
 const text = ref('')
 const order = ref<Order>(ORDERS.find((each) => each === localStorage.getItem(ORDER_KEY)) ?? 'need')
 watch(order, (next) => localStorage.setItem(ORDER_KEY, next))
+const sites = useSites()
+const orders = computed(() => ORDERS.filter((each) => each !== 'site' || each === order.value || sites.list.length > 0))
 
 const currentLines = computed(() => linesOf(ranking.ranked, order.value, text.value))
 const [isHovered, isFocused] = [ref(false), ref(false)]
@@ -57,7 +60,7 @@ function open(clusterId: string, atMs?: number): void {
       <Segmented
         v-model="order"
         :label="t('overview.order')"
-        :options="ORDERS.map((value) => ({ value, text: t(`overview.by.${value}`) }))"
+        :options="orders.map((value) => ({ value, text: t(`overview.by.${value}`) }))"
       />
       <span class="changed" role="status">{{ changed > 0 ? t('overview.changed', { n: changed }) : '' }}</span>
       <ul class="legend" aria-hidden="true">
@@ -74,6 +77,7 @@ function open(clusterId: string, atMs?: number): void {
         @enter="table?.walk(-Infinity)"
       />
     </header>
+    <SiteStates />
     <LoadingState v-if="clusters.list === null" :text="t('overview.loading')" />
     <EmptyState v-else-if="lines.length === 0" :title="t('overview.nothingFits')"
       ><Button @press="text = ''">{{ t('overview.clear') }}</Button></EmptyState

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** A segment of a status strip or of its legend. Severity is shown by height as well as by colour. */
 import type { AttentionLevel } from '../../../../core/observe'
-import type { Segment } from './strip'
+import type { Segment } from '../../../../contract/availability'
 
 withDefaults(defineProps<{ kind: AttentionLevel | Segment['kind']; as?: string }>(), { as: 'span' })
 </script>

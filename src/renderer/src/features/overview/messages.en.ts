@@ -7,7 +7,7 @@ export default {
     table: 'All clusters',
     loading: 'Waiting for the console',
     order: 'Sort by',
-    by: { need: 'By severity', group: 'By group', name: 'By name' },
+    by: { need: 'By severity', group: 'By group', site: 'By site', name: 'By name' },
     changed: '{n} changed',
     more: '+{n} more in the overview',
     open: '{n} open incident | {n} open incidents',

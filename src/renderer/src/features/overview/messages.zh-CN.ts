@@ -10,7 +10,7 @@ export default {
     table: '全部集群',
     loading: '正在等待控制台',
     order: '排序',
-    by: { need: '按严重程度', group: '按分组', name: '按名称' },
+    by: { need: '按严重程度', group: '按分组', site: '按站点', name: '按名称' },
     changed: '{n} 个有变化',
     more: '+{n} 个，见总览',
     open: '{n} 个未结束的事故',

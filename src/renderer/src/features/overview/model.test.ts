@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest'
+import { STOPPED, segmentsOf } from '../../../../contract/availability'
+import { overviewMetricsOf } from '../../../../contract/summaries'
 import type { AttentionLevel } from '../../../../core/observe'
 import { debounceRank, type RankedCluster, type DebouncedRank } from '../../composables/ranking/model'
-import { changesBetween, overviewMetricsOf, linesOf, type Order } from './model'
-import { STOPPED, segmentsOf } from './strip'
+import { changesBetween, linesOf, type Order } from './model'
 
 const ranked = (name: string, need: AttentionLevel, group: string | null = null): RankedCluster => ({
   need,

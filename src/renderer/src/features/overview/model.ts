@@ -1,16 +1,7 @@
-/** The rows of the overview and their metrics. Pure. */
-import {
-  isUnknown,
-  unknown,
-  memberMetricOf,
-  type ClusterMoment,
-  type Measured,
-  type MemberMetricName,
-} from '../../../../core/observation'
-import type { ClusterDerivation } from '../../../../core/observe'
+/** The rows of the overview. Pure. */
 import { sectionOf, worstFirst, type RankedCluster, type Section } from '../../composables/ranking/model'
 
-export const ORDERS = ['need', 'group', 'name'] as const
+export const ORDERS = ['need', 'group', 'site', 'name'] as const
 export type Order = (typeof ORDERS)[number]
 
 /** Row heights: the more attention a cluster needs, the taller its row. */
@@ -30,7 +21,7 @@ export interface Line {
   /** For a cluster row: the cluster id. */
   readonly key: string
   readonly size: Size
-  /** The section (attention level or group) that the line belongs to, and the number of clusters in it. */
+  /** The section (attention level, group or site) that the line belongs to, and the number of clusters in it. */
   readonly section: string
   readonly count: number
   readonly topPx: number
@@ -40,14 +31,16 @@ export interface Line {
 const names = new Intl.Collator(undefined, { numeric: true })
 
 /**
- * Returns the lines for the clusters whose name, engine or group contains every word of `text`. The section with the
- * worst cluster comes first.
+ * Returns the lines for the clusters whose name, engine, group or site contains every word of `text`. The section with
+ * the worst cluster comes first.
  */
 export function linesOf(ranked: readonly RankedCluster[], order: Order, text: string): readonly Line[] {
   const words = text.toLocaleLowerCase().split(/\s+/)
   const matching = ranked.filter(({ cluster }) =>
     words.every((word) =>
-      `${cluster.name} ${cluster.engine} ${cluster.group ?? ''}`.toLocaleLowerCase().includes(word),
+      `${cluster.name} ${cluster.engine} ${cluster.group ?? ''} ${cluster.site ?? ''}`
+        .toLocaleLowerCase()
+        .includes(word),
     ),
   )
   matching.sort(
@@ -58,7 +51,7 @@ export function linesOf(ranked: readonly RankedCluster[], order: Order, text: st
   let topPx = 0
   for (const [section, rows] of Map.groupBy(
     matching,
-    (row) => ({ need: sectionOf(row), group: row.cluster.group ?? '', name: '' })[order],
+    (row) => ({ need: sectionOf(row), group: row.cluster.group ?? '', site: row.cluster.site ?? '', name: '' })[order],
   )) {
     const add = (key: string, size: Size): void => {
       lines.push({ key, size, section, count: rows.length, topPx, heightPx: HEIGHTS_PX[size] })
@@ -78,39 +71,4 @@ export function changesBetween(frozen: readonly Line[], now: readonly Line[]): n
     )
   const [before, after] = [placesOf(frozen), placesOf(now)]
   return [...new Set([...before.keys(), ...after.keys()])].filter((key) => before.get(key) !== after.get(key)).length
-}
-
-function combined(
-  values: readonly Measured<number | bigint>[],
-  by: (one: number, other: number) => number,
-): Measured<number> {
-  const known = values.flatMap((value) => (isUnknown(value) ? [] : [Number(value)]))
-  return known.length > 0
-    ? known.reduce((one, other) => by(one, other))
-    : (values.find(isUnknown) ?? unknown('not-measured'))
-}
-
-/** Aggregates over the reachable members: total request rate, highest commit latency, and highest lag. */
-export function overviewMetricsOf(
-  moment: ClusterMoment | null,
-  derivation: ClusterDerivation | null,
-): Readonly<Record<'requests' | 'commit' | 'lag' | 'lagBytes', Measured<number>>> {
-  const reachableIds = new Set(
-    derivation?.topology.nodes.flatMap(({ id, stale, reachability }) => (!stale && reachability === 'ok' ? [id] : [])),
-  )
-  const metricValues = (name: MemberMetricName): Measured<number>[] =>
-    (moment?.observations ?? []).map((each) =>
-      reachableIds.has(each.nodeId) ? memberMetricOf(each, name) : unknown('unreachable'),
-    )
-  const longest = (unit: 'entries' | 'bytes'): Measured<number> =>
-    combined(
-      (derivation?.lag ?? []).map((lag) => (reachableIds.has(lag.nodeId) ? lag[unit] : unknown('unreachable'))),
-      Math.max,
-    )
-  return {
-    requests: combined(metricValues('requests-per-second'), (one, other) => one + other),
-    commit: combined(metricValues('commit-p99-ms'), Math.max),
-    lag: longest('entries'),
-    lagBytes: longest('bytes'),
-  }
 }

@@ -11,6 +11,7 @@ import ConfigPanel from './ConfigPanel.vue'
 import HaPanel from './HaPanel.vue'
 import MetricsPanel from './MetricsPanel.vue'
 import Receivers from './Receivers.vue'
+import Sites from './Sites.vue'
 import Tokens from './Tokens.vue'
 import TextSetting from './TextSetting.vue'
 
@@ -48,11 +49,11 @@ const status = computed(() => system.status)
 const isDeclared = (field: keyof Settings): boolean => status.value?.declaredSettings?.includes(field) === true
 /** A signed-in user's language is personal. */
 const isLanguageLocked = computed(() => isDeclared('language') && !access.identity?.isSignedIn)
-const receivers = useTemplateRef<HTMLElement>('receivers')
+const sections = { receivers: useTemplateRef<HTMLElement>('receivers'), sites: useTemplateRef<HTMLElement>('sites') }
 watchPostEffect(() => {
-  if (props.section !== 'receivers') return
-  receivers.value?.scrollIntoView()
-  receivers.value?.focus({ preventScroll: true })
+  const section = props.section === 'receivers' || props.section === 'sites' ? sections[props.section].value : null
+  section?.scrollIntoView()
+  section?.focus({ preventScroll: true })
 })
 </script>
 
@@ -125,6 +126,7 @@ watchPostEffect(() => {
         /></Field>
       </div>
     </Panel>
+    <div v-if="!access.identity?.isSignedIn" ref="sites" class="section" tabindex="-1"><Sites /></div>
     <div v-if="isAdmin" ref="receivers" class="section" tabindex="-1"><Receivers /></div>
     <Tokens v-if="isAdmin" />
     <MetricsPanel v-if="isAdmin" />

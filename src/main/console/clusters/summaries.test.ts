@@ -1,0 +1,27 @@
+import { expect, it, onTestFinished, vi } from 'vitest'
+import type { ClusterInfo } from '../../../contract/clusters'
+import type { SummaryChange } from '../../../contract/summaries'
+import { DEFAULT_THRESHOLDS, derive } from '../../../core/observe'
+import { watchSummaries } from './summaries'
+
+it('sends a change of wording at once, numbers rarely, and otherwise only heartbeats', () => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const sentence = { key: 'lags', parameters: { forMs: 1 } }
+  const updates: (readonly SummaryChange[])[] = []
+  const viewOf = (clusterId: string) => {
+    const moment = { clusterId, atMs: Date.now(), expected: [], observations: [] }
+    const derivation = { ...derive(moment, moment.atMs), need: 'watch', sentence: structuredClone(sentence) } as const
+    return { moment, derivation, thresholds: DEFAULT_THRESHOLDS }
+  }
+  const clusters = () => [{ id: 'cache', paused: false } as ClusterInfo]
+  onTestFinished(watchSummaries({ clusters, viewOf, nowMs: () => Date.now() }, ({ changes }) => updates.push(changes)))
+  const after = (ms: number) => (vi.advanceTimersByTime(ms), updates.splice(0))
+
+  expect(after(0)).toMatchObject([[{ clusterId: 'cache', staleAfterMs: DEFAULT_THRESHOLDS.staleAfterMs }]])
+  sentence.parameters.forMs = 2
+  expect(after(29_000)).toEqual([[], [], []])
+  expect(after(1_000)).toEqual([[{ clusterId: 'cache', status: expect.objectContaining({ sentence }) as unknown }]])
+  sentence.key = 'stopped'
+  expect(after(500)).toMatchObject([[{ status: { sentence } }]])
+})

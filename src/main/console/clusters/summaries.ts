@@ -1,0 +1,114 @@
+/** Handlers of contract/summaries.ts: what a server sends to the desktop apps that show it as a site. */
+import { availabilityQueries, segmentsOf } from '../../../contract/availability'
+import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
+import type { Status } from '../../../contract/ranking'
+import {
+  overviewMarginOf,
+  overviewMetricsOf,
+  type ClusterSummary,
+  type summariesContract,
+  type SummaryChange,
+  type SummaryUpdate,
+} from '../../../contract/summaries'
+import { diff, fail, ok } from '../../../core/base'
+import { isUnknown, type Measured } from '../../../core/observation'
+import type { Handlers } from '../../../wire/handlers'
+import { derivedStatus, type StatusSources } from './status'
+
+const TICK_MS = 500
+/** How often numbers are refreshed, in ticks. A change of state or wording is sent at the next tick. */
+const REFRESH_TICKS = { quiet: 60, needsAttention: 4 } as const
+/** Shorter than the silence after which a client pings, so that a quiet link carries nothing else. */
+const HEARTBEAT_TICKS = 18
+
+const NO_SUCH_CLUSTER = fail('not-found', 'There is no such cluster.')
+
+/** Three significant digits, so that noise is not sent. */
+const rounded = (value: Measured<number>): Measured<number> => (isUnknown(value) ? value : Number(value.toPrecision(3)))
+
+function summaryOf(clusterId: string, status: Status, { moment, derivation, thresholds }: ClusterView): ClusterSummary {
+  const { state, need, sentence, writes, isReadOnly } = status
+  const { requests, commit, lag, lagBytes } = overviewMetricsOf(moment, derivation)
+  const isCurrent = state !== 'stopped' && state !== 'behind'
+  return {
+    clusterId,
+    status: { state, need, sentence, writes, ...(isReadOnly !== undefined && { isReadOnly }) },
+    canLose: isCurrent ? derivation.margin.canLose : null,
+    margin: isCurrent ? overviewMarginOf(derivation) : null,
+    staleAfterMs: thresholds.staleAfterMs,
+    requests: rounded(requests),
+    commit: rounded(commit),
+    lag: rounded(lag),
+    lagBytes: rounded(lagBytes),
+  }
+}
+
+/** Everything but the numbers in the sentence, which may change at each poll. */
+const signatureOf = ({ state, need, writes, sentence }: Status, { derivation }: ClusterView): string =>
+  JSON.stringify([state, need, writes, String(derivation.margin.canLose), sentence], (_key, value: unknown) =>
+    typeof value === 'number' ? 0 : value,
+  )
+
+export interface SummarySources {
+  readonly clusters: () => readonly ClusterInfo[]
+  readonly viewOf: (clusterId: string) => ClusterView
+  readonly nowMs: () => number
+}
+
+/** Publishes all summaries, then their changes. Returns the function that stops it. */
+export function watchSummaries(sources: SummarySources, publish: (update: SummaryUpdate) => void): () => void {
+  let sent = new Map<string, { readonly summary: ClusterSummary; readonly signature: string }>()
+  let [ticks, publishedAtTick] = [0, -Infinity]
+  function tick(): void {
+    const [atMs, before] = [sources.nowMs(), sent]
+    sent = new Map()
+    const changes = sources.clusters().flatMap((cluster): SummaryChange[] => {
+      const [view, last] = [sources.viewOf(cluster.id), before.get(cluster.id)]
+      const status = derivedStatus(cluster, view, atMs)
+      const signature = signatureOf(status, view)
+      const isDue = ticks % REFRESH_TICKS[status.need === 'needs-you' ? 'needsAttention' : 'quiet'] === 0
+      const summary = last?.signature === signature && !isDue ? last.summary : summaryOf(cluster.id, status, view)
+      sent.set(cluster.id, { summary, signature })
+      const changed = Object.entries(summary).filter(
+        ([key, value]) => diff(last?.summary[key as keyof ClusterSummary], value) !== undefined,
+      )
+      return changed.length === 0 ? [] : [{ ...Object.fromEntries(changed), clusterId: cluster.id }]
+    })
+    if (changes.length > 0 || ticks - publishedAtTick >= HEARTBEAT_TICKS) {
+      publishedAtTick = ticks
+      publish({ atMs, changes })
+    }
+    ticks += 1
+  }
+  tick()
+  const timer = setInterval(tick, TICK_MS).unref()
+  return () => clearInterval(timer)
+}
+
+export function summaryHandlers({
+  registry,
+  live,
+  recorder,
+  nowMs,
+}: Pick<StatusSources, 'registry' | 'live' | 'recorder' | 'nowMs'>): Handlers<typeof summariesContract> {
+  const sources: SummarySources = {
+    clusters: registry.list,
+    viewOf: (clusterId) => live.lastPublishedView(clusterId) ?? live.view(clusterId),
+    nowMs,
+  }
+  return {
+    'clusters.summaries': (_input, sink) => ok(watchSummaries(sources, sink.push)),
+    'clusters.follow': ({ clusterId }, sink) =>
+      registry.get(clusterId)
+        ? ok(live.watch((change) => void (change.clusterId === clusterId && sink.push(change))))
+        : NO_SUCH_CLUSTER,
+    'clusters.availability': async ({ clusterId, fromMs, toMs }, context) => {
+      const cluster = registry.get(clusterId)
+      if (!cluster) return NO_SUCH_CLUSTER
+      const { up, lifecycle } = availabilityQueries(clusterId, { fromMs, toMs })
+      const events = await recorder.handlers['history.events'](lifecycle, context)
+      const span = { fromMs: Math.max(fromMs, cluster.createdAtMs), toMs }
+      return ok(segmentsOf(span, recorder.series(up), events.ok ? events.value.events : []))
+    },
+  }
+}

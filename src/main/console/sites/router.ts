@@ -1,0 +1,52 @@
+/**
+ * The one place that forwards a call or a stream to the site whose cluster, plan, incident, alert or silence it names.
+ */
+import { consoleContract, type ConsoleContract } from '../../../contract/console'
+import type { CallDefinition, StreamDefinition } from '../../../contract/define'
+import type { Failure, Result } from '../../../core/base'
+import { ok } from '../../../core/base'
+import type { CallContext, Handlers, StreamSink } from '../../../wire/handlers'
+import { siteOfInput, toSite } from './ids'
+import { noSuchSite, type OpenSite, type Sites } from './sites'
+
+/** These concern this console, even where they name a cluster. */
+const NEVER_FORWARDED = /^(sites|receivers|tokens|hosts|system|theory)\./
+/** A report from a site is opened as a local file, where it must run nothing and load nothing. */
+const INERT_PAGE = `<!doctype html><meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; img-src data:; form-action 'none'">`
+
+type Handler = (input: unknown, second: never) => Result<unknown> | Promise<Result<unknown>>
+
+async function forwardCall(
+  { link }: OpenSite,
+  name: string,
+  input: unknown,
+  { timeoutMs }: CallDefinition,
+  { signal }: CallContext,
+): Promise<Result<unknown>> {
+  const result = await link.call(name, input, { signal, ...(timeoutMs !== undefined && { timeoutMs }) })
+  if (!result.ok || name !== 'incidents.report') return result
+  return ok({ html: `${INERT_PAGE}${String((result.value as { html?: unknown } | null)?.html)}` })
+}
+
+const forwardStream = ({ link }: OpenSite, name: string, input: unknown, sink: StreamSink<unknown>): Result<unknown> =>
+  ok(link.open(name, input, sink.push, (error) => sink.end((error as Failure<never> | null) ?? undefined)))
+
+export function routeToSites(sites: Sites, handlers: Handlers<ConsoleContract>): Handlers<ConsoleContract> {
+  function routed(name: string, definition: CallDefinition | StreamDefinition): Handler {
+    const own = handlers[name as keyof ConsoleContract] as Handler
+    if (NEVER_FORWARDED.test(name)) return own
+    return (input, second) => {
+      const target = siteOfInput(input)
+      if (!target.ok) return target
+      if (target.value === null) return own(input, second)
+      const site = sites.get(target.value)
+      if (!site) return noSuchSite(target.value)
+      const translated = toSite(target.value, input, definition.input)
+      return definition.kind === 'call'
+        ? forwardCall(site, name, translated, definition, second)
+        : forwardStream(site, name, translated, second)
+    }
+  }
+  const entries = Object.entries(consoleContract).map(([name, definition]) => [name, routed(name, definition)])
+  return Object.fromEntries(entries) as Handlers<ConsoleContract>
+}

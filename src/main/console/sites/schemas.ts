@@ -1,0 +1,134 @@
+/** What is checked of the values that a site sends and this console retains. Newer servers may add fields. */
+import * as v from 'valibot'
+import { ROLES } from '../../../contract/access'
+import { clusterId, timeMs } from '../../../contract/fields'
+import { INCIDENTS_LISTED_MAX } from '../../../contract/incidents'
+import { SITE_LIMITS, siteAddressSchema } from '../../../contract/sites'
+import { storedSecretSchema } from '../stored-secret'
+
+const text = (charactersMax: number) => v.pipe(v.string(), v.maxLength(charactersMax))
+const list = <Item extends v.GenericSchema>(item: Item, itemsMax: number) =>
+  v.pipe(v.array(item), v.maxLength(itemsMax))
+const number = v.pipe(v.number(), v.finite())
+const id = text(2_048)
+
+const plainMessage = v.object({ key: text(256), parameters: v.record(text(64), v.union([text(8_192), v.number()])) })
+const message = v.object({ ...plainMessage.entries, rest: v.exactOptional(list(plainMessage, 64)) })
+const measured = v.union([number, v.object({ unknown: text(32) })])
+
+/** With the site's own ids, as they are stored. */
+export const clustersSchema = list(
+  v.object({
+    id: v.pipe(clusterId, v.excludes('~')),
+    name: text(256),
+    kind: text(64),
+    isManaged: v.boolean(),
+    engine: text(256),
+    critical: v.boolean(),
+    group: v.nullable(text(256)),
+    createdAtMs: number,
+    paused: v.boolean(),
+    approval: v.exactOptional(v.boolean()),
+    isDeclared: v.exactOptional(v.literal(true)),
+  }),
+  SITE_LIMITS.clustersMax,
+)
+
+export const summarySchema = v.object({
+  clusterId,
+  status: v.object({
+    state: v.picklist(['quorate', 'at-risk', 'no-quorum', 'starting', 'stopped', 'unknown', 'behind']),
+    need: v.picklist(['needs-you', 'watch', 'well']),
+    writes: text(32),
+    isReadOnly: v.exactOptional(v.boolean()),
+    sentence: message,
+  }),
+  canLose: v.nullable(number),
+  margin: v.nullable(
+    v.variant('kind', [
+      v.object({ kind: v.literal('tolerates'), n: number, built: number }),
+      v.object({ kind: v.literal('short'), n: number }),
+      v.object({ kind: v.picklist(['waits', 'noLeader']) }),
+    ]),
+  ),
+  staleAfterMs: number,
+  requests: measured,
+  commit: measured,
+  lag: measured,
+  lagBytes: measured,
+})
+
+export const summaryUpdateSchema = v.object({
+  atMs: number,
+  changes: list(v.looseObject({ clusterId }), SITE_LIMITS.clustersMax),
+})
+
+export const alertsSchema = v.array(
+  v.looseObject({
+    id,
+    clusterId,
+    code: text(256),
+    severity: v.picklist(['info', 'warning', 'critical']),
+    phase: v.picklist(['pending', 'firing', 'resolved']),
+    sinceMs: number,
+    silencedUntilMs: v.nullable(number),
+    sentence: message,
+  }),
+)
+
+export const silencesSchema = v.array(
+  v.looseObject({
+    id,
+    clusterId: v.nullable(clusterId),
+    members: v.array(v.string()),
+    rule: v.nullable(v.string()),
+    reason: v.string(),
+    fromMs: number,
+    untilMs: number,
+  }),
+)
+
+export const incidentSchema = v.looseObject({
+  id,
+  clusterId,
+  sinceMs: number,
+  untilMs: v.nullable(number),
+  need: v.picklist(['needs-you', 'watch']),
+  isSilenced: v.boolean(),
+  what: list(message, 64),
+  nodeIds: v.array(v.string()),
+  faultIds: v.array(v.string()),
+  alertIds: v.array(v.string()),
+  parts: v.array(v.looseObject({ atMs: number, sentence: message })),
+  cost: v.looseObject({}),
+  counts: v.looseObject({}),
+  dependents: v.exactOptional(v.array(v.looseObject({ clusterId }))),
+})
+export const incidentsSchema = list(incidentSchema, INCIDENTS_LISTED_MAX)
+
+export const notificationSchema = v.object({ incidentId: id })
+
+export const runSchema = v.looseObject({
+  plan: v.looseObject({ id, clusterId, title: v.looseObject({}), steps: v.array(v.looseObject({})) }),
+  state: text(32),
+  startedAtMs: number,
+  steps: v.array(v.string()),
+})
+
+export const prometheusSchema = v.object({ sources: v.array(v.looseObject({ clusterId })) })
+export const identitySchema = v.object({ name: text(256), role: v.picklist(ROLES) })
+export const extentSchema = v.object({ fromMs: v.nullable(number) })
+
+/** What is remembered of a site, so that its clusters are listed while it is unreachable. */
+const memorySchema = v.object({
+  clusters: clustersSchema,
+  lastSeenAtMs: v.nullable(timeMs),
+  /** The same moment on the site's clock. */
+  seenUntilMs: v.nullable(number),
+})
+export type SiteMemory = v.InferOutput<typeof memorySchema>
+
+export const storedSitesSchema = v.array(
+  v.object({ ...siteAddressSchema.entries, token: storedSecretSchema, ...memorySchema.entries }),
+)
+export type StoredSite = v.InferOutput<typeof storedSitesSchema>[number]

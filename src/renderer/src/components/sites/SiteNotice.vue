@@ -1,0 +1,23 @@
+<script setup lang="ts">
+/** Says why a site is not connected, above the pages of its clusters. */
+import { useI18n } from 'vue-i18n'
+import type { Site } from '../../../../contract/sites'
+import { failureText, useConsole, useRequest } from '../../composables'
+import { useSiteFailure } from '../../composables/sites/useSiteFailure'
+import { Button, Notice } from '../../ui'
+
+const props = defineProps<{ site: Site }>()
+const { t } = useI18n()
+const [client, describe] = [useConsole(), useSiteFailure()]
+const { run: retry, busy } = useRequest(() => client.call('sites.retry', { name: props.site.name }))
+</script>
+
+<template>
+  <Notice v-if="site.failure" band severity="warning" :title="t('sites.notCurrent')">
+    {{ failureText(describe(site.failure)) }}
+    <template #actions>
+      <Button size="s" :busy="busy" @press="retry">{{ t('sites.retry') }}</Button>
+      <RouterLink to="/settings/sites">{{ t('sites.manage') }}</RouterLink>
+    </template>
+  </Notice>
+</template>

@@ -1,0 +1,29 @@
+<script setup lang="ts">
+/** The sites that are not connected. A site may have no row that would show it. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useSites } from '../../composables'
+import SiteBadge from '../../components/sites/SiteBadge.vue'
+
+const { t } = useI18n()
+const sites = useSites()
+const cutOff = computed(() => sites.list.filter(({ state }) => state !== 'connected' && state !== 'connecting'))
+</script>
+
+<template>
+  <p v-if="cutOff.length > 0" class="sites" role="status">
+    <SiteBadge v-for="site of cutOff" :key="site.name" :site="site" />
+    <span class="faint">{{ t('sites.goesOn') }}</span>
+    <RouterLink to="/settings/sites">{{ t('sites.manage') }}</RouterLink>
+  </p>
+</template>
+
+<style scoped>
+.sites {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-1) var(--space-2);
+  font-size: var(--text-s);
+}
+</style>

@@ -1,0 +1,114 @@
+<script setup lang="ts">
+/** Lists the servers whose clusters this console shows, with the state of each connection. */
+import { reactive, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { Trash2 } from 'lucide-vue-next'
+import type { Site } from '../../../../contract/sites'
+import { failureText, useConsole, useFormat, useSites, useToasts } from '../../composables'
+import { useSiteFailure } from '../../composables/sites/useSiteFailure'
+import { Badge, Button, ConfirmDialog, Dialog, IconButton, Panel } from '../../ui'
+import SiteForm from './SiteForm.vue'
+
+const { t } = useI18n()
+const [client, sites, format, toasts, describe] = [useConsole(), useSites(), useFormat(), useToasts(), useSiteFailure()]
+const [renewed, removed] = [shallowRef<Site | null>(null), shallowRef<Site | null>(null)]
+
+const detailsOf = ({ url, via, clusters, server, lastSeenAtMs, isTokenSaved }: Site): string =>
+  [
+    url,
+    via !== null && t('sites.through', { via }),
+    t('sites.clusters', { n: clusters }, clusters),
+    server && t('sites.identity', { user: server.user, role: t(`sites.roles.${server.role}`) }),
+    server && `Quorate ${server.version}`,
+    server?.clockAheadMs &&
+      t(server.clockAheadMs > 0 ? 'sites.clockAhead' : 'sites.clockBehind', {
+        span: format.value.duration(Math.abs(server.clockAheadMs)),
+      }),
+    lastSeenAtMs !== null && t('sites.lastSeen', { when: format.value.when(lastSeenAtMs) }),
+    !isTokenSaved && t('sites.tokenNotSaved'),
+  ]
+    .filter(Boolean)
+    .join(' · ')
+
+const busy = reactive(new Set<string>())
+async function act(action: 'retry' | 'remove', name: string): Promise<void> {
+  removed.value = null
+  busy.add(name)
+  const result = await client.call(`sites.${action}`, { name })
+  busy.delete(name)
+  if (!result.ok) toasts.fail(`${t(`sites.${action}`)}: ${name}`, result.error)
+}
+</script>
+
+<template>
+  <Panel :heading="t('sites.title')">
+    <p v-if="sites.list.length === 0" class="faint none">{{ t('sites.about') }}</p>
+    <ul v-else>
+      <li v-for="site of sites.list" :key="site.name">
+        <div class="head">
+          <b>{{ site.name }}</b>
+          <Badge role="status" :tone="site.server ? 'ok' : site.failure ? 'risk' : 'unknown'">{{
+            t(`sites.states.${site.state}`)
+          }}</Badge>
+          <span class="gap" />
+          <Button
+            v-if="site.failure"
+            size="s"
+            :busy="busy.has(site.name)"
+            :aria-label="`${t('sites.retry')}: ${site.name}`"
+            @press="act('retry', site.name)"
+            >{{ t('sites.retry') }}</Button
+          >
+          <Button size="s" :aria-label="`${t('sites.replaceToken')}: ${site.name}`" @press="renewed = site">{{
+            t('sites.replaceToken')
+          }}</Button>
+          <IconButton size="s" :label="`${t('sites.remove')}: ${site.name}`" @press="removed = site"
+            ><Trash2 :size="14" aria-hidden="true"
+          /></IconButton>
+        </div>
+        <p v-if="site.failure">{{ failureText(describe(site.failure)) }}</p>
+        <small>{{ detailsOf(site) }}</small>
+      </li>
+    </ul>
+    <SiteForm />
+    <Dialog v-if="renewed" open :title="`${t('sites.replaceToken')}: ${renewed.name}`" @update:open="renewed = null">
+      <SiteForm :site="renewed" @close="renewed = null" />
+    </Dialog>
+    <ConfirmDialog
+      v-if="removed"
+      open
+      :title="t('sites.removeTitle', { name: removed.name })"
+      :description="t('sites.removeText')"
+      :confirm="t('sites.remove')"
+      @confirm="act('remove', removed.name)"
+      @update:open="removed = null"
+    />
+  </Panel>
+</template>
+
+<style scoped>
+ul {
+  margin: 0;
+  padding: 0;
+  list-style: none;
+}
+li,
+.none {
+  margin-bottom: var(--space-3);
+  padding-bottom: var(--space-3);
+  border-bottom: 1px solid var(--line);
+  overflow-wrap: anywhere;
+}
+li p {
+  font-size: var(--text-s);
+}
+.head {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2);
+}
+.gap {
+  flex: 1;
+}
+</style>
