@@ -255,6 +255,7 @@ export const LAYERS = [
   row('src/main/console/dependencies', ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines'], true, [
     'valibot',
   ]),
+  row('src/main/console/placement', ['src/contract', 'src/core', 'src/wire'], true, ['valibot']),
   row('src/main/console/prometheus', ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines'], true, [
     'valibot',
   ]),

@@ -19,6 +19,7 @@ import { metricsContract } from './metrics'
 import { operationSettingsContract } from './operation-settings'
 import { operationsContract } from './operations'
 import { consistencyTestContract } from './consistency-test'
+import { placementContract } from './placement'
 import { prometheusContract } from './prometheus'
 import { receiversContract } from './receivers'
 import { managedContract } from './managed'
@@ -47,6 +48,7 @@ export const consoleContract = {
   ...attachingContract,
   ...canaryContract,
   ...dependenciesContract,
+  ...placementContract,
   ...operationSettingsContract,
   ...accessContract,
   ...auditContract,

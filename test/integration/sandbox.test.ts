@@ -67,9 +67,9 @@ describe('a local cluster', () => {
     await untilState(first.client, rests.id, 'stopped')
     const pids = (await stateOf(first.client, runs.id)).nodes.map((node) => node.pid ?? 0)
     const term = termOf(await derivationOf(first.client, runs.id))
-    value(await first.client.call('clusters.zone', { clusterId: runs.id, nodeId: 'n2', zone: 'rack b' }))
+    value(await first.client.call('placement.set', { clusterId: runs.id, nodeId: 'n2', zone: 'rack b' }))
     expect(
-      await first.client.call('clusters.zone', { clusterId: runs.id, nodeId: 'n9', zone: 'rack b' }),
+      await first.client.call('placement.set', { clusterId: runs.id, nodeId: 'n9', zone: 'rack b' }),
     ).toMatchObject({ error: { code: 'not-found' } })
     const startedAtMs = performance.now()
     await first.service.stop()

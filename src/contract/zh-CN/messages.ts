@@ -1,5 +1,6 @@
 import type { MessageKey } from '../../core/observe'
 import claims from './availability-messages'
+import domains from './domain-messages'
 import shards from './shard-messages'
 
 export default {
@@ -138,6 +139,7 @@ export default {
   'group.noun.meta': '元数据组',
   'group.noun.watchers': '监视者',
   ...claims,
+  ...domains,
   ...shards,
   'group.says': '组 {group}：{groupKey}',
   'refill.others': '其他成员报告各自所在的视图',

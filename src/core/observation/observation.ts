@@ -7,6 +7,7 @@
  */
 import type { CanaryResult, DependencyStatus, Ineligibility } from './availability'
 import type { PlacementObservation, ShardObservation } from './shards'
+import type { MemberLocation } from './location'
 import type { MemberMetricName } from './member-metrics'
 
 /** Why a quantity is not known. */
@@ -462,6 +463,8 @@ export interface NodeObservation {
   readonly isUnidentified?: true
   /** The host:port at which applications connect to this member. */
   readonly clientAddress?: string
+  /** Where it runs, according to its engine's tags or its scheduler's labels. */
+  readonly location?: MemberLocation
   /**
    * The status of other members according to the engine's own failure detector, by id. 'up' requires a sign of life in
    * the last few seconds. Members without such evidence are omitted.
@@ -518,8 +521,10 @@ export interface ExpectedMember {
   readonly witness?: boolean
   /** The machine that it runs on, if other members may share it. */
   readonly host?: string
-  /** Its failure domain: a rack or a zone. */
+  readonly rack?: string
+  /** Its zone. */
   readonly domain?: string
+  readonly region?: string
 }
 
 /**

@@ -14,11 +14,12 @@ export interface MarginLimit {
   readonly isAtRisk?: boolean
 }
 
-const dependencyIn = ({ memberStates }: GroupState): DependencyStatus | undefined =>
+export const dependencyIn = ({ memberStates }: GroupState): DependencyStatus | undefined =>
   memberStates.flatMap(({ observation }) => observation ?? []).toSorted((one, other) => other.atMs - one.atMs)[0]
     ?.dependency
 
-const hasFailsafe = ({ memberStates }: GroupState): boolean => memberStates.some(({ group }) => group?.hasFailsafe)
+export const hasFailsafe = ({ memberStates }: GroupState): boolean =>
+  memberStates.some(({ group }) => group?.hasFailsafe)
 
 /**
  * Returns the bound that the dependency sets. In failsafe mode, losing the DCS does not stop writes, but the next

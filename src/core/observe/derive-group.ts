@@ -10,6 +10,7 @@ import { isWritableKind } from './groups'
 import { issuesOf } from './issues'
 import { lagOf } from './lag'
 import { advanceDataLossState } from './data-loss'
+import { criticalDomainsOf, type Cohort, type CriticalDomain } from './loss'
 import { agreeingVoters, marginOf, quorumStateOf } from './margin'
 import { matrixOf } from './matrix'
 import { CONSOLE, controlGroupMessage } from './message-builders'
@@ -96,6 +97,22 @@ export interface DerivedGroup {
   readonly group: Omit<GroupDerivation, 'groupId' | 'sentence' | 'matrix' | 'positions'>
   /** What lowers the margin from outside the group; null if nothing does. */
   readonly limit: MarginLimit | null
+  readonly criticalDomains: readonly CriticalDomain[]
+}
+
+export const cohortOf = ({ kind, groupState, group }: DerivedGroup, groupIds: readonly string[]): Cohort => ({
+  kind,
+  groupIds,
+  groupState,
+  state: group.state,
+})
+
+/** Sets the failure domains whose loss stops writes, and lists them in the margin after the members. */
+export function withCriticalDomains(derived: DerivedGroup, criticalDomains: readonly CriticalDomain[]): DerivedGroup {
+  const { group } = derived
+  const members = group.margin.critical.slice(0, group.margin.critical.length - derived.criticalDomains.length)
+  const critical = [...members, ...criticalDomains.map(({ name }) => name)]
+  return { ...derived, criticalDomains, group: { ...group, margin: { ...group.margin, critical } } }
 }
 
 /** Lowers the margin to the limit, or makes it unknown if the limit is. */
@@ -116,12 +133,17 @@ export function deriveGroup(
   const groupState = groupStateOf(moment, asOfMs, thresholds, advanceDataLossState(moment, prior).lost)
   const state = quorumStateOf(groupState, prior)
   const margin = marginOf(groupState, state)
-  return withMarginLimit(
+  const criticalDomains =
+    groupState.quorum && margin.canLose !== null
+      ? criticalDomainsOf(() => [{ kind, groupIds: [], groupState, state }], groupState.memberStates, margin.canLose)
+      : []
+  const derived = withMarginLimit(
     {
       kind,
       groupState,
       prior,
       limit: null,
+      criticalDomains: [],
       group: {
         state,
         writes: writesOf(groupState, state, margin),
@@ -141,6 +163,7 @@ export function deriveGroup(
     },
     isWritableKind(kind) ? dependencyLimit(groupState) : null,
   )
+  return criticalDomains.length === 0 ? derived : withCriticalDomains(derived, criticalDomains)
 }
 
 export const withMatrixAndPositions = ({
@@ -153,9 +176,9 @@ export const withMatrixAndPositions = ({
 })
 
 export const summaryInputOf = (
-  { groupState, prior, limit, group: { state, writes, margin } }: DerivedGroup,
+  { groupState, prior, limit, criticalDomains, group: { state, writes, margin } }: DerivedGroup,
   issues: SummaryInput['issues'],
-): SummaryInput => ({ groupState, state, writes, margin, limit, prior, issues })
+): SummaryInput => ({ groupState, state, writes, margin, limit, criticalDomains, prior, issues })
 
 /** Returns the group with the cluster-wide `writes`, which a rule or an alarm among the issues may stop. */
 export function withWrites(

@@ -7,10 +7,12 @@ import { withNotes } from './summary'
 import { GROUP_CONDITION_TESTS, deriveRow } from './group-ranking'
 import type { MarginLimit } from './dependency'
 import {
+  cohortOf,
   groupOverviewOf,
   summaryInputOf,
   withMatrixAndPositions,
   groupIssues,
+  withCriticalDomains,
   withMarginLimit,
   groupAttentionLevel,
   withWrites,
@@ -22,6 +24,7 @@ import { multiGroupSummary } from './multi-group-summary'
 import { groupMomentOf, type GroupRanking, type GroupRow, type Placement, type GroupVerdict } from './group-table'
 import { GROUP_KINDS, GROUPS_SHOWN_MAX, WRITABLE_GROUPS_SUFFIX, isWritableKind, withoutGroups } from './groups'
 import { issuesOf } from './issues'
+import { criticalDomainsOf, type Cohort } from './loss'
 import { GROUPS_NAMED_MAX, messageForGroups, message } from './message-builders'
 import { overviewWithShardTerms, withShardTerms, shardedSummary } from './shards/summary'
 import { shardIssuesOf } from './shards/issues'
@@ -135,7 +138,8 @@ function topologyOfAll(
       (each) => (tally?.groups === 1 || each.row.kind === 'meta') && each.row.ids.includes(node.id),
     )?.row
     const own = row && nodesOf(derivedOf(row).groupState).find(({ id }) => id === node.id)
-    if (own !== undefined && typeof own.role === 'string') return own
+    if (own !== undefined && typeof own.role === 'string')
+      return { ...own, ...(node.domain && { domain: node.domain }) }
     return {
       ...node,
       role: tally === undefined ? 'observer' : tally.leads > 0 ? 'leader' : 'follower',
@@ -216,6 +220,14 @@ function watchersLimit({ cohorts }: GroupRanking): MarginLimit | null {
   return { canLose, messages: canLose === 0 ? [] : [message('margin.plain', { canLose })] }
 }
 
+export const cohortsOf = ({ cohorts }: GroupRanking, derivedOf: (row: GroupRow) => DerivedGroup): Cohort[] =>
+  [...cohorts.values()].map((rows) =>
+    cohortOf(
+      derivedOf(present(rows[0], 'a cohort has a group')),
+      rows.map(({ groupId }) => groupId),
+    ),
+  )
+
 export function deriveMultiGroup(
   ranking: GroupRanking,
   asOfMs: number,
@@ -253,8 +265,16 @@ export function deriveMultiGroup(
   )
   const issues = withRefusals(found, verdicts)
   const state = stateOfAll(ranking, groupState)
+  let cohorts: readonly Cohort[] | undefined
+  const criticalDomains =
+    (worst.group.margin.canLose ?? -1) < 0
+      ? []
+      : criticalDomainsOf(() => (cohorts ??= cohortsOf(ranking, derivedOf)), groupState.memberStates, 1)
   const whole = withWrites(
-    { ...worst, prior: { ...worst.prior, strainedSinceMs: prior.strainedSinceMs } },
+    {
+      ...withCriticalDomains(worst, criticalDomains),
+      prior: { ...worst.prior, strainedSinceMs: prior.strainedSinceMs },
+    },
     found,
     writesOfAll(verdicts.map(({ writes }) => writes)),
   )

@@ -326,14 +326,10 @@ describe('margin', () => {
 
   test.each([
     ['every voter on a host and in a zone of its own', ['db1 a', 'db2 b', 'db3 c'], ''],
-    ['two voters on one host', ['db1 a', 'db1 a', 'db2 b'], ' Losing db1 stops writes.'],
-    ['two hosts in one zone', ['db1 a', 'db2 a', 'db3 b'], ' Losing a stops writes.'],
-    [
-      'three on one host, the other two in one zone with it',
-      ['db1 a', 'db1 a', 'db1 a', 'db2 a', 'db3 a'],
-      ' Losing db1 stops writes.',
-    ],
-    ['two zones that overlap no host', ['db1 a', 'db2 a', 'db3 a', 'db4 b', 'db5 b'], ' Losing a stops writes.'],
+    ['two voters on one host', ['db1 a', 'db1 a', 'db2 b'], 'host db1'],
+    ['two hosts in one zone', ['db1 a', 'db2 a', 'db3 b'], 'zone a'],
+    ['three on one host, the other two in one zone with it', ['db1 a', 'db1 a', 'db1 a', 'db2 a', 'db3 a'], 'host db1'],
+    ['two zones that overlap no host', ['db1 a', 'db2 a', 'db3 a', 'db4 b', 'db5 b'], 'zone a'],
     ['places that are not known', ['', '', ''], ''],
   ])('counts voters as lost together: %s', (_story, places, told) => {
     const voters = places.map((_, i) => `n${i + 1}`)
@@ -348,7 +344,11 @@ describe('margin', () => {
       ],
       expected,
     )
-    expect(renderMessage(derive(moment, NOW).sentence)).toMatch(new RegExp(`can lose \\d\\.${told}$`))
+    expect(renderMessage(derive(moment, NOW).sentence)).toMatch(
+      told === ''
+        ? /can lose \d\.$/
+        : new RegExp(`agree\\. Can lose \\d members?, but losing ${told} stops writes\\.$`),
+    )
     // Once any loss stops writes, places say nothing new.
     const hurt = {
       ...moment,
@@ -357,7 +357,7 @@ describe('margin', () => {
       ),
     }
     expect(renderMessage(derive(hurt, NOW).sentence)).toMatch(/stops writes\.$/)
-    expect(renderMessage(derive(hurt, NOW).sentence)).not.toContain('Losing')
+    expect(renderMessage(derive(hurt, NOW).sentence)).not.toMatch(/losing (host|zone)/i)
   })
 })
 

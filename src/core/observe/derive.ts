@@ -49,6 +49,13 @@ export function withStaleness(
   }
 }
 
+export const deriveOnlyGroup = (
+  moment: ClusterMoment,
+  asOfMs: number,
+  thresholds: Thresholds,
+  prior: DerivationState,
+): DerivedGroup => deriveGroup('data', moment, asOfMs, thresholds, stateOfOnlyGroup(prior, onlyGroupId(moment)))
+
 function asCluster(group: DerivedGroup): ClusterDerivation {
   const { groupState, prior } = group
   const topology = topologyOf(groupState)
@@ -92,11 +99,7 @@ export function derive(
   const asOfMs = Math.min(nowMs, moment.atMs)
   const ranking = groupRankingOf(moment, thresholds, before)
   if (ranking !== null) return withStaleness(deriveMultiGroup(ranking, asOfMs, thresholds, before), nowMs, thresholds)
-  return withStaleness(
-    asCluster(deriveGroup('data', moment, asOfMs, thresholds, stateOfOnlyGroup(before, onlyGroupId(moment)))),
-    nowMs,
-    thresholds,
-  )
+  return withStaleness(asCluster(deriveOnlyGroup(moment, asOfMs, thresholds, before)), nowMs, thresholds)
 }
 
 /**

@@ -7,6 +7,7 @@ import type {
   Epoch,
   GroupObservation,
   Measured,
+  MemberLocation,
   ReportedMember,
   NodeObservation,
   QuorumRule,
@@ -16,6 +17,7 @@ import { isDown, isUnknown, knownOr, unknown } from '../observation'
 import { ByzantineQuorum } from '../quorum'
 import { configurationGroupMoment, dataGroups, isWitnessOnly } from './groups'
 import { hierarchicalSpare, type VotingGroups } from './hierarchical-quorum'
+import { locationOf, NOWHERE } from './location'
 import { areOnDifferentSides, partitionOf, type Partition } from './partition'
 import { quorumSize } from './quorum-rule'
 import { createMemberListInterner, type MemberList } from './member-list'
@@ -27,8 +29,7 @@ export interface MemberState {
   readonly id: string
   readonly name: string
   readonly endpoint: string
-  readonly host: string | undefined
-  readonly domain: string | undefined
+  readonly location: MemberLocation
   readonly voter: boolean
   /** During joint consensus: the only configuration in which it votes. */
   readonly half: ReportedMember['half']
@@ -256,8 +257,7 @@ export function authoritativeMembers({
 interface Identity {
   name: string
   endpoint: string
-  host: string | undefined
-  domain: string | undefined
+  location: MemberLocation
   voter: boolean
   half: ReportedMember['half']
   expected: boolean
@@ -265,8 +265,10 @@ interface Identity {
 
 function identities(moment: ClusterMoment, reportedMembers: readonly ReportedMember[] | null): Map<string, Identity> {
   const found = new Map<string, Identity>()
-  for (const { id, name, endpoint, voter, host, domain } of moment.expected)
-    found.set(id, { name, endpoint, host, domain, voter, half: undefined, expected: true })
+  for (const member of moment.expected) {
+    const { id, name, endpoint, voter } = member
+    found.set(id, { name, endpoint, location: locationOf(member), voter, half: undefined, expected: true })
+  }
   const reportedById = new Map((reportedMembers ?? []).map((reported) => [reported.id, reported]))
   // In a consensus group the leader's membership is authoritative. An expected member that it does not list is no
   // longer a voter.
@@ -281,8 +283,7 @@ function identities(moment: ClusterMoment, reportedMembers: readonly ReportedMem
       {
         name: reported.name,
         endpoint: reported.address,
-        host: undefined,
-        domain: undefined,
+        location: NOWHERE,
         voter: reported.voter,
         half: reported.half,
         expected: false,
@@ -298,8 +299,7 @@ function identities(moment: ClusterMoment, reportedMembers: readonly ReportedMem
       {
         name: observation.name,
         endpoint: observation.source.endpoint,
-        host: undefined,
-        domain: undefined,
+        location: NOWHERE,
         voter,
         half: undefined,
         expected: false,

@@ -97,11 +97,12 @@ export function hostIssuesOf(clusterId: string, hosts: readonly HostStatus[], th
 /**
  * True if the members' observations already show the state of the route to a host. If it is broken, their own issue
  * names the cause, which may cut off other hosts too. If any of them is reached through it, the host is up. Members
- * without their own host are all reached through the same one.
+ * that run on none of `hosts` are all reached through the same one.
  */
-function isRouteKnown(name: string, { expected, observations }: ClusterMoment): boolean {
+function isRouteKnown(name: string, { expected, observations }: ClusterMoment, hosts: readonly HostStatus[]): boolean {
   return observations.some(({ nodeId, reachability }) => {
-    const isThere = (expected.find(({ id }) => id === nodeId)?.host ?? name) === name
+    const own = expected.find(({ id }) => id === nodeId)?.host
+    const isThere = own === name || !hosts.some((host) => host.name === own)
     return (
       reachability === 'tunnel-down' || (isThere && ['ok', 'refused', 'timeout', 'auth-failed'].includes(reachability))
     )
@@ -124,7 +125,7 @@ export function withHostIssues(
   const deduplicated = hosts.map((host) => ({
     ...host,
     clock: hostsWithClockIssue.has(host.name) ? null : host.clock,
-    isReachable: host.isReachable || isRouteKnown(host.name, moment),
+    isReachable: host.isReachable || isRouteKnown(host.name, moment, hosts),
   }))
   return [...issues, ...hostIssuesOf(clusterId, deduplicated, thresholds)]
 }

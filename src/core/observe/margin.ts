@@ -94,10 +94,10 @@ export const unpolledStandbys = (groupState: GroupState): readonly PeerObservati
     : undefined) ?? []
 
 /**
- * Counts the members of `ids` that lead or are failover candidates. A second primary is one only if it holds the first
+ * Returns the members of `ids` that lead or are failover candidates. A second primary is one only if it holds the first
  * one's writes.
  */
-export function candidatesAmong(groupState: GroupState, ids: ReadonlySet<string>): number {
+export function candidatesIn(groupState: GroupState, ids: ReadonlySet<string>): MemberState[] {
   const [ineligible, primary] = [
     ineligibleMembers(groupState),
     groupState.rule === 'primary' ? primaryOf(groupState) : undefined,
@@ -110,25 +110,33 @@ export function candidatesAmong(groupState: GroupState, ids: ReadonlySet<string>
     !replicateMutually(primary, member, groupState.byId)
   return groupState.voters.filter(
     (member) => ids.has(member.id) && !ineligible.has(member.id) && !isOtherSource(member),
-  ).length
+  )
+}
+
+export const candidatesAmong = (groupState: GroupState, ids: ReadonlySet<string>): number =>
+  candidatesIn(groupState, ids).length
+
+const NOBODY: ReadonlySet<string> = new Set()
+
+/** Returns the voters that can be relied on after those in `gone` have failed. */
+export function reliableVoters(groupState: GroupState, gone: ReadonlySet<string>): ReadonlySet<string> {
+  // In a voting group, a member that a fault makes ineligible cannot be relied on to acknowledge either.
+  const faulty =
+    groupState.rule === 'majority'
+      ? [...ineligibleMembers(groupState).values()].filter(isFault).map(({ memberId }) => memberId)
+      : []
+  return new Set(
+    [...agreeingVoters(groupState)].filter((id) => !groupState.lost.has(id) && !gone.has(id) && !faulty.includes(id)),
+  )
 }
 
 /**
  * Returns how many more members may fail after those in `gone`; negative if writes stop. An ordered membership needs
  * one member, and the votes to exclude the others.
  */
-function spareWithout(groupState: GroupState, gone: readonly string[]): number {
+export function spareWithout(groupState: GroupState, gone = NOBODY): number {
   const { orderedMembership, configurationGroup, voterSets } = groupState
-  // In a voting group, a member that a fault makes ineligible cannot be relied on to acknowledge either.
-  const faulty =
-    groupState.rule === 'majority'
-      ? [...ineligibleMembers(groupState).values()].filter(isFault).map(({ memberId }) => memberId)
-      : []
-  const left = new Set(
-    [...agreeingVoters(groupState)].filter(
-      (id) => !groupState.lost.has(id) && !gone.includes(id) && !faulty.includes(id),
-    ),
-  )
+  const left = reliableVoters(groupState, gone)
   const { waitsFor, canLoseMax = Infinity } = primaryOf(groupState)?.group ?? {}
   // A standby that cannot be polled counts on the basis of its primary's report.
   const confirming =
@@ -137,7 +145,7 @@ function spareWithout(groupState: GroupState, gone: readonly string[]): number {
       : waitsFor.among.filter((id) => left.has(id) || !groupState.byId.has(id)).length - waitsFor.count
   const successors = candidatesAmong(groupState, left) < left.size ? candidatesAmong(groupState, left) - 1 : Infinity
   if (orderedMembership === null)
-    return Math.min(confirming, successors, canLoseMax - gone.length, spareAmong(voterSets, left))
+    return Math.min(confirming, successors, canLoseMax - gone.size, spareAmong(voterSets, left))
   const votes = configurationGroup === null ? Infinity : spareWithout(configurationGroup, gone)
   return Math.min(left.size - 1, left.size === orderedMembership.members.length ? Math.max(0, votes) : votes)
 }
@@ -190,49 +198,14 @@ export function quorumStateOf(groupState: GroupState, prior: { readonly everLed:
     : 'no-quorum'
 }
 
-/**
- * Returns the hosts and failure domains with several voters whose loss leaves no quorum. A domain is omitted if losing
- * one of its hosts is enough.
- */
-function criticalFailureDomains(groupState: GroupState, faulty: number): string[] {
-  const reliable = new Set(
-    [
-      ...agreeingVoters(groupState),
-      ...(groupState.configurationGroup === null ? [] : agreeingVoters(groupState.configurationGroup)),
-    ].filter((id) => !groupState.lost.has(id)),
-  )
-  const stopping = (kind: 'host' | 'domain'): readonly (readonly [string, readonly MemberState[]])[] => {
-    const counted = groupState.counted.filter((member) => member[kind] !== undefined && reliable.has(member.id))
-    const places = [...new Set(counted.flatMap((member) => member[kind] ?? []))].map(
-      (place) => [place, counted.filter((member) => member[kind] === place)] as const,
-    )
-    return places.filter(
-      ([, lost]) =>
-        lost.length > 1 &&
-        spareWithout(
-          groupState,
-          lost.map(({ id }) => id),
-        ) < faulty,
-    )
-  }
-  const hosts = stopping('host').map(([host]) => host)
-  return [
-    ...hosts,
-    ...stopping('domain').flatMap(([domain, lost]) =>
-      lost.some(({ host }) => host !== undefined && hosts.includes(host)) ? [] : [domain],
-    ),
-  ]
-}
-
 function singlePointsOfFailure(groupState: GroupState, faulty: number): string[] {
   const agreeing = agreeingVoters(groupState)
   const spare = spareAmong(groupState.voterSets, agreeing)
   const decisive = new Set(
     groupState.voterSets.filter((each) => spareAmong([each], agreeing) === spare).flatMap(({ ids }) => ids),
   )
-  const canLose = spareWithout(groupState, []) - faulty
-  const members = canLose <= 0 ? [...agreeing].filter((id) => decisive.has(id)) : []
-  return [...members, ...criticalFailureDomains(groupState, faulty)]
+  const canLose = spareWithout(groupState) - faulty
+  return canLose <= 0 ? [...agreeing].filter((id) => decisive.has(id)) : []
 }
 
 /**
@@ -243,7 +216,7 @@ export function marginOf(groupState: GroupState, state: QuorumState): QuorumMarg
   const { voters, needed, quorum } = groupState
   const agreeing = agreeingVoters(groupState)
   const faulty = faultyAtLeast(accusationsOf(groupState), agreeing)
-  const spare = spareWithout(groupState, []) - faulty
+  const spare = spareWithout(groupState) - faulty
   const unpolled = groupState.view?.unasked ?? 0
   // Members that only the console cannot reach may provide the margin.
   const isUnseen =

@@ -8,6 +8,7 @@
  * 2^53.
  */
 import { AVAILABILITY_MESSAGE_PARAMETERS } from './availability-messages'
+import { DOMAIN_MESSAGE_PARAMETERS } from './domain-messages'
 import { GROUP_MESSAGE_PARAMETERS } from './group-messages'
 import { SHARD_MESSAGE_PARAMETERS } from './shards/messages'
 
@@ -113,6 +114,7 @@ export const MESSAGE_PARAMETERS = {
   'state.behind.last-seen': ['forMs', 'lastKey'],
 
   ...AVAILABILITY_MESSAGE_PARAMETERS,
+  ...DOMAIN_MESSAGE_PARAMETERS,
   ...GROUP_MESSAGE_PARAMETERS,
   ...SHARD_MESSAGE_PARAMETERS,
   // Events recorded by earlier versions have this key.

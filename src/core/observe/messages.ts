@@ -3,6 +3,7 @@
  * separates singular from plural.
  */
 import { AVAILABILITY_MESSAGES_EN } from './availability-messages'
+import { DOMAIN_MESSAGES_EN } from './domain-messages'
 import { GROUP_MESSAGES_EN } from './group-messages'
 import type { MessageKey } from './message-keys'
 import { SHARD_MESSAGES_EN } from './shards/messages'
@@ -82,6 +83,7 @@ export const ENGLISH_MESSAGES = {
   'margin.none': '{troubleKey}; losing one more stops writes.',
   'margin.lost': '{troubleKey}.',
   'margin.unrecorded': 'No data was recorded for {names}.',
+  // Only stored alerts and incidents have these two.
   'margin.places.one': 'Losing {places} stops writes.',
   'margin.places.any': 'Losing any of these stops writes: {places}.',
   'trouble.lasting': '{whoKey} for {forMs}',
@@ -130,6 +132,7 @@ export const ENGLISH_MESSAGES = {
   'state.behind.last-seen': 'This console is lagging. Its data is {forMs} old; the cluster was last seen {lastKey}.',
 
   ...AVAILABILITY_MESSAGES_EN,
+  ...DOMAIN_MESSAGES_EN,
   ...GROUP_MESSAGES_EN,
   ...SHARD_MESSAGES_EN,
   'group.says': 'Group {group}: {groupKey}',

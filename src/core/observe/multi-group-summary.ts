@@ -1,6 +1,7 @@
 /** The summary of a multi-group cluster. It uses the engine's own noun for the groups. */
 import type { GroupKind } from '../observation'
 import {
+  criticalDomainMessages,
   joinMessages,
   summaryOf,
   unreachableMessages,
@@ -156,6 +157,7 @@ export function multiGroupSummary(
   return joinMessages(
     headline(tallies, input),
     ...tallies.flatMap(conditionMessages),
+    ...criticalDomainMessages(input),
     ...controlGroups,
     ...failures,
     ...ineligible,

@@ -1,5 +1,5 @@
 /** The cluster summary: whether writes are accepted, who leads, and what is wrong. */
-import { isUnknown, unreachableReasonOf, type Writes } from '../observation'
+import { DOMAIN_LEVELS, isUnknown, unreachableReasonOf, type Writes } from '../observation'
 import { accusationsOf } from './accusations'
 import {
   membershipFailureClause,
@@ -12,11 +12,12 @@ import type { DerivationState } from './derivation-state'
 import { isEngineRule } from './engine-issues'
 import { layoutMessages } from './layouts'
 import { cutOffMembers, PARTITION_ISSUE_KEY } from './link-issues'
+import type { CriticalDomain } from './loss'
 import { lacksMajority } from './margin'
 import { notObservedIssues } from './not-observed'
 import { coPrimariesMessage, standbyMessages, primaryOutageDiagnosis } from './primary'
 import { ineligibleMessages } from './promotion'
-import { membersMessage, epochParameters, message } from './message-builders'
+import { formatNames, membersMessage, epochParameters, message } from './message-builders'
 import { startTimesOf, leaderTermKey, type StartTimes } from './start-times'
 import {
   openConflictCount,
@@ -48,6 +49,7 @@ export interface SummaryInput {
   readonly writes: Writes
   readonly margin: QuorumMargin
   readonly limit: MarginLimit | null
+  readonly criticalDomains: readonly CriticalDomain[]
   readonly prior: DerivationState
   readonly issues: readonly HealthIssue[]
 }
@@ -124,7 +126,7 @@ function leadershipMessage(groupState: GroupState, { leaderTerms }: StartTimes):
     : message('leads.for', { ...params, forMs: nowMs - sinceAtMs })
 }
 
-/** Describes unreachable members. Names the host or zone if exactly its voters are unreachable. */
+/** Describes unreachable members. Names the failure domain if exactly its voters are unreachable. */
 function unreachableClause(groupState: GroupState, unreachable: readonly MemberState[]): LocalizedMessage {
   const reasons = new Set(
     unreachable.map(({ stale, observation }) =>
@@ -134,12 +136,15 @@ function unreachableClause(groupState: GroupState, unreachable: readonly MemberS
     ),
   )
   const [reason] = reasons.size === 1 ? reasons : ['unknown']
-  for (const kind of unreachable.length > 1 && reason !== 'stopped' && reason !== 'damaged'
-    ? (['host', 'domain'] as const)
-    : []) {
-    const place = unreachable[0]?.[kind]
-    if (place !== undefined && groupState.counted.every((member) => member.answering !== (member[kind] === place)))
-      return membersMessage(`trouble.${kind}`, unreachable, { place })
+  // Any other reason shows that the host is up.
+  const mayBeDomainDown = reason === 'timeout' || reason === 'ended' || reason === 'unknown'
+  for (const level of unreachable.length > 1 && mayBeDomainDown ? DOMAIN_LEVELS : []) {
+    const place = unreachable[0]?.location[level]
+    if (
+      place !== undefined &&
+      groupState.counted.every(({ answering, location }) => answering !== (location[level] === place))
+    )
+      return membersMessage(`trouble.${level === 'zone' ? 'domain' : level}`, unreachable, { place })
   }
   return membersMessage(`trouble.${reason}`, unreachable)
 }
@@ -239,12 +244,28 @@ function marginMessages(
   ]
 }
 
+/**
+ * Names the weakest failure domains: members that share one fail together, which the count alone does not show. Once
+ * any loss stops writes, that is nothing new.
+ */
+export function criticalDomainMessages(
+  { criticalDomains, margin: { canLose } }: SummaryInput,
+  key: 'margin.domain.alone' | 'margin.domain.but' = 'margin.domain.alone',
+): LocalizedMessage[] {
+  const weakest = criticalDomains.filter(({ level }) => level === criticalDomains[0]?.level)
+  if (weakest[0] === undefined || canLose === null || canLose <= 0) return []
+  return [
+    message(key, {
+      ...(key === 'margin.domain.but' && { count: canLose }),
+      places: formatNames(weakest),
+      domainKey: `domain.${weakest[0].level}.${weakest.length === 1 ? 'one' : 'any'}`,
+      stopsKey: `domain.stops.${weakest.some(({ isPartial }) => isPartial) ? 'some' : 'all'}`,
+    }),
+  ]
+}
+
 function problemMessages(input: SummaryInput): LocalizedMessage[] {
-  const {
-    groupState,
-    margin: { critical },
-  } = input
-  const canLose = input.margin.canLose ?? 0
+  const { groupState, margin, limit } = input
   if (isUnrecorded(groupState)) return [membersMessage('margin.unrecorded', unreachableMembers(groupState))]
   const failure = input.state === 'at-risk' ? failureClause(input) : null
   const issue = worstIssue(input)
@@ -254,17 +275,23 @@ function problemMessages(input: SummaryInput): LocalizedMessage[] {
     (failure === null ||
       issue.code === 'standby-astray' ||
       (issue.severity === 'critical' && !COVERED_BY_FAILURE_CLAUSE.includes(issue.code)))
+  const messages = criticalDomainMessages(input, 'margin.domain.but')
+  // The other margin messages say more than the number, so they stay.
+  const isCombined =
+    messages.length > 0 &&
+    (limit?.messages.every(({ key }) => key === 'margin.plain') ?? true) &&
+    groupState.unobserved.size === 0 &&
+    groupState.orderedMembership === null &&
+    typeof groupState.rule === 'string' &&
+    (groupState.view?.unasked ?? 0) === 0
   return [
     ...(showsIssue ? [issue.sentence] : []),
     ...partitionMessages(input, failure),
-    ...marginMessages(input, failure),
+    ...marginMessages(isCombined ? { ...input, limit: { canLose: margin.canLose, messages } } : input, failure),
     ...ineligibleMessages(groupState),
     ...strandedUpdateMessages(groupState, input.prior.metricIssues.responses),
     ...leaderlessMessages(groupState, failure === null),
-    // Voters that share a host or a zone fail together, which the count alone does not show.
-    ...(canLose > 0 && critical.length > 0
-      ? [message(`margin.places.${critical.length === 1 ? 'one' : 'any'}`, { places: critical.join(', ') })]
-      : []),
+    ...(isCombined ? [] : criticalDomainMessages(input)),
   ]
 }
 

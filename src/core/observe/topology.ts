@@ -2,6 +2,7 @@ import type { LinkObservation, Measured } from '../observation'
 import { isUnknown, unknown } from '../observation'
 import { accusationsOf } from './accusations'
 import { isWitnessOnly } from './groups'
+import { drawnLevelOf, NOWHERE } from './location'
 import { leadingMember } from './lag-readings'
 import {
   compareEpochs,
@@ -15,7 +16,7 @@ import type { ClusterDerivation, TopologyLink, TopologyNode } from './types'
 
 function nodeOf(member: MemberState): TopologyNode {
   const why = unknown(member.observation === null ? 'not-measured' : 'unreachable')
-  const { id, name, endpoint, voter, half, expected, stale, group, domain } = member
+  const { id, name, endpoint, voter, half, expected, stale, group, location } = member
   const node: TopologyNode = {
     id,
     name,
@@ -32,7 +33,7 @@ function nodeOf(member: MemberState): TopologyNode {
   }
   return {
     ...node,
-    ...(domain === undefined ? {} : { domain }),
+    ...(location === NOWHERE ? {} : { location }),
     ...(half === undefined ? {} : { half }),
     ...(group?.refill === undefined ? {} : { isRefilling: true as const }),
   }
@@ -161,7 +162,12 @@ function assumedLinks(groupState: GroupState): TopologyLink[] {
 
 export function topologyOf(groupState: GroupState): ClusterDerivation['topology'] {
   const measured = measuredLinks(groupState)
-  return { nodes: nodesOf(groupState), links: measured.length > 0 ? measured : assumedLinks(groupState) }
+  const level = drawnLevelOf(groupState.memberStates)
+  const nodes = nodesOf(groupState).map((node) => {
+    const domain = level && node.location?.[level]
+    return domain === undefined ? node : { ...node, domain }
+  })
+  return { nodes, links: measured.length > 0 ? measured : assumedLinks(groupState) }
 }
 
 export const numberOrNull = (value: Measured<number>): number | null => (isUnknown(value) ? null : value)

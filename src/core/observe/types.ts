@@ -6,6 +6,7 @@ import type {
   GroupKind,
   Lag,
   Measured,
+  MemberLocation,
   Position,
   Reachability,
   Role,
@@ -86,6 +87,8 @@ export interface TopologyNode {
   /** The time of the last response or failed poll; null if it was never polled. */
   readonly heardAtMs: number | null
   readonly fence: Measured<Epoch>
+  readonly location?: MemberLocation
+  /** The failure domain in which it is drawn. */
   readonly domain?: string
   /** It does not respond to the console, but nothing shows that it has failed. */
   readonly isUnobserved?: true

@@ -36,6 +36,7 @@ import {
 import { shardsCommand } from './shards/command'
 import { parseHostArgument, sshOptions, withCommonOptions, type CommonOptions } from './ssh-options'
 import { ADDRESSES_HELP, EXAMPLE_ADDRESS, readTarget, withTargetOptions, type TargetFlags } from './target'
+import { placeCommand } from './place-command'
 import { listCommand } from './status-command'
 
 const NODE_COUNTS = [...new Set(PROTOCOL_NAMES.flatMap((name) => PROTOCOLS[name].sizes))].sort(
@@ -45,7 +46,7 @@ const LOCAL_CLUSTER = 'Local cluster'
 
 /** In the order of the help. Hidden subcommands are old spellings. */
 const SUBCOMMANDS: Readonly<Record<HelpGroup | 'hidden', readonly string[]>> = {
-  'Observe:': ['list', 'status', 'attach', 'detach', 'add-address', 'forget', 'canary', 'depends'],
+  'Observe:': ['list', 'status', 'attach', 'detach', 'add-address', 'forget', 'canary', 'depends', 'place'],
   'Operate:': [
     'up',
     'start',
@@ -308,7 +309,9 @@ export function clusterCommand(options: ClusterCommandOptions, finish: Finish): 
   const { dataDirectory, environment } = options
   subcommands.push(
     upCommand(options, finish),
-    ...[listCommand, faultCommand, optionsCommand, shardsCommand].map((create) => create(dataDirectory, finish)),
+    ...[listCommand, placeCommand, faultCommand, optionsCommand, shardsCommand].map((create) =>
+      create(dataDirectory, finish),
+    ),
     ...attachedSettingCommands(dataDirectory, environment, finish),
     ...operationSettingsCommands(dataDirectory, environment, finish),
     ...memberCommands(dataDirectory, finish),

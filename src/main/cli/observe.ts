@@ -7,6 +7,7 @@ import {
   withStaleness,
   DEFAULT_THRESHOLDS,
   INITIAL_DERIVATION_STATE,
+  withReportedLocations,
   advanceDerivationState,
   type ClusterDerivation,
   type ClusterState,
@@ -104,7 +105,7 @@ async function observeMembers(
         name: displayAddress,
         engine: cluster.engine,
       }
-      const moment = cluster.moment()
+      const moment = withReportedLocations(cluster.moment(), target.via)
       const isUnreachable = !moment.observations.some((each) => each.reachability === 'ok')
       const needsReason = earlier === INITIAL_DERIVATION_STATE && isUnreachable
       const requestedView = deriveView({ moment, thresholds, prior: earlier }, group, Date.now())

@@ -32,6 +32,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       status: async () => (await import('./status-command')).statusCommand(dataDirectory, finish),
       observe: async () =>
         (await import('./observe-command')).observeCommand(dataDirectory, environment, watcher, finish),
+      impact: async () => (await import('./impact-command')).impactCommand(dataDirectory, finish),
       alerts: async () => (await import('./alerts/list-commands')).alertsCommand(dataDirectory, finish),
       incidents: async () => (await import('./alerts/list-commands')).incidentsCommand(dataDirectory, finish),
       events: async () => (await import('./alerts/list-commands')).eventsCommand(dataDirectory, finish),

@@ -35,6 +35,9 @@ import {
   type DataDirectoryCode,
   type OpenDocument,
 } from './data-directory'
+import { waitForFirstPolls } from './clusters/status'
+import { formatInEnglish } from './messages'
+import { impactHandlers, Placements, placementsSchema } from './placement'
 import { Dependencies, dependenciesSchema } from './dependencies'
 import { canFire, engineOf, Engines } from './engines'
 import { Ha, haStateSchema } from './ha'
@@ -80,7 +83,7 @@ import { systemHandlers } from './system/handlers'
 import { openTheory, type TheoryRuns } from './theory/handlers'
 import { Tokens, tokensSchema } from './tokens'
 import { createTopic } from '../../wire/topic'
-import { withHostZones, UsedHosts } from './hosts/used-hosts'
+import { UsedHosts } from './hosts/used-hosts'
 import { createConnectionTraces } from './hosts/connection-traces'
 import {
   BadgePublisher,
@@ -156,6 +159,7 @@ export class ConsoleService {
   private readonly engines: Engines
   private readonly canaries: Canaries
   private readonly dependencies: Dependencies
+  private readonly placements: Placements
   private readonly operationSettings: OperationSettingsStore
   private readonly operations: Operations
   private readonly approvals: Approvals
@@ -217,7 +221,7 @@ export class ConsoleService {
     this.updates = runsForCommand(options.mode) ? null : new UpdateChecker(options.version, this.notices)
     this.settings = createSettings(this.document('settings.json', settingsSchema, SETTINGS_DEFAULTS), (settings) => {
       this.pollMembers()
-      for (const { id } of this.registry.list()) if (this.managed.has(id)) this.expectMembers(id)
+      this.placements.refresh()
       this.recorder.setRetentionDays(settings.retentionDays)
       options.onTheme?.(settings.theme)
       void this.updates?.applySettings(settings)
@@ -263,10 +267,17 @@ export class ConsoleService {
     this.recorder.health.onChange(() => this.badge.refresh())
     this.live = createLive({
       nowMs,
-      zonesOf: this.registry.zonesOf,
       delayMs: () => this.sleep.delayMs(),
       thresholds: (clusterId) => this.thresholds(clusterId),
       onUpdate: (update) => this.onClusterUpdate(update),
+    })
+    this.placements = new Placements({
+      stored: this.document('placements.json', placementsSchema, []),
+      listedZonesOf: this.registry.zonesOf,
+      hostZones: () => this.settings.get().zones,
+      viaOf: (clusterId) => this.engines.targetOf(clusterId)?.via,
+      loaded: () => this.resumed,
+      onPlaced: this.live.expected,
     })
     this.prompts = createPromptBroker(
       openAllowedCommands(this.document),
@@ -439,9 +450,8 @@ export class ConsoleService {
     return isReadOnly(this.options.mode) ? null : this.recorder
   }
 
-  /** Sets the expected members of a cluster, with their failure domains. */
   private expectMembers(clusterId: string): void {
-    this.live.expected(clusterId, withHostZones(this.managed.expected(clusterId), this.settings.get().zones))
+    this.placements.expect(clusterId, this.managed.expected(clusterId))
   }
 
   /** Returns the caller that holds a token, or null if the token is unknown, revoked or expired. */
@@ -551,10 +561,7 @@ export class ConsoleService {
       hostOf: ({ host }) => this.hosts.of(host),
       log,
       nowMs,
-      // Members on the same host share a failure domain, even if no zone is configured for it.
-      zoneOf: (clusterId, { nodeId, host }) =>
-        this.registry.zonesOf(clusterId).get(nodeId) ??
-        (host ? (this.settings.get().zones[host.name] ?? `host ${host.name}`) : null),
+      zoneOf: (clusterId, { nodeId, host }) => this.placements.zoneOf(clusterId, nodeId, host?.name),
       onObservation: this.live.observe,
       onState: (state) => this.onManagedStateChange(state),
       onMembers: (clusterId) => this.expectMembers(clusterId),
@@ -571,9 +578,11 @@ export class ConsoleService {
       log,
       clusters: this.registry,
       tunnels: this.tunnels,
-      onObservation: (observation) =>
-        this.live.observe(this.dependencies.annotate(this.canaries.annotate(observation))),
-      onExpected: (clusterId, expected) => this.live.expected(clusterId, expected),
+      onObservation: (observation) => {
+        this.placements.observe(observation)
+        this.live.observe(this.dependencies.annotate(this.canaries.annotate(observation)))
+      },
+      onExpected: (clusterId, expected) => this.placements.expect(clusterId, expected),
       onAttached: ({ id, name, isDeclared }) => {
         // It has its former id, whose settings may have outlived a crash during the detachment.
         this.operationSettings.forget(id)
@@ -751,6 +760,7 @@ export class ConsoleService {
 
   private forget(clusterId: string, keepsHistory = false): void {
     this.live.remove(clusterId)
+    this.placements.forget(clusterId, keepsHistory)
     this.lastManagedStates.delete(clusterId)
     if (keepsHistory) this.recorder.detach(clusterId)
     else this.recorder.forget(clusterId)
@@ -824,6 +834,19 @@ export class ConsoleService {
       ...engines.handlers,
       ...this.canaries.handlers,
       ...this.dependencies.handlers,
+      ...this.placements.handlers,
+      'clusters.zone': async (input) => {
+        const placed = await this.placements.handlers['placement.set'](input)
+        return placed.ok ? ok(null) : placed
+      },
+      ...impactHandlers({
+        clusters: registry,
+        live,
+        placements: this.placements,
+        polled: () => waitForFirstPolls({ registry, live, nowMs: this.options.nowMs, startedAtMs: this.startedAtMs }),
+        verbsOf: this.operations.handlers['operations.verbs'],
+        formatInEnglish,
+      }),
       ...this.operationSettings.handlers,
       ...this.operations.handlers,
       ...this.approvals.handlers,

@@ -7,7 +7,7 @@ import type { AuditRecord } from '../../../contract/audit'
  */
 const RECORDED = [
   // Clusters, members and operations.
-  'name nodeId to group zone critical approval on host endpoint via deleteHistory mode id verb waive reason',
+  'name nodeId to group rack zone region critical approval on host endpoint via deleteHistory mode id verb waive reason',
   'input.member input.to input.group input.all input.slot input.file input.maxPauseMs input.acceptLoss',
   // Logins and host commands.
   'auth.user operator.user replication.user service.host service.runAs',

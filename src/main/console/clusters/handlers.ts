@@ -9,20 +9,15 @@ export interface ClusterHandlersOptions extends StatusSources {
   readonly lists: Topic<readonly ClusterInfo[]>
 }
 
-export function clusterHandlers(options: ClusterHandlersOptions): Handlers<typeof clustersContract> {
+export function clusterHandlers(
+  options: ClusterHandlersOptions,
+): Omit<Handlers<typeof clustersContract>, 'clusters.zone'> {
   const { registry, live, lists } = options
   return {
     'clusters.list': () => ok(registry.list()),
     'clusters.rename': ({ clusterId, name }) => registry.rename(clusterId, name),
     'clusters.group': ({ clusterId, group }) => registry.group(clusterId, group),
     'clusters.mark': ({ clusterId, critical, approval }) => registry.setCritical(clusterId, critical, approval),
-    'clusters.zone': ({ clusterId, nodeId, zone }) => {
-      if (!live.view(clusterId).moment.expected.some(({ id }) => id === nodeId))
-        return fail('not-found', 'There is no such member.')
-      const saved = registry.zone(clusterId, nodeId, zone)
-      live.expected(clusterId)
-      return saved
-    },
     'clusters.order': ({ clusterIds }) => registry.order(clusterIds),
     'clusters.view': ({ clusterId }) =>
       registry.get(clusterId) ? ok(live.view(clusterId)) : fail('not-found', 'There is no such cluster.'),

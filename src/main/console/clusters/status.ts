@@ -47,7 +47,12 @@ const hasCurrentDependency = ({ moment }: ClusterView, live: Live): boolean =>
     return dependency.writes === writes && dependency.canLose === margin.canLose
   })
 
-async function waitForFirstPolls({ registry, live, nowMs, startedAtMs }: StatusSources): Promise<void> {
+export async function waitForFirstPolls({
+  registry,
+  live,
+  nowMs,
+  startedAtMs,
+}: Omit<StatusSources, 'recorder' | 'isLive'>): Promise<void> {
   const isReady = ({ id, paused }: ClusterInfo): boolean => {
     const view = live.view(id)
     return paused || (isPolled(view) && hasCurrentDependency(view, live))

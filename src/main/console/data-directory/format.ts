@@ -31,6 +31,7 @@ export const DOCUMENTS = [
   'notifications.json',
   'operation-settings.json',
   'outboxes.json',
+  'placements.json',
   'prometheus.json',
   'receivers.json',
   'settings.json',

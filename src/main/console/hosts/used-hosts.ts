@@ -8,9 +8,8 @@ import {
   type UsedHost,
 } from '../../../contract/hosts'
 import type { ManagedClusterState } from '../../../contract/managed'
-import type { Settings } from '../../../contract/system'
 import { shareOf, type HostFigures } from '../../../core/host'
-import { knownOr, type ExpectedMember } from '../../../core/observation'
+import { knownOr } from '../../../core/observation'
 import type { HostStatus } from '../../../core/observe'
 import { resolveWithoutCommands, traceStep, createStagger, type SshConnectionPool } from '../../ssh'
 import { HostMetricsReader } from '.'
@@ -72,16 +71,6 @@ const configOf = (from: { readonly sshConfig?: string } | null): { readonly sshC
   from?.sshConfig === undefined ? {} : { sshConfig: from.sshConfig }
 const keyOf = ({ name, sshConfig }: Pick<HostUsage, 'name' | 'sshConfig'>): string =>
   JSON.stringify([name, sshConfig ?? null])
-
-/** Assigns each member the zone of its host. */
-export const withHostZones = (
-  expected: readonly ExpectedMember[],
-  zones: Settings['zones'],
-): readonly ExpectedMember[] =>
-  expected.map((member) => {
-    const domain = zones[member.host ?? '']
-    return domain === undefined ? member : { ...member, domain }
-  })
 
 export class UsedHosts {
   private readonly options: UsedHostsOptions

@@ -270,7 +270,8 @@ export function toDiagnosis(symptom: Symptom): IncidentDiagnosis {
 }
 
 /**
- * Adds further members that failed together with the first. If they make up a whole host or zone, the message names it.
+ * Adds further members that failed together with the first. If they make up a whole failure domain, the message names
+ * it.
  */
 export function extendDiagnosis(
   snapshot: IncidentSnapshot,
@@ -281,7 +282,7 @@ export function extendDiagnosis(
   if (nodeIds.length === head.nodeIds.length) return head
   if (!head.sentence.key.startsWith('incident.') || !('names' in head.sentence.parameters)) return { ...head, nodeIds }
   const { expected } = snapshot.moment
-  const place = (['host', 'domain'] as const).flatMap((kind) => {
+  const place = (['host', 'rack', 'domain', 'region'] as const).flatMap((kind) => {
     const name = expected.find(({ id }) => id === nodeIds[0])?.[kind]
     return name !== undefined && expected.every((member) => (member[kind] === name) === nodeIds.includes(member.id))
       ? [name]

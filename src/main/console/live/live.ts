@@ -47,15 +47,11 @@ export interface LiveOptions {
   /** Returns how far this process lags in reading member responses. */
   readonly delayMs: () => number
   readonly thresholds: (clusterId: string) => Thresholds
-  /** Returns the zones that the user assigned, by member ID or name. */
-  readonly zonesOf?: (clusterId: string) => ReadonlyMap<string, string>
   readonly onUpdate: (update: ClusterUpdate) => void
 }
 
 interface Entry {
   moment: ClusterMoment
-  /** The expected members, without user-assigned zones. */
-  members?: readonly ExpectedMember[]
   /** The last published moment. */
   lastPublished: ClusterMoment | null
   pending: NodeObservation[]
@@ -164,17 +160,8 @@ function republishIfStable(entry: Entry, options: LiveOptions): boolean {
   return true
 }
 
-function expectMembers(
-  entry: Entry,
-  zones: ReadonlyMap<string, string> | undefined,
-  members = entry.members ?? [],
-): void {
-  const ids = new Set(members.map((member) => member.id))
-  const expected = members.map((member) => {
-    const domain = zones?.get(member.id) ?? zones?.get(member.name)
-    return domain === undefined ? member : { ...member, domain }
-  })
-  entry.members = members
+function expectMembers(entry: Entry, expected: readonly ExpectedMember[]): void {
+  const ids = new Set(expected.map((member) => member.id))
   // A member that is neither expected nor reachable is dropped; it would otherwise be shown forever.
   entry.moment = {
     ...entry.moment,
@@ -280,11 +267,10 @@ export function createLive(options: LiveOptions) {
       schedule(entry, isUrgentChange(entry.moment, observation))
       addObservation(entry, observation)
     },
-    /** Sets the expected members. Without `members`, reapplies the zones to the current ones. */
-    expected: (clusterId: string, members?: readonly ExpectedMember[]): void => {
+    expected: (clusterId: string, members: readonly ExpectedMember[]): void => {
       if (closed) return
       const entry = entryOf(clusterId)
-      expectMembers(entry, options.zonesOf?.(clusterId), members)
+      expectMembers(entry, members)
       schedule(entry)
     },
     /** Derives the view from everything received so far. Subscribers get the same view when its batch is flushed. */

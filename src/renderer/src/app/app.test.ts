@@ -103,6 +103,13 @@ describe('the window', () => {
     await zone.trigger('submit')
     await pass(500)
     expect(rows()[0]).toMatch(/^rack b\s*1 host/)
+    expect(rows().join('\n')).toMatch(/^rack b\s*Zone\s*\d\s*Unknown/m)
+    for (const name of ['rack b', 'db1'])
+      await wrapper.find(`main [role=checkbox][aria-label="${name}"]`).trigger('click')
+    await pass(500)
+    expect(wrapper.find('main [aria-label="Impact of losing rack b, db1 now"] article').text()).toMatch(
+      /Stops writes.*Too few members are left for a quorum\.$/,
+    )
   })
 
   it('selects tabs by digit, and keeps the tab selected in each of its views', async () => {

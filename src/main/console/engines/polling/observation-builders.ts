@@ -2,7 +2,17 @@
  * Builders for the parts of an observation that drivers share. Whatever a driver omits is unknown. Pure, except for
  * `timed`.
  */
-import { unknown, type Lag, type LogObservation, type Measured } from '../../../../core/observation'
+import * as v from 'valibot'
+import { domainName } from '../../../../contract/placement'
+import {
+  DOMAIN_LEVELS,
+  unknown,
+  type DomainLevel,
+  type Lag,
+  type LogObservation,
+  type Measured,
+  type NodeObservation,
+} from '../../../../core/observation'
 import { provenOffsetMs } from '../../../../core/series'
 import type { MemberResponse } from '../engine'
 
@@ -18,6 +28,23 @@ export const buildObservation = (
   extras: {},
   ...fields,
 })
+
+const TAG_NAMES: Readonly<Record<DomainLevel, readonly string[]>> = {
+  host: ['host'],
+  rack: ['rack'],
+  zone: ['zone', 'az', 'availability_zone'],
+  region: ['region'],
+}
+
+/** Reads a member's failure domains from its engine's free-form tags. An unusable value is ignored. */
+export function locationFromTags(tags: Readonly<Record<string, unknown>>): Pick<NodeObservation, 'location'> {
+  const found = DOMAIN_LEVELS.flatMap((level) => {
+    const value = TAG_NAMES[level].map((name) => tags[name]).find((each) => each !== undefined)
+    const name = v.safeParse(domainName, typeof value === 'number' || typeof value === 'bigint' ? String(value) : value)
+    return name.success ? [[level, name.output] as const] : []
+  })
+  return found.length === 0 ? {} : { location: Object.fromEntries(found) }
+}
 
 /** Returns the display name of what runs at a member. */
 export const engineLabel = (name: string, { label, report: { version } }: MemberResponse): string =>

@@ -10,7 +10,7 @@ import { LOAD_DEFAULTS } from '../../../../contract/load'
 import type { ManagedClusterState } from '../../../../contract/managed'
 import { isSilenceActive, silenceEndMs, type Silence } from '../../../../contract/silences'
 import { SETTINGS_DEFAULTS, type SystemStatus } from '../../../../contract/system'
-import { listGroups } from '../../../../core/observe'
+import { domainsOf, impactOf, listGroups, type ImpactSubject } from '../../../../core/observe'
 import { optionsOf, PROTOCOLS } from '../../../../core/protocols'
 import { channelPair, type Channel } from '../../../../wire/channel'
 import type { Connector } from '../../../../wire/client'
@@ -39,6 +39,18 @@ interface ClusterEntry {
   info: ClusterInfo
   readonly cluster: FakeCluster
 }
+
+/** Puts the members of the last cluster on the hosts that `hosts.used` lists. */
+const subjectsOf = ({ members, settings }: FakeState): ImpactSubject[] =>
+  members.slice(-1).map(({ cluster, info }) => {
+    const whole = fullMomentOf(cluster, Date.now())
+    const expected = whole.moment.expected.map((member, at) => {
+      const host = `db${(at % 3) + 1}`
+      return { ...member, host, ...(settings.zones[host] && { domain: settings.zones[host] }) }
+    })
+    const { derivation } = viewOf(cluster, Date.now())
+    return { ...whole, moment: { ...whole.moment, expected }, derivation, isPaused: info.paused }
+  })
 
 class FakeState {
   members: ClusterEntry[] = []
@@ -421,6 +433,17 @@ function systemHandlers(fakeState: FakeState): PartialHandlers {
           fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
         },
       ]),
+    'placement.get': () => ok([]),
+    'placement.domains': () => ok(domainsOf(subjectsOf(fakeState))),
+    'placement.impact': ({ names }) =>
+      ok(
+        impactOf(subjectsOf(fakeState), names).map((impact) => ({
+          ...impact,
+          clusterName: fakeState.members.find(({ info }) => info.id === impact.clusterId)?.info.name ?? '',
+          text: '',
+          operation: null,
+        })),
+      ),
     'dependencies.get': () => ok({ on: null, suggested: null }),
     'hosts.list': () => ok([]),
     'hosts.used': (_input, sink) =>

@@ -30,6 +30,7 @@ const hasStateChange = (before: ClusterDerivation, after: ClusterDerivation): bo
     'half',
     'place',
     'domain',
+    'location',
   ])
 
 /** Of the sites' clusters, only those in `siteClusterIds` have a view. */

@@ -5,11 +5,17 @@ import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { Plus } from 'lucide-vue-next'
 import type { UsedHost } from '../../../../contract/hosts'
+<<<<<<< HEAD
 import { useAccess, useClusters, useHosts, useMoments, useStream, useSystem, useTime } from '../../composables'
+=======
+import { useHosts, useStream, useSystem, useTime } from '../../composables'
+>>>>>>> ec49b22d (feat(placement): place members in failure domains, and predict their loss)
 import { Button, EmptyState, LoadingState, Panel, StateMark, TextInput } from '../../ui'
+import DomainImpact from './DomainImpact.vue'
 import HostRow from './HostRow.vue'
 import { needsAttention, stateOf, zonesOf } from './model'
 import { useCpuTrends } from './useCpuTrends'
+import { useDomains } from './useDomains'
 
 const COLUMNS = ['host', 'state', 'way', 'runs', 'cpu', 'memory', 'disk', 'network', 'clock'] as const
 const access = useAccess()
@@ -33,16 +39,10 @@ const shown = computed(() =>
     [name, address, ...via].join(' ').includes(filter.value.trim()),
   ),
 )
-const clusters = useClusters()
-const moments = useMoments()
 const system = useSystem()
-const criticalOf = (clusterId: string): readonly string[] | null => {
-  const { canLose = null, critical = [] } = moments.derivationOf(clusterId).value?.margin ?? {}
-  return canLose === null || canLose < 0 ? null : critical
-}
-const zones = computed(() => zonesOf(shown.value, system.settings.zones, criticalOf))
-const namesOf = (clusterIds: readonly string[]): string =>
-  clusterIds.map((id) => clusters.byId(id)?.name ?? id).join(', ')
+const zones = computed(() => zonesOf(shown.value, system.settings.zones))
+const domains = useDomains()
+const shownDomains = computed(() => domains.value.filter(({ name }) => name.includes(filter.value.trim())))
 const problemHosts = computed(() =>
   rows.value.filter(({ state }) => needsAttention(state)).map(({ host }) => host.name),
 )
@@ -73,7 +73,7 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
         >
       </p>
       <TextInput
-        v-if="rows.length"
+        v-if="rows.length || domains.length"
         v-model="filter"
         class="filter"
         type="search"
@@ -82,14 +82,19 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
         @keydown.esc="filter = ''"
       />
       <Button
+<<<<<<< HEAD
         v-if="rows.length && access.canAll('admin')"
+=======
+        v-if="rows.length || domains.length"
+>>>>>>> ec49b22d (feat(placement): place members in failure domains, and predict their loss)
         variant="primary"
         @press="router.push({ name: 'welcome', query: { on: 'hosts' } })"
         ><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('hosts.page.create') }}</Button
       >
     </header>
-    <p v-if="!time.isLive && rows.length"><strong>{{ t('hosts.page.present') }}</strong></p>
+    <p v-if="!time.isLive && (rows.length || domains.length)"><strong>{{ t('hosts.page.present') }}</strong></p>
     <LoadingState v-if="used === null" />
+<<<<<<< HEAD
     <EmptyState v-else-if="rows.length === 0" :title="t('hosts.page.none')" :text="t('hosts.page.noneHint')">
       <template v-if="access.canAll('admin')">
         <Button variant="primary" @press="router.push({ name: 'welcome', query: { on: 'hosts' } })">{{
@@ -98,11 +103,11 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
         <Button @press="router.push('/attach')">{{ t('attach.found.look') }}</Button>
         <Button @press="router.push('/adopt')">{{ t('hosts.takeUp.title') }}</Button>
       </template>
-    </EmptyState>
-    <EmptyState v-else-if="shown.length === 0" :title="t('hosts.page.nothingFits')"
+=======
+    <EmptyState v-else-if="filter && shown.length + shownDomains.length === 0" :title="t('hosts.page.nothingFits')"
       ><Button @press="filter = ''">{{ t('hosts.page.all') }}</Button></EmptyState
     >
-    <Panel v-else flush>
+    <Panel v-else-if="shown.length > 0" flush>
       <table @keydown.down="moveFocus($event, 1)" @keydown.up="moveFocus($event, -1)">
         <caption class="visually-hidden">
           {{ t('hosts.page.title') }}
@@ -116,17 +121,10 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
         </thead>
         <tbody v-for="zone of zones" :key="zone.name">
           <tr v-if="zones.length > 1 || zone.name" class="zone">
-            <th scope="rowgroup">
+            <th scope="rowgroup" :colspan="COLUMNS.length">
               {{ zone.name || t('hosts.page.noZone')
               }}<small>{{ t('hosts.page.count', { n: zone.rows.length }, zone.rows.length) }}</small>
             </th>
-            <td :colspan="COLUMNS.length - 1">
-              <template v-if="zone.stops"
-                ><StateMark bare :state="zone.stops.length ? 'at-risk' : 'quorate'" aria-hidden="true" />{{
-                  zone.stops.length ? t('hosts.page.stops', { names: namesOf(zone.stops) }) : t('hosts.page.spare')
-                }}</template
-              >
-            </td>
           </tr>
           <HostRow
             v-for="{ key, host, state } of zone.rows"
@@ -141,7 +139,20 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
         </tbody>
       </table>
     </Panel>
-    <p v-if="rows.length" class="faint note">{{ t('hosts.page.note') }}</p>
+    <p v-if="shown.length" class="faint note">{{ t('hosts.page.note') }}</p>
+    <DomainImpact v-if="domains.length" v-show="shownDomains.length" :rows="shownDomains" />
+    <EmptyState
+      v-if="used?.length === 0"
+      :title="t('hosts.page.none')"
+      :text="t('hosts.page.noneHint')"
+    >
+      <Button variant="primary" @press="router.push({ name: 'welcome', query: { on: 'hosts' } })">{{
+        t('hosts.page.create')
+      }}</Button>
+      <Button @press="router.push('/attach')">{{ t('attach.found.look') }}</Button>
+      <Button @press="router.push('/adopt')">{{ t('hosts.takeUp.title') }}</Button>
+>>>>>>> ec49b22d (feat(placement): place members in failure domains, and predict their loss)
+    </EmptyState>
   </div>
 </template>
 
@@ -163,7 +174,7 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
   gap: 2px var(--space-3);
 }
 .head h1 {
-  grid-column: 1;
+  grid-area: 1 / 1;
 }
 .sentence {
   display: flex;
@@ -206,13 +217,6 @@ th {
 .zone th {
   color: var(--text-1);
   font-weight: var(--weight-strong);
-}
-.zone td {
-  padding: 0 var(--space-3);
-}
-.zone td > :first-child {
-  margin-right: 6px;
-  vertical-align: -2px;
 }
 small {
   margin-left: 6px;

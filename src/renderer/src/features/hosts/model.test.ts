@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { SshConnectionStep } from '../../../../contract/ssh-connection'
-import { failureOf, hopsOf, reportOf, stateOf, zonesOf } from './model'
+import { domainRowsOf, failureOf, hopsOf, reportOf, stateOf, zonesOf } from './model'
 
 const NOW = 1_000_000
 const step = (name: SshConnectionStep['step'], code: string | null = null): SshConnectionStep<string> => ({
@@ -24,7 +24,7 @@ it.each([
   expect(stateOf({ transport, heardAtMs: ageMs === null ? null : NOW - ageMs }, way, NOW)).toBe(state)
 })
 
-it('puts hosts that fail together together, and tells what stops with them', () => {
+it('puts hosts that fail together together', () => {
   const row = (name: string, ...members: string[]) => ({
     host: {
       name,
@@ -39,26 +39,27 @@ it('puts hosts that fail together together, and tells what stops with them', () 
     },
   })
   const rows = [row('db1', 'n1'), row('db2', 'n2'), row('db3', 'n3'), row('db4')]
-  const told = (critical: readonly string[] | null) =>
-    zonesOf(rows, { db1: 'rack b', db2: 'rack a', db3: 'rack b' }, () => critical).map(({ name, rows: own, stops }) => [
-      name,
-      own.length,
-      stops?.join() ?? null,
-    ])
-  expect(told(['rack b'])).toEqual([
-    ['rack a', 1, ''],
-    ['rack b', 2, 'west'],
-    ['', 1, null],
+  expect(
+    zonesOf(rows, { db1: 'rack b', db2: 'rack a', db3: 'rack b' }).map(({ name, rows: own }) => [name, own.length]),
+  ).toEqual([
+    ['rack a', 1],
+    ['rack b', 2],
+    ['', 1],
   ])
-  expect(told(['n2'])).toEqual([
-    ['rack a', 1, 'west'],
-    ['rack b', 2, ''],
-    ['', 1, null],
-  ])
-  expect(told(null)).toEqual([
-    ['rack a', 1, null],
-    ['rack b', 2, null],
-    ['', 1, null],
+})
+
+it('tells the worst that the loss of each domain does, and to which clusters', () => {
+  expect(
+    domainRowsOf([
+      { clusterId: 'west', level: 'host', name: 'db10', members: 1, outcome: 'keeps-quorum' },
+      { clusterId: 'west', level: 'host', name: 'db2', members: 1, outcome: null },
+      { clusterId: 'west', level: 'zone', name: 'a', members: 2, outcome: 'stops-writes' },
+      { clusterId: 'east', level: 'zone', name: 'A', members: 1, outcome: 'leader-change' },
+    ]).map(({ name, members, outcome, clusterIds }) => [name, members, outcome, ...clusterIds]),
+  ).toEqual([
+    ['a', 3, 'stops-writes', 'west'],
+    ['db2', 1, null, 'west'],
+    ['db10', 1, 'keeps-quorum', 'west'],
   ])
 })
 

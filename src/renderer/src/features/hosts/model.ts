@@ -1,7 +1,12 @@
 /** Rows of the host list, and a host's connection trace as hops and steps. Pure. */
 import { HOST_UNREACHABLE_AFTER_MS, type HostConnectionTrace, type UsedHost } from '../../../../contract/hosts'
 import { SSH_CONNECTION_STEPS, type SshConnectionStep } from '../../../../contract/ssh-connection'
+import { nameKey, present } from '../../../../core/base'
+import { DOMAIN_LEVELS } from '../../../../core/observation'
+import { IMPACT_OUTCOMES, type ClusterDomain, type FailureDomain, type ImpactOutcome } from '../../../../core/observe'
 import type { HostConnectionState } from '../../composables/hosts/connection-state'
+
+const BY_NAME = new Intl.Collator('en', { numeric: true })
 
 /** `silent`: it responded earlier but has stopped. `idle`: nothing needs a connection to it. */
 export type HostState = 'reached' | 'connecting' | 'asking' | 'silent' | 'failed' | 'idle'
@@ -17,39 +22,36 @@ export function stateOf(
   return way === 'waiting' ? 'idle' : 'connecting'
 }
 
-/** A failure domain: hosts that fail together, and the clusters that their failure would stop. */
-export interface Zone<Row> {
-  /** Empty: no zone is assigned. */
-  readonly name: string
-  readonly rows: readonly Row[]
-  /** Null if unknown, because a cluster has already stopped or is unreachable. */
-  readonly stops: readonly string[] | null
-}
-
-/**
- * Groups hosts by zone.
- * @param criticalOf returns the members, hosts and zones that a cluster cannot lose; null if unknown, or if writes have
- * stopped
- */
+/** Groups hosts by zone. The name is empty for hosts without one. */
 export function zonesOf<Row extends { readonly host: UsedHost }>(
   rows: readonly Row[],
   zones: Readonly<Record<string, string>>,
-  criticalOf: (clusterId: string) => readonly string[] | null,
-): readonly Zone<Row>[] {
-  const names = [...new Set(rows.map(({ host }) => zones[host.name] ?? ''))].sort(
-    (one, other) => Number(one === '') - Number(other === '') || one.localeCompare(other),
-  )
-  return names.map((name) => {
-    const own = rows.filter(({ host }) => (zones[host.name] ?? '') === name)
-    const lost = own.flatMap(({ host }) =>
-      host.runs.map(({ clusterId, members }) => ({ clusterId, places: [name, host.name, ...members] })),
-    )
-    const isKnown = name !== '' && lost.every(({ clusterId }) => criticalOf(clusterId) !== null)
-    const stops = lost
-      .filter(({ clusterId, places }) => criticalOf(clusterId)?.some((critical) => places.includes(critical)))
-      .map(({ clusterId }) => clusterId)
-    return { name, rows: own, stops: isKnown ? [...new Set(stops)] : null }
+): readonly { readonly name: string; readonly rows: readonly Row[] }[] {
+  return [...Map.groupBy(rows, ({ host }) => zones[host.name] ?? '')]
+    .map(([name, own]) => ({ name, rows: own }))
+    .sort((one, other) => Number(one.name === '') - Number(other.name === '') || one.name.localeCompare(other.name))
+}
+
+/** A failure domain, with the worst outcome of losing it and the clusters that have it. Null if one is not assessed. */
+export interface DomainRow extends FailureDomain {
+  readonly members: number
+  readonly outcome: ImpactOutcome | null
+  readonly clusterIds: readonly string[]
+}
+
+/** Merges the domains of all clusters. Their order, largest level first, does not depend on live state. */
+export function domainRowsOf(domains: readonly ClusterDomain[]): readonly DomainRow[] {
+  const rows = [...Map.groupBy(domains, ({ level, name }) => `${level} ${nameKey(name)}`).values()].map((own) => {
+    const { level, name } = present(own[0], 'a group has an entry')
+    const worst = IMPACT_OUTCOMES.findLast((each) => own.some(({ outcome }) => outcome === each))
+    const outcome = worst === undefined || own.some((each) => each.outcome === null) ? null : worst
+    const clusterIds = own.flatMap((each) => (each.outcome === outcome ? [each.clusterId] : []))
+    return { level, name, outcome, clusterIds, members: own.reduce((sum, { members }) => sum + members, 0) }
   })
+  return rows.sort(
+    (one, other) =>
+      DOMAIN_LEVELS.indexOf(other.level) - DOMAIN_LEVELS.indexOf(one.level) || BY_NAME.compare(one.name, other.name),
+  )
 }
 
 /** Returns whether a host needs the user's attention. Such hosts are named in the page summary. */

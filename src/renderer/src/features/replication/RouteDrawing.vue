@@ -41,7 +41,9 @@ const members = computed(() =>
         seat: gridPlacementOf(props.route, at, props.hops.length),
         sender: nodes.value.find(({ id }) => id === node.fedBy),
         lag: props.derivation.lag.find(({ nodeId }) => nodeId === hop.id),
-        where: [props.moment?.expected.find(({ id }) => id === hop.id)?.host, node.domain].filter(Boolean).join(', '),
+        where: [...new Set([props.moment?.expected.find(({ id }) => id === hop.id)?.host, node.domain])]
+          .filter(Boolean)
+          .join(', '),
       })),
   ),
 )

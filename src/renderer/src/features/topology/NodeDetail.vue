@@ -13,8 +13,8 @@ import LeaderEpoch from '../../components/epoch/LeaderEpoch.vue'
 import OperateMenu from '../../components/operations/OperateMenu.vue'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 import AttachedMember from './AttachedMember.vue'
+import LocationFields from './LocationFields.vue'
 import { extraName, reportedFieldsOf } from './model'
-import ZoneField from './ZoneField.vue'
 
 const props = defineProps<{
   clusterId: string
@@ -197,12 +197,12 @@ const extras = computed(() => [
         </li>
       </ul>
     </section>
-    <ZoneField
+    <LocationFields
       v-if="observation && node.expected && viewMs === null"
       :key="node.id"
       :cluster-id="observation.clusterId"
       :node-id="node.id"
-      :zone="node.domain ?? ''"
+      :location="node.location"
     />
     <section v-if="observation">
       <h3>{{ t('topology.more') }}</h3>

@@ -2,7 +2,7 @@
 /** The topology as two tables: members, and links in each direction. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown } from '../../../../core/observation'
+import { DOMAIN_LEVELS, isUnknown } from '../../../../core/observation'
 import type { TopologyLink, TopologyNode } from '../../../../core/observe/types'
 import { useFormat, useTime } from '../../composables'
 import LeaderEpoch from '../../components/epoch/LeaderEpoch.vue'
@@ -65,7 +65,7 @@ const matchingLinks = computed(() => props.links.filter(({ from, to }) => matche
               {{ t(`topology.reachability.${node.reachability}`)
               }}<template v-if="node.stale"> · {{ t('drawing.stale') }}</template>
             </td>
-            <td>{{ node.domain ?? '–' }}</td>
+            <td>{{ DOMAIN_LEVELS.flatMap((level) => node.location?.[level] ?? []).join(', ') || '–' }}</td>
             <td class="mono">{{ node.endpoint }}</td>
             <td class="figure">
               {{

@@ -78,8 +78,14 @@ export default {
     },
   },
   member: {
-    zone: 'Zone',
-    zoneHint: 'Members of one zone are drawn together and count as one failure domain.',
+    location: {
+      title: 'Failure domains',
+      host: 'Host',
+      rack: 'Rack',
+      zone: 'Zone',
+      region: 'Region',
+      hint: 'Members that share one fail together. An empty field shows what the address or the engine gives.',
+    },
     id: 'Member ID',
     copy: 'Copy: {what}',
     yes: 'yes',

@@ -76,8 +76,14 @@ export default {
     },
   },
   member: {
-    zone: '区域',
-    zoneHint: '同一区域的成员画在一起，并视为一个故障域。',
+    location: {
+      title: '故障域',
+      host: '主机',
+      rack: '机架',
+      zone: '区域',
+      region: '地域',
+      hint: '同一故障域的成员会同时故障。留空的字段显示由地址或引擎得出的值。',
+    },
     id: '成员 ID',
     copy: '复制：{what}',
     yes: '是',

@@ -13,7 +13,13 @@ import { joinHostPort, memberIdFromName, findMemberByAddress, type KnownMember }
 import { BackgroundFetch } from '../../polling/background-fetch'
 import { compactMetricValues } from '../../polling/broker-metrics'
 import { createRates } from '../../polling/rates'
-import { clockOffsetMs, NOT_REPORTED, buildObservation, timed } from '../../polling/observation-builders'
+import {
+  clockOffsetMs,
+  NOT_REPORTED,
+  buildObservation,
+  locationFromTags,
+  timed,
+} from '../../polling/observation-builders'
 import { createSessionDriver, type Session } from '../../polling/session'
 import { splitEndpoint } from '../../connection/transport'
 import { versionTooOldError, connectionError, DriverError } from '../../connection/errors'
@@ -135,6 +141,7 @@ class ServerSession implements Session {
       report: buildObservation({
         rttMs: response.rttMs,
         version: varz.version,
+        ...locationFromTags(Object.fromEntries(varz.tags.map((tag) => tag.split(/:(.*)/, 2) as [string, string]))),
         clientAddress: joinHostPort(connection.host, varz.port),
         metrics: this.#metricsOf(varz, jsz),
         groups: isOff ? (this.#retained.stopped ??= disabledGroups(this.#retained.groups)) : groups,

@@ -35,6 +35,8 @@ export const varzSchema = v.object({
   now: name,
   port: count,
   connect_urls: listOf(name, ADDRESSES_MAX),
+  /** `server_tags`, such as `az:eu-1a`. */
+  tags: v.fallback(listOf(v.string()), []),
   mem: count,
   slow_consumers: count,
   connections: optionalMetric,

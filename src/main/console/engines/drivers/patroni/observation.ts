@@ -19,6 +19,7 @@ import {
   buildLogObservation,
   NOT_REPORTED,
   buildObservation,
+  locationFromTags,
 } from '../../polling/observation-builders'
 import { metricsOf } from './metrics'
 import { lockHolderOf, isVersionAtLeast, acceptsWrites, type MemberStatus } from './responses'
@@ -262,6 +263,7 @@ export function buildMemberResponse(result: ApiPollResult): MemberResponse {
       rttMs,
       version: own.patroni.version,
       groups: [group],
+      ...locationFromTags(own.tags),
       readings: readingsOf(result, group),
       extras: extrasOf(result),
       metrics: metricsOf(result),

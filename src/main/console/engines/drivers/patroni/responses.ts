@@ -44,7 +44,13 @@ const integer = (fallback: number) =>
 /** Patroni treats any non-empty tag as true, even the string "false". */
 const tag = v.nullish(v.pipe(v.unknown(), v.transform(Boolean)))
 const tags = v.nullish(
-  v.object({ nofailover: tag, nosync: tag, nostream: tag, failover_priority: integer(1), sync_priority: integer(1) }),
+  v.looseObject({
+    nofailover: tag,
+    nosync: tag,
+    nostream: tag,
+    failover_priority: integer(1),
+    sync_priority: integer(1),
+  }),
   {},
 )
 export type Tags = v.InferOutput<typeof tags>

@@ -20,6 +20,7 @@ import {
   buildLogObservation,
   NOT_REPORTED,
   buildObservation,
+  locationFromTags,
 } from '../../polling/observation-builders'
 import type { DataPosition } from '../../polling/position-regression'
 import {
@@ -160,6 +161,7 @@ export function buildServerObservation(
   } = context
   return buildObservation({
     ...observation,
+    ...locationFromTags({ zone: info.get('availability_zone') }),
     ...(isFailingOver(info) && { isSwitchingOver: true }),
     rttMs: timing.rttMs,
     version: versionOf(info),

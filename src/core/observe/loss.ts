@@ -1,0 +1,215 @@
+/** What happens to writes if given members fail together. The margin is the worst case of this over all members. */
+import { DOMAIN_LEVELS, type DomainLevel, type GroupKind, type IneligibilityReason } from '../observation'
+import { accusationsOf, faultyAtLeast } from './accusations'
+import {
+  isLeaderRole,
+  primaryOf,
+  replicateMutually,
+  spareAmong,
+  type GroupState,
+  type MemberState,
+} from './group-state'
+import { isWritableKind } from './groups'
+import { domainsAt, type FailureDomain } from './location'
+import { agreeingVoters, candidatesIn, reliableVoters, spareWithout } from './margin'
+import { failoverModeOf } from './primary'
+import { ineligibleMembers } from './promotion'
+import type { QuorumState } from './types'
+
+/** Best first. */
+export const IMPACT_OUTCOMES = [
+  'unaffected',
+  'keeps-quorum',
+  'leader-change',
+  'unknown',
+  'needs-promotion',
+  'stops-writes',
+] as const
+export type ImpactOutcome = (typeof IMPACT_OUTCOMES)[number]
+
+/** Each effect is explained by the message `impact.EFFECT`. */
+export const OUTCOME_OF_EFFECT = {
+  none: 'unaffected',
+  continues: 'keeps-quorum',
+  election: 'leader-change',
+  'state-unknown': 'unknown',
+  unobserved: 'unknown',
+  'depends-on-unplaced': 'unknown',
+  'dependency-unknown': 'unknown',
+  manual: 'needs-promotion',
+  ineligible: 'needs-promotion',
+  watchers: 'needs-promotion',
+  'already-stopped': 'stops-writes',
+  quorum: 'stops-writes',
+  standbys: 'stops-writes',
+  'no-successor': 'stops-writes',
+  primaries: 'stops-writes',
+  dependency: 'stops-writes',
+} as const satisfies Readonly<Record<string, ImpactOutcome>>
+export type Effect = keyof typeof OUTCOME_OF_EFFECT
+
+export const severityOf = (effect: Effect): number => IMPACT_OUTCOMES.indexOf(OUTCOME_OF_EFFECT[effect])
+export const stopsWrites = (effect: Effect): boolean => severityOf(effect) >= severityOf('manual')
+
+/** Groups in the same state, represented by one of them. */
+export interface Cohort {
+  readonly kind: GroupKind
+  readonly groupIds: readonly string[]
+  readonly groupState: GroupState
+  readonly state: QuorumState
+}
+
+type Gone = ReadonlySet<string>
+
+/** A standby that the engine passes over for one of these reasons holds the data, so a person can promote it. */
+const OVERRIDABLE: readonly IneligibilityReason[] = ['priority', 'tag', 'not-synchronous', 'paused', 'configuration']
+
+/** Returns the leader, or the primary whose writes no other primary takes, if it is among `gone`. */
+export function lostLeaderOf(groupState: GroupState, gone: Gone): MemberState | undefined {
+  const { rule, voters, byId } = groupState
+  if (rule !== 'primary') return [primaryOf(groupState)].find((leader) => leader && gone.has(leader.id))
+  const agreeing = agreeingVoters(groupState)
+  const primaries = voters.filter(({ id, group }) => agreeing.has(id) && group !== null && isLeaderRole(group))
+  return primaries.find(
+    (one) => gone.has(one.id) && !primaries.some((other) => !gone.has(other.id) && replicateMutually(one, other, byId)),
+  )
+}
+
+/** Returns the members that can take over, and outlast `gone`. */
+export const successorsOf = (groupState: GroupState, gone: Gone): MemberState[] =>
+  candidatesIn(groupState, reliableVoters(groupState, gone)).filter(({ group }) => group?.role !== 'witness')
+
+function effectOnPrimary(groupState: GroupState, gone: Gone, hasWatchers: boolean): Effect {
+  const left = reliableVoters(groupState, gone)
+  const primary = primaryOf(groupState)
+  const { waitsFor, canLoseMax = Infinity } = primary?.group ?? {}
+  if (lostLeaderOf(groupState, gone) === undefined) {
+    if (waitsFor === undefined || gone.has(primary?.id ?? '')) return 'continues'
+    // The primary's report is the evidence for a standby that the console cannot reach.
+    const confirming = waitsFor.among.filter((id) => !gone.has(id) && !groupState.lost.has(id))
+    if (confirming.length < waitsFor.count) return 'standbys'
+    // One that is no known member may be any of those that are lost.
+    return confirming.filter((id) => groupState.byId.has(id)).length < waitsFor.count &&
+      groupState.memberStates.some(({ id }) => gone.has(id) && !waitsFor.among.includes(id))
+      ? 'unobserved'
+      : 'continues'
+  }
+  const isAutomatic = failoverModeOf(groupState) === 'automatic'
+  const hasSuccessor =
+    successorsOf(groupState, gone).length > 0 && agreeingVoters(groupState).size - left.size <= canLoseMax
+  if (hasSuccessor && isAutomatic) {
+    if (!hasWatchers) return 'watchers'
+    // The new primary waits for as many standbys as the old one.
+    return left.size - 1 < (waitsFor?.count ?? 0) ? 'standbys' : 'election'
+  }
+  const ineligible = ineligibleMembers(groupState)
+  const isPromotable = (id: string): boolean => OVERRIDABLE.includes(ineligible.get(id)?.reason ?? 'priority')
+  return [...left].some(isPromotable) ? (isAutomatic ? 'ineligible' : 'manual') : 'no-successor'
+}
+
+/** The next view needs more than half of the weight. Members that cannot be polled are assumed to stay. */
+function keepsView(groupState: GroupState, gone: Gone): boolean {
+  const { view, byId } = groupState
+  const weightOf = (id: string) => byId.get(id)?.group?.view?.weight
+  const sumOf = (ids: Iterable<string>): number => [...ids].reduce((sum, id) => sum + (weightOf(id)?.own ?? 1), 0)
+  const [agreeing, left] = [agreeingVoters(groupState), reliableVoters(groupState, gone)]
+  const total = [...agreeing].flatMap((id) => weightOf(id)?.total ?? [])[0]
+  if (total === undefined) return spareWithout(groupState, gone) >= 0 && left.size > 0
+  const unpolled = view?.doubtful === 0 ? total - sumOf(agreeing) : 0
+  return successorsOf(groupState, gone).length > 0 && 2 * (sumOf(left) + unpolled) > total
+}
+
+function effectOnQuorum(groupState: GroupState, gone: Gone): Effect {
+  const keeps =
+    groupState.view === null
+      ? spareWithout(groupState, gone) >= faultyAtLeast(accusationsOf(groupState), reliableVoters(groupState, gone))
+      : keepsView(groupState, gone)
+  return !keeps ? 'quorum' : lostLeaderOf(groupState, gone) === undefined ? 'continues' : 'election'
+}
+
+/** True if voters that the console cannot see may make up for the loss. */
+function mayRelyOnUnobserved(groupState: GroupState, gone: Gone): boolean {
+  const unseen = groupState.voters.flatMap(({ id, stale }) =>
+    !gone.has(id) && (stale || groupState.unobserved.has(id)) ? [id] : [],
+  )
+  const hoped = new Set([...reliableVoters(groupState, gone), ...unseen])
+  return unseen.length > 0 && (groupState.view !== null || spareAmong(groupState.voterSets, hoped) >= 0)
+}
+
+export function effectOnGroup({ groupState, state }: Cohort, gone: Gone, hasWatchers = true): Effect {
+  if (!groupState.memberStates.some(({ id }) => gone.has(id))) return 'none'
+  if (!groupState.quorum) return state === 'no-quorum' || state === 'stopped' ? 'already-stopped' : 'state-unknown'
+  if (groupState.rule !== 'primary') {
+    const effect = effectOnQuorum(groupState, gone)
+    return effect === 'quorum' && mayRelyOnUnobserved(groupState, gone) ? 'unobserved' : effect
+  }
+  const effect = effectOnPrimary(groupState, gone, hasWatchers)
+  if ((effect !== 'no-successor' && effect !== 'ineligible') || !mayRelyOnUnobserved(groupState, gone)) return effect
+  return failoverModeOf(groupState) === 'automatic' ? 'unobserved' : 'manual'
+}
+
+/**
+ * Shards with a primary each have no other voters than those primaries: a minority of them neither writes nor elects.
+ */
+function losesMostPrimaries(cohorts: readonly Cohort[], gone: Gone): boolean {
+  const shards = cohorts.filter(({ kind }) => kind === 'shard')
+  const losing = shards.filter(({ groupState }) => groupState.rule === 'primary' && lostLeaderOf(groupState, gone))
+  const failed = shards.filter(({ groupState, state }) => state === 'no-quorum' && !primaryOf(groupState))
+  return losing.length > 0 && 2 * (losing.length + failed.length) >= shards.length
+}
+
+export interface CohortEffect {
+  readonly cohort: Cohort
+  readonly effect: Effect
+}
+
+/**
+ * Returns the effect on each cohort that accepts writes, worst first. A cluster without any is judged by the others.
+ */
+export function effectsOn(cohorts: readonly Cohort[], gone: Gone): CohortEffect[] {
+  const writable = cohorts.filter(({ kind }) => isWritableKind(kind))
+  if (losesMostPrimaries(cohorts, gone)) return writable.map((cohort) => ({ cohort, effect: 'primaries' }))
+  const watchers = cohorts.find(({ kind }) => kind === 'watchers')
+  const ofWatchers = watchers === undefined ? 'none' : effectOnGroup(watchers, gone)
+  const hasWatchers = !stopsWrites(ofWatchers) && watchers?.state !== 'no-quorum'
+  const areWatchersUnknown = OUTCOME_OF_EFFECT[ofWatchers] === 'unknown' || watchers?.state === 'unknown'
+  return (writable.length > 0 ? writable : cohorts)
+    .map((cohort): CohortEffect => {
+      const effect = effectOnGroup(cohort, gone, hasWatchers)
+      return { cohort, effect: effect === 'election' && areWatchersUnknown ? 'unobserved' : effect }
+    })
+    .sort((one, other) => severityOf(other.effect) - severityOf(one.effect))
+}
+
+export interface CriticalDomain extends FailureDomain {
+  /** Some groups go on. */
+  readonly isPartial: boolean
+}
+
+/**
+ * Returns the domains with more than `tolerated` members whose loss stops writes, smallest level first. Omits one that
+ * contains another, and a region that all placed members share. A failover that is manual by design counts as one.
+ */
+export function criticalDomainsOf(
+  cohorts: () => readonly Cohort[],
+  members: readonly MemberState[],
+  tolerated: number,
+): CriticalDomain[] {
+  const found: CriticalDomain[] = []
+  const covered = new Set<string>()
+  const stops = ({ effect }: CohortEffect): boolean =>
+    stopsWrites(effect) && effect !== 'manual' && effect !== 'already-stopped'
+  const candidatesAt = (level: DomainLevel) => {
+    const domains = [...domainsAt(level, members)]
+    return level === 'region' && domains.length === 1 ? [] : domains
+  }
+  for (const level of DOMAIN_LEVELS)
+    for (const [name, ids] of candidatesAt(level)) {
+      if (ids.length <= Math.max(1, tolerated) || ids.some((id) => covered.has(id))) continue
+      const effects = effectsOn(cohorts(), new Set(ids))
+      if (!effects.some(stops)) continue
+      found.push({ level, name, isPartial: !effects.every(stops) })
+      for (const id of ids) covered.add(id)
+    }
+  return found
+}

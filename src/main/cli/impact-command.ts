@@ -1,0 +1,128 @@
+/** `quorate impact`: what happens to every cluster if failure domains go down. */
+import { Command } from 'commander'
+import { IMPACT_NAMES_MAX, type Impact } from '../../contract/placement'
+import type { ImpactOutcome } from '../../core/observe'
+import type { ConsoleClient } from '../../wire/client'
+import { formatColumns } from './columns'
+import { EXIT, type ExitCode } from './exit-codes'
+import { dataOption, jsonOption } from './flags'
+import { withConsole } from './managed-clusters'
+import { failed, printed, type Finish, type Outcome } from './outcome'
+import { invalidDomainName } from './place-command'
+
+/** Longer than a console waits for its first polls. */
+const CALL_OPTIONS = { timeoutMs: 20_000 }
+const DOMAINS_HINTED_MAX = 20
+
+const LABELS: Readonly<Record<ImpactOutcome, string>> = {
+  unaffected: 'unaffected',
+  'keeps-quorum': 'keeps its quorum',
+  'leader-change': 'needs a leader change',
+  unknown: 'unknown',
+  'needs-promotion': 'needs a promotion',
+  'stops-writes': 'stops writes',
+}
+
+export function impactExitCode(impacts: readonly Pick<Impact, 'outcome' | 'unplaced'>[]): ExitCode {
+  if (impacts.some(({ outcome }) => outcome === 'stops-writes' || outcome === 'needs-promotion')) return EXIT.noQuorum
+  return impacts.some(({ outcome, unplaced }) => outcome === 'unknown' || unplaced.length > 0) ? EXIT.atRisk : EXIT.ok
+}
+
+const quoted = (word: string): string => (/^[\w.:@/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)
+
+const commandsOf = ({ clusterName, operation, leaderChanges }: Impact): string[] =>
+  operation === null
+    ? []
+    : leaderChanges.map(({ group, to }) =>
+        ['quorate', 'plan', clusterName, operation, ...(group === null ? [] : ['--group', group]), '--to', to]
+          .map(quoted)
+          .join(' '),
+      )
+
+const publicImpact = (impact: Impact): object => {
+  const { clusterId: id, clusterName: name, text: sentence, outcome, lost, unplaced, groups, operation } = impact
+  return {
+    id,
+    name,
+    outcome,
+    sentence,
+    lost,
+    unplaced,
+    groups,
+    operation,
+    leaderChanges: impact.leaderChanges.map(({ group, from, to }) => ({ group, from, to })),
+  }
+}
+
+async function noSuchDomain(client: ConsoleClient, names: readonly string[]): Promise<Outcome> {
+  const domains = await client.call('placement.domains', {}, CALL_OPTIONS)
+  const known = [...new Set(domains.ok ? domains.value.map(({ name }) => name) : [])]
+  return failed({
+    code: 'bad-name',
+    message: `No member is in a host, rack, zone or region called ${names.join(' or ')}.`,
+    hint:
+      known.length === 0
+        ? 'No member is placed. Use: quorate cluster place CLUSTER MEMBER --host H --zone Z'
+        : `Name one of: ${known.slice(0, DOMAINS_HINTED_MAX).join(', ')}${known.length > DOMAINS_HINTED_MAX ? ', …' : '.'}`,
+  })
+}
+
+async function showImpact(client: ConsoleClient, names: string[]): Promise<Outcome> {
+  const assessed = await client.call('placement.impact', { names }, CALL_OPTIONS)
+  if (!assessed.ok) return failed(assessed.error)
+  const impacts = assessed.value
+  const unmatched = names.filter((name) => !impacts.some(({ matched }) => matched.includes(name)))
+  if (unmatched.length > 0) return noSuchDomain(client, unmatched)
+  const commands = impacts.flatMap(commandsOf)
+  const paragraphs = [
+    formatColumns([
+      ['CLUSTER', 'IMPACT', 'DETAILS'],
+      ...impacts.map(({ clusterName, outcome, text }) => [clusterName, LABELS[outcome], text]),
+    ]),
+    ...(commands.length > 0
+      ? [`To move the leaders beforehand:\n${formatColumns(commands.map((each) => ['', each]))}`]
+      : []),
+    ...(impacts.some(({ unplaced }) => unplaced.length > 0)
+      ? ['To place a member: quorate cluster place CLUSTER MEMBER --host H --zone Z']
+      : []),
+  ]
+  return printed(paragraphs.join('\n\n'), impactExitCode(impacts), { names, clusters: impacts.map(publicImpact) })
+}
+
+function runImpact(given: readonly string[], dataDirectory: string): Outcome | Promise<Outcome> {
+  const names = [...new Set(given.map((name) => name.trim()))]
+  if (names.length > IMPACT_NAMES_MAX)
+    return failed({
+      code: 'usage',
+      message: `More than ${IMPACT_NAMES_MAX} names are given.`,
+      hint: 'Name their zones.',
+    })
+  return (
+    invalidDomainName(names) ??
+    withConsole(dataDirectory, (client) => showImpact(client, names), { isNeeded: true, isReadOnly: true })
+  )
+}
+
+export const impactCommand = (defaultDirectory: string, finish: Finish): Command =>
+  new Command('impact')
+    .description('show what happens to every cluster if hosts or zones go down now')
+    .argument('<name...>', 'hosts, racks, zones or regions, which go down together')
+    .addOption(jsonOption())
+    .addOption(dataOption(defaultDirectory))
+    .action(async (names: string[], { data }: { data: string }) => finish(await runImpact(names, data)))
+    .addHelpText(
+      'after',
+      `
+Nothing is changed. Members are placed by their addresses, their engine's tags, or \`quorate cluster place\`.
+
+Examples:
+  $ quorate impact eu-1a
+  $ quorate impact db1 db2 --json
+
+Exit codes:
+  0  every cluster keeps writing, after an automatic leader change at most
+  1  the impact on a cluster is unknown, or it has unplaced members
+  2  usage error, or a name matches nothing
+  3  the console does not respond
+  4  a cluster stops writes, or needs a person to promote a standby`,
+    )

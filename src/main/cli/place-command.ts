@@ -1,0 +1,109 @@
+/** `quorate cluster place`: shows and assigns the failure domains of members. */
+import { Command } from 'commander'
+import * as v from 'valibot'
+import { domainName, type MemberPlacement } from '../../contract/placement'
+import { filterByName } from '../../core/base'
+import { DOMAIN_LEVELS, type DomainLevel, type MemberLocation } from '../../core/observation'
+import type { ConsoleClient } from '../../wire/client'
+import { clusterOutcome, type AttachedCluster } from './attached-clusters'
+import { formatColumns } from './columns'
+import { findCluster } from './find-cluster'
+import { dataOption, jsonOption } from './flags'
+import { withConsole } from './managed-clusters'
+import { failed, type Finish, type Outcome } from './outcome'
+
+type Flags = MemberLocation & { readonly data: string; readonly clear?: boolean }
+type Changes = Partial<Record<DomainLevel, string | null>>
+
+/** Returns the usage error for the first name that no failure domain can have; null if there is none. */
+export function invalidDomainName(names: readonly string[]): Outcome | null {
+  const hint = names.flatMap((name) => v.safeParse(domainName, name).issues ?? [])[0]?.message
+  return hint === undefined ? null : failed({ code: 'usage', message: 'That is no name of a failure domain.', hint })
+}
+
+const listMembers = (cluster: AttachedCluster, members: readonly MemberPlacement[]): Outcome =>
+  clusterOutcome(
+    formatColumns([
+      ['MEMBER', 'ADDRESS', ...DOMAIN_LEVELS.map((level) => level.toUpperCase())],
+      ...members.map(({ name, endpoint, location }) => [
+        name,
+        endpoint || '-',
+        ...DOMAIN_LEVELS.map((level) => location[level] ?? '-'),
+      ]),
+    ]),
+    cluster,
+    {
+      members: members.map(({ id, name, endpoint, location }) => ({
+        id,
+        name,
+        endpoint,
+        ...Object.fromEntries(DOMAIN_LEVELS.map((level) => [level, location[level] ?? null])),
+      })),
+    },
+  )
+
+async function place(
+  client: ConsoleClient,
+  name: string,
+  member: string | undefined,
+  changes: Changes,
+): Promise<Outcome> {
+  const listed = await client.call('clusters.list', {})
+  const found = listed.ok ? findCluster(listed.value, name) : listed
+  if (!found.ok) return failed(found.error)
+  const cluster = found.value
+  const members = await client.call('placement.get', { clusterId: cluster.id })
+  if (!members.ok) return failed(members.error)
+  if (member === undefined) return listMembers(cluster, members.value)
+  const [chosen, another] = filterByName(members.value, member, (each) => [each.id, each.name, each.endpoint])
+  const hint = `Name one of ${members.value.map((each) => `${each.name} (${each.endpoint})`).join(', ')}.`
+  if (chosen === undefined)
+    return failed({ code: 'not-found', message: `${cluster.name} has no member ${member}.`, hint })
+  if (another !== undefined) return failed({ code: 'usage', message: `Several members are called ${member}.`, hint })
+  if (Object.keys(changes).length === 0) return listMembers(cluster, [chosen])
+  const placed = await client.call('placement.set', { clusterId: cluster.id, nodeId: chosen.id, ...changes })
+  return placed.ok ? listMembers(cluster, placed.value) : failed(placed.error)
+}
+
+function runPlace(name: string, member: string | undefined, flags: Flags): Outcome | Promise<Outcome> {
+  const changes: Changes = Object.fromEntries(
+    DOMAIN_LEVELS.flatMap((level) =>
+      flags[level] === undefined && !flags.clear ? [] : [[level, flags[level] ?? null]],
+    ),
+  )
+  const savesChanges = Object.keys(changes).length > 0
+  if (savesChanges && member === undefined)
+    return failed({
+      code: 'usage',
+      message: 'No member is named.',
+      hint: 'Write: quorate cluster place CLUSTER MEMBER --host H',
+    })
+  return (
+    invalidDomainName(DOMAIN_LEVELS.flatMap((level) => flags[level] ?? [])) ??
+    withConsole(flags.data, (client) => place(client, name, member, changes), {
+      isNeeded: true,
+      isReadOnly: true,
+      savesChanges,
+    })
+  )
+}
+
+export const placeCommand = (defaultDirectory: string, finish: Finish): Command =>
+  new Command('place')
+    .description('show or set the host, rack, zone and region of members')
+    .argument('<cluster>', 'name or id')
+    .argument('[member]', 'name, id or address (default: show all)')
+    .option('--host <name>', 'its machine or node; default: the host of its address')
+    .option('--rack <name>', 'its rack')
+    .option('--zone <name>', 'its zone')
+    .option('--region <name>', 'its region')
+    .option('--clear', 'restore the defaults of the levels that are not given')
+    .addOption(jsonOption())
+    .addOption(dataOption(defaultDirectory))
+    .addHelpText(
+      'after',
+      '\nExamples:\n  $ quorate cluster place orders\n  $ quorate cluster place orders m1 --host db1 --zone eu-1a',
+    )
+    .action(async (name: string, member: string | undefined, flags: Flags) =>
+      finish(await runPlace(name, member, flags)),
+    )
