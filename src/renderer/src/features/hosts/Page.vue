@@ -5,11 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { Plus } from 'lucide-vue-next'
 import type { UsedHost } from '../../../../contract/hosts'
-<<<<<<< HEAD
-import { useAccess, useClusters, useHosts, useMoments, useStream, useSystem, useTime } from '../../composables'
-=======
-import { useHosts, useStream, useSystem, useTime } from '../../composables'
->>>>>>> ec49b22d (feat(placement): place members in failure domains, and predict their loss)
+import { useAccess, useHosts, useStream, useSystem, useTime } from '../../composables'
 import { Button, EmptyState, LoadingState, Panel, StateMark, TextInput } from '../../ui'
 import DomainImpact from './DomainImpact.vue'
 import HostRow from './HostRow.vue'
@@ -82,11 +78,7 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
         @keydown.esc="filter = ''"
       />
       <Button
-<<<<<<< HEAD
         v-if="rows.length && access.canAll('admin')"
-=======
-        v-if="rows.length || domains.length"
->>>>>>> ec49b22d (feat(placement): place members in failure domains, and predict their loss)
         variant="primary"
         @press="router.push({ name: 'welcome', query: { on: 'hosts' } })"
         ><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('hosts.page.create') }}</Button
@@ -94,16 +86,6 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
     </header>
     <p v-if="!time.isLive && (rows.length || domains.length)"><strong>{{ t('hosts.page.present') }}</strong></p>
     <LoadingState v-if="used === null" />
-<<<<<<< HEAD
-    <EmptyState v-else-if="rows.length === 0" :title="t('hosts.page.none')" :text="t('hosts.page.noneHint')">
-      <template v-if="access.canAll('admin')">
-        <Button variant="primary" @press="router.push({ name: 'welcome', query: { on: 'hosts' } })">{{
-          t('hosts.page.create')
-        }}</Button>
-        <Button @press="router.push('/attach')">{{ t('attach.found.look') }}</Button>
-        <Button @press="router.push('/adopt')">{{ t('hosts.takeUp.title') }}</Button>
-      </template>
-=======
     <EmptyState v-else-if="filter && shown.length + shownDomains.length === 0" :title="t('hosts.page.nothingFits')"
       ><Button @press="filter = ''">{{ t('hosts.page.all') }}</Button></EmptyState
     >
@@ -141,17 +123,14 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
     </Panel>
     <p v-if="shown.length" class="faint note">{{ t('hosts.page.note') }}</p>
     <DomainImpact v-if="domains.length" v-show="shownDomains.length" :rows="shownDomains" />
-    <EmptyState
-      v-if="used?.length === 0"
-      :title="t('hosts.page.none')"
-      :text="t('hosts.page.noneHint')"
-    >
-      <Button variant="primary" @press="router.push({ name: 'welcome', query: { on: 'hosts' } })">{{
-        t('hosts.page.create')
-      }}</Button>
-      <Button @press="router.push('/attach')">{{ t('attach.found.look') }}</Button>
-      <Button @press="router.push('/adopt')">{{ t('hosts.takeUp.title') }}</Button>
->>>>>>> ec49b22d (feat(placement): place members in failure domains, and predict their loss)
+    <EmptyState v-if="used?.length === 0" :title="t('hosts.page.none')" :text="t('hosts.page.noneHint')">
+      <template v-if="access.canAll('admin')">
+        <Button variant="primary" @press="router.push({ name: 'welcome', query: { on: 'hosts' } })">{{
+          t('hosts.page.create')
+        }}</Button>
+        <Button @press="router.push('/attach')">{{ t('attach.found.look') }}</Button>
+        <Button @press="router.push('/adopt')">{{ t('hosts.takeUp.title') }}</Button>
+      </template>
     </EmptyState>
   </div>
 </template>
