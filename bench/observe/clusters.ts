@@ -17,11 +17,11 @@ import { say } from '../commit/clients'
 import { startEtcd } from '../commit/servers'
 import { atEnd, percentile, startNode, TIMEOUT_MS, value, type Figure } from '../fleet/stage'
 import type { Usage } from './console-process'
-import type { Deaths, Plan } from './members-process'
+import type { Deaths, Plan, Rounds } from './members-process'
 
-const INTERVAL_MS = 5_000
+export const INTERVAL_MS = 5_000
 const ATTACHING_INTERVAL_MS = 60_000
-const ENGINES = ['etcd', 'redis', 'zookeeper', 'patroni'] as const
+export const ENGINES = ['etcd', 'redis', 'zookeeper', 'patroni'] as const
 /** Rounds before a measurement, in which connections are made and code is compiled. */
 const WARM_UP_ROUNDS = 2
 
@@ -39,13 +39,13 @@ const wordsOn = (view: ClusterView | undefined): string =>
       ].join(' ')
     : ''
 
-async function ask<Answer>(child: ChildProcess, order: Plan | Deaths | 0): Promise<Answer> {
+export async function ask<Answer>(child: ChildProcess, order: Plan | Deaths | Rounds | 0): Promise<Answer> {
   child.send(order)
   return (await once(child, 'message', { signal: AbortSignal.timeout(TIMEOUT_MS) }))[0] as Answer
 }
 
 /** Two clusters of etcd and one of Redis. Their pages are what the stand-ins of these engines play. */
-async function startReal(
+export async function startReal(
   folder: string,
 ): Promise<{ readonly places: readonly Place[]; readonly recording: Plan['recording'] }> {
   const places: Place[] = []

@@ -14,6 +14,32 @@ export interface Deaths {
   readonly intervalMs: number
 }
 
+/** Asks for the time between two polls of a member, since the last such order. */
+export interface Rounds {
+  readonly intervalMs: number
+}
+
+export interface RoundsSeen {
+  /** Polls that did not come, of all members. One round is allowed for the edges of the period. */
+  readonly missed: number
+  readonly longestGapMs: number
+}
+
+const polls: { count: number; lastAtMs: number; longestGapMs: number }[] = []
+let countedSinceMs = performance.now()
+
+function roundsSeen({ intervalMs }: Rounds): RoundsSeen {
+  const nowMs = performance.now()
+  const due = Math.floor((nowMs - countedSinceMs) / intervalMs) - 1
+  const seen = {
+    missed: polls.reduce((sum, { count }) => sum + Math.max(0, due - count), 0),
+    longestGapMs: Math.max(...polls.map(({ longestGapMs, lastAtMs }) => Math.max(longestGapMs, nowMs - lastAtMs))),
+  }
+  for (const each of polls) Object.assign(each, { count: 0, longestGapMs: 0 })
+  countedSinceMs = nowMs
+  return seen
+}
+
 /** The last member of each cluster: what waits for the next question to it, and how it dies. */
 const doomed: { onAsked: (() => void) | null; readonly die: () => void }[] = []
 
@@ -28,7 +54,16 @@ async function serve({ recording, clusters }: Plan): Promise<void> {
           for (const socket of sockets) socket.destroy()
         },
       }
-      const seat: Seat = { cluster, member, ports, onAsked: () => fate.onAsked?.() }
+      const polled = { count: 0, lastAtMs: performance.now(), longestGapMs: 0 }
+      polls.push(polled)
+      const onAsked = (): void => {
+        const nowMs = performance.now()
+        polled.count += 1
+        polled.longestGapMs = Math.max(polled.longestGapMs, nowMs - polled.lastAtMs)
+        polled.lastAtMs = nowMs
+        fate.onAsked?.()
+      }
+      const seat: Seat = { cluster, member, ports, onAsked }
       const answer = STAND_INS[engine](seat, recording)
       const server = createServer({ noDelay: true }, (socket) => {
         sockets.add(socket.on('error', () => undefined).once('close', () => sockets.delete(socket)))
@@ -65,6 +100,7 @@ const kill = ({ deaths, intervalMs }: Deaths): Promise<number[]> =>
 
 process
   .on('disconnect', () => process.exit())
-  .on('message', (order: Plan | Deaths) => {
-    void ('deaths' in order ? kill(order) : serve(order)).then((answer) => process.send?.(answer ?? null))
+  .on('message', (order: Plan | Deaths | Rounds) => {
+    const answered = 'deaths' in order ? kill(order) : 'clusters' in order ? serve(order) : roundsSeen(order)
+    void Promise.resolve<unknown>(answered).then((answer) => process.send?.(answer ?? null))
   })
