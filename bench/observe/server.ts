@@ -30,7 +30,7 @@ const STREAMS = [
 ]
 /** The range of `freePorts` is too small. This one ends below the ports of outgoing connections. */
 const FIRST_PORT = 21_000
-const WARM_UP_MS = 20_000
+const WARM_UP_MS = 30_000
 const [CLOCK_TICK_MS, PAGE_BYTES] = [10, 4_096]
 
 async function planClusters(count: number): Promise<Plan['clusters']> {
@@ -101,7 +101,6 @@ async function measure(recording: Plan['recording'], count: number, minutes: num
     ? ['--cpu-prof', '--cpu-prof-dir=out/bench/profiles', '--cpu-prof-name=server.cpuprofile']
     : []
   const flags = ['--config', file, '--data', path.join(folder, 'data'), '--port', String(port)]
-  const startedAtMs = performance.now()
   const { pid } = startNode([...profile, 'out/main/cli.js', 'serve', ...flags], ['ignore', 'ignore', 'inherit']).child
   const { channel } = await until('the server', TIMEOUT_MS, async () => {
     const dialed = await dialServer({ url: `http://${LOOPBACK}:${port}/`, token, version: '0.0.0' })
@@ -109,12 +108,14 @@ async function measure(recording: Plan['recording'], count: number, minutes: num
   })
   const client = clientOver(channel)
   atEnd(() => channel.close())
-  const countWell = async (): Promise<number> =>
-    value(await client.call('clusters.status', {})).clusters.filter(({ summary }) => summary.state === 'quorate').length
-  await until('all clusters to be well', TIMEOUT_MS, async () => (await pause(1_000), (await countWell()) === count))
-  const startSeconds = (performance.now() - startedAtMs) / 1_000
+  const countWell = async (): Promise<number> => {
+    const others = value(await client.call('clusters.status', {})).clusters.filter(({ section }) => section !== 'well')
+    if (others[0]) say(`${others.length} not well, such as ${others[0].cluster.name}: ${others[0].summary.sentence}`)
+    return count - others.length
+  }
   const viewers = Array.from({ length: VIEWERS }, () => startViewer(port, token))
   await pause(WARM_UP_MS)
+  await countWell()
 
   await ask(members, { intervalMs: INTERVAL_MS })
   const [before, beganMs, residentMb] = [usageOf(pid), performance.now(), [] as number[]]
@@ -124,11 +125,13 @@ async function measure(recording: Plan['recording'], count: number, minutes: num
   }
   const coreShare = (usageOf(pid).cpuMs - before.cpuMs) / (performance.now() - beganMs)
   const rounds = await ask<RoundsSeen>(members, { intervalMs: INTERVAL_MS })
+  const alerts = value(await client.call('health.list', { clusterId: null, resolvedSinceMs: 0, limit: 500 }))
+  for (const [code, { length }] of Map.groupBy(alerts, (alert) => `${alert.code} ${alert.phase}`)) say(`Alerts ${code}: ${length}`)
   const fifth = Math.ceil(residentMb.length / 5)
   const fifthsMb = [0, 1, 2, 3, 4].map((at) => percentile(residentMb.slice(at * fifth, (at + 1) * fifth), 0.5))
   say(`Median memory in each fifth of the run, MB: ${fifthsMb.map(Math.round).join(' ')}`)
   const figures: readonly Figure[] = [
-    { what: 'clusters that are well', value: await countWell(), atLeast: count, from: { startSeconds } },
+    { what: 'clusters that are well', value: await countWell(), atLeast: count },
     { what: 'processor time, % of a core', value: 100 * coreShare, atMost: 100 },
     { what: 'most memory, MB', value: Math.max(...residentMb), atMost: 1_000 },
     {

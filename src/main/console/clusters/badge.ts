@@ -26,7 +26,7 @@ export function badgeOf(alerts: readonly AlertState[], clusters: readonly (Badge
 
 /**
  * Publishes the badge when it changes. Computing it visits all clusters, so updates that leave a cluster's state
- * unchanged are skipped.
+ * unchanged are skipped, and those of one batch share a computation.
  */
 export class BadgePublisher {
   private readonly compute: () => Badge
@@ -34,6 +34,7 @@ export class BadgePublisher {
   /** The badge-relevant part of the last derivation, by cluster ID. */
   private readonly lastStates = new Map<string, string>()
   private lastPublished: Badge | null = null
+  private isDue = false
 
   constructor(compute: () => Badge, publish: (badge: Badge) => void) {
     this.compute = compute
@@ -53,6 +54,12 @@ export class BadgePublisher {
   }
 
   refresh(): void {
+    if (!this.isDue) queueMicrotask(() => this.publishIfChanged())
+    this.isDue = true
+  }
+
+  private publishIfChanged(): void {
+    this.isDue = false
     const badge = this.compute()
     if (this.lastPublished?.firing !== badge.firing || this.lastPublished.worst !== badge.worst)
       this.publish((this.lastPublished = badge))
