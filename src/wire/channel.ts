@@ -110,15 +110,16 @@ export function portChannel(port: PortLike): Channel {
   return end
 }
 
-/** The payload that was encoded last in this task. A stream's item goes to all its subscribers in a row. */
-let encoded: { readonly payload: object; readonly json: string } | null = null
+/** A stream freezes a payload that it sends to many subscribers, and changes no part of it. It is encoded once. */
+const encodedPayloads = new WeakMap<object, string>()
 
 function encode(message: unknown): string {
   const { payload, ...envelope } = Object(message) as { readonly t?: unknown; readonly payload?: unknown }
-  if (envelope.t !== 'item' || typeof payload !== 'object' || payload === null) return toJson(message)
-  if (encoded === null) void Promise.resolve().then(() => (encoded = null))
-  if (encoded?.payload !== payload) encoded = { payload, json: toJson(payload) }
-  return `${JSON.stringify(envelope).slice(0, -1)},"payload":${encoded.json}}`
+  if (envelope.t !== 'item' || typeof payload !== 'object' || !payload || !Object.isFrozen(payload))
+    return toJson(message)
+  const json = encodedPayloads.get(payload) ?? toJson(payload)
+  encodedPayloads.set(payload, json)
+  return `${JSON.stringify(envelope).slice(0, -1)},"payload":${json}}`
 }
 
 /** Throws where the message is larger than any receiver accepts. */

@@ -45,7 +45,7 @@ export class Sockets {
       this.#open.set(webSocket, caller.name)
       webSocket.on('close', () => this.#open.delete(webSocket))
       terminateWhenUnresponsive(webSocket)
-      this.#connect(webSocketChannel(webSocket), caller)
+      this.#connect(withCoalescedWrites(webSocketChannel(webSocket), socket), caller)
     })
   }
 
@@ -86,3 +86,13 @@ export function terminateWhenUnresponsive(socket: WebSocket): void {
   // Without a listener, an error would terminate the process. The close event that follows handles it.
   socket.on('error', () => {})
 }
+
+/** The messages of one task share a system call. */
+const withCoalescedWrites = (channel: Channel, socket: Duplex): Channel => ({
+  ...channel,
+  post: (message) => {
+    socket.cork()
+    process.nextTick(() => socket.uncork())
+    channel.post(message)
+  },
+})

@@ -95,6 +95,8 @@ export class Health {
   private isBatching = false
   private hasUnpublishedChanges = false
   private lastPublishedAtMs = -Infinity
+  /** The open alerts as of the last change, shared by all subscribers. */
+  private published: readonly AlertState[] | null = null
 
   /** Restores the alerts that were open when the console last ran, without notifying again. */
   constructor(ports: HealthPorts) {
@@ -163,9 +165,8 @@ export class Health {
       )
     },
     'health.watch': (_input, sink) => {
-      const push = (): void => sink.push(this.open())
-      push()
-      return ok(this.onChange(push))
+      sink.push(this.open())
+      return ok(this.onChange(() => sink.push((this.published ??= Object.freeze(this.open())))))
     },
   } satisfies Handlers<typeof healthContract & typeof silencesContract>
 
@@ -433,6 +434,7 @@ export class Health {
     this.hasUnpublishedChanges = this.isBatching
     if (this.isBatching) return
     this.lastPublishedAtMs = this.ports.nowMs()
+    this.published = null
     for (const listener of this.listeners) listener()
   }
 }

@@ -245,7 +245,7 @@ export function createLive(options: LiveOptions) {
     const before = entry.view
     const update = deriveUpdate(entry, options)
     const changes = listeners.size > 0 && entry.view !== null ? viewChanges(before, entry.view) : []
-    for (const listener of [...listeners]) for (const change of changes) listener(change)
+    for (const listener of [...listeners]) for (const change of changes) listener(Object.freeze(change))
     options.onUpdate(update)
   }
   const batches = new Batches(options.nowMs, publish)
