@@ -45,7 +45,7 @@ export { engineOf, ENGINES, KNOWN_ENGINES } from './driver-table'
 /** Of the attached clusters, those that are stored: each change to one rewrites the whole list. */
 const STORED_CLUSTERS_MAX = 200
 /** The first polls are spread by this much per cluster, since each opens connections. */
-const FIRST_POLL_SLOT_MS = 3
+const FIRST_POLL_SLOT_MS = 10
 type Attempt<Value> = Result<Value, ConnectionErrorCode>
 
 const failed = <Code extends string>(failure: Failure<Code>) => fail(failure.code, failure.message, failure.hint)
@@ -75,10 +75,10 @@ interface TestedTarget extends ConnectionTestResult {
 export class Engines {
   readonly #ports: Ports
   readonly #attached = new Map<string, Attachment>()
+  /** Clusters that wait for their turn in a round. An overloaded console does not queue them again. */
+  readonly #queued = new Set<Attachment>()
   /** By id: what each cluster of the configuration file was last connected with. */
   #declared: ReadonlyMap<string, unknown> = new Map()
-  /** Their first poll is scheduled. A start requests several rounds at once, which would only multiply the load. */
-  readonly #awaitingFirstPoll = new WeakSet<Attachment>()
   #isClosed = false
   #attaching: Promise<void> = Promise.resolve()
   readonly #pendingSecrets: PendingSecrets
@@ -256,7 +256,6 @@ export class Engines {
         onExpected(info.id, this.#attached.get(info.id)?.observed.expected ?? [])
         if (isNew) onAttached(info)
       }
-      for (const attached of opened.values()) this.#awaitingFirstPoll.add(attached)
       this.#poll([...opened.values()], opened.size * FIRST_POLL_SLOT_MS)
       if (uncovered.length > 0) void this.resume()
     }
@@ -311,19 +310,17 @@ export class Engines {
    * time.
    */
   pollAll(withinMs = this.#attached.size * FIRST_POLL_SLOT_MS): void {
-    this.#poll(
-      [...this.#attached.values()].filter((each) => !this.#awaitingFirstPoll.has(each)),
-      withinMs,
-    )
+    this.#poll([...this.#attached.values()], withinMs)
   }
 
   #poll(clusters: readonly Attachment[], withinMs: number): void {
     const due = clusters
-      .filter((attached) => attached.tryStartRound())
+      .filter((attached) => !this.#queued.has(attached) && attached.tryStartRound())
       .sort((one, other) => one.engine.id.localeCompare(other.engine.id))
-    runStaggered(due, withinMs, (attached) => {
+    for (const attached of due) this.#queued.add(attached)
+    void runStaggered(due, withinMs, (attached) => {
       const { info } = attached
-      this.#awaitingFirstPoll.delete(attached)
+      this.#queued.delete(attached)
       return this.observeAll(info.id).catch((error: unknown) => {
         this.#ports.log.error(
           `Observing ${info.name} stopped: ${error instanceof Error ? error.message : String(error)}`,

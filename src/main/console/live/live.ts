@@ -29,6 +29,8 @@ const REFRESH_AFTER_MS = 1_050
 const STABLE_REFRESH_AFTER_MS = 2_600
 /** Up to this age, the view of such a cluster is passed to alerts and incidents unchanged. */
 const STABLE_REUSE_MS_MAX = 10_000
+/** A tick refreshes the oldest views first, and stops after this long, so that it does not itself delay the polls. */
+const TICK_MS_MAX = 100
 /** An observation dated further in the future than this means that the clock was set back. */
 const CLOCK_ROLLBACK_TOLERANCE_MS = 1_000
 
@@ -303,8 +305,12 @@ export function createLive(options: LiveOptions) {
     /** Refreshes the views that received no observations, so that their age increases. */
     tick: (): void => {
       for (const entry of entries.values()) handleClockRollback(entry, options.nowMs())
-      for (const entry of entries.values())
-        if (!batches.has(entry) && isDue(entry, options.nowMs()) && !republishIfStable(entry, options)) publish(entry)
+      const startedAtMs = options.nowMs()
+      const due = [...entries.values()].filter((entry) => !batches.has(entry) && isDue(entry, startedAtMs))
+      for (const entry of due.sort((one, other) => one.publishedAtMs - other.publishedAtMs)) {
+        if (!republishIfStable(entry, options)) publish(entry)
+        if (options.nowMs() - startedAtMs > TICK_MS_MAX) return
+      }
     },
     /** Discards the baseline for each cluster's next events, after a period that was not observed. */
     resetBaseline: (): void => {

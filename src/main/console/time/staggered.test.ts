@@ -7,7 +7,7 @@ afterEach(() => void vi.useRealTimers())
 /** Returns when each of 100 jobs began. A job of `Infinity` never ends. */
 async function beginnings(withinMs: number, jobMs: number): Promise<number[]> {
   const [startMs, began] = [Date.now(), [] as number[]]
-  runStaggered(
+  void runStaggered(
     Array.from({ length: 100 }, (_, i) => i),
     withinMs,
     (job) => {
@@ -26,4 +26,14 @@ test('quick jobs follow each other at once, with a rest after each group', async
 
 test.each([5_000, 500, 50, 0])('jobs that hang keep no other from beginning within %i ms', async (withinMs) => {
   expect((await beginnings(withinMs, Infinity)).filter((atMs) => atMs <= withinMs)).toHaveLength(100)
+})
+
+test('a process that has fallen behind starts no burst of jobs', async () => {
+  const [now, run] = [performance.now.bind(performance), vi.fn(() => new Promise(() => undefined))]
+  void runStaggered(Array.from({ length: 100 }), 1_000, run)
+  vi.spyOn(performance, 'now').mockImplementation(() => now() + 2_000)
+  await vi.advanceTimersToNextTimerAsync()
+  expect(run.mock.calls.length).toBeLessThan(4)
+  await vi.advanceTimersByTimeAsync(200)
+  expect(run).toHaveBeenCalledTimes(100)
 })

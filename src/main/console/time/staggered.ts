@@ -9,17 +9,22 @@ const BATCH_SIZE_MAX = 10
 /** Maximum time between the starts of two batches. */
 const BATCH_INTERVAL_MS_MAX = 400
 
-/** Starts every job within `withinMs`. A slow job delays the next by at most its time slot. `run` must not reject. */
-export function runStaggered<Job>(jobs: readonly Job[], withinMs: number, run: (job: Job) => Promise<unknown>): void {
+/**
+ * Starts every job within `withinMs`, unless the process is overloaded: then it starts one in each turn of the event
+ * loop. A slow job delays the next by at most its time slot. `run` must not reject.
+ */
+export async function runStaggered<Job>(
+  jobs: readonly Job[],
+  withinMs: number,
+  run: (job: Job) => Promise<unknown>,
+): Promise<void> {
   const slotMs = Math.min(BATCH_INTERVAL_MS_MAX / BATCH_SIZE_MAX, withinMs / jobs.length)
-  const runBatch = async (from: number): Promise<void> => {
-    for (const job of jobs.slice(from, from + BATCH_SIZE_MAX)) {
-      const running = run(job)
-      if (slotMs >= 1) await withTimeoutOr(running, slotMs, null)
-    }
-  }
-  for (let from = 0; from < jobs.length; from += BATCH_SIZE_MAX) {
-    if (from * slotMs === 0) void runBatch(from)
-    else setTimeout(() => void runBatch(from), from * slotMs).unref()
+  const startedAtMs = performance.now()
+  const untilSlotMs = (slot: number): number => startedAtMs + slot * slotMs - performance.now()
+  for (const [at, job] of jobs.entries()) {
+    if (at % BATCH_SIZE_MAX === 0 && untilSlotMs(at) >= 1)
+      await new Promise((resolve) => void setTimeout(resolve, untilSlotMs(at)).unref())
+    const running = run(job)
+    if (slotMs >= 1) await withTimeoutOr(running, Math.min(slotMs, untilSlotMs(at + 1)), null)
   }
 }

@@ -7,6 +7,7 @@ import {
   type ExpectedMember,
   type NodeObservation,
 } from '../../../../core/observation'
+import { discountingOwnLoad } from './console-load'
 import { isDialable } from './sanitize'
 import type { ObservationIdentity, ConnectionConfig, MemberResponse, PollResult, Engine, MemberClient } from '../engine'
 import { DISCOVERY_ROUNDS_MAX, HINT_RETRY_MS, MEMBERS_MAX, POLL_TIMEOUT_MS } from '../limits'
@@ -251,12 +252,13 @@ export class ObservedCluster {
   async #poll(target: PollTarget): Promise<NodeObservation> {
     const { withheld, timeoutMs = POLL_TIMEOUT_MS } = this.#options
     if (target.memberId === null) this.#hintTriedAtMs.set(target.endpoint, this.#options.nowMs())
-    const outcome: PollResult =
-      withheld === null ? await this.#pollEndpoint(target, timeoutMs) : { ok: false, connectionError: withheld }
+    const { outcome, isEvidence } = await discountingOwnLoad(timeoutMs, async () =>
+      withheld === null ? this.#pollEndpoint(target, timeoutMs) : { ok: false, connectionError: withheld },
+    )
     const observation = this.#observationOf(outcome.ok ? target : this.#resolveTarget(target), outcome)
     // An unidentified endpoint that does not respond counts as a member only while no member is known.
     const counts = this.expected.some((member) => member.id === observation.nodeId)
-    if (!this.#closed && counts) {
+    if (!this.#closed && counts && isEvidence) {
       this.#latest.set(observation.nodeId, observation)
       this.#options.onObservation?.(observation)
     }

@@ -1,0 +1,33 @@
+import { performance } from 'node:perf_hooks'
+import { afterEach, expect, test, vi } from 'vitest'
+import { discountingOwnLoad } from './console-load'
+
+afterEach(() => void vi.restoreAllMocks())
+
+function poll(outcome, active, idle) {
+  vi.spyOn(performance, 'eventLoopUtilization').mockReturnValue({ active, idle, utilization: active / (active + idle) })
+  return discountingOwnLoad(1_500, async () => outcome)
+}
+
+test.each([
+  [300, 290, 10, { unknown: 'not-measured' }],
+  [300, 150, 150, 300],
+  [5, 290, 10, 5],
+])(
+  'an RTT of %i ms, while the console was busy for %i ms and idle for %i, is %o',
+  async (rttMs, active, idle, told) => {
+    const { outcome } = await poll({ ok: true, response: { report: { rttMs } } }, active, idle)
+    expect(outcome.response.report.rttMs).toEqual(told)
+  },
+)
+
+test.each([
+  ['timeout', 1_450, 50, false],
+  ['timeout', 700, 800, true],
+  ['refused', 1_450, 50, true],
+])(
+  '%s, while the console was busy for %i ms and idle for %i, is evidence: %s',
+  async (reachability, active, idle, is) => {
+    expect((await poll({ ok: false, connectionError: { reachability } }, active, idle)).isEvidence).toBe(is)
+  },
+)

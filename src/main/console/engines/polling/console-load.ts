@@ -1,0 +1,27 @@
+/** Keeps the delays of an overloaded console from being blamed on a member. */
+import { performance } from 'node:perf_hooks'
+import { unknown } from '../../../../core/observation'
+import type { PollResult } from '../engine'
+
+/** Above this event loop utilization, a response may have been waiting to be read for most of a poll. */
+const SATURATED_SHARE = 0.8
+/** An RTT up to this is reported however busy the console was. */
+const HARMLESS_RTT_MS = 50
+
+/** If the console was saturated during `poll`, a long RTT becomes unknown, and a timeout is no evidence. */
+export async function discountingOwnLoad(
+  timeoutMs: number,
+  poll: () => Promise<PollResult>,
+): Promise<{ readonly outcome: PollResult; readonly isEvidence: boolean }> {
+  const before = performance.eventLoopUtilization()
+  const outcome = await poll()
+  const { active, utilization } = performance.eventLoopUtilization(before)
+  const explains = (delayMs: number): boolean => utilization > SATURATED_SHARE && active > SATURATED_SHARE * delayMs
+  if (!outcome.ok)
+    return { outcome, isEvidence: outcome.connectionError.reachability !== 'timeout' || !explains(timeoutMs) }
+  const { response } = outcome
+  const { rttMs } = response.report
+  if (typeof rttMs !== 'number' || rttMs <= HARMLESS_RTT_MS || !explains(rttMs)) return { outcome, isEvidence: true }
+  const report = { ...response.report, rttMs: unknown('not-measured') }
+  return { outcome: { ...outcome, response: { ...response, report } }, isEvidence: true }
+}
