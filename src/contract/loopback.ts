@@ -25,18 +25,20 @@ export function tokenInProtocols(protocols: readonly string[]): string | null {
 
 /** Returns the token in a URL fragment; null if there is none. */
 export function tokenInFragment(fragment: string): string | null {
-  const match = /[#&]token=([A-Za-z0-9_-]{43})(?:&|$)/.exec(fragment)
+  const match = /[#&]token=([A-Za-z0-9_-]{43,128})(?:&|$)/.exec(fragment)
   return match?.[1] ?? null
 }
 
-/** `page` is the address of the page, which may be under a sub-path. */
+/** Returns the sub-path of a page, without a last slash. */
+export const directoryOf = ({ pathname }: { readonly pathname: string }): string =>
+  pathname.slice(0, pathname.lastIndexOf('/'))
+
 export function loopbackSocketUrl(page: {
   readonly protocol: string
   readonly host: string
   readonly pathname: string
 }): string {
-  const directory = page.pathname.slice(0, page.pathname.lastIndexOf('/'))
-  return `${page.protocol === 'https:' ? 'wss' : 'ws'}://${page.host}${directory}${LOOPBACK_SOCKET_PATH}`
+  return `${page.protocol === 'https:' ? 'wss' : 'ws'}://${page.host}${directoryOf(page)}${LOOPBACK_SOCKET_PATH}`
 }
 
 /**

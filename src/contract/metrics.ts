@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import type { Failure } from '../core/base'
 import { call } from './define'
+import { directoryOf } from './loopback'
 
 export const METRICS_PATH = '/metrics'
 /** Listen addresses: loopback only, or all interfaces. */
@@ -18,9 +19,15 @@ export interface MetricsAccess {
   readonly failure: Failure | null
 }
 
-/** Returns a scrape job for prometheus.yml. */
-export const scrapeConfiguration = (address: string, token: string): string => `scrape_configs:
-  - job_name: quorate
+/**
+ * Returns a scrape job for prometheus.yml. `page` is the address of a server that serves the metrics beside its page.
+ */
+export const scrapeConfiguration = (
+  address: string,
+  token: string,
+  page = { protocol: 'http:', pathname: '/' },
+): string => `scrape_configs:
+  - job_name: quorate${page.protocol === 'https:' ? '\n    scheme: https' : ''}${directoryOf(page) && `\n    metrics_path: ${directoryOf(page)}${METRICS_PATH}`}
     authorization:
       credentials: '${token}'
     static_configs:

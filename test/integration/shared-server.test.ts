@@ -115,6 +115,13 @@ describe('the router', () => {
     expect(callers.map(({ name, channel }) => `${name} ${channel}`)).toEqual(['ada browser', 'ada browser'])
   })
 
+  it('has room for a team, but not for one person to take it all', async () => {
+    const { upgrade } = await start({}, { authenticate: (name, channel) => ({ name, access: 'read', channel }) })
+    const opened = await Promise.all(Array.from({ length: 129 }, () => upgrade(bearer('ada'))))
+    expect(opened.filter((each) => typeof each === 'number')).toEqual([503])
+    expect(await upgrade(bearer('bob'))).toBeInstanceOf(WebSocket)
+  })
+
   it('limits the failures of an address, but never a valid token or another address', async () => {
     const { send, logged } = await start(PROXIED)
     const attempt = (token: string, from: string) =>

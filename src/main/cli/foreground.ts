@@ -40,10 +40,9 @@ async function readConfig(file: string): Promise<Result<Config, 'invalid-config'
 export async function serveInForeground(request: ServeRequest, terminal: Terminal): Promise<Outcome> {
   const { dataDirectory, flags, firstCluster, configFile, logFormat } = request
   // A reload that is requested during the start follows it.
-  let reload: (() => Promise<void>) | undefined
   let isReloadDue = false
-  if (configFile !== undefined || flags.tlsCert !== undefined)
-    terminal.onHangUp(() => (reload ? void reload() : (isReloadDue = true)))
+  let reload = (): void => void (isReloadDue = true)
+  if (configFile !== undefined || flags.tlsCert !== undefined) terminal.onHangUp(() => reload())
   const config = configFile === undefined ? undefined : await readConfig(configFile)
   if (config?.ok === false) return failed(config.error)
   const { runServe } = await import('../serve')
@@ -58,8 +57,8 @@ export async function serveInForeground(request: ServeRequest, terminal: Termina
     nativeBinding: nativeBinding(),
   })
   if (!started.ok) return failed(started.error)
-  reload = () => started.value.reload()
-  if (isReloadDue) void reload()
+  reload = () => void started.value.reload()
+  if (isReloadDue) reload()
   const { greeting } = started.value
   // A reader of the greeting may send a stop signal immediately.
   const stopped = terminal.untilStopped()

@@ -42,4 +42,4 @@ export const sendFailure = (
   status: number,
   error: Failure,
   headers: OutgoingHttpHeaders = {},
-): void => sendJson(response, status, { error }, headers)
+): void => sendJson(response, status, { error: { ...error, hint: error.hint ?? null } }, headers)

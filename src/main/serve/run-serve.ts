@@ -5,7 +5,7 @@ import type { Result } from '../../core/base'
 import { fail, ok } from '../../core/base'
 import type { Config } from '../config'
 import { childProcesses } from '../console/hosts'
-import { formatAddress, TOKEN_PARAMETER } from '../../contract/loopback'
+import { formatAddress, hostOf, isLoopbackHost, TOKEN_PARAMETER } from '../../contract/loopback'
 import { METRICS_PATH } from '../../contract/metrics'
 import { MEMORY_ONLY_SECRET_STORE, type Log } from '../../contract/ports'
 import { createConsole, type ConsoleService } from '../console/service'
@@ -51,7 +51,7 @@ export type ServeCode =
   | 'not-built'
   | 'usage'
 
-const SESSIONS_FILE = 'sessions.json'
+const SESSIONS_FILE = 'sign-ins.json'
 
 /** A shared server has no token of its run: that would have all rights, name nobody, and end up in a journal. */
 const isSharedServer = (endpoint: Endpoint, config: Config | undefined): boolean =>
@@ -108,6 +108,8 @@ export async function runServe(options: ServeOptions): Promise<Result<HeadlessCo
   const { port } = server.value
   const pageUrl = publicUrlOf({ ...endpoint, port })
   console.setAddress(pageUrl.href)
+  if (pageUrl.protocol === 'http:' && !isLoopbackHost(hostOf(pageUrl)))
+    log.warn(`${pageUrl.href} is not HTTPS, so tokens and sessions cross the network unencrypted.`)
   console.ha.advertise(publicUrlOf({ ...endpoint, port, url: null }).href)
   return ok({
     console,

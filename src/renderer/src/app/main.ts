@@ -40,6 +40,13 @@ async function start(): Promise<void> {
     connectConsole(),
     setLanguage(i18n, language === 'system' ? systemLanguage() : language),
   ])
+  if ('isSignedIn' in client) {
+    const { default: SignInPage } = await import('./sign-in/SignInPage.vue')
+    createApp(SignInPage, { i18n, singleSignOnUrl: client.singleSignOnUrl })
+      .use(i18n as unknown as Plugin)
+      .mount('#app')
+    return
+  }
   const router = createAppRouter()
   const app = createApp(App, { nonce: readCspNonce(), i18n })
   provideConsole(app, client)

@@ -1,10 +1,9 @@
-/** Session storage key of the access token for the WebSocket to `quorate serve`. */
-import { fail, ok } from '../../../core/base'
-import { loopbackProtocols, loopbackSocketUrl, tokenInFragment } from '../../../contract/loopback'
-import { webSocketChannel } from '../../../wire/channel'
+/** The WebSocket to `quorate serve`, opened with a token from the page's address or with the session's cookie. */
+import { fail, ok, type Result } from '../../../core/base'
+import { LOOPBACK_PROTOCOL, loopbackProtocols, loopbackSocketUrl, tokenInFragment } from '../../../contract/loopback'
+import { webSocketChannel, type Channel } from '../../../wire/channel'
 import type { Connector } from '../../../wire/client'
-
-const TOKEN_KEY = 'quorate.token'
+import { readSession, restartPage, TOKEN_KEY } from './session'
 
 /**
  * Moves the token from the URL to this tab's session storage, so that it is neither bookmarked nor visible on screen.
@@ -17,25 +16,39 @@ export function extractToken(): string | null {
   return token
 }
 
-export function loopbackConnector(token: string | null): Connector {
-  return (signal) =>
-    new Promise((resolve) => {
-      if (token === null)
-        return resolve(
-          fail(
-            'no-token',
-            'This address carries no access token.',
-            'Open the address that “quorate serve” printed, with all that follows the #.',
-          ),
-        )
-      const socket = new WebSocket(loopbackSocketUrl(location), [...loopbackProtocols(token)])
-      const unreachable = fail(
-        'loopback-gone',
-        'The console service cannot be reached.',
-        'See whether “quorate serve” still runs. After a restart, open the new address that it prints.',
-      )
-      signal.addEventListener('abort', () => socket.close(), { once: true })
-      socket.addEventListener('open', () => resolve(ok(webSocketChannel(socket))), { once: true })
-      socket.addEventListener('close', () => resolve(unreachable), { once: true })
-    })
+const NO_TOKEN = fail(
+  'no-token',
+  'This address carries no access token.',
+  'Open the address that “quorate serve” printed, with all that follows the #.',
+)
+const LOOPBACK_GONE = fail(
+  'loopback-gone',
+  'The console service cannot be reached.',
+  'See whether “quorate serve” still runs. After a restart, open the new address that it prints.',
+)
+const SERVER_GONE = fail('server-gone', 'The server cannot be reached.', 'A reverse proxy must pass WebSockets.')
+
+function openSocket(token: string | null, signal: AbortSignal): Promise<Channel | null> {
+  return new Promise((resolve) => {
+    const socket = new WebSocket(
+      loopbackSocketUrl(location),
+      token === null ? [LOOPBACK_PROTOCOL] : [...loopbackProtocols(token)],
+    )
+    signal.addEventListener('abort', () => socket.close(), { once: true })
+    socket.addEventListener('open', () => resolve(webSocketChannel(socket)), { once: true })
+    socket.addEventListener('close', () => resolve(null), { once: true })
+  })
+}
+
+/** `isShared`: the server may have a session for this browser. */
+export function loopbackConnector(token: string | null, isShared = false): Connector {
+  return async (signal): Promise<Result<Channel>> => {
+    if (token === null && !isShared) return NO_TOKEN
+    const channel = await openSocket(token, signal)
+    if (channel) return ok(channel)
+    // A browser does not tell why a WebSocket was refused.
+    const session = await readSession()
+    if (session?.isShared && (token !== null || !session.isSignedIn)) restartPage(!session.isSignedIn)
+    return (session?.isShared ?? isShared) ? SERVER_GONE : token === null ? NO_TOKEN : LOOPBACK_GONE
+  }
 }

@@ -18,6 +18,7 @@ import {
 } from 'lucide-vue-next'
 import { useAccess, useClusters, useHeight, useRanking } from '../../composables'
 import { DropdownMenu } from '../../ui'
+import SignOutEntry from '../sign-in/SignOutEntry.vue'
 import { initialsOf } from './initials'
 import RailCluster from './RailCluster.vue'
 import RailEntry from './RailEntry.vue'
@@ -145,6 +146,7 @@ const add = (id: string): void => void router.push(id === 'site' ? '/settings/si
     />
     <RailEntry to="/guide" :icon="BookOpen" :text="t('navigation.guide')" :is-current="isAt('guide')" />
     <RailEntry to="/settings" :icon="Settings" :text="t('shell.rail.settings')" :is-current="isAt('settings')" />
+    <SignOutEntry v-if="access.identity?.isSignedIn" />
     <RailEntry
       :icon="rail.isExpanded ? PanelLeftClose : PanelLeftOpen"
       :text="t(rail.isExpanded ? 'navigation.collapse' : 'navigation.expand')"

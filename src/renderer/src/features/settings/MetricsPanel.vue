@@ -42,6 +42,7 @@ const port = computed({
 const address = computed(
   () => access.value.value && (access.value.value.address ?? (isServed.value ? location.host : null)),
 )
+const page = computed(() => (access.value.value?.address === null ? location : undefined))
 const failure = computed(() => access.failure.value ?? access.value.value?.failure)
 const isRenewing = ref(false)
 async function renew(): Promise<void> {
@@ -75,10 +76,10 @@ async function renew(): Promise<void> {
       </template>
       <FailureNotice v-if="failure" :words="describeFailure(failure)" :title="t('metrics.failed')" />
       <template v-if="address">
-        <pre class="mono">{{ scrapeConfiguration(address, HIDDEN_TOKEN) }}</pre>
+        <pre class="mono">{{ scrapeConfiguration(address, HIDDEN_TOKEN, page) }}</pre>
         <div class="actions">
           <CopyButton
-            :text="scrapeConfiguration(address, access.value.value?.token ?? '')"
+            :text="scrapeConfiguration(address, access.value.value?.token ?? '', page)"
             :label="t('metrics.copy')"
           />
           <Button size="s" @press="isRenewing = true">{{ t('metrics.renew') }}</Button>

@@ -1,0 +1,95 @@
+<script setup lang="ts">
+/** Replaces the whole window until the user has signed in. The route stays in the address, so a link survives it. */
+import { onMounted, ref, useTemplateRef, watchEffect } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { signIn, singleSignOnLink, takeSignInProblem, type SignInProblem } from '../../bridge'
+import { useTheme } from '../../composables'
+import { Button, Field, Notice, Segmented, TextInput } from '../../ui'
+import { loadAppearance, saveAppearance } from '../appearance'
+import { setLanguage, type AppI18n, type Language } from '../i18n'
+import { keepChosenLanguage, LANGUAGES } from './chosen-language'
+
+const props = defineProps<{ i18n: AppI18n; singleSignOnUrl: string | null }>()
+const { t, locale } = useI18n()
+const notice = ref(takeSignInProblem())
+const error = ref<SignInProblem | 'empty' | null>(null)
+const token = ref('')
+const isBusy = ref(false)
+const form = useTemplateRef<HTMLFormElement>('form')
+const input = useTemplateRef<InstanceType<typeof TextInput>>('input')
+useTheme(() => loadAppearance().theme)
+watchEffect(() => (document.title = t('signIn.title')))
+onMounted(() => form.value?.querySelector<HTMLElement>('button, input')?.focus())
+
+async function submit(): Promise<void> {
+  if (isBusy.value) return
+  isBusy.value = true
+  notice.value = error.value = null
+  error.value = token.value.trim() === '' ? 'empty' : await signIn(token.value)
+  if (error.value === null) return location.reload()
+  isBusy.value = false
+  input.value?.focus()
+}
+const leaveFor = (url: string): void => location.assign(singleSignOnLink(url))
+function chooseLanguage(language: Language): void {
+  saveAppearance({ ...loadAppearance(), language })
+  keepChosenLanguage(language)
+  void setLanguage(props.i18n, language)
+}
+</script>
+
+<template>
+  <main class="sign-in">
+    <form ref="form" class="card" @submit.prevent="submit">
+      <h1>{{ t('signIn.title') }}</h1>
+      <Notice v-if="notice" :severity="notice === 'ended' ? 'info' : 'critical'">{{
+        t(`signIn.problems.${notice}`)
+      }}</Notice>
+      <template v-if="singleSignOnUrl">
+        <Button variant="primary" size="l" @press="leaveFor(singleSignOnUrl)">{{ t('signIn.singleSignOn') }}</Button>
+        <p class="or">{{ t('signIn.or') }}</p>
+      </template>
+      <Field :label="t('signIn.token')" :hint="t('signIn.tokenHint')" :error="error && t(`signIn.problems.${error}`)">
+        <TextInput ref="input" v-model="token" type="password" autocomplete="current-password" mono />
+      </Field>
+      <Button type="submit" size="l" :variant="singleSignOnUrl ? 'default' : 'primary'" :busy="isBusy">{{
+        t('signIn.submit')
+      }}</Button>
+    </form>
+    <Segmented
+      :model-value="locale as Language"
+      :label="t('settings.language')"
+      :options="LANGUAGES.map((value) => ({ value, text: t(`settings.languages.${value}`) }))"
+      @update:model-value="chooseLanguage"
+    />
+  </main>
+</template>
+
+<style scoped>
+.sign-in {
+  display: grid;
+  place-content: safe center;
+  justify-items: center;
+  gap: var(--space-4);
+  height: 100%;
+  overflow: auto;
+  background: var(--surface-0);
+}
+.card {
+  display: grid;
+  gap: var(--space-4);
+  width: min(420px, 100vw - 2 * var(--space-4));
+  padding: var(--space-6);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-l);
+  background: var(--surface-1);
+}
+h1 {
+  font-size: var(--figure-m);
+  font-weight: var(--weight-strong);
+}
+.or {
+  color: var(--text-2);
+  text-align: center;
+}
+</style>

@@ -1,0 +1,38 @@
+export default {
+  signIn: {
+    title: 'Sign in to Quorate',
+    singleSignOn: 'Use single sign-on',
+    or: 'or',
+    token: 'Token',
+    tokenHint: 'An administrator creates one with “quorate token create”.',
+    submit: 'Sign in',
+    signOut: 'Sign out',
+    signOutFailed: 'Could not sign out',
+    problems: {
+      empty: 'Paste your token.',
+      unauthorized: 'This token is unknown, revoked or expired.',
+      'rate-limited':
+        'The sign-in failed, as too many from your address have. Check your login, and try again in a minute.',
+      ended: 'Your session has ended. Sign in again to continue.',
+      unreachable: 'The server is unreachable. Try again.',
+      'wrong-address': 'The server accepts no sign-in at this address. Open its configured URL.',
+      'no-cookie': 'The browser did not keep the session. Allow cookies for this site.',
+      'no-group': 'Your account is in no group that has access to Quorate. Ask an administrator.',
+      'attempt-expired': 'The sign-in took too long, or began in another tab. Try again.',
+      'provider-unreachable': 'The identity provider is unavailable. Try again later, or use a token.',
+      'provider-refused': 'The identity provider refused the sign-in, or it was cancelled.',
+      'provider-failed':
+        'The sign-in at the identity provider could not be completed. The server’s log has the reason.',
+    },
+  },
+  shell: {
+    connection: {
+      failures: {
+        'server-gone': {
+          title: 'The server is unreachable.',
+          hint: 'The data shown may be stale. Quorate keeps trying to reconnect. A reverse proxy must pass WebSockets.',
+        },
+      },
+    },
+  },
+}

@@ -1,0 +1,73 @@
+/** The session of a browser with a shared server. Its cookie is out of the page's reach. */
+import {
+  AUTH_ROUTES,
+  SIGN_IN_ERROR_PARAMETER,
+  SIGN_IN_ERRORS,
+  type SessionState,
+  type SignInError,
+} from '../../../contract/loopback'
+
+/** Why the sign-in page is shown, or why signing in failed. */
+export type SignInProblem = SignInError | 'ended' | 'unreachable' | 'wrong-address' | 'no-cookie'
+
+/** Session storage key of a token from the page's address. */
+export const TOKEN_KEY = 'quorate.token'
+const ENDED_KEY = 'quorate.session-ended'
+const TIMEOUT_MS = 10_000
+const PROBLEMS: Readonly<Record<number, SignInProblem>> = {
+  400: 'unauthorized',
+  401: 'unauthorized',
+  403: 'wrong-address',
+  429: 'rate-limited',
+}
+
+/** Returns null if the server cannot be reached. */
+const send = (route: string, body?: object): Promise<Response | null> =>
+  fetch(`.${route}`, {
+    signal: AbortSignal.timeout(TIMEOUT_MS),
+    ...(body && { method: 'POST', body: JSON.stringify(body), headers: { 'Content-Type': 'application/json' } }),
+  }).catch(() => null)
+
+export async function readSession(): Promise<SessionState | null> {
+  const response = await send(AUTH_ROUTES.session)
+  return response?.ok ? (response.json() as Promise<SessionState>).catch(() => null) : null
+}
+
+/** Returns null on success. */
+export async function signIn(token: string): Promise<SignInProblem | null> {
+  const response = await send(AUTH_ROUTES.token, { token })
+  if (!response?.ok) return PROBLEMS[response?.status ?? 0] ?? 'unreachable'
+  return (await readSession())?.isSignedIn === false ? 'no-cookie' : null
+}
+
+/** Returns the address that begins single sign-on, and then returns to the present route. */
+export const singleSignOnLink = (url: string): string => `${url}?next=${encodeURIComponent(location.hash)}`
+
+let isSigningOut = false
+
+/** Returns false if the server could not be told. */
+export async function signOut(): Promise<boolean> {
+  isSigningOut = true
+  const isSignedOut = (await send(AUTH_ROUTES.logout, {}))?.ok === true
+  if (isSignedOut) restartPage(false)
+  else isSigningOut = false
+  return isSignedOut
+}
+
+/** Reloads the page at the same route, so that it keeps nothing of what the session could see. */
+export function restartPage(hasSessionEnded: boolean): void {
+  sessionStorage.removeItem(TOKEN_KEY)
+  if (hasSessionEnded && !isSigningOut) sessionStorage.setItem(ENDED_KEY, 'true')
+  location.reload()
+}
+
+/** Returns what led to the sign-in page, once. */
+export function takeSignInProblem(): SignInProblem | null {
+  const url = new URL(location.href)
+  const error = SIGN_IN_ERRORS.find((each) => each === url.searchParams.get(SIGN_IN_ERROR_PARAMETER))
+  const hasEnded = sessionStorage.getItem(ENDED_KEY) !== null
+  sessionStorage.removeItem(ENDED_KEY)
+  url.searchParams.delete(SIGN_IN_ERROR_PARAMETER)
+  if (error) history.replaceState(null, '', url)
+  return error ?? (hasEnded ? 'ended' : null)
+}
