@@ -1,5 +1,6 @@
 /** `quorate impact`: what happens to every cluster if failure domains go down. */
 import { Command } from 'commander'
+import type { ClusterInfo } from '../../contract/clusters'
 import { IMPACT_NAMES_MAX, type Impact } from '../../contract/placement'
 import type { ImpactOutcome } from '../../core/observe'
 import type { ConsoleClient } from '../../wire/client'
@@ -9,6 +10,7 @@ import { dataOption, jsonOption } from './flags'
 import { withConsole } from './managed-clusters'
 import { failed, printed, type Finish, type Outcome } from './outcome'
 import { invalidDomainName } from './place-command'
+import { requestStatus } from './status-command'
 
 /** Longer than a console waits for its first polls. */
 const CALL_OPTIONS = { timeoutMs: 20_000 }
@@ -23,14 +25,29 @@ const LABELS: Readonly<Record<ImpactOutcome, string>> = {
   'stops-writes': 'stops writes',
 }
 
-export function impactExitCode(impacts: readonly Pick<Impact, 'outcome' | 'unplaced'>[]): ExitCode {
+type Row = Omit<Impact, 'sentence' | 'matched'>
+
+/** Only the console that observes a cluster can assess it. */
+const rowOfSiteCluster = ({ id, name, site }: ClusterInfo): Row => ({
+  clusterId: id,
+  clusterName: name,
+  outcome: 'unknown',
+  text: `The site ${site} observes it. Ask that server with --server.`,
+  lost: [],
+  unplaced: [],
+  groups: { count: 0, total: 0 },
+  leaderChanges: [],
+  operation: null,
+})
+
+function impactExitCode(impacts: readonly Row[]): ExitCode {
   if (impacts.some(({ outcome }) => outcome === 'stops-writes' || outcome === 'needs-promotion')) return EXIT.noQuorum
   return impacts.some(({ outcome, unplaced }) => outcome === 'unknown' || unplaced.length > 0) ? EXIT.atRisk : EXIT.ok
 }
 
 const quoted = (word: string): string => (/^[\w.:@/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)
 
-const commandsOf = ({ clusterName, operation, leaderChanges }: Impact): string[] =>
+const commandsOf = ({ clusterName, operation, leaderChanges }: Row): string[] =>
   operation === null
     ? []
     : leaderChanges.map(({ group, to }) =>
@@ -39,7 +56,7 @@ const commandsOf = ({ clusterName, operation, leaderChanges }: Impact): string[]
           .join(' '),
       )
 
-const publicImpact = (impact: Impact): object => {
+const publicImpact = (impact: Row): object => {
   const { clusterId: id, clusterName: name, text: sentence, outcome, lost, unplaced, groups, operation } = impact
   return {
     id,
@@ -70,9 +87,12 @@ async function noSuchDomain(client: ConsoleClient, names: readonly string[]): Pr
 async function showImpact(client: ConsoleClient, names: string[]): Promise<Outcome> {
   const assessed = await client.call('placement.impact', { names }, CALL_OPTIONS)
   if (!assessed.ok) return failed(assessed.error)
-  const impacts = assessed.value
-  const unmatched = names.filter((name) => !impacts.some(({ matched }) => matched.includes(name)))
+  const unmatched = names.filter((name) => !assessed.value.some(({ matched }) => matched.includes(name)))
   if (unmatched.length > 0) return noSuchDomain(client, unmatched)
+  const status = await requestStatus(client)
+  if (!status.ok) return failed(status.error)
+  const ofSites = status.value.clusters.flatMap(({ cluster }) => (cluster.site === undefined ? [] : [cluster]))
+  const impacts = [...assessed.value, ...ofSites.map(rowOfSiteCluster)]
   const commands = impacts.flatMap(commandsOf)
   const paragraphs = [
     formatColumns([

@@ -6,6 +6,7 @@ import type { Impact } from '../../../../contract/placement'
 import { ok } from '../../../../core/base'
 import {
   failureTextWithDetail,
+  useAccess,
   useClusters,
   useConsole,
   useFailureFormatter,
@@ -22,6 +23,7 @@ import { REFRESH_MS } from './useDomains'
 const ROWS_MAX = 100
 const props = defineProps<{ rows: readonly DomainRow[] }>()
 const { t } = useI18n()
+const access = useAccess()
 const [client, clusters, operations] = [useConsole(), useClusters(), useOperations()]
 const [formatMessage, formatFailure] = [useMessageFormatter(), useFailureFormatter()]
 const selected = shallowRef<readonly string[]>([])
@@ -95,13 +97,17 @@ function planLeaderChange({ clusterId, operation, leaderChanges: [change] }: Imp
           <strong>{{ impact.clusterName }}</strong>
           <OutcomeMark :outcome="impact.outcome" />
           <span class="why">{{ formatMessage(impact.sentence) }}</span>
-          <Button v-if="impact.operation" size="s" @press="planLeaderChange(impact)">{{
-            t('hosts.impact.switchOver', { name: impact.leaderChanges[0]?.to })
-          }}</Button>
+          <Button
+            v-if="impact.operation && access.can('operate', impact.clusterId)"
+            size="s"
+            @press="planLeaderChange(impact)"
+            >{{ t('hosts.impact.switchOver', { name: impact.leaderChanges[0]?.to }) }}</Button
+          >
         </article>
         <p v-if="unaffectedCount" class="faint">
           {{ t('hosts.impact.unaffected', { n: unaffectedCount }, unaffectedCount) }}
         </p>
+        <p v-if="clusters.list.some(({ site }) => site)" class="faint">{{ t('hosts.impact.sites') }}</p>
       </div>
     </Panel>
   </div>

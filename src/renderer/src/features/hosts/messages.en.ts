@@ -32,6 +32,7 @@ export default {
       },
       notAssessed: 'Select it to see',
       more: '{n} more. Filter by name to find them.',
+      sites: 'Clusters of other sites are not included. Their own servers assess them.',
       whatIf: 'Impact',
       title: 'Impact of losing {names} now',
       hint: 'Select domains to see what happens to each cluster if they go down together.',

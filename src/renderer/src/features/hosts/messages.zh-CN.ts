@@ -35,6 +35,7 @@ export default {
       },
       notAssessed: '选中后查看',
       more: '另有 {n} 个。可按名称筛选。',
+      sites: '不包括其他站点的集群，它们由各自的服务器评估。',
       whatIf: '影响',
       title: '此刻失去 {names} 的影响',
       hint: '选择故障域，查看它们同时宕机时对每个集群的影响。',

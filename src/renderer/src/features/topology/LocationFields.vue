@@ -8,12 +8,21 @@ import {
   type DomainLevel,
   type MemberLocation,
 } from '../../../../core/observation'
-import { failureTextWithDetail, useConsole, useFailureFormatter, useRequest } from '../../composables'
+import {
+  failureTextWithDetail,
+  useAccess,
+  useClusters,
+  useConsole,
+  useFailureFormatter,
+  useRequest,
+} from '../../composables'
 import { Field, TextInput } from '../../ui'
 
 const props = defineProps<{ clusterId: string; nodeId: string; location: MemberLocation | undefined }>()
 const { t } = useI18n()
 const client = useConsole()
+const [access, clusters] = [useAccess(), useClusters()]
+const isEditable = computed(() => access.can('admin', props.clusterId) && !clusters.byId(props.clusterId)?.isDeclared)
 const describeFailure = useFailureFormatter()
 const { run: load, value: members } = useRequest((signal) =>
   client.call('placement.get', { clusterId: props.clusterId }, { signal }),
@@ -42,9 +51,9 @@ async function save(level: DomainLevel): Promise<void> {
 </script>
 
 <template>
-  <section>
+  <section v-if="isEditable || location">
     <h3>{{ t('member.location.title') }}</h3>
-    <div class="fields">
+    <div v-if="isEditable" class="fields">
       <Field
         v-for="level of DOMAIN_LEVELS"
         :key="level"
@@ -57,7 +66,8 @@ async function save(level: DomainLevel): Promise<void> {
           @change="save(level)"
       /></Field>
     </div>
-    <p class="faint">{{ t('member.location.hint') }}</p>
+    <p v-else>{{ DOMAIN_LEVELS.flatMap((level) => location?.[level] ?? []).join(', ') }}</p>
+    <p v-if="isEditable" class="faint">{{ t('member.location.hint') }}</p>
   </section>
 </template>
 
