@@ -203,7 +203,7 @@ function leaderChangesOf(effects: readonly CohortEffect[], gone: ReadonlySet<str
 const controlGroupMessages = ({ cohorts }: Cluster, gone: ReadonlySet<string>): LocalizedMessage[] =>
   cohorts.flatMap((cohort) =>
     !isWritableKind(cohort.kind) && effectOnGroup(cohort, gone) === 'quorum'
-      ? [message(`impact.loses.${cohort.kind}`)]
+      ? [message(`impact.control.${cohort.kind}`)]
       : [],
   )
 
