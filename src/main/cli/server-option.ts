@@ -36,17 +36,13 @@ interface Flags {
 const pathOf = (command: Command): string[] => (command.parent ? [...pathOf(command.parent), command.name()] : [])
 const worksRemotely = (command: Command): boolean => REMOTE_COMMANDS.includes(pathOf(command)[0] ?? '')
 
-/** A local command accepts the options too, in order to explain that it cannot use them. */
+/** A local command accepts `--server` too, in order to explain that it cannot use it. */
 export function acceptServer(command: Command): void {
   if (!command.options.some(({ long }) => long === '--data')) return
-  command
-    .addOption(
-      new Option('--server <url>', 'use this server instead, with QUORATE_TOKEN; see `quorate --help`').hideHelp(
-        !worksRemotely(command),
-      ),
-    )
-    .addOption(new Option('--token-file <file>').hideHelp())
-    .addOption(new Option('--server-ca <file>').hideHelp())
+  const server = new Option('--server <url>', 'use this server instead, with QUORATE_TOKEN; see `quorate --help`')
+  command.addOption(server.hideHelp(!worksRemotely(command)))
+  if (worksRemotely(command))
+    for (const flags of ['--token-file <file>', '--server-ca <file>']) command.addOption(new Option(flags).hideHelp())
 }
 
 /** Moves these options from before the command to behind it, where they are parsed. */
@@ -72,7 +68,7 @@ function serverOf(command: Command, { environment, version }: Context): Result<S
   const ignoresVariable = hasData || flags.data === undefined || command.name() === 'serve'
   const url = flags.server ?? (ignoresVariable ? undefined : variable('QUORATE_SERVER'))
   if (url === undefined)
-    return (flags.tokenFile ?? flags.serverCa) === undefined
+    return !worksRemotely(command) || (flags.tokenFile ?? flags.serverCa) === undefined
       ? ok(null)
       : fail('usage', '--token-file and --server-ca need a server.', 'Add --server URL.')
   if (!worksRemotely(command)) return { ok: false, error: localOnly(`\`quorate ${pathOf(command).join(' ')}\``) }
