@@ -1,6 +1,7 @@
 /** A replicated Redis, and the configuration of servers that observe it and page for it. */
 import { onTestFinished } from 'vitest'
 import { HA_CONDITION } from '../../../src/contract/ha'
+import type { AlertState } from '../../../src/contract/health'
 import { ADMIN_PASSWORD, freeNames, RedisServers } from '../engines/support/redis-servers'
 import { HaServer, startPager } from './ha-servers'
 
@@ -30,10 +31,8 @@ export async function startCache(ha: object, env: NodeJS.ProcessEnv = {}, server
   }
 }
 
-export const untilFiring = (
-  server: HaServer,
-): Promise<{ id: string; acknowledged: object | null; silencedUntilMs: number | null }> =>
+export const untilFiring = (server: HaServer): Promise<AlertState> =>
   server.until('the alert', async () => {
     const alerts = await server.call('health.list', { clusterId: null, resolvedSinceMs: null, limit: 100 })
-    return alerts.find(({ code, phase }: Record<string, string>) => code === RULE && phase === 'firing')
+    return alerts.find(({ code, phase }) => code === RULE && phase === 'firing')
   })

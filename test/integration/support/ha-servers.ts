@@ -6,6 +6,8 @@ import type { AddressInfo } from 'node:net'
 import path from 'node:path'
 import { text } from 'node:stream/consumers'
 import { onTestFinished } from 'vitest'
+import type { ConsoleContract } from '../../../src/contract/console'
+import type { CallName, InputOf, OutputOf } from '../../../src/contract/define'
 import type { HaRole, HaStatus } from '../../../src/contract/ha'
 import { connectToConsole } from '../../../src/main/console/command-socket'
 import type { KillPoint, Reply } from '../engines/support/operations'
@@ -110,16 +112,19 @@ export class HaServer {
     return !fs.existsSync(this.#killFile)
   }
 
-  async cli(...argv: readonly string[]): Promise<Reply & { readonly json: Record<string, any> }> {
+  async cli(...argv: readonly string[]): Promise<Reply & { readonly json: Record<string, unknown> }> {
     const ended = await quorate([...argv, '--json', '--data', this.dataDirectory]).ended
     const json = ended.stdout.startsWith('{') ? JSON.parse(ended.stdout) : {}
     return { ...ended, plan: json.plan, run: json.run, json }
   }
 
   /** Makes a call on the local socket, which is cheaper than a command. */
-  async call(name: string, input: object = {}): Promise<any> {
+  async call<Name extends CallName<ConsoleContract>>(
+    name: Name,
+    input: InputOf<ConsoleContract[Name]>,
+  ): Promise<OutputOf<ConsoleContract[Name]>> {
     const client = await connectToConsole(this.dataDirectory)
-    const result = await client?.call(name as never, input as never).finally(() => client.close())
+    const result = await client?.call(name, input).finally(() => client.close())
     if (!result?.ok) throw new Error(`${name} failed: ${JSON.stringify(result)}\n${this.log}`)
     return result.value
   }
@@ -133,13 +138,17 @@ export class HaServer {
 
   untilRole(role: HaRole): Promise<HaStatus> {
     return this.until(`the role ${role}`, async () => {
-      const { ha } = await this.call('system.status')
-      return ha.role === role && ha
+      const { ha } = await this.call('system.status', {})
+      return ha?.role === role && ha
     })
   }
 
+  async createToken(name: string): Promise<string> {
+    return String((await this.cli('token', 'create', name, '--role', 'viewer')).json['token'])
+  }
+
   untilTokens(count: number): Promise<unknown> {
-    return this.until(`${count} tokens`, async () => (await this.call('tokens.list')).length === count)
+    return this.until(`${count} tokens`, async () => (await this.call('tokens.list', {})).length === count)
   }
 
   /** Not for polling: failed sign-ins are rate-limited. */

@@ -37,7 +37,7 @@ describe.skipIf(!etcdInstalled() || !redisInstalled())('high availability', () =
     await second.stop('SIGKILL')
     await second.start()
     for (const server of cache.servers) await server.untilRole('isolated')
-    expect((await first.call('system.status')).notices).toContainEqual(
+    expect((await first.call('system.status', {})).notices).toContainEqual(
       expect.objectContaining({ id: 'notice.ha-isolated' }),
     )
     await cache.failReplica()
@@ -46,10 +46,10 @@ describe.skipIf(!etcdInstalled() || !redisInstalled())('high availability', () =
 
     etcd.restart('n1')
     await first.until('an election', async () => {
-      const statuses = await Promise.all(cache.servers.map((each) => each.call('system.status')))
+      const statuses = await Promise.all(cache.servers.map((each) => each.call('system.status', {})))
       return (
         statuses
-          .map(({ ha }) => ha.role)
+          .map(({ ha }) => ha?.role)
           .sort()
           .join() === 'active,standby'
       )
@@ -92,7 +92,7 @@ describe.skipIf(!etcdInstalled() || !redisInstalled())('high availability', () =
     const servers = await HaServer.startAll(3, { ha }, { STORE_PASSWORD: 'quorate' })
     const [first, second, third] = servers as [HaServer, HaServer, HaServer]
     expect((await third.untilRole('standby')).peers).toHaveLength(2)
-    const { token } = (await third.cli('token', 'create', 'ann', '--role', 'viewer')).json
+    const token = await third.createToken('ann')
     await first.untilTokens(1)
     expect(await first.accepts(token)).toBe(true)
     await third.stop('SIGKILL')

@@ -66,6 +66,21 @@ describe.skipIf(!etcdInstalled() || !redisInstalled())('high availability', { ti
     }
   })
 
+  test('a server that starts after all have died finishes their switchover', async () => {
+    const { servers, store, findPrimary } = await setUp()
+    const [first, second] = servers
+    const { lost } = await underWriter(store, async () => {
+      const plan = await readyPlan(second)
+      await second.stop('SIGKILL')
+      first.signalAt({ phase: 'after', stepId: 'demote' }, 'SIGKILL')
+      await first.cli('apply', plan.id, '--yes')
+      await second.start()
+      expect(await untilEnded(second, plan)).toMatchObject({ state: 'done', failure: null })
+      expect(await findPrimary()).toBe(candidateOf(plan))
+    })
+    expect(lost).toBe(0)
+  })
+
   test('without etcd a run stops and a new one needs a waiver; both are shared afterwards', async () => {
     const { etcd, servers, store, findPrimary } = await setUp()
     const [first, second] = servers

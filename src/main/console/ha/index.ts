@@ -23,7 +23,7 @@ const JOIN_TIMEOUT_MS = 2_000
 const FLUSH_TIMEOUT_MS = 500
 const WRITE_RETRY = { timeoutMs: 5_000, intervalMs: 50 }
 
-export interface HaPorts extends Omit<ListsPorts, 'replica' | 'clusters'> {
+export interface HaPorts extends Omit<ListsPorts, 'replica' | 'clusters' | 'serverName'> {
   readonly registry: { list(): readonly ClusterInfo[]; get(id: string): ClusterInfo | null }
   readonly dataDirectory: string
   readonly version: string
@@ -52,7 +52,7 @@ export class Ha {
   constructor(ports: HaPorts) {
     this.#ports = ports
     this.#name = `${hostname()}:${ports.dataDirectory}`
-    this.#lists = new SharedLists({ ...ports, replica: this.#replica, clusters: this })
+    this.#lists = new SharedLists({ ...ports, replica: this.#replica, clusters: this, serverName: this.#name })
     this.openList = this.#lists.open
     this.#replica.changes.subscribe((keys) => {
       // After all other listeners of the replica, so that a new active server has what its predecessor recorded.

@@ -43,10 +43,12 @@ function server(
   entries: object[] = [],
   clusterId = 'c',
   disk = { state: file({ writer: null, pending: [] }), list: file(entries) },
+  serverName = 'a',
 ) {
   const [replica, warnings] = [new Replica(), [] as string[]]
   const lists = new SharedLists({
     replica,
+    serverName,
     state: disk.state as never,
     openFile: () => disk.list as never,
     log: { warn: (text: string) => warnings.push(text) } as never,
@@ -62,7 +64,8 @@ function server(
         .map(({ id }) => id)
         .sort(),
     leave: () => replica.detach(),
-    restart: () => (replica.detach(), server([], clusterId, disk)),
+    restart: () => (replica.detach(), server([], clusterId, disk, serverName)),
+    copy: () => server([], clusterId, { state: file(disk.state.get()), list: file(disk.list.get()) }, 'copy'),
     async join(store: MemoryStore) {
       await replica.attach(store as unknown as Store, () => undefined)
       await settle()
@@ -108,6 +111,16 @@ test('a removal that was made while the server was stopped wins over a later cha
   await settle()
   await command.restart().join(store)
   expect(one.ids()).toEqual([])
+})
+
+test('the changes of a copied data directory are not taken for those of the original', async () => {
+  const { store, one } = await pair(entry('a'))
+  const copy = one.copy()
+  copy.list.set([])
+  one.list.set([entry('a'), entry('b'), entry('c')])
+  await settle()
+  await copy.join(store)
+  expect(one.ids()).toEqual(['b', 'c'])
 })
 
 test('a creation whose reply was lost is not repeated after its removal', async () => {

@@ -47,6 +47,7 @@ const valueSchema = v.object({ entry: v.record(v.string(), v.unknown()), cluster
 
 export interface ListsPorts {
   readonly replica: Replica
+  readonly serverName: string
   readonly state: Stored<State>
   readonly openFile: <Entry>(name: SharedListName, schema: v.GenericSchema<unknown, Entry[]>) => Stored<Entry[]>
   readonly log: Log
@@ -105,10 +106,15 @@ export class SharedLists {
     }
   }
 
+  /** The name tells the copies of a data directory apart. */
+  get #writerKey(): string {
+    return keyOf(WRITERS, { id: `${this.#writer ?? ''} ${this.#ports.serverName}` })
+  }
+
   /** Reconciles the lists and the pending changes with etcd. */
   #join(): void {
     const { replica } = this.#ports
-    const applied = decode(replica.get(WRITERS + (this.#writer ?? ''))?.value)
+    const applied = decode(replica.get(this.#writerKey)?.value)
     if (typeof applied === 'number') {
       this.#lastNumber = Math.max(this.#lastNumber, applied)
       this.#pending = new Map([...this.#pending].filter(([, { number }]) => number > applied))
@@ -173,7 +179,7 @@ export class SharedLists {
       for (let [change] = this.#pending.values(); change !== undefined; [change] = this.#pending.values()) {
         const { number, key, entry, isNew } = change
         const value = entry === null ? null : this.#encode(entry)
-        const applied = { key: WRITERS + (this.#writer ?? ''), value: Buffer.from(String(number)) }
+        const applied = { key: this.#writerKey, value: Buffer.from(String(number)) }
         if (value === undefined) log.warn(`${key} is too large to be shared with the other servers.`)
         else
           await replica.transact({

@@ -58,7 +58,10 @@ export class Operations {
   constructor(ports: OperationsPorts) {
     this.#ports = ports
     this.#store = new OperationStore(ports)
-    this.#shared = new SharedOperations(ports, this.#store, (...args) => this.#takeOver(...args))
+    this.#shared = new SharedOperations(ports, this.#store, {
+      takeOver: (...args) => this.#takeOver(...args),
+      isUnclaimed: (id) => this.#running.get(id)?.session.fence === NO_FENCE,
+    })
   }
 
   readonly handlers: Handlers<typeof operationsContract> = {

@@ -322,7 +322,8 @@ function setUpServers() {
   const shared = { active: 0, term: 1, onWrite: async () => {} }
   const put = (key, value) => (keys.set(key, structuredClone(value)), listeners.keys.forEach((each) => each([key])))
   for (const at of [0, 1]) {
-    const role = () => (shared.active === null ? 'isolated' : shared.active === at ? 'active' : 'standby')
+    const role = () =>
+      shared.active === 'off' ? null : shared.active === null ? 'isolated' : shared.active === at ? 'active' : 'standby'
     const term = () => (shared.active === at ? shared.term : null)
     const ha = {
       role,
@@ -418,6 +419,13 @@ test('an isolated server applies only a plan that has the waiver', async () => {
   expect((await servers[0].finish('apply', await servers[0].plan({}, ['ha-election']))).state).toBe('done')
   elect(1)
   await vi.waitUntil(() => servers[1].operations.latestRun('c')?.state === 'done')
+})
+
+test('a run goes on when high availability is turned on meanwhile', async () => {
+  const { servers, elect } = setUpServers()
+  elect('off')
+  onceAt('sent', 'pause', () => elect(0))
+  expect(await servers[0].perform()).toMatchObject({ state: 'done', pausedSinceMs: null })
 })
 
 test('a published plan brings no host command, and a malformed one is ignored', async () => {

@@ -106,24 +106,26 @@ function isUnfinished({ plan, safePoints }: JournalHeader, records: readonly Jou
   return run !== null && isRunning(run)
 }
 
+export interface LocalRuns {
+  /** Resumes a run that no server runs any more. Without a direction, the user must decide. */
+  takeOver(operation: StoredOperation, direction: 'continue' | 'undo' | null): Promise<void>
+  /** True if its run began here before a reload turned high availability on. */
+  isUnclaimed(id: string): boolean
+}
+
 export class SharedOperations {
   readonly #ports: OperationsPorts
   readonly #store: OperationStore
-  readonly #takeOver: (operation: StoredOperation, direction: 'continue' | 'undo' | null) => Promise<void>
+  readonly #runs: LocalRuns
   /** By plan id: the operations that this server has claimed. What is published does not change them. */
   readonly #claims = new Map<string, Fence>()
   /** The takeovers since the last change of role, so that one that cannot be recorded is not repeated at once. */
   readonly #attempted = new Set<string>()
 
-  /** `takeOver` resumes a run that no server runs any more. Without a direction, the user must decide. */
-  constructor(
-    ports: OperationsPorts,
-    store: OperationStore,
-    takeOver: (operation: StoredOperation, direction: 'continue' | 'undo' | null) => Promise<void>,
-  ) {
+  constructor(ports: OperationsPorts, store: OperationStore, runs: LocalRuns) {
     this.#ports = ports
     this.#store = store
-    this.#takeOver = takeOver
+    this.#runs = runs
     const { ha } = ports
     const idsOf = (keys: readonly string[]): string[] =>
       keys.flatMap((key) => /^operations\/(?:plans|runs)\/([0-9a-f]{8})$/.exec(key)?.[1] ?? [])
@@ -188,7 +190,7 @@ export class SharedOperations {
     const write = async (): Promise<void> => {
       const records = [...operation.records]
       if (!fence.holds() || records.length === committed) return
-      if ((await this.#writePlan(ha, operation, term)) && (await ha.write(RUNS + id, records, term)))
+      if ((await ha.write(RUNS + id, records, term)) && (await this.#writePlan(ha, operation, term)))
         committed = records.length
       else lose()
     }
@@ -215,7 +217,7 @@ export class SharedOperations {
 
   /** Brings an operation's files in line with what is published, and takes its run over if no server runs it. */
   #follow(ha: Coordinator, id: string): void {
-    if (this.#claims.has(id)) return
+    if (this.#claims.has(id) || this.#runs.isUnclaimed(id)) return
     const operation = this.#adoptPlan(ha, id)
     if (operation === undefined || ha.nameOf(operation.progress.plan.clusterId) === null) return
     const { header } = operation.journal
@@ -238,7 +240,7 @@ export class SharedOperations {
     // A run that was left long ago, with the cluster whole, is not started again unasked.
     const isDue =
       isPaused || isPastPointOfNoReturn || this.#ports.nowMs() - (records.at(-1)?.atMs ?? 0) < PLAN_LIFETIME_MS
-    void this.#takeOver(operation, !isDue ? null : run.state === 'rolling-back' ? 'undo' : 'continue')
+    void this.#runs.takeOver(operation, !isDue ? null : run.state === 'rolling-back' ? 'undo' : 'continue')
   }
 
   /** Returns the stored operation, after storing its published plan if it is new here. */

@@ -1,0 +1,38 @@
+/** Two servers with a real etcd. Kills, freezes and outages are in test/nightly/service. */
+import { expect, test } from 'vitest'
+import { outputOf } from './engines/support/operations'
+import { redisInstalled } from './engines/support/redis-servers'
+import { etcdInstalled } from './support/etcd-cluster'
+import { startCache, untilFiring } from './support/ha-cache'
+import { startEtcd } from './support/ha-servers'
+
+test.skipIf(!etcdInstalled() || !redisInstalled())('one of two servers pages, and the other takes over', async () => {
+  const etcd = await startEtcd()
+  const cache = await startCache({ etcd: `http://${etcd.endpoints.join()}` })
+  const [active, standby] = cache.servers
+  expect((await standby.cli('status')).json['ha']).toMatchObject({
+    role: 'standby',
+    peers: [{ url: active.url, isActive: true }],
+  })
+
+  const { plan } = await active.cli('plan', 'cache', 'switchover')
+  expect(outputOf(await standby.cli('apply', plan?.id ?? '', '--yes'))).toContain(
+    `${active.dataDirectory} (${active.url})`,
+  )
+
+  const token = await standby.createToken('ann')
+  await active.untilTokens(1)
+  expect(await active.accepts(token)).toBe(true)
+  await active.cli('token', 'revoke', 'ann')
+  await standby.untilTokens(0)
+  expect(await standby.accepts(token)).toBe(false)
+
+  await cache.failReplica()
+  await Promise.all(cache.servers.map(untilFiring))
+  await active.until('the page', () => cache.pages().length > 0)
+  await active.stop('SIGTERM')
+  await standby.untilRole('active')
+  cache.restoreReplica()
+  await standby.until('the resolution', () => cache.pages().includes('resolved'))
+  expect(cache.pages()).toEqual(['firing', 'resolved'])
+})
