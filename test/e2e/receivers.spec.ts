@@ -1,0 +1,40 @@
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { expect, test } from './support'
+import { inBothThemes } from './support/story'
+
+test('a chat receiver is added, refused with a hint, and delivers once it is repaired', async ({
+  quorate: { page },
+}) => {
+  let status = 404
+  const teams: unknown[] = []
+  const slack = createServer(({ headers }, response) => {
+    teams.push(headers['x-team'])
+    response.writeHead(status).end()
+  })
+  await once(slack.listen(0, '127.0.0.1').unref(), 'listening')
+  await page.evaluate(() => void (location.hash = '#/settings/receivers'))
+  const panel = page.getByRole('region', { name: 'Alert receivers' })
+  await panel.getByRole('radio', { name: 'Service' }).click()
+  await panel.getByRole('combobox', { name: 'Service' }).selectOption({ label: 'Slack' })
+  await panel.getByLabel('URL').fill(`http://127.0.0.1:${(slack.address() as AddressInfo).port}/s3cret`)
+  await panel.getByLabel('Severity').selectOption({ label: 'Critical only' })
+  await panel.getByText('More options').press('Enter')
+  await panel.getByLabel('HTTP headers').fill('X-Team: storage')
+  await panel.getByLabel('Name').fill('chat')
+  await page.keyboard.press('Enter')
+  await panel.getByRole('button', { name: 'Test: chat' }).click()
+  await expect(panel.getByRole('listitem')).toContainText(
+    /refused the message with status 404\. Check the URL.*Slack.*Critical only/,
+  )
+  await expect(panel).not.toContainText('s3cret')
+  await panel.getByRole('combobox', { name: 'Service' }).selectOption({ label: 'E-mail' })
+  await panel.getByRole('button', { name: 'Add' }).scrollIntoViewIfNeeded()
+  await inBothThemes(page, 'receivers')
+  status = 200
+  await panel.getByRole('button', { name: 'Test: chat' }).click()
+  await expect(panel.getByText(/^delivered/)).toBeVisible()
+  expect(teams).toEqual(['storage', 'storage'])
+  slack.close()
+})
