@@ -9,6 +9,7 @@ import { ApiError, described, route, type Call, type Route } from './route'
 
 const PLAN = operationsContract['operations.plan'].input.entries
 const APPLY = operationsContract['operations.apply'].input.entries
+const RESUME = operationsContract['operations.continue'].input.entries
 const clusterQuery = { cluster: v.exactOptional(clusterField) }
 
 /** Turns a refusal into an error. */
@@ -36,9 +37,12 @@ const runRoute = (action: string, through: `operations.${'cancel' | 'continue' |
     path: `/operations/{id}/${action}`,
     summary,
     through,
+    ...(through !== 'operations.cancel' && { body: { waive: RESUME.waive } }),
     status: 202,
     response: { run: RESOURCES.Run },
-    handle: async ({ call, parameter }) => ({ run: publicRun(accepted(await call(through, idOf(parameter))).run) }),
+    handle: async ({ call, parameter, body }) => ({
+      run: publicRun(accepted(await call(through, { ...idOf(parameter), ...body })).run),
+    }),
   })
 
 export const OPERATION_ROUTES = [
