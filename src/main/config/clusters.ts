@@ -71,7 +71,7 @@ const prometheus = (source: Source) =>
         v.pipe(
           v.string(),
           v.maxLength(1_000),
-          v.check((text) => LABEL_SELECTOR.test(text), 'Give label matchers, such as job="etcd".'),
+          v.check((text) => LABEL_SELECTOR.test(text), 'Give label matchers, such as job="orders".'),
         ),
         'Label matchers that tell this cluster from others.',
       ),
