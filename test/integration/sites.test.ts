@@ -1,38 +1,15 @@
 /** A desktop's console and a site, joined by TLS. */
 import { once } from 'node:events'
-import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
-import { connect, type AddressInfo } from 'node:net'
-import path from 'node:path'
+import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { expect, it, onTestFinished } from 'vitest'
-import type { Role } from '../../src/contract/access'
 import type { Incident } from '../../src/contract/incidents'
-import type { SiteState } from '../../src/contract/sites'
 import { channelPair } from '../../src/wire/channel'
-import { clientOver, type ConsoleClient } from '../../src/wire/client'
+import { clientOver } from '../../src/wire/client'
 import { createCluster, startConsole, untilSucceeded, value } from './support/console'
-import { temporaryFolder } from './support/folders'
-import { run } from './support/quorate'
-import { serveSite } from './support/site'
-import { configOf, startTestServer } from './support/ssh-server'
+import { startSite, TIMEOUT_MS, untilSite } from './support/running-site'
 import { until } from './support/until'
-
-const TIMEOUT_MS = 60_000
-
-async function startSite() {
-  const site = await startConsole()
-  const served = await serveSite(site.service, temporaryFolder())
-  onTestFinished(() => served.close())
-  const tokenOf = async (role: Role, clusters: string[] | null = null): Promise<string> =>
-    value(await site.client.call('tokens.create', { name: role, role, clusters, expiresAtMs: null })).token
-  return { ...site, ...served, tokenOf }
-}
-
-const untilSite = (client: ConsoleClient, state: SiteState) =>
-  until(`the site to be ${state}`, TIMEOUT_MS, async () =>
-    value(await client.call('sites.list', {})).find((each) => each.state === state),
-  )
 
 it('pages from a site whose link is cut during a failover, and shows the incident afterwards', async () => {
   const [site, desktop, paged] = [await startSite(), await startConsole(), [] as unknown[]]
@@ -94,42 +71,4 @@ it('pages from a site whose link is cut during a failover, and shows the inciden
 
   value(await site.client.call('tokens.revoke', { name: 'operator' }))
   expect((await untilSite(desktop.client, 'rejected')).failure?.hint).toContain('revoked')
-})
-
-it('adds a site through SSH on the command line, with no console running', async () => {
-  const [site, folder, forwarded] = [await startSite(), temporaryFolder(), [] as number[]]
-  await createCluster(site.client, 1, 'orders')
-  const host = await startTestServer({
-    connected: (client) =>
-      client.on('tcpip', (accept, _reject, { destPort }) => {
-        forwarded.push(destPort)
-        const channel = accept()
-        channel.pipe(connect(Number(new URL(site.url).port), 'localhost').on('error', () => undefined)).pipe(channel)
-      }),
-  })
-  const [data, tokenFile, caFile] = [path.join(folder, 'data'), path.join(folder, 'token'), path.join(folder, 'ca')]
-  const token = await site.tokenOf('viewer')
-  writeFileSync(tokenFile, `${token}\n`)
-  writeFileSync(caFile, site.ca)
-  const quorate = (...argv: string[]) => run(...argv, '--data', data)
-  const add = ['site', 'add', 'eu', site.url, '--token-file', tokenFile]
-
-  expect(JSON.parse((await quorate(...add, '--json')).stdout)).toMatchObject({
-    error: { code: 'untrusted-certificate' },
-  })
-  const added = await quorate(...add, '--ca', caFile, '--via', 'edge', '--ssh-config', configOf(host.settings))
-  expect(added).toMatchObject({ code: 0, stdout: 'Added site eu: 1 cluster, as viewer (viewer).\n', stderr: '' })
-  expect(forwarded).toEqual([Number(new URL(site.url).port)])
-  expect(readFileSync(path.join(data, 'sites.json'), 'utf8')).not.toContain(token)
-  expect((await quorate('status', 'eu/orders')).stdout).toMatch(/eu\/orders .*Writes go on/)
-  site.cut()
-  expect(await quorate('status')).toMatchObject({
-    code: 1,
-    stdout: expect.stringContaining('Site eu is unreachable') as unknown,
-  })
-  expect(JSON.parse((await quorate('site', 'list', '--json')).stdout)).toMatchObject({
-    sites: [{ state: 'unreachable', clusters: 1 }],
-  })
-  expect((await quorate('site', 'remove', 'eu')).code).toBe(0)
-  expect((await quorate('site', 'list')).stdout).toContain('There are no sites')
 })

@@ -15,6 +15,8 @@ export interface ServedSite {
   readonly traffic: { bytes: number; writes: number }
   /** Resets the connections, and refuses new ones until it is called with false. */
   cut(isCut?: boolean): void
+  /** Makes the open connections carry nothing more, without ending them. */
+  stall(): void
   close(): Promise<void>
 }
 
@@ -59,10 +61,13 @@ export async function serveSite(service: ConsoleService, folder: string): Promis
     link.isCut = isCut
     if (isCut) for (const socket of sockets) socket.destroy()
   }
+  const stall = (): void => {
+    for (const socket of sockets) socket.unpipe().pause()
+  }
   const close = (): Promise<void> => {
     cut()
     proxy.close()
     return server.value.close()
   }
-  return { url: url.href, ca: certificate.cert, traffic, cut, close }
+  return { url: url.href, ca: certificate.cert, traffic, cut, stall, close }
 }

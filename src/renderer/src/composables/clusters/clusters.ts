@@ -1,5 +1,5 @@
 import { defineStore } from 'pinia'
-import { shallowRef } from 'vue'
+import { computed, shallowRef } from 'vue'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import { fullNameOf } from '../../../../contract/sites'
 import { useConsole } from '../connection/console'
@@ -11,6 +11,8 @@ export const useClusters = defineStore('clusters', () => {
   const list = shallowRef<readonly ClusterInfo[] | null>(null)
   useStream('clusters.watch', {}, (clusters) => (list.value = clusters))
 
+  /** Without those of the sites. */
+  const own = computed(() => (list.value ?? []).filter(({ site }) => site === undefined))
   const byId = (clusterId: string): ClusterInfo | null =>
     list.value?.find((cluster) => cluster.id === clusterId) ?? null
   const isDeclared = (clusterId: string): boolean => byId(clusterId)?.isDeclared === true
@@ -39,5 +41,5 @@ export const useClusters = defineStore('clusters', () => {
     list.value = others.toSpliced(at < 0 ? others.length : at, 0, moved)
     await client.call('clusters.order', { clusterIds: list.value.map((cluster) => cluster.id) })
   }
-  return { list, byId, isDeclared, nameOf, move }
+  return { list, own, byId, isDeclared, nameOf, move }
 })

@@ -61,6 +61,8 @@ export const useRanking = defineStore('ranking', () => {
     return found && withOpenRecords(found, recordsOf(clusterId))
   }
   function isSilenced(clusterId: string): boolean {
+    // A site's silence does not cover the link to it.
+    if (sites.of(clusterId)?.server === null) return false
     const activeSilences = silences.of(clusterId).filter((each) => isSilenceActive(each, time.atMs))
     return isClusterSilenced(clusterId, activeSilences, recordsOf(clusterId))
   }

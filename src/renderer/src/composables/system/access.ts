@@ -32,5 +32,8 @@ export const useAccess = defineStore('access', () => {
   /** Whether the user has this access to the whole console. */
   const canAll = (needed: Access): boolean =>
     identity.value === null || (identity.value.clusters === null && hasAccess(accessOf(identity.value.role), needed))
-  return { identity, isLoaded, can, canAll }
+  /** The same for the console that observes this cluster, which may be a site. */
+  const canAllBeside = (needed: Access, clusterId: string): boolean =>
+    clusters.byId(clusterId)?.site === undefined ? canAll(needed) : can(needed, clusterId)
+  return { identity, isLoaded, can, canAll, canAllBeside }
 })

@@ -117,7 +117,7 @@ onScopeDispose(router.afterEach(({ query }) => applyRouteQuery(query)))
   <div class="incidents">
     <div class="bar">
       <Segmented v-model="view" :label="t('incidents.title')" :options="views" @update:model-value="selected = null" />
-      <RouterLink v-if="access.canAll('admin')" class="receivers" to="/settings/receivers">{{
+      <RouterLink v-if="access.canAll('admin') && !info?.site" class="receivers" to="/settings/receivers">{{
         t('navigation.receivers')
       }}</RouterLink>
       <template v-if="time.isLive && access.can('operate', clusterId)">

@@ -31,7 +31,7 @@ const sets = computed(() =>
   (['none', ...RULE_SET_NAMES] as const).map((value) => ({ value, text: t(`rules.sets.${value}`) })),
 )
 const isAllowed = computed(() =>
-  scope.value === 'all' ? access.canAll('admin') : access.can('admin', props.clusterId),
+  scope.value === 'all' ? access.canAllBeside('admin', props.clusterId) : access.can('admin', props.clusterId),
 )
 const disabled = computed(() => !time.isLive || !isAllowed.value)
 

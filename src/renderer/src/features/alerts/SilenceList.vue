@@ -57,7 +57,8 @@ function rowOf(silence: Silence, isOver: boolean) {
     (alert) =>
       alert.phase === 'firing' && alert.clusterId === props.clusterId && silenceEndMs([silence], alert) !== null,
   )
-  const isAllowed = clusterId === null ? access.canAll('operate') : access.can('operate', clusterId)
+  const isAllowed =
+    clusterId === null ? access.canAllBeside('operate', props.clusterId) : access.can('operate', clusterId)
   return { silence, isPlanned, isOver, isAllowed, quiet, facts: facts.filter(Boolean).join(' · ') }
 }
 const rows = computed(() => {

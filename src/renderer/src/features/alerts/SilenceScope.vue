@@ -19,7 +19,7 @@ const { rules } = useRules(() => props.clusterId)
 
 const clusterOptions = computed(() => [
   { value: props.clusterId, text: clusters.byId(props.clusterId)?.name ?? props.clusterId },
-  ...(access.canAll('operate') ? [{ value: '', text: t('silences.allClusters') }] : []),
+  ...(access.canAllBeside('operate', props.clusterId) ? [{ value: '', text: t('silences.allClusters') }] : []),
 ])
 const ruleOptions = computed(() => [
   { value: '', text: t('silences.allRules') },

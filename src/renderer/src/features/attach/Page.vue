@@ -43,7 +43,7 @@ watch(
   },
 )
 const name = computed(() => {
-  const isFree = !clusters.list?.some((each) => isSameName(each.name, reportedName.value ?? ''))
+  const isFree = !clusters.own.some((each) => isSameName(each.name, reportedName.value ?? ''))
   return (
     (isFree && reportedName.value) ||
     (draft.value?.name?.slice(0, CLUSTER_NAME_CHARACTERS_MAX) ?? defaultClusterName(form))

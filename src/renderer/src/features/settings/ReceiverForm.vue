@@ -42,7 +42,7 @@ const severities = optionsOf(SEVERITIES, 'receivers.severities')
 const languages = optionsOf(REPORT_LANGUAGES, 'settings.languages')
 const scopes = computed(() => [
   { value: '', text: t('rules.scopes.all') },
-  ...(clusters.list ?? []).map(({ id, name }) => ({ value: id, text: name })),
+  ...clusters.own.map(({ id, name }) => ({ value: id, text: name })),
 ])
 const urlHint = computed(() =>
   [

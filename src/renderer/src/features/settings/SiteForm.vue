@@ -12,6 +12,7 @@ const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const [client, system, describe] = [useConsole(), useSystem(), useSiteFailure()]
 const [name, url, token, via, ca] = [ref(props.site?.name ?? ''), ref(props.site?.url ?? ''), ref(''), ref(''), ref('')]
+const tokenHint = computed(() => t(system.status?.secretStore === 'system' ? 'sites.tokenHint' : 'sites.tokenUnsealed'))
 const wasSubmitted = ref(false)
 const problems = computed(() => ({
   name: isSiteName(name.value.trim()) ? null : t('sites.nameRule'),
@@ -45,12 +46,8 @@ async function submit(): Promise<void> {
         ><TextInput v-model="url" mono placeholder="https://ops.example:8443/"
       /></Field>
     </div>
-    <Field
-      :label="t('sites.token')"
-      :hint="t(system.status?.secretStore === 'system' ? 'sites.tokenHint' : 'sites.tokenUnsealed')"
-      :error="errorOf('token')"
-    >
-      <TextInput v-model="token" type="password" mono :maxlength="SITE_LIMITS.tokenCharactersMax" />
+    <Field :label="t('sites.token')" :hint="tokenHint" :error="errorOf('token')">
+      <TextInput v-model="token" type="password" mono />
     </Field>
     <details v-if="!site">
       <summary>{{ t('sites.more') }}</summary>

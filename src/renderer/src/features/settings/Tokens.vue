@@ -46,7 +46,7 @@ const wasSubmitted = ref(false)
 const scopeNames = computed(() => scope.value.split(/[,，]/).flatMap((each) => each.trim() || []))
 const nameError = computed(() => (USER_NAME.test(name.value.trim()) ? null : t('tokens.nameRule')))
 const scopeError = computed(() => {
-  const unknown = scopeNames.value.find((each) => !clusters.list?.some((cluster) => isSameName(cluster.name, each)))
+  const unknown = scopeNames.value.find((each) => !clusters.own.some((cluster) => isSameName(cluster.name, each)))
   return unknown === undefined ? null : t('tokens.unknownCluster', { name: unknown })
 })
 const creation = useRequest((_signal, wanted: NewToken) => client.call('tokens.create', wanted))

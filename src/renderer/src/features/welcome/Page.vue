@@ -94,7 +94,7 @@ const chosenName = ref<string | null>(null)
 /** An unused default name, shown until the user enters another. */
 const freeName = computed(() => {
   const base = t(isRemote.value ? 'hosts.form.defaultName' : 'welcome.local.defaultName')
-  const taken = new Set((clusters.list ?? []).map((cluster) => cluster.name))
+  const taken = new Set(clusters.own.map((cluster) => cluster.name))
   for (let n = 1; ; n += 1) {
     const name = n === 1 ? base : `${base} ${n}`
     if (!taken.has(name)) return name
