@@ -198,7 +198,7 @@ export class Link {
   /** Returns null if the link is up. */
   async #tryConnection(given?: Dialled): Promise<Failure | null> {
     const [{ site, dial, synchronize, onChange, nowMs }, { signal }] = [this.#ports, this.#closed]
-    const dialled = given ? ok(given) : await dial(signal)
+    const dialled = given ? ok(given) : await dial(signal).catch((error: unknown) => fail('unreachable', String(error)))
     if (!dialled.ok) return dialled.error
     const [openedAtMs, close] = [nowMs(), (): void => dialled.value.channel.close()]
     const ended: { failure?: Failure } = {}

@@ -230,8 +230,8 @@ export class Sites {
           for (const summary of summaries) this.summaries.publish(summary)
           this.#ports.onStatus()
         },
-        onIncident: this.incidents.publish,
-        onRun: this.runs.publish,
+        onIncident: (incident) => this.incidents.publish(incident),
+        onRun: (run) => this.runs.publish(run),
         onNotable,
       },
       nowMs,
