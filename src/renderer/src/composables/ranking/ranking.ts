@@ -87,14 +87,16 @@ export const useRanking = defineStore('ranking', () => {
   const listedAtMs = new Map<string, number>()
   // Updated once per second, not on every observation.
   watch(
-    [() => time.isLive, () => time.nowMs, () => clusters.list],
+    [() => time.isLive, () => time.nowMs, () => clusters.list, () => sites.list],
     ([isLive]) => {
       const next = new Map(
         (clusters.list ?? []).flatMap(({ id }) => {
           const status = isLive ? statusOf(id) : null
           if (!listedAtMs.has(id)) listedAtMs.set(id, time.nowMs)
           const isPending = status === null && (!isLive || time.nowMs - (listedAtMs.get(id) ?? 0) < LOADING_MS_MAX)
-          return isPending ? [] : [[id, debounceRank(ranks.value.get(id), rankOf(status), time.nowMs)] as const]
+          // A cluster whose site is cut off must not stay among the healthy ones.
+          const previous = sites.of(id)?.server === null ? undefined : ranks.value.get(id)
+          return isPending ? [] : [[id, debounceRank(previous, rankOf(status), time.nowMs)] as const]
         }),
       )
       if (diff([...ranks.value], [...next]) !== undefined) ranks.value = next

@@ -7,7 +7,7 @@ export const useAttachInvitation = defineStore('attach-invitation', () => {
   const access = useAccess()
   const clusters = useClusters()
   const system = useSystem()
-  const hasAttached = computed(() => clusters.list?.some(({ isManaged }) => !isManaged))
+  const hasAttached = computed(() => clusters.list?.some(({ isManaged, site }) => !isManaged || site !== undefined))
   const isShown = computed(
     () =>
       access.canAll('admin') &&
