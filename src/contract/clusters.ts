@@ -5,8 +5,7 @@ import type { ClusterMoment } from '../core/observation'
 import type { ClusterDerivation, Thresholds } from '../core/observe'
 import type { Role } from './access'
 import { call, stream, visibleItem, type Sees } from './define'
-import { clusterId, clusterName, nodeId } from './fields'
-import { zoneName } from './system'
+import { clusterId, clusterName } from './fields'
 
 export interface ClusterInfo {
   readonly id: string
@@ -97,11 +96,6 @@ export const clustersContract = {
   /** An omitted `approval` is unchanged while the cluster stays critical. */
   'clusters.mark': call<null>('admin')(
     v.object({ clusterId, critical: v.boolean(), approval: v.exactOptional(v.boolean()) }),
-    [],
-  ),
-  /** Sets a member's failure zone manually. Null: the zone of its host, if any. */
-  'clusters.zone': call<null>('admin')(
-    v.object({ clusterId, nodeId, zone: v.nullable(v.pipe(zoneName, v.regex(/^\P{Cc}*$/u))) }),
     [],
   ),
   /** Null removes the cluster from its group. */

@@ -4,8 +4,8 @@ import { loginSchema, type Login } from '../../contract/engines'
 import { clusterName } from '../../contract/fields'
 import { RULE_SET_NAMES } from '../../contract/health'
 import { MODES, serviceSchema } from '../../contract/operation-settings'
+import { domainName } from '../../contract/placement'
 import { LABEL_SELECTOR, PROMETHEUS_URL, prometheusSourceSchema } from '../../contract/prometheus'
-import { zoneName } from '../../contract/system'
 import { nameKey } from '../../core/base'
 import { isEngineRule } from '../../core/observe'
 import { CLUSTERS_MAX } from '../console/engines/limits'
@@ -50,7 +50,10 @@ function service(source: Source) {
 
 const member = (source: Source) =>
   v.strictObject({
-    zone: optional(zoneName, 'Its failure zone.'),
+    host: optional(domainName, 'The machine or node that it runs on. Default: the host of its address.'),
+    rack: optional(domainName, 'Its rack.'),
+    zone: optional(domainName, 'Its zone.'),
+    region: optional(domainName, 'Its region.'),
     service: optional(service(source), 'Its host commands, for restarts.'),
   })
 

@@ -429,6 +429,7 @@ export class ConsoleService {
       canaries,
       dependencies,
       operationSettings,
+      placements: this.placements,
       prometheus,
       recorder,
       settings,
@@ -835,10 +836,6 @@ export class ConsoleService {
       ...this.canaries.handlers,
       ...this.dependencies.handlers,
       ...this.placements.handlers,
-      'clusters.zone': async (input) => {
-        const placed = await this.placements.handlers['placement.set'](input)
-        return placed.ok ? ok(null) : placed
-      },
       ...impactHandlers({
         clusters: registry,
         live,
@@ -856,6 +853,7 @@ export class ConsoleService {
       ...configHandlers(() => ({
         config: this.config,
         registry,
+        placements: this.placements,
         document: this.document,
         settings: settings.get(),
         receivers: recorder.receivers.handlers['receivers.list']().value,

@@ -9,9 +9,7 @@ export interface ClusterHandlersOptions extends StatusSources {
   readonly lists: Topic<readonly ClusterInfo[]>
 }
 
-export function clusterHandlers(
-  options: ClusterHandlersOptions,
-): Omit<Handlers<typeof clustersContract>, 'clusters.zone'> {
+export function clusterHandlers(options: ClusterHandlersOptions): Handlers<typeof clustersContract> {
   const { registry, live, lists } = options
   return {
     'clusters.list': () => ok(registry.list()),

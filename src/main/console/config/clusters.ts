@@ -6,6 +6,7 @@ import type { Recorder } from '../clusters'
 import type { Dependencies } from '../dependencies'
 import type { Engines } from '../engines'
 import type { OperationSettingsStore } from '../operation-settings'
+import type { Placements } from '../placement'
 import type { Prometheus } from '../prometheus'
 import type { SettingsStore } from '../system'
 
@@ -14,6 +15,7 @@ export interface ClusterDomains {
   readonly canaries: Canaries
   readonly dependencies: Dependencies
   readonly operationSettings: OperationSettingsStore
+  readonly placements: Placements
   readonly prometheus: Prometheus
   readonly recorder: Recorder
   readonly settings: SettingsStore
@@ -22,11 +24,7 @@ export interface ClusterDomains {
 /** Applies the keys `settings`, `rules` and `clusters`. All domains change in one step, so no poll sees a mixture. */
 export async function declareClusters(config: Config, domains: ClusterDomains): Promise<void> {
   const { file, clusters = [], rules = {}, settings = {} } = config
-  const targets = clusters.map((each) => ({
-    ...each,
-    zones: each.members.flatMap(([name, { zone }]): [string, string][] => (zone === undefined ? [] : [[name, zone]])),
-  }))
-  const prepared = await domains.engines.prepareDeclared(file, targets)
+  const prepared = await domains.engines.prepareDeclared(file, clusters)
   const idOf = (name: string): string => prepared.ids.get(nameKey(name)) ?? ''
   const byId = <Value>(pick: (cluster: DeclaredCluster) => Value): ReadonlyMap<string, Value> =>
     new Map(clusters.map((each) => [idOf(each.name), pick(each)]))
@@ -38,6 +36,7 @@ export async function declareClusters(config: Config, domains: ClusterDomains): 
   )
   domains.dependencies.declare(byId(({ dependsOn }) => (dependsOn === null ? null : idOf(dependsOn))))
   domains.operationSettings.declare(byId((each) => each))
+  domains.placements.declare(byId(({ members }) => members))
   domains.canaries.declare(byId(({ canary }) => canary))
   domains.prometheus.declare(byId(({ prometheus }) => prometheus))
   domains.settings.declare(file, settings)

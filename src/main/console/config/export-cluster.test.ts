@@ -48,7 +48,7 @@ it.each(ENGINES)('a cluster of $name is read back as it was stored, and no secre
           members: [{ id: '1f', name: 'a', addresses: [], voter: true }],
         },
       },
-      zones: new Map([['1f', 'east']]),
+      locations: new Map([['1f', { host: 'db1', zone: 'east' }]]),
       dependsOn: undefined,
       operations: {
         clusterId,
@@ -75,7 +75,7 @@ it.each(ENGINES)('a cluster of $name is read back as it was stored, and no secre
       ...listed,
       target,
       mode: 'operate',
-      members: [['a', { zone: 'east', service }]],
+      members: [['a', { host: 'db1', zone: 'east', service }]],
       canary: engine.canaryTarget === undefined ? null : { login: null },
       prometheus: engine.exported ? { source, secret: SECRET } : null,
       rules: { 'high-latency': { limit: 80, resolveAfterMs: 90_000 } },

@@ -3,6 +3,7 @@ import type * as v from 'valibot'
 import type { ClusterInfo } from '../../../contract/clusters'
 import { addressOf, type EngineDescription } from '../../../contract/engines'
 import { formatExactly } from '../../../core/base'
+import type { MemberLocation } from '../../../core/observation'
 import { compact, type Mapping, type Variables } from '../../config/write'
 import type { canariesSchema } from '../canary'
 import type { EngineRecord } from '../engines/attach/stored-record'
@@ -19,7 +20,7 @@ export interface StoredCluster {
   readonly engine: EngineDescription
   readonly record: EngineRecord
   /** By member id. */
-  readonly zones: ReadonlyMap<string, string>
+  readonly locations: ReadonlyMap<string, MemberLocation>
   /** The name of an exported cluster. */
   readonly dependsOn: string | undefined
   readonly operations: v.InferOutput<typeof operationSettingsSchema>[number] | undefined
@@ -43,15 +44,15 @@ function addressText({ engine, record: { target, membership } }: StoredCluster):
   return options.length === 0 ? address : `${address}${address.includes('?') ? '&' : '?'}${options.join('&')}`
 }
 
-function exportMembers({ record: { membership }, zones, operations }: StoredCluster): Mapping {
+function exportMembers({ record: { membership }, locations, operations }: StoredCluster): Mapping {
   const services = new Map(operations?.services.map(({ nodeId, service }) => [nodeId, service]))
   const keyOf = (id: string): string => {
     const name = membership.members.find((each) => each.id === id)?.name
     return name && membership.members.filter((each) => each.name === name).length === 1 ? name : id
   }
-  const ids = new Set([...zones.keys(), ...services.keys()])
+  const ids = new Set([...locations.keys(), ...services.keys()])
   return Object.fromEntries(
-    Array.from(ids, (id) => [keyOf(id), compact({ zone: zones.get(id), service: services.get(id) })]),
+    Array.from(ids, (id) => [keyOf(id), compact({ ...locations.get(id), service: services.get(id) })]),
   )
 }
 

@@ -16,13 +16,15 @@ import { engineOf } from '../engines'
 import { recordSchema } from '../engines/attach/stored-record'
 import { entrySchema } from '../health/rule-registry'
 import { operationSettingsSchema } from '../operation-settings'
+import type { Placements } from '../placement'
 import { sourcesSchema } from '../prometheus'
 import type { Registry } from '../registry'
 import { exportCluster, exportRules, type StoredCluster } from './export-cluster'
 
 export interface ExportSources {
   readonly config: Config | undefined
-  readonly registry: Pick<Registry, 'list' | 'recordOf' | 'zonesOf'>
+  readonly registry: Pick<Registry, 'list' | 'recordOf'>
+  readonly placements: Pick<Placements, 'assignedIn'>
   readonly document: OpenDocument
   readonly settings: Settings
   readonly receivers: readonly Receiver[]
@@ -39,7 +41,10 @@ function exportSettings(settings: Settings): Mapping {
   })
 }
 
-function storedClusters({ registry, document }: ExportSources, rules: StoredCluster['rules']): StoredCluster[] {
+function storedClusters(
+  { registry, placements, document }: ExportSources,
+  rules: StoredCluster['rules'],
+): StoredCluster[] {
   const attached = registry.list().filter(({ isManaged }) => !isManaged)
   const operations = document('operation-settings.json', operationSettingsSchema, []).get()
   const canaries = document('canaries.json', canariesSchema, []).get()
@@ -54,7 +59,7 @@ function storedClusters({ registry, document }: ExportSources, rules: StoredClus
       info,
       engine,
       record: record.output,
-      zones: registry.zonesOf(info.id),
+      locations: placements.assignedIn(info.id),
       dependsOn: attached.find(({ id }) => id === dependencies.find(isOwn)?.on)?.name,
       operations: operations.find(isOwn),
       canary: canaries.find(isOwn),

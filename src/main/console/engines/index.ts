@@ -241,18 +241,16 @@ export class Engines {
       }
       clusters.declare(
         planned.map(
-          ({
-            info: { isManaged: _isManaged, paused: _paused, isDeclared: _isDeclared, ...info },
-            record,
-            declared: { zones },
-          }) => ({ ...info, zones, record: this.#attached.get(info.id)?.record ?? record }),
+          ({ info: { isManaged: _isManaged, paused: _paused, isDeclared: _isDeclared, ...info }, record }) => ({
+            ...info,
+            record: this.#attached.get(info.id)?.record ?? record,
+          }),
         ),
       )
       const uncovered = removed.filter((id) => clusters.recordOf(id) !== null)
       for (const id of removed) if (!uncovered.includes(id)) onDetached(id, true)
       for (const [id, attached] of opened) this.#attached.set(id, attached)
       for (const { info, isNew } of planned) {
-        // Also for an unchanged connection, because the zones may have changed.
         onExpected(info.id, this.#attached.get(info.id)?.observed.expected ?? [])
         if (isNew) onAttached(info)
       }

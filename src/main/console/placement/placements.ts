@@ -8,6 +8,7 @@ import { byLevel, domainName, type MemberPlacement, type placementContract } fro
 import { diff, fail, filterByName, ok, type Result } from '../../../core/base'
 import {
   DOMAIN_LEVELS,
+  type DomainLevel,
   type ExpectedMember,
   type MemberLocation,
   type NodeObservation,
@@ -25,7 +26,12 @@ export const placementsSchema = v.array(
 type StoredPlacement = v.InferOutput<typeof placementsSchema>[number]
 
 /** Locations by the name, id or address of a member. */
-type Declared = readonly (readonly [string, MemberLocation])[]
+type Declared = readonly (readonly [string, Levels])[]
+
+type Levels = { readonly [Level in DomainLevel]?: string | null | undefined }
+
+const levelsOf = (given: Levels): MemberLocation =>
+  Object.fromEntries(DOMAIN_LEVELS.flatMap((level) => (given[level] ? [[level, given[level]]] : [])))
 
 export interface PlacementPorts {
   readonly stored: { get(): readonly StoredPlacement[]; set(all: StoredPlacement[]): Result<null> }
@@ -65,10 +71,7 @@ export class Placements {
       await this.#ports.loaded()
       const ids = new Set(this.membersOf(clusterId).map(({ id }) => id))
       if (!ids.has(nodeId)) return fail('not-found', 'There is no such member.')
-      const merged = { ...this.#assignedIn(clusterId).get(nodeId), ...changes }
-      const location = Object.fromEntries(
-        DOMAIN_LEVELS.flatMap((level) => (typeof merged[level] === 'string' ? [[level, merged[level]]] : [])),
-      )
+      const location = levelsOf({ ...this.assignedIn(clusterId).get(nodeId), ...changes })
       const others = this.#ports.stored
         .get()
         .filter((each) => each.clusterId !== clusterId || (each.nodeId !== nodeId && ids.has(each.nodeId)))
@@ -113,7 +116,7 @@ export class Placements {
 
   /** Returns what a managed member should not share with other replicas: its zone, or else its host. */
   zoneOf(clusterId: string, nodeId: string, sshHost: string | undefined): string | null {
-    const { host = sshHost, zone } = this.#assignedIn(clusterId).get(nodeId) ?? {}
+    const { host = sshHost, zone } = this.assignedIn(clusterId).get(nodeId) ?? {}
     return zone ?? this.#zonesByHost().get(sshHost ?? '') ?? (host === undefined ? null : `host ${host}`)
   }
 
@@ -125,18 +128,20 @@ export class Placements {
       stored.set(stored.get().filter((each) => each.clusterId !== clusterId))
   }
 
-  #assignedIn(clusterId: string, members = this.membersOf(clusterId)): ReadonlyMap<string, MemberLocation> {
+  /** Returns what the user or the configuration file assigned, by member id. */
+  assignedIn(clusterId: string, members = this.membersOf(clusterId)): ReadonlyMap<string, MemberLocation> {
     const declared = this.#declared.get(clusterId)
     if (declared !== undefined)
       return new Map(
         declared.flatMap(([name, location]) =>
-          filterByName(members, name, (each) => [each.id, each.name, each.endpoint]).map(({ id }) => [id, location]),
+          filterByName(members, name, (each) => [each.id, each.name, each.endpoint]).map(({ id }) => [
+            id,
+            levelsOf(location),
+          ]),
         ),
       )
     return new Map<string, MemberLocation>([
-      ...[...this.#ports.listedZonesOf(clusterId)].map(
-        ([key, zone]) => [members.find(({ name }) => name === key)?.id ?? key, { zone }] as const,
-      ),
+      ...[...this.#ports.listedZonesOf(clusterId)].map(([id, zone]) => [id, { zone }] as const),
       ...this.#ports.stored
         .get()
         .flatMap((each) => (each.clusterId === clusterId ? [[each.nodeId, each.location] as const] : [])),
@@ -150,7 +155,7 @@ export class Placements {
 
   #locate(clusterId: string, members: readonly ExpectedMember[], reported: Entry['reported']): ExpectedMember[] {
     const [assigned, zones, via] = [
-      this.#assignedIn(clusterId, members),
+      this.assignedIn(clusterId, members),
       this.#zonesByHost(),
       this.#ports.viaOf(clusterId),
     ]
@@ -172,7 +177,7 @@ export class Placements {
 
   #list(clusterId: string): Result<MemberPlacement[], 'not-found'> {
     if (!this.#entries.has(clusterId)) return fail('not-found', 'There is no such cluster.')
-    const assigned = this.#assignedIn(clusterId)
+    const assigned = this.assignedIn(clusterId)
     return ok(
       this.membersOf(clusterId).map((member) => {
         const { id, name, endpoint } = member

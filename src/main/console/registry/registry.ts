@@ -164,11 +164,6 @@ export function createRegistry(
         ...(critical && (approval ?? before) && { approval: true }),
       })),
     zonesOf: (id: string): ReadonlyMap<string, string> => new Map(find(id)?.zones),
-    zone: (id: string, member: string, zone: string | null) =>
-      change(id, (stored) => {
-        const others = (stored.zones ?? []).filter(([each]) => each !== member)
-        return { ...stored, zones: zone === null ? others : [...others, [member, zone]] }
-      }),
     /** Reorders the stored clusters. Omitted IDs follow the given ones, in their current order. */
     order: (ids: readonly string[]): Outcome => {
       const byId = new Map(storedClusters().map((each) => [each.id, each]))

@@ -21,7 +21,7 @@ export const clusterFields = {
   approval: v.exactOptional(v.boolean()),
   group: v.nullable(v.pipe(v.string(), v.maxLength(60))),
   createdAtMs: v.number(),
-  /** The zones that the user assigned to members. */
+  /** Zones of members. Only read: new assignments go to `placements.json`. */
   zones: v.exactOptional(v.array(v.tuple([nodeId, zoneName]))),
 }
 

@@ -17,8 +17,6 @@ export interface DeclaredTarget extends Pick<ClusterInfo, 'name' | 'critical' | 
   readonly target: Target
   /** The content of the files that the target names. */
   readonly certificates: readonly unknown[]
-  /** By member name or id. */
-  readonly zones: [string, string][]
 }
 
 type KnownCluster = Pick<ClusterInfo, 'id' | 'name' | 'kind' | 'engine' | 'createdAtMs'> & { readonly record?: unknown }
@@ -27,7 +25,7 @@ export interface DeclaredList {
   /** The clusters that the user attached or created, and those that a configuration file declares or has declared. */
   known(): { readonly stored: readonly KnownCluster[]; readonly declared: readonly KnownCluster[] }
   /** Replaces the declared clusters. One with the id of a stored cluster hides that. */
-  declare(clusters: readonly (KnownCluster & Pick<DeclaredTarget, 'critical' | 'approval' | 'group' | 'zones'>)[]): void
+  declare(clusters: readonly (KnownCluster & Pick<DeclaredTarget, 'critical' | 'approval' | 'group'>)[]): void
 }
 
 export interface Declaration {

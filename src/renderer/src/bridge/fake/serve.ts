@@ -218,7 +218,6 @@ function clusterHandlers(fakeState: FakeState): PartialHandlers {
     'clusters.list': () => ok(infos()),
     'clusters.rename': ({ clusterId, name }) =>
       fakeState.withCluster(clusterId, (member) => ((member.info = { ...member.info, name }), null)),
-    'clusters.zone': ({ clusterId }) => fakeState.withCluster(clusterId, () => null),
     'clusters.group': ({ clusterId, group }) =>
       fakeState.withCluster(clusterId, (member) => ((member.info = { ...member.info, group }), null)),
     'clusters.mark': ({ clusterId, critical }) =>
