@@ -12,6 +12,10 @@ interface Described {
 const descriptionOf = ({ pipe, wrapped }: Described): string | undefined =>
   pipe?.findLast(({ description }) => description !== undefined)?.description ?? (wrapped && descriptionOf(wrapped))
 
+/** Many validators compile a pattern without Unicode properties, and would reject valid values. */
+const withoutUnicodePatterns = (key: string, value: unknown): unknown =>
+  key === 'pattern' && typeof value === 'string' && /\\p\{/i.test(value) ? undefined : value
+
 export function configJsonSchema(): string {
   const schema = toJsonSchema(configSchema({ directory: '/', environment: {}, clusterNames: null }), {
     typeMode: 'input',
@@ -25,5 +29,5 @@ export function configJsonSchema(): string {
       return jsonSchema
     },
   })
-  return `${JSON.stringify({ title: 'quorate.yaml', ...schema }, null, 2)}\n`
+  return `${JSON.stringify({ title: 'quorate.yaml', ...schema }, withoutUnicodePatterns, 2)}\n`
 }
