@@ -107,7 +107,7 @@ function planLeaderChange({ clusterId, operation, leaderChanges: [change] }: Imp
         <p v-if="unaffectedCount" class="faint">
           {{ t('hosts.impact.unaffected', { n: unaffectedCount }, unaffectedCount) }}
         </p>
-        <p v-if="clusters.list.some(({ site }) => site)" class="faint">{{ t('hosts.impact.sites') }}</p>
+        <p v-if="clusters.list?.some(({ site }) => site)" class="faint">{{ t('hosts.impact.sites') }}</p>
       </div>
     </Panel>
   </div>

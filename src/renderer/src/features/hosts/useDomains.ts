@@ -12,7 +12,7 @@ export function useDomains(): Readonly<Ref<readonly DomainRow[]>> {
     const domains = await client.call('placement.domains', {}, { signal })
     return domains.ok ? domains : { ok: true, value: [] }
   })
-  watch([() => system.settings.zones, () => clusters.list.length], () => void run(), { immediate: true })
+  watch([() => system.settings.zones, () => clusters.list?.length], () => void run(), { immediate: true })
   useInterval(REFRESH_MS, () => void (busy.value || run()))
   return computed(() => domainRowsOf(value.value ?? []))
 }

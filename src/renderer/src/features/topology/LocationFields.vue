@@ -22,7 +22,7 @@ const props = defineProps<{ clusterId: string; nodeId: string; location: MemberL
 const { t } = useI18n()
 const client = useConsole()
 const [access, clusters] = [useAccess(), useClusters()]
-const isEditable = computed(() => access.can('admin', props.clusterId) && !clusters.byId(props.clusterId)?.isDeclared)
+const isEditable = computed(() => access.can('admin', props.clusterId) && !clusters.isDeclared(props.clusterId))
 const describeFailure = useFailureFormatter()
 const { run: load, value: members } = useRequest((signal) =>
   client.call('placement.get', { clusterId: props.clusterId }, { signal }),
