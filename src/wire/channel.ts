@@ -151,9 +151,10 @@ export interface WebSocketLike {
 }
 
 /** The socket must be open. */
-export function webSocketChannel(socket: WebSocketLike): Channel {
+export function webSocketChannel(socket: WebSocketLike, beforeSend?: () => void): Channel {
   const end = createEnd(
     (message) => {
+      beforeSend?.()
       if (socket.bufferedAmount <= UNSENT_MAX) socket.send(textOf(message))
       else if (socket.terminate) socket.terminate()
       else socket.close()

@@ -45,7 +45,10 @@ export class Sockets {
       this.#open.set(webSocket, caller.name)
       webSocket.on('close', () => this.#open.delete(webSocket))
       terminateWhenUnresponsive(webSocket)
-      this.#connect(withCoalescedWrites(webSocketChannel(webSocket), socket), caller)
+      this.#connect(
+        webSocketChannel(webSocket, () => corkUntilNextTick(socket)),
+        caller,
+      )
     })
   }
 
@@ -87,12 +90,8 @@ export function terminateWhenUnresponsive(socket: WebSocket): void {
   socket.on('error', () => {})
 }
 
-/** The messages of one task share a system call. */
-const withCoalescedWrites = (channel: Channel, socket: Duplex): Channel => ({
-  ...channel,
-  post: (message) => {
-    socket.cork()
-    process.nextTick(() => socket.uncork())
-    channel.post(message)
-  },
-})
+/** Lets the messages of this task share a system call. */
+function corkUntilNextTick(socket: Duplex): void {
+  socket.cork()
+  process.nextTick(() => socket.uncork())
+}
