@@ -40,7 +40,10 @@ export function clustersNamedBy(input: unknown, ports: ScopePorts): (string | nu
   ]
 }
 
-function maskingFor(names: readonly string[], ports: ScopePorts): Omit<Masking, 'linked'> & { links(): Masking } {
+function maskingFor(
+  names: readonly string[],
+  ports: ScopePorts,
+): Omit<Masking, 'linked'> & { readonly links: () => Masking } {
   const keys = new Set(names.map(nameKey))
   const seesName = (name: string): boolean => keys.has(nameKey(name))
   // Looked up each time, because a stream outlives a change of names.

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
-import { visibleIncident } from './incident-scope'
-import type { Incident } from './incidents'
+import { visibleIncident, type Incident } from './incidents'
 
 const message = (key: string, name: string) => ({ key, parameters: { name } })
 const part = (name: string) => ({ atMs: 1, kind: 'member', sentence: message('down', `${name}-n1`) }) as const
