@@ -1,0 +1,87 @@
+/** What a signed-in user sees: a viewer only looks, and an operator approves somebody else's plan. */
+import type { Page } from '@playwright/test'
+import { expect, test } from './support'
+import { command } from './support/command'
+import { sharedBrowser } from './support/fixtures'
+import {
+  accessibilityOf,
+  applyPlan,
+  chooseLanguage,
+  goTo,
+  inBothThemes,
+  openCluster,
+  operate,
+  startLocalCluster,
+} from './support/story'
+
+const CLUSTER = 'Local cluster'
+
+async function signIn(owner: Page, token: string): Promise<{ page: Page; refusals: string[] }> {
+  const { origin } = new URL(owner.url())
+  const page = await (await sharedBrowser()).newPage({ viewport: owner.viewportSize(), reducedMotion: 'reduce' })
+  const refusals: string[] = []
+  page.on('pageerror', (error) => refusals.push(error.message))
+  page.on('websocket', (socket) =>
+    socket.on('framereceived', ({ payload }) => {
+      // Every window subscribes to SSH prompts and sites, and shows nothing of a refusal.
+      if (/"forbidden"/.test(String(payload)) && !/hosts\.questions|sites\./.test(String(payload)))
+        refusals.push(String(payload))
+    }),
+  )
+  await page.goto(`${origin}/#token=${token}`)
+  return { page, refusals }
+}
+
+test('a viewer only looks, and an operator approves the plan of somebody else', async ({ quorate }) => {
+  const owner = quorate.page
+  await startLocalCluster(owner)
+  await command(quorate, 'cluster', 'critical', CLUSTER, 'on', '--approval')
+  const leeToken = (await command(quorate, 'token', 'create', 'lee', '--role', 'operator')).trim()
+
+  await owner.getByRole('link', { name: 'Settings' }).click()
+  await owner.getByRole('textbox', { name: 'Clusters', exact: true }).fill(CLUSTER)
+  await owner.locator('form', { hasText: 'Create token' }).getByRole('textbox', { name: 'Name' }).fill('vera')
+  await owner.keyboard.press('Enter')
+  const secret = owner.getByText(/^qrt_/)
+  await secret.scrollIntoViewIfNeeded()
+  await inBothThemes(owner, 'access-tokens')
+
+  const { page: viewer, refusals } = await signIn(owner, await secret.innerText())
+  await expect(viewer.getByRole('link', { name: 'vera · Viewer' })).toBeVisible()
+  await openCluster(viewer, CLUSTER)
+  for (const name of ['Replication', 'Health', 'Alerts', 'Lab', 'Operations', 'Topology'] as const)
+    await goTo(viewer, name)
+  await expect(viewer.getByRole('button', { name: 'Operate', exact: true })).toBeHidden()
+  await inBothThemes(viewer, 'access-viewer')
+  await viewer.getByRole('link', { name: 'Hosts' }).click()
+  await viewer.getByRole('link', { name: 'vera · Viewer' }).click()
+  await chooseLanguage(viewer, 'zh-CN')
+  await expect(viewer.getByText('已登录：vera')).toBeVisible()
+  await inBothThemes(viewer, 'access-settings')
+  expect(refusals).toEqual([])
+
+  await owner.getByRole('button', { name: 'Revoke: vera' }).click()
+  await owner.getByRole('alertdialog').or(owner.getByRole('dialog')).getByRole('button', { name: 'Revoke' }).click()
+  await expect(viewer.getByText('连接已断开')).toBeVisible()
+  await viewer.context().close()
+
+  await openCluster(owner, CLUSTER)
+  await operate(owner, 'Switch over')
+  const plan = owner.getByRole('dialog')
+  await expect(plan).toContainText('Awaits approval')
+  await expect(plan.getByRole('button', { name: 'Apply' })).toBeDisabled()
+  await inBothThemes(owner, 'access-awaiting')
+
+  const { page: lee } = await signIn(owner, leeToken)
+  await openCluster(lee, CLUSTER)
+  await goTo(lee, 'Operations')
+  await inBothThemes(lee, 'access-approvals')
+  await lee.getByRole('button', { name: /^Review/ }).click()
+  await lee.getByRole('dialog').getByRole('button', { name: 'Approve' }).click()
+  await expect(plan).toContainText('Approved by lee')
+  expect((await accessibilityOf(lee)).violations).toEqual([])
+  await inBothThemes(lee, 'access-approved')
+  await lee.context().close()
+  for (const field of await plan.getByRole('textbox', { name: new RegExp(CLUSTER) }).all()) await field.fill(CLUSTER)
+  await applyPlan(owner)
+})
