@@ -14,7 +14,7 @@ test('a chat receiver is added, refused with a hint, and delivers once it is rep
     response.writeHead(status).end()
   })
   await once(slack.listen(0, '127.0.0.1').unref(), 'listening')
-  await page.evaluate(() => void (location.hash = '#/settings/receivers'))
+  await page.getByRole('link', { name: 'Settings' }).click()
   const panel = page.getByRole('region', { name: 'Alert receivers' })
   await panel.getByRole('radio', { name: 'Service' }).click()
   await panel.getByRole('combobox', { name: 'Service' }).selectOption({ label: 'Slack' })
