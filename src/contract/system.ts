@@ -60,6 +60,14 @@ export const settingsSchema = v.object({
 })
 export type Settings = v.InferOutput<typeof settingsSchema>
 
+const personalSchema = v.strictObject({
+  theme: v.exactOptional(settingsSchema.entries.theme),
+  language: v.exactOptional(settingsSchema.entries.language),
+})
+/** On a shared server, each signed-in user keeps these in the browser. */
+export type PersonalSettings = v.InferOutput<typeof personalSchema>
+export const isPersonal = (settings: unknown): settings is PersonalSettings => v.is(personalSchema, settings)
+
 export const SETTINGS_DEFAULTS: Settings = {
   theme: 'system',
   language: 'system',

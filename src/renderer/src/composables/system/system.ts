@@ -1,23 +1,23 @@
 import { defineStore } from 'pinia'
-import * as v from 'valibot'
 import { computed, shallowRef } from 'vue'
 import { ok, type Result } from '../../../../core/base'
-import { SETTINGS_DEFAULTS, settingsSchema, type Settings, type SystemStatus } from '../../../../contract/system'
+import {
+  isPersonal,
+  SETTINGS_DEFAULTS,
+  type PersonalSettings,
+  type Settings,
+  type SystemStatus,
+} from '../../../../contract/system'
 import { useConsole } from '../connection/console'
 import { useStream } from '../connection/useStream'
 import { useAccess } from './access'
 
 const STORAGE_KEY = 'quorate.personal'
-/** On a shared server, each signed-in user keeps these in the browser. */
-const personalSchema = v.strictObject({
-  theme: v.exactOptional(settingsSchema.entries.theme),
-  language: v.exactOptional(settingsSchema.entries.language),
-})
-type Personal = v.InferOutput<typeof personalSchema>
 
-function loadPersonal(): Personal {
+function loadPersonal(): PersonalSettings {
   try {
-    return v.parse(personalSchema, JSON.parse(localStorage.getItem(STORAGE_KEY) ?? '{}'))
+    const stored: unknown = JSON.parse(localStorage.getItem(STORAGE_KEY) ?? '{}')
+    return isPersonal(stored) ? stored : {}
   } catch {
     return {}
   }
@@ -41,14 +41,14 @@ export const useSystem = defineStore('system', () => {
   }
   /** Applies settings optimistically; rolls them back if the console rejects them. */
   async function change(part: Partial<Settings>): Promise<Result<Settings>> {
-    if (access.identity?.isSignedIn && v.is(personalSchema, part)) return changePersonal(part)
+    if (access.identity?.isSignedIn && isPersonal(part)) return changePersonal(part)
     const before = shared.value
     shared.value = { ...before, ...part }
     const result = await client.call('system.setSettings', part)
     shared.value = result.ok ? result.value : before
     return result
   }
-  function changePersonal(part: Personal): Result<Settings> {
+  function changePersonal(part: PersonalSettings): Result<Settings> {
     personal.value = { ...personal.value, ...part }
     try {
       localStorage.setItem(STORAGE_KEY, JSON.stringify(personal.value))
