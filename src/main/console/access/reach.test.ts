@@ -23,10 +23,11 @@ test.each([
   [{ input: { peerUrl: 'http://db9:2380' } }, 'local,admin'],
   [{ change: { host: { name: 'db9' } } }, 'local,admin'],
   [{ change: { host: { name: 'db1', address: '10.0.0.9' } } }, 'local,admin'],
+  [{ input: { host: 'db9' } }, 'local,admin'],
   [{ acceptNew: true }, 'local,admin'],
   [{ input: { host: 'db1' }, sshConfig: '/in/use', allowCommands: false }, EVERYONE],
   [{ target: { tls: { ca: '-----BEGIN CERTIFICATE-----', key: null } }, passwordFiles: { password: '/p' } }, EVERYONE],
-  [{ key: 'a key', zones: { file: 'east' }, service: null }, EVERYONE],
+  [{ key: 'a key', host: 'a label', zones: { file: 'east' }, service: null }, EVERYONE],
 ])('%j may come from: %s', (input, expected) => {
   const allowed = Object.entries(CALLERS).filter(
     ([, caller]) => whyOutOfReach({ input, caller } as Request, () => ['db1', '/in/use']) === null,

@@ -12,7 +12,8 @@ const IGNORED = /\.(passwordFiles?|zones)(\.|$)/
 const LOCAL = /(^|\.)(sshConfig|allowCommands|file|[a-z]+File|command|service)(\.|$)/
 /** PEM text, or else a path. */
 const PEM = /(^|\.)(ca|tls\.certificate|tls\.key)$/
-const ADDRESS = /(^|\.)(acceptNew|peerUrl|host|host\.name|host\.address)$/
+/** A top-level `host` only labels a failure domain, or belongs to a call about the whole console. */
+const ADDRESS = /\.(acceptNew|peerUrl|\w+\.host(\.name|\.address)?)$/
 
 type Field = readonly [path: string, value: unknown]
 
