@@ -86,7 +86,8 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   expect(existsSync(path.join(host.home, '.quorate'))).toBe(true)
 
   await page.getByRole('navigation', { name: 'Clusters' }).getByRole('link', { name: 'Hosts' }).click()
-  const row = page.getByRole('row', { name: /^db1/ })
+  // The table of failure domains has a row of that name too.
+  const row = page.getByRole('row', { name: /^db1/ }).filter({ hasNot: page.getByRole('checkbox') })
   await expect(row).toContainText(/Connected.*Cluster.*n1, n2, n3.*\d %.*\d %/)
   await host.away(true)
   await row.getByRole('button', { name: 'Why?' }).click({ timeout: 30_000 })

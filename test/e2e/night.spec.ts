@@ -34,7 +34,7 @@ async function lookAt(page: Page, name: string): Promise<void> {
 /** The silence is ended again, so that the end of the incident is told. */
 async function acknowledgeAndSilence(page: Page, card: Locator): Promise<void> {
   for (const [name, text, shown] of [
-    ['Acknowledge', 'on it', /acknowledged [\d:]+on it/],
+    ['Acknowledge', 'on it', /acknowledged [\d:]+ by .+on it/],
     ['Silence…', 'repair', /silenced until/],
   ] as const) {
     await card.getByRole('button', { name }).press('Enter')
