@@ -133,13 +133,17 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
             },
           ]
         : []),
-      {
-        id: 'go.sites',
-        text: t('sites.title'),
-        group: t('shell.rail.settings'),
-        words: t('sites.connect'),
-        run: () => void router.push('/settings/sites'),
-      },
+      ...(access.identity?.isSignedIn
+        ? []
+        : [
+            {
+              id: 'go.sites',
+              text: t('sites.title'),
+              group: t('shell.rail.settings'),
+              words: t('sites.connect'),
+              run: () => void router.push('/settings/sites'),
+            },
+          ]),
       {
         id: 'go.guide',
         text: t('navigation.guide'),

@@ -7,6 +7,7 @@ import { RULE_SET_NAMES, type AlertRule } from '../../../../contract/health'
 import { allClustersBeside } from '../../../../contract/sites'
 import { useAccess, useClusters, useFailureFormatter, useTime } from '../../composables'
 import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
+import { useDeclaredNote } from '../../components/config/useDeclaredNote'
 import { FailureNotice, IconButton, LoadingState, NumberInput, Panel, Segmented, Switch } from '../../ui'
 import LimitInput from './LimitInput.vue'
 import { useRules } from './useRules'
@@ -37,6 +38,7 @@ const disabled = computed(() => !time.isLive || !isAllowed.value)
 
 const clusters = useClusters()
 const isDeclared = computed(() => scope.value === 'cluster' && clusters.isDeclared(props.clusterId))
+const declaredNote = useDeclaredNote()
 const isLocked = (rule: AlertRule): boolean => disabled.value || rule.isDeclared === true
 
 const labelOf = ({ code }: AlertRule, column: string): string =>
@@ -57,6 +59,7 @@ const labelOf = ({ code }: AlertRule, column: string): string =>
       />
       <DeclaredBadge v-if="isDeclared" />
       <small v-if="!isAllowed">{{ t('access.onlyAdmins') }}</small>
+      <small v-else-if="isDeclared">{{ declaredNote }}</small>
       <small v-else>{{ t(`rules.hints.${disabled ? 'past' : scope === 'all' ? 'all' : (set ?? 'none')}`) }}</small>
     </div>
     <FailureNotice v-if="failure" :words="describeFailure(failure)" :title="t('rules.unavailable')" />

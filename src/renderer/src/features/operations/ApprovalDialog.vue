@@ -75,7 +75,7 @@ const failure = computed(() => loading.failure.value ?? approving.failure.value 
         <Field
           v-if="approval.approvedBy && isAllowed && plan?.needsConfirmation"
           :label="t('ui.typeToConfirm', { name: plan.clusterName })"
-          ><TextInput v-model="typedName" mono
+          ><TextInput v-model="typedName" mono @enter="isConfirmed && !applying.busy.value && applying.run()"
         /></Field>
         <div class="buttons">
           <Button @press="emit('close')">{{ t('ui.close') }}</Button>

@@ -4,6 +4,7 @@ import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isRunning, type Run } from '../../../../contract/plans'
 import {
+  useAccess,
   useConnection,
   useConsole,
   useFailureFormatter,
@@ -18,6 +19,7 @@ import { RUN_TONES } from '../../composables/operations/runs'
 import { Badge, Button, DataTable, EmptyState, FailureNotice, LoadingState, Panel, type Column } from '../../ui'
 
 const props = defineProps<{ clusterId: string }>()
+const access = useAccess()
 const { t } = useI18n()
 const translate = useTranslation()
 const format = useFormat()
@@ -85,7 +87,11 @@ const columns = computed<readonly Column<Run>[]>(() => [
       <template #cell-reason="{ row }"><span class="text">{{ row.reason }}</span></template>
     </DataTable>
     <LoadingState v-else-if="busy" />
-    <EmptyState v-else-if="!failure" :title="t('operations.runs.none')" :text="t('operations.runs.noneHint')" />
+    <EmptyState
+      v-else-if="!failure"
+      :title="t('operations.runs.none')"
+      :text="access.can('operate', clusterId) ? t('operations.runs.noneHint') : ''"
+    />
   </Panel>
 </template>
 

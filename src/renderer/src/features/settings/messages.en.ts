@@ -53,7 +53,7 @@ export default {
     secretStore: 'Secrets',
     secretStores: { system: 'System secret store', 'memory-only': 'In memory only' },
     transport: 'Window',
-    transports: { desktop: 'Desktop', loopback: 'Browser, over loopback' },
+    transports: { desktop: 'Desktop', loopback: 'Browser' },
     running: 'Uptime',
     noHistory: 'Not being recorded',
     keys: 'Show keyboard shortcuts',

@@ -55,7 +55,7 @@ export default {
     secretStore: '密钥',
     secretStores: { system: '本系统的密钥存储', 'memory-only': '仅保存在内存中' },
     transport: '窗口',
-    transports: { desktop: '桌面', loopback: '浏览器（回环地址）' },
+    transports: { desktop: '桌面', loopback: '浏览器' },
     running: '已运行',
     noHistory: '未在记录',
     keys: '显示全部快捷键',
