@@ -2,7 +2,14 @@
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 
-const START_TIME_FIELD = 19
+/** In /proc/PID/stat, counted after the command name. */
+const FIELDS = { state: 0, threads: 17, startTime: 19 } as const
+
+function statFields(pid: number): string[] {
+  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
+  // The command name, in parentheses, may contain any character.
+  return stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+}
 
 /**
  * Returns the start time of a process in the system's own format, unaffected by clock or time zone changes. Returns
@@ -10,11 +17,7 @@ const START_TIME_FIELD = 19
  */
 export function processStartTime(pid: number): string | null {
   try {
-    if (process.platform === 'linux') {
-      const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
-      // The command name, in parentheses, may contain any character, so fields are counted after it.
-      return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[START_TIME_FIELD] ?? null
-    }
+    if (process.platform === 'linux') return statFields(pid)[FIELDS.startTime] ?? null
     if (process.platform === 'win32') return null
     return (
       execFileSync('ps', ['-o', 'lstart=', '-p', String(pid)], {
@@ -39,11 +42,24 @@ export function bootId(): string | null {
   }
 }
 
+/**
+ * A process that has exited keeps its PID until its parent reaps it, which a container's first process may never do.
+ */
+function isZombie(pid: number): boolean {
+  try {
+    const fields = statFields(pid)
+    // The state is that of the main thread, which may exit before the others.
+    return fields[FIELDS.state] === 'Z' && Number(fields[FIELDS.threads]) <= 1
+  } catch {
+    return false
+  }
+}
+
 export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0)
-    return true
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM'
+    if ((error as NodeJS.ErrnoException).code !== 'EPERM') return false
   }
+  return !isZombie(pid)
 }
