@@ -9,10 +9,15 @@ const KEY_CHARACTERS_MAX = 80
 const invalid = (message: string): ApiError =>
   new ApiError({ code: 'invalid-input', message, hint: 'GET /openapi.json describes every request.' })
 
-/** Returns the value of the pattern's parameter, or null if the path does not match. Slashes split before decoding. */
+/**
+ * Returns the value of the pattern's parameter, or null if the path does not match. Slashes split before decoding. A
+ * parameter that is not last may contain plain slashes: the ids of alerts have some, and a proxy may decode them.
+ */
 export function matchPath(pattern: string, path: string): string | null {
   const [wanted, given] = [pattern.split('/'), path.replace(/\/$/, '').split('/')]
   const at = wanted.findIndex((part) => part.startsWith('{'))
+  const extra = given.length - wanted.length
+  if (extra > 0 && at >= 0 && at < wanted.length - 1) given.splice(at, 0, given.splice(at, extra + 1).join('/'))
   if (given.length !== wanted.length || wanted.some((part, i) => i !== at && part !== given[i])) return null
   try {
     return decodeURIComponent(given[at] ?? '')
