@@ -15,7 +15,8 @@ export function issueMessage({ kind, type, input, expected, requirement }: BaseI
   if (kind === 'schema') {
     if (input === undefined) return 'This key is required.'
     const choices = (expected ?? '').replace(/[()"]/g, '').split(' | ')
-    const wanted = `Give ${[...new Set(choices.map((each) => TYPES[each] ?? each))].join(' or ')}.`
+    const names = [...new Set(choices.map((each) => TYPES[each] ?? each))]
+    const wanted = `Give ${names.length > 2 ? `one of ${names.join(', ')}` : names.join(' or ')}.`
     if (input === null) return `The value is missing. ${wanted}`
     if (typeof input === 'string') return `${wanted}${expected?.includes('"') ? suggestion(input, choices) : ''}`
     return type === 'string' && typeof input !== 'object' ? 'Give text: put the value in quotes.' : wanted

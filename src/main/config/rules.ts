@@ -38,7 +38,7 @@ export const rulesSection = v.pipe(
     v.picklist(
       [...RULES.keys()],
       ({ input }) =>
-        `There is no such rule.${suggestion(String(input), RULES.keys()) || ' `quorate alerts rules` lists them.'}`,
+        `There is no such rule.${suggestion(String(input), RULES.keys()) || ' `quorate config schema` lists them.'}`,
     ),
     rule,
   ),

@@ -8,13 +8,14 @@ import { checkKeys, converting, duration, optional, required, textFile, type Sou
 
 const MINUTE_MS = 60_000
 const PROXIES_MAX = 100
+const LISTEN_HINT = 'Give an IP address and a port, such as 0.0.0.0:8443 or [::]:8443.'
 
 /** Parses `HOST:PORT`, `HOST`, or `:PORT` for all IPv4 addresses. */
 export function parseListen(text: string): { readonly host: string; readonly port: number | null } | Error {
   const [, six, four, port] = isIP(text) === 6 ? ['', text] : (/^(?:\[(.+)\]|([^:]*))(?::(\d{1,5}))?$/.exec(text) ?? [])
   const host = six ?? (four === 'localhost' ? '127.0.0.1' : four === '' && port ? '0.0.0.0' : four)
   return host === undefined || isIP(host) === 0 || host.includes('%') || Number(port) > 65_535
-    ? new Error('Give an IP address and a port, such as 0.0.0.0:8443 or [::]:8443.')
+    ? new Error(LISTEN_HINT)
     : { host, port: port === undefined ? null : Number(port) }
 }
 
@@ -87,7 +88,7 @@ export const serverSection = (source: Source) =>
     v.strictObject({
       name: optional(v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(64)), 'The name of this server or site.'),
       listen: optional(
-        v.pipe(v.string(), converting(parseListen)),
+        v.pipe(v.string(LISTEN_HINT), converting(parseListen)),
         'The address and port. Default: a free port on 127.0.0.1.',
       ),
       url: optional(v.pipe(v.string(), converting(parsePublicUrl)), 'The address that people open, with its sub-path.'),
