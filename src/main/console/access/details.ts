@@ -37,7 +37,8 @@ export function textAt(value: unknown, path: string): string | undefined {
 function collect(path: string, value: unknown): Detail[] {
   const isRecorded = RECORDED.some((each) => `${path}.`.startsWith(`${each}.`))
   if (!isRecorded && !RECORDED.some((each) => each.startsWith(`${path}.`))) return []
-  if (value === null) return [[path, 'none']]
+  // A token without a list of clusters has access to all of them.
+  if (value === null) return [[path, path === 'clusters' ? 'all' : 'none']]
   if (isObject(value) && !(Array.isArray(value) && !value.some(isObject)))
     return Object.entries(value).flatMap(([key, each]) => collect(`${path}.${key}`, each))
   if (!isRecorded) return []
