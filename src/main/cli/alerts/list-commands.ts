@@ -8,6 +8,7 @@ import { formatInEnglish } from '../../console/messages'
 import { publicAlert, publicIncident } from '../../public-json/records'
 import { EXIT_CODES_HELP } from '../exit-codes'
 import type { Outcome, Finish } from '../outcome'
+import { acknowledgeCommand } from './acknowledge'
 import { receiversCommand } from './receivers'
 import { localTime, withHistory, historyCommand, tableOutcome, type HistoryContext } from './history-access'
 import { showIncidentCommand } from './show-incident'
@@ -168,13 +169,9 @@ export function alertsCommand(dataDirectory: string, finish: Finish): Command {
 }
 
 export const incidentsCommand = (dataDirectory: string, finish: Finish): Command =>
-  listCommand(
-    'incidents',
-    'list incidents, with their cause and impact',
-    readIncidents,
-    dataDirectory,
-    finish,
-  ).addCommand(showIncidentCommand(dataDirectory, finish))
+  listCommand('incidents', 'list incidents, with their cause and impact', readIncidents, dataDirectory, finish)
+    .addCommand(showIncidentCommand(dataDirectory, finish))
+    .addCommand(acknowledgeCommand(dataDirectory, finish))
 
 export const eventsCommand = (dataDirectory: string, finish: Finish): Command =>
   listCommand('events', 'list elections, failures, faults and changes', readEvents, dataDirectory, finish)
