@@ -55,5 +55,6 @@ function acceptArgument(command: Command): void {
 export function acceptClusterBothWays(command: Command): void {
   const position = command.registeredArguments.findLastIndex((each) => ['cluster', 'target'].includes(each.name()))
   if (position >= 0) acceptOption(command, position)
-  else if (command.options.some(({ long }) => long === '--cluster')) acceptArgument(command)
+  // An option with a parser collects several clusters, so no single argument can stand for it.
+  else if (command.options.some((each) => each.long === '--cluster' && !each.parseArg)) acceptArgument(command)
 }

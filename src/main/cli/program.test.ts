@@ -1,5 +1,8 @@
 /** Help, and what is said about wrong usage. */
-import { expect, test } from 'vitest'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import path from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
 import { runHere } from '../../../test/integration/support/command-here'
 
 test('--help is everywhere, with examples and exit codes', async () => {
@@ -99,6 +102,7 @@ test.each([
   [['stauts'], 'Did you mean status?'],
   [['help', 'cluster', 'fly'], "unknown command 'fly'"],
   [['status', 'one', '--cluster', 'other'], 'named twice'],
+  [['token', 'create', 'Kim', 'Lee', '--role', 'viewer'], 'too many arguments'],
   [['data', 'get', 'one', 'key', '--cluster', 'other'], 'named twice'],
   [['cluster', 'lie', '--cluster', 'c', 'n1', 'exaggerate'], "'exaggerate' is invalid"],
   [['cluster', 'remove', '--cluster', 'orders'], 'orders'],
@@ -131,6 +135,16 @@ test('status without a data directory reports no clusters', async () => {
   const { code, stdout, stderr } = await runHere('status', '--json')
   expect([code, JSON.parse(stdout)]).toMatchObject([0, { version: 1, isLive: false, clusters: [] }])
   expect(stderr).toContain('No data directory')
+})
+
+test('status fails while the server that declares the clusters is stopped', async () => {
+  const directory = mkdtempSync(path.join(tmpdir(), 'quorate-status-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  writeFileSync(path.join(directory, 'declared.json'), '[]')
+  expect(await runHere('status', '--data', directory)).toMatchObject({ code: 0 })
+  writeFileSync(path.join(directory, 'declared.json'), '[{"id":"a"}]')
+  const { code, stderr } = await runHere('status', '--data', directory)
+  expect([code, stderr]).toEqual([3, expect.stringContaining('No server is running')])
 })
 
 test('status fails for a given data directory that does not exist', async () => {

@@ -7,6 +7,7 @@ import { localOnly, useServer, type Server } from './running-console'
 const REMOTE_COMMANDS = [
   'status',
   'observe',
+  'impact',
   'alerts',
   'incidents',
   'events',

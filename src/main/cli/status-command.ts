@@ -1,5 +1,5 @@
 /** `quorate status` and `quorate cluster list`. Against a running console they load no engine and no catalog. */
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { Command } from 'commander'
 import type { ClusterStatus, Section, StatusReport } from '../../contract/clusters'
@@ -19,6 +19,14 @@ import { connectToRunning, isDataMissing, isRemote } from './running-console'
 const RESPONSE_TIMEOUT_MS = 12_000
 /** A data directory with none of these has no clusters. */
 const CLUSTER_RECORDS = ['clusters.json', 'engines.json', 'sandboxes', 'sites.json']
+
+const DECLARED_UNKNOWN = 'No server is running, so the clusters of its configuration file are not observed.'
+
+/** A server records the clusters of its configuration file, but too little to poll them without it. */
+function hasDeclaredClusters(dataDirectory: string): boolean {
+  const file = path.join(dataDirectory, 'declared.json')
+  return existsSync(file) && statSync(file).size > '[]\n'.length
+}
 
 const LABELS: Readonly<Record<Section, string>> = {
   'needs-you': 'needs attention',
@@ -116,6 +124,10 @@ async function listClusters(listing: Listing, dataDirectory: string, name?: stri
   const report = await readStatus(dataDirectory)
   if (!report.ok) return failed(report.error)
   const { atMs, isLive, clusters: all } = report.value
+  const omitsDeclared = !isLive && hasDeclaredClusters(dataDirectory)
+  // A server that has died must not pass for one without clusters.
+  if (omitsDeclared && all.length === 0)
+    return failed({ code: 'no-console', message: DECLARED_UNKNOWN, hint: 'Start it: quorate serve --config FILE' })
   const named =
     name === undefined
       ? null
@@ -132,7 +144,11 @@ async function listClusters(listing: Listing, dataDirectory: string, name?: stri
     : !isLive &&
       clusters.length > 0 &&
       'No console is running: the clusters were polled once, and no alerts are raised.'
-  const warnings = [...report.value.warnings, ...(warning === false ? [] : [warning])]
+  const warnings = [
+    ...report.value.warnings,
+    ...(warning === false ? [] : [warning]),
+    ...(omitsDeclared ? [DECLARED_UNKNOWN] : []),
+  ]
   return {
     ...printed(ha ? `${text}\n\n${formatServers(ha)}` : text, listing.exitCodeOf(clusters), {
       atMs,
@@ -183,7 +199,7 @@ Exit codes:
   0  every cluster is healthy, or there is none
   1  a cluster is unhealthy, or its state is unknown
   2  usage error
-  3  the console does not respond
+  3  the console does not respond, or the server with the configuration file is stopped
   4  a cluster rejects writes
   6  no such cluster, or the data directory is missing or cannot be read`,
     )
