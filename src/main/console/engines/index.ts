@@ -77,6 +77,7 @@ export class Engines {
   readonly #attached = new Map<string, Attachment>()
   /** Clusters that wait for their turn in a round. An overloaded console does not queue them again. */
   readonly #queued = new Set<Attachment>()
+  #lastRound: Promise<void> = Promise.resolve()
   /** By id: what each cluster of the configuration file was last connected with. */
   #declared: ReadonlyMap<string, unknown> = new Map()
   #isClosed = false
@@ -315,8 +316,10 @@ export class Engines {
     const due = clusters
       .filter((attached) => !this.#queued.has(attached) && attached.tryStartRound())
       .sort((one, other) => one.engine.id.localeCompare(other.engine.id))
+    if (due.length === 0) return
+    const previous = this.#queued.size > 0 ? this.#lastRound : undefined
     for (const attached of due) this.#queued.add(attached)
-    void runStaggered(due, withinMs, (attached) => {
+    const poll = (attached: Attachment): Promise<unknown> => {
       const { info } = attached
       this.#queued.delete(attached)
       return this.observeAll(info.id).catch((error: unknown) => {
@@ -324,7 +327,8 @@ export class Engines {
           `Observing ${info.name} stopped: ${error instanceof Error ? error.message : String(error)}`,
         )
       })
-    })
+    }
+    this.#lastRound = runStaggered(due, withinMs, poll, previous)
   }
 
   close(): void {

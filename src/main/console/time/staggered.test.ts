@@ -37,3 +37,11 @@ test('a process that has fallen behind starts no burst of jobs', async () => {
   await vi.advanceTimersByTimeAsync(200)
   expect(run).toHaveBeenCalledTimes(100)
 })
+
+test('the jobs of a late round start before those of the next', async () => {
+  const started = []
+  const run = (job) => new Promise(() => started.push(job))
+  void runStaggered(['c', 'd'], 20, run, runStaggered(['a', 'b'], 80, run))
+  await vi.advanceTimersByTimeAsync(200)
+  expect(started).toEqual(['a', 'b', 'c', 'd'])
+})

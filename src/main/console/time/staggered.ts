@@ -11,16 +11,19 @@ const BATCH_INTERVAL_MS_MAX = 400
 
 /**
  * Starts every job within `withinMs`, unless the process is overloaded: then it starts one in each turn of the event
- * loop. A slow job delays the next by at most its time slot. `run` must not reject.
+ * loop. A slow job delays the next by at most its time slot. `run` must not reject. The jobs of the `previous` call
+ * start first, so that none starves.
  */
 export async function runStaggered<Job>(
   jobs: readonly Job[],
   withinMs: number,
   run: (job: Job) => Promise<unknown>,
+  previous?: Promise<void>,
 ): Promise<void> {
   const slotMs = Math.min(BATCH_INTERVAL_MS_MAX / BATCH_SIZE_MAX, withinMs / jobs.length)
   const startedAtMs = performance.now()
   const untilSlotMs = (slot: number): number => startedAtMs + slot * slotMs - performance.now()
+  if (previous) await previous
   for (const [at, job] of jobs.entries()) {
     if (at % BATCH_SIZE_MAX === 0 && untilSlotMs(at) >= 1)
       await new Promise((resolve) => void setTimeout(resolve, untilSlotMs(at)).unref())
