@@ -107,6 +107,7 @@ export const mailAddress = v.pipe(
     'Give one e-mail address, such as ops@example.com.',
   ),
 )
+export const isMailAddress = (text: string): boolean => v.is(mailAddress, text)
 
 /** Splits `Name: value`. Null if the text has no name. */
 export function parseHeader(line: string): readonly [name: string, value: string] | null {

@@ -217,6 +217,7 @@ export default {
     language: 'Message language',
     headers: 'HTTP headers, one per line',
     badHeader: 'Write each header as Name: value.',
+    badMail: { from: 'Give one address, such as {example}.', to: 'Give 1 to {max} addresses, such as {example}.' },
     ca: 'Private certificate authority (PEM)',
     program: 'Program',
     programHint: 'Runs without a shell, and reads each alert as JSON on standard input.',

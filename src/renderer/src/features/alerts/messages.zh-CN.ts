@@ -214,6 +214,7 @@ export default {
     language: '消息语言',
     headers: 'HTTP 请求头，每行一个',
     badHeader: '请按“名称: 值”的格式填写请求头。',
+    badMail: { from: '请填写一个地址，例如 {example}。', to: '请填写 1 到 {max} 个地址，例如 {example}。' },
     ca: '私有证书颁发机构（PEM）',
     program: '程序',
     programHint: '不经 shell 运行，从标准输入读取每条告警的 JSON。',

@@ -16,7 +16,16 @@ import {
 } from '../../../../contract/receivers'
 import { useClusters, useConsole, useFailureFormatter, useRequest, useSystem } from '../../composables'
 import { Button, CopyButton, FailureNotice, Field, NumberInput, Segmented, Select, TextInput } from '../../ui'
-import { commandOf, emptyDraft, hasLanguage, hasUser, headersOf, kindKey, toNewReceiver } from './receiver-draft'
+import {
+  badMailFields,
+  commandOf,
+  emptyDraft,
+  hasLanguage,
+  hasUser,
+  headersOf,
+  kindKey,
+  toNewReceiver,
+} from './receiver-draft'
 
 const { t, locale } = useI18n()
 const [client, system, describeFailure] = [useConsole(), useSystem(), useFailureFormatter()]
@@ -54,6 +63,12 @@ const urlPlaceholder = computed(() =>
   kind.value === 'pagerduty' ? PAGERDUTY_URL : kind.value === 'email' ? 'smtp://' : 'https://',
 )
 const headersError = computed(() => (headersOf(draft) === null ? t('receivers.badHeader') : null))
+const wasSubmitted = ref(false)
+const badFields = computed(() => (kind.value === 'email' ? badMailFields(draft) : []))
+const mailError = (field: 'from' | 'to'): string | null =>
+  wasSubmitted.value && badFields.value.includes(field)
+    ? t(`receivers.badMail.${field}`, { example: 'ops@example.com', max: RECEIVER_LIMITS.recipientsMax })
+    : null
 const terminalLine = computed(() =>
   commandLine([
     'quorate',
@@ -74,9 +89,14 @@ const submittedKind = shallowRef(kind.value)
 const { run, busy, failure } = useRequest((signal, wanted: NewReceiver) =>
   client.call('receivers.add', wanted, { signal, timeoutMs: RECEIVER_LIMITS.consentTimeoutMs }),
 )
+/** A browser cannot consent to a command, and a signed-in user may not name one. */
+const needsTerminal = computed(
+  () => kind.value === 'command' && (failure.value?.code === 'needs-consent' || failure.value?.code === 'forbidden'),
+)
 async function add(): Promise<void> {
   if (headersError.value !== null) isExpanded.value = true
-  if (busy.value || headersError.value !== null) return
+  wasSubmitted.value = badFields.value.length > 0
+  if (busy.value || headersError.value !== null || badFields.value.length > 0) return
   submittedKind.value = kind.value
   const added = await run(toNewReceiver(kind.value, language.value, draft))
   if (added?.ok) Object.assign(draft, emptyDraft(), { clusterId: draft.clusterId })
@@ -102,8 +122,8 @@ async function add(): Promise<void> {
       <TextInput v-model="draft.secret" type="password" />
     </Field>
     <div v-if="kind === 'email'" class="pair">
-      <Field :label="t('receivers.from')"><TextInput v-model="draft.from" mono /></Field>
-      <Field :label="t('receivers.to')"><TextInput v-model="draft.to" mono /></Field>
+      <Field :label="t('receivers.from')" :error="mailError('from')"><TextInput v-model="draft.from" mono /></Field>
+      <Field :label="t('receivers.to')" :error="mailError('to')"><TextInput v-model="draft.to" mono /></Field>
     </div>
     <div v-if="traits.gets === 'beats'" class="pair">
       <Field :label="t('receivers.every')">
@@ -146,7 +166,7 @@ async function add(): Promise<void> {
       </div>
     </details>
     <template v-if="failure && submittedKind === kind">
-      <div v-if="failure.code === 'needs-consent'" class="terminal" role="status">
+      <div v-if="needsTerminal" class="terminal" role="status">
         <p>{{ t('receivers.inTerminal') }}</p>
         <code>{{ terminalLine }}</code>
         <CopyButton :text="terminalLine" :label="t('receivers.copy')" />

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Lists, creates and revokes access tokens. */
-import { computed, ref, shallowRef } from 'vue'
+import { computed, ref, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ROLES, USER_NAME, type NewToken, type Role, type TokenInfo } from '../../../../contract/access'
 import { isSameName } from '../../../../core/base'
@@ -66,6 +66,7 @@ async function create(): Promise<void> {
   await load()
 }
 
+const nameInput = useTemplateRef<{ focus(): void }>('nameInput')
 const revoked = shallowRef<TokenInfo | null>(null)
 const revocation = useRequest((_signal, id: string) => client.call('tokens.revoke', { name: id }))
 async function revoke(id: string): Promise<void> {
@@ -73,6 +74,8 @@ async function revoke(id: string): Promise<void> {
   if (created.value?.id === id) created.value = null
   revoked.value = null
   await load()
+  // The button that had the focus is gone.
+  nameInput.value?.focus()
 }
 </script>
 
@@ -100,7 +103,9 @@ async function revoke(id: string): Promise<void> {
         <template #actions><CopyButton :text="created.token" :label="t('tokens.copy')" /></template>
       </Notice>
       <form @submit.prevent="create">
-        <Field :label="t('access.name')" :error="wasSubmitted ? nameError : null"><TextInput v-model="name" /></Field>
+        <Field :label="t('access.name')" :error="wasSubmitted ? nameError : null"
+          ><TextInput ref="nameInput" v-model="name"
+        /></Field>
         <Field :label="t('access.role')"
           ><Select v-model="role" :options="ROLES.map((value) => ({ value, text: t(`access.roles.${value}`) }))"
         /></Field>

@@ -1,6 +1,7 @@
 /** The fields of the form for a new receiver, and the request that they make. */
 import type { ReportLanguage } from '../../../../contract/incidents'
 import {
+  isMailAddress,
   KIND_TRAITS,
   PAGERDUTY_URL,
   parseHeader,
@@ -45,11 +46,22 @@ export function headersOf({ headers }: Draft): (readonly [string, string])[] | n
   return parsed.every((each) => each !== null) ? parsed : null
 }
 
+const recipientsOf = ({ to }: Draft): string[] => to.split(/[,;，]/).flatMap((each) => each.trim() || [])
+
+/** The fields of an e-mail receiver that the console would refuse. */
+export function badMailFields(draft: Draft): ('from' | 'to')[] {
+  const to = recipientsOf(draft)
+  const isValid = {
+    from: isMailAddress(draft.from.trim()),
+    to: to.length > 0 && to.length <= RECEIVER_LIMITS.recipientsMax && to.every(isMailAddress),
+  }
+  return (['from', 'to'] as const).filter((field) => !isValid[field])
+}
+
 function serviceOf(kind: ServiceKind, draft: Draft): Service {
   const [user, ca, headers] = [draft.user.trim(), draft.ca.trim(), headersOf(draft) ?? []]
   // A password may begin or end with a space; a pasted key or token must not.
   const secret = user === '' ? draft.secret.trim() : draft.secret
-  const to = draft.to.split(/[,;，]/).flatMap((each) => each.trim() || [])
   return {
     kind,
     url: draft.url.trim() || (kind === 'pagerduty' ? PAGERDUTY_URL : ''),
@@ -57,7 +69,7 @@ function serviceOf(kind: ServiceKind, draft: Draft): Service {
     ...(secret !== '' && { secret }),
     ...(headers.length > 0 && { headers: Object.fromEntries(headers) }),
     ...(ca !== '' && { ca }),
-    ...(kind === 'email' && { from: draft.from.trim(), to }),
+    ...(kind === 'email' && { from: draft.from.trim(), to: recipientsOf(draft) }),
     ...(kind === 'heartbeat' && { everyMs: draft.everySeconds * 1000 }),
   }
 }
