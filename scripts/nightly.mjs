@@ -62,6 +62,7 @@ const PARTS = {
   properties: { argv: vitest('src/', 'test/integration/wal'), env: { PROPERTY_SEED: String(Date.now() % 2 ** 31) } },
   disturbances: { argv: vitest('--project=nightly', 'disturbances'), env: {} },
   engines: { argv: vitest('--project=nightly', 'test/nightly/engines'), env: {} },
+  platforms: { argv: vitest('--project=nightly', 'test/nightly/platforms'), env: {}, before: ensureCurrentEngines },
   service: { argv: vitest('--project=nightly', 'test/nightly/service'), env: {} },
   shards: { argv: vitest('--project=nightly', 'test/nightly/shards'), env: {} },
   crashes: { argv: vitest('test/integration/crash.test.ts'), env: { CRASHES: '500' } },

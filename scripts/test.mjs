@@ -4,6 +4,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import path from 'node:path'
 import { ensureDependencies } from './setup/dependencies.mjs'
+import { CI_ENGINES, ensureCurrentEngines } from './setup/engines.mjs'
 import { runStep, warn } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'
 import { ensureNode } from './setup/node.mjs'
@@ -117,7 +118,7 @@ const quickTests = ({ endToEnd, electron }) => ({
 })
 const longTests = ({ endToEnd, canTestPackage }) => ({
   'Integration tests, side by side': () => vitest('together', ['together']),
-  'Real engines': () => vitest('engines', ['engines']),
+  'Real engines': () => ensureCurrentEngines(CI_ENGINES).then(() => vitest('engines', ['engines'])),
   'Integration tests, one at a time': () => vitest('integration', ['integration']),
   'The installed package': () => (canTestPackage() ? vitest('package', ['package']) : SKIPPED),
   'End-to-end tests': () => endToEnd(`--grep-invert=@pictures|@variant|${MAIN_JOB}`),

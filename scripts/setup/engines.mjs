@@ -13,7 +13,13 @@ export const CURRENT_VERSIONS = {
   'redis-server': '8.8.0',
   'valkey-server': '9.1.0',
   'rabbitmq-server': '4.2.5',
+  consul: '1.7.3',
+  nomad: '1.11.3',
+  vault: '2.0.1',
 }
+
+/** Debian has no package of these, so test:full installs them too. */
+export const CI_ENGINES = ['vault']
 
 /** Tests that run as root start some servers as other users, who cannot enter root's cache. */
 const prefixOf = (name) =>
@@ -29,8 +35,8 @@ export function currentPrograms(name) {
 }
 
 /** Installs what is missing. Without micromamba it says so, and the tests take Debian's versions. */
-export async function ensureCurrentEngines() {
-  const missing = Object.keys(CURRENT_VERSIONS).filter((name) => currentPrograms(name) === null)
+export async function ensureCurrentEngines(names = Object.keys(CURRENT_VERSIONS)) {
+  const missing = names.filter((name) => currentPrograms(name) === null)
   if (missing.length > 0 && findCommand('micromamba') === undefined)
     return say.note(`micromamba is missing, so the current ${missing.join(', ')} cannot be tested.`)
   for (const name of missing) {

@@ -187,6 +187,7 @@ export const CONSOLE_MESSAGES = {
   'passed.tls': 'The certificates are accepted on both sides.',
   'passed.user': 'The user is accepted.',
   'passed.password': 'User and password are accepted.',
+  'passed.token': 'The token is accepted.',
   'passed.status': '{engine}, member {name}.',
   'passed.leads': '{engine}, member {name}, is leader in term {term}.',
   'passed.follows': '{engine}, member {name}, follows {leader} in term {term}.',

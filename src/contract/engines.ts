@@ -87,6 +87,11 @@ export interface EngineDescription {
   /** The user that a password without a user name belongs to. */
   readonly defaultUser?: string
   /**
+   * The credential is a token, which the engine's own tools read from this environment variable. It is held as the
+   * password of `TOKEN_USER`, which must be the `defaultUser`.
+   */
+  readonly tokenVariable?: string
+  /**
    * The engine has no agreed member list, or drops dead members from it. The console then retains members until the
    * user removes them.
    */
@@ -137,6 +142,8 @@ export const endpointSchema = v.pipe(
 
 export const loginSchema = v.object({ user: v.pipe(v.string(), v.minLength(1), v.maxLength(256)), password })
 export type Login = v.InferOutput<typeof loginSchema>
+/** The user of a login that is a token. It is never sent. */
+export const TOKEN_USER = 'token'
 
 /**
  * The absolute path that a password was read from. A console without a secret store reads it again at its next start.

@@ -166,6 +166,7 @@ export default {
   'passed.tls': '双方都接受了证书。',
   'passed.user': '用户已被接受。',
   'passed.password': '用户和密码已被接受。',
+  'passed.token': '令牌已被接受。',
   'passed.status': '{engine}，成员 {name}。',
   'passed.leads': '{engine}，成员 {name}，在任期 {term} 担任领导者。',
   'passed.follows': '{engine}，成员 {name}，在任期 {term} 跟随 {leader}。',

@@ -34,7 +34,12 @@ function withAbsolutePaths({ tls, ...target }: Target): Target {
   return { ...target, tls: tls && { ...tls, ca: full(tls.ca), certificate: full(tls.certificate), key: full(tls.key) } }
 }
 
-const passwordFilesOf = ({ passwordFile, secondPasswordFile, dbPasswordFile }: TargetFlags): PasswordFiles => ({
+const passwordFilesOf = ({
+  tokenFile,
+  passwordFile = tokenFile,
+  secondPasswordFile,
+  dbPasswordFile,
+}: TargetFlags): PasswordFiles => ({
   ...(passwordFile !== undefined && { password: path.resolve(passwordFile) }),
   ...(secondPasswordFile !== undefined && { secondPassword: path.resolve(secondPasswordFile) }),
   ...(dbPasswordFile !== undefined && { dbPassword: path.resolve(dbPasswordFile) }),

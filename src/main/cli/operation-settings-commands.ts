@@ -22,6 +22,7 @@ import { findCluster } from './find-cluster'
 import { dataOption, jsonOption } from './flags'
 import { withConsole } from './managed-clusters'
 import { failed, type Finish, type Outcome } from './outcome'
+import { engineTokenFile, secretFileOf, tokenFileOption } from './engine-token'
 import { readPassword } from './password-file'
 import { isRemote } from './running-console'
 import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions, type SshFlags } from './ssh-options'
@@ -35,6 +36,7 @@ interface Flags {
 interface OperatorFlags extends Flags {
   readonly user?: string
   readonly passwordFile?: string
+  readonly tokenFile?: string
   readonly replicationUser?: string
   readonly replicationPasswordFile?: string
 }
@@ -132,11 +134,15 @@ function loginsOutcome(cluster: ClusterInfo, settings: OperationSettings): Outco
 
 async function runOperator(name: string, flags: OperatorFlags, environment: NodeJS.ProcessEnv): Promise<Outcome> {
   const { user, passwordFile, replicationUser, replicationPasswordFile, none = false } = flags
-  const setsLogin = (user ?? passwordFile ?? replicationUser ?? replicationPasswordFile) !== undefined
+  const setsLogin =
+    (user ?? passwordFile ?? engineTokenFile(flags) ?? replicationUser ?? replicationPasswordFile) !== undefined
   if (none && setsLogin) return usageError('--none removes both logins.', 'Give either --none or a login.')
   return withCluster(flags, name, { kind: 'attached', savesChanges: none || setsLogin }, async (client, cluster) => {
-    const defaultUser = passwordFile === undefined ? undefined : engineOf({ engine: cluster.kind })?.defaultUser
-    const operator = await readLogin('--user', user ?? defaultUser, passwordFile, environment['QUORATE_PASSWORD'])
+    const engine = engineOf({ engine: cluster.kind })
+    const file = secretFileOf(engine, flags)
+    if (!file.ok) return failed(file.error)
+    const defaultUser = file.value === undefined ? undefined : engine?.defaultUser
+    const operator = await readLogin('--user', user ?? defaultUser, file.value, environment['QUORATE_PASSWORD'])
     if (!operator.ok) return failed(operator.error)
     const replication = await readLogin('--replication-user', replicationUser, replicationPasswordFile)
     if (!replication.ok) return failed(replication.error)
@@ -255,6 +261,7 @@ export function operationSettingsCommands(
     command('operator', 'show or set the login for changes; without one, operations use the monitoring login')
       .option('--user <name>', 'the user that makes changes')
       .option('--password-file <file>', 'file with its password; default: QUORATE_PASSWORD')
+      .addOption(tokenFileOption('file with the token that makes changes'))
       .option('--replication-user <name>', 'the user that a demoted primary replicates as')
       .option('--replication-password-file <file>', 'file with the password of that user')
       .option('--none', 'remove both logins')

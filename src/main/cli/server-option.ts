@@ -35,6 +35,9 @@ interface Flags {
 }
 
 const pathOf = (command: Command): string[] => (command.parent ? [...pathOf(command.parent), command.name()] : [])
+/** A visible `--token-file` is the command's own. Without a server, it holds the token of an attached cluster. */
+const hasOwnTokenFile = (command: Command): boolean =>
+  command.options.some(({ long, hidden }) => long === '--token-file' && !hidden)
 const worksRemotely = (command: Command): boolean => REMOTE_COMMANDS.includes(pathOf(command)[0] ?? '')
 
 /** A local command accepts `--server` too, in order to explain that it cannot use it. */
@@ -42,8 +45,9 @@ export function acceptServer(command: Command): void {
   if (!command.options.some(({ long }) => long === '--data')) return
   const server = new Option('--server <url>', 'use this server instead, with QUORATE_TOKEN; see `quorate --help`')
   command.addOption(server.hideHelp(!worksRemotely(command)))
-  if (worksRemotely(command))
-    for (const flags of ['--token-file <file>', '--server-ca <file>']) command.addOption(new Option(flags).hideHelp())
+  if (!worksRemotely(command)) return
+  if (!hasOwnTokenFile(command)) command.addOption(new Option('--token-file <file>').hideHelp())
+  command.addOption(new Option('--server-ca <file>').hideHelp())
 }
 
 /** Moves these options from before the command to behind it, where they are parsed. */
@@ -69,7 +73,8 @@ function serverOf(command: Command, { environment, version }: Context): Result<S
   const ignoresVariable = hasData || flags.data === undefined || command.name() === 'serve'
   const url = flags.server ?? (ignoresVariable ? undefined : variable('QUORATE_SERVER'))
   if (url === undefined)
-    return !worksRemotely(command) || (flags.tokenFile ?? flags.serverCa) === undefined
+    return !worksRemotely(command) ||
+      (flags.serverCa ?? (hasOwnTokenFile(command) ? undefined : flags.tokenFile)) === undefined
       ? ok(null)
       : fail('usage', '--token-file and --server-ca need a server.', 'Add --server URL.')
   if (!worksRemotely(command)) return { ok: false, error: localOnly(`\`quorate ${pathOf(command).join(' ')}\``) }

@@ -14,6 +14,7 @@ import {
   type Engine,
 } from '../console/engines'
 import { processTerminal } from '../terminal/prompts'
+import { environmentSecret, secretFileOf, tokenFileOption } from './engine-token'
 import { readPassword } from './password-file'
 import { sshOptions, type SshFlags } from './ssh-options'
 import { formatColumns } from './columns'
@@ -51,7 +52,7 @@ export const EXAMPLE_ADDRESS = exampleAddress(ENGINES[0])
 const EXAMPLE = `For example: quorate observe ${EXAMPLE_ADDRESS}`
 const CREDENTIALS_IN_TARGET_ERROR = usageError(
   'Passwords and tokens do not belong in the target, where other users can read them.',
-  'Use --user with --password-file or QUORATE_PASSWORD.',
+  'Use --user with --password-file or QUORATE_PASSWORD, or --token-file.',
 )
 
 export const ADDRESSES_HELP = `Addresses (one member is enough; separate several with commas):\n${formatColumns(ENGINES.map((engine) => [`  ${engine.name}`, describeAddressFormats(engine)]))}`
@@ -155,6 +156,7 @@ function targetOf(
 export interface TargetFlags
   extends SshFlags, Omit<TargetOptions, 'password' | 'secondPassword' | 'dbPassword' | 'sshConfig'> {
   readonly passwordFile?: string
+  readonly tokenFile?: string
   readonly secondPasswordFile?: string
   readonly dbPasswordFile?: string
 }
@@ -172,6 +174,7 @@ export const withTargetOptions = (command: Command): Command =>
     .option('--server-name <name>', "the name to verify in the members' certificates, where it differs from the host")
     .option('--user <name>', 'a user of the cluster')
     .option('--password-file <file>', 'file with the password; default: QUORATE_PASSWORD')
+    .addOption(tokenFileOption())
     .option('--second-password-file <file>', `file with a password of some members (${SECOND_PASSWORDS})`)
     .option(
       '--db-user <name>',
@@ -197,10 +200,13 @@ export async function readTarget(
   options: TargetFlags,
   environment: NodeJS.ProcessEnv,
 ): Promise<Result<ObserveTarget, 'usage'>> {
-  const { ca, cert, key, serverName, user, dbUser, via, passwordFile, secondPasswordFile, dbPasswordFile } = options
+  const { ca, cert, key, serverName, user, dbUser, via, secondPasswordFile, dbPasswordFile } = options
   if (hasLonePassword(text)) return CREDENTIALS_IN_TARGET_ERROR
+  const engine = parseAddress(text, ENGINES)?.engine
+  const passwordFile = secretFileOf(engine, options)
+  if (!passwordFile.ok) return passwordFile
   const read: (string | undefined)[] = []
-  for (const file of [passwordFile, secondPasswordFile, dbPasswordFile]) {
+  for (const file of [passwordFile.value, secondPasswordFile, dbPasswordFile]) {
     const password = await readPassword(file)
     if (!password.ok) return password
     read.push(password.value)
@@ -221,7 +227,7 @@ export async function readTarget(
   const target = parseTarget(
     text,
     Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)),
-    environment['QUORATE_PASSWORD'],
+    environmentSecret(engine, environment),
   )
   if (target.ok && target.value.kind === 'address' && target.value.ignored)
     processTerminal().printLine(`! Ignored in the address: ${target.value.ignored.join(', ')}.`)

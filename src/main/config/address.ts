@@ -10,7 +10,8 @@ import { converting, suggestion } from './fields'
 
 const CHARACTERS_MAX = 16 * 1024
 const SCHEMES = ENGINES.map(({ id }) => id)
-const HAS_SECRET = 'A password or token does not belong in the address. Use user with passwordFile or passwordEnv.'
+const HAS_SECRET =
+  'A password or token does not belong in the address. Use user with passwordFile or passwordEnv, or tokenFile or tokenEnv.'
 
 export interface ClusterAddress {
   readonly engine: Engine

@@ -1,6 +1,6 @@
 /** The key `clusters`. */
 import * as v from 'valibot'
-import { loginSchema, type Login } from '../../contract/engines'
+import { loginSchema, TOKEN_USER, type Login } from '../../contract/engines'
 import { clusterName } from '../../contract/fields'
 import { RULE_SET_NAMES } from '../../contract/health'
 import { MODES, serviceSchema } from '../../contract/operation-settings'
@@ -33,6 +33,27 @@ const login = (source: Source) =>
       ...secretKeys(source, 'password', 'its password'),
     }),
     v.transform((keys): Login => ({ user: keys.user, password: secretOf(keys, 'password') ?? '' })),
+  )
+
+function* operatorMistakes(entries: Entries): Iterable<KeyMistake> {
+  const token = 'tokenFile' in entries || 'tokenEnv' in entries
+  const login = ['user', 'passwordFile', 'passwordEnv'].find((key) => key in entries)
+  if (token && login) yield [login, 'Give a token, or a user with a password.']
+  else if (!token && !('user' in entries)) yield [login ?? [], 'Give user, or tokenFile or tokenEnv.']
+}
+
+const operatorLogin = (source: Source) =>
+  v.pipe(
+    v.strictObject({
+      user: optional(loginSchema.entries.user, 'The user.'),
+      ...secretKeys(source, 'password', 'its password'),
+      ...secretKeys(source, 'token', 'a token instead, for an engine that takes one'),
+    }),
+    checkKeys(operatorMistakes),
+    v.transform((keys): Login => ({
+      user: keys.user ?? TOKEN_USER,
+      password: secretOf(keys, 'password') ?? secretOf(keys, 'token') ?? '',
+    })),
   )
 
 function service(source: Source) {
@@ -124,7 +145,7 @@ const cluster = (source: Source) =>
       critical: optional(v.boolean(), 'Dangerous operations require typing its name.'),
       approval: optional(v.boolean(), "An operation requires approval by somebody other than the plan's author."),
       mode: optional(v.picklist(MODES), 'Whether operations may change it. Default: read-only.'),
-      operator: optional(login(source), 'The login for changes. Default: the one that polls.'),
+      operator: optional(operatorLogin(source), 'The login for changes. Default: the one that polls.'),
       replication: optional(login(source), 'The login that a demoted primary replicates as.'),
       members: optional(v.record(v.string(), member(source)), 'Settings of members, by name or id.'),
       dependsOn: optional(clusterReference(source), 'The cluster that holds its leader lock.'),

@@ -40,6 +40,7 @@ export const connectionKeys = (source: Source) => ({
   address: required(clusterAddress, 'As for `quorate cluster attach`, without a password. One member is enough.'),
   user: optional(loginSchema.entries.user, 'The user that polls the members.'),
   ...secretKeys(source, 'password', 'the password of that user'),
+  ...secretKeys(source, 'token', 'the token that polls the members, for an engine that takes one'),
   ...secretKeys(source, 'secondPassword', 'a password that only some members use'),
   dbUser: optional(loginSchema.entries.user, 'A user of the databases that the members manage.'),
   ...secretKeys(source, 'dbPassword', 'the password of dbUser'),
@@ -94,6 +95,10 @@ export function* connectionMistakes(entries: Readonly<Record<string, unknown>>):
     yield [tlsKey, `The address has no TLS. Write it as ${addressOf(engine, 'HOST', true)}.`]
   if (((cert ?? draft.certificate) === undefined) !== ((key ?? draft.key) === undefined))
     yield [cert ?? key ?? 'address', 'A client certificate and its key must be given together.']
+  const [token, login] = [given('token'), given('user') ?? password]
+  if (token && !engine.tokenVariable)
+    yield [token, `${engine.name} takes no token. Use user with passwordFile or passwordEnv.`]
+  if (login && engine.tokenVariable) yield [login, `${engine.name} takes a token. Use tokenFile or tokenEnv.`]
   if (user !== (draft.user ?? user)) yield ['user', 'The address names another user.']
   if (user !== undefined && !password && engine.needsPassword)
     yield [given('user') ?? 'address', 'The user needs passwordFile or passwordEnv.']
@@ -120,7 +125,7 @@ export function targetOf(keys: ConnectionKeys, { directory }: Source): Target {
     dbUser,
     serverName,
     security: keys.verify,
-    password: secretOf(keys, 'password'),
+    password: secretOf(keys, 'password') ?? secretOf(keys, 'token'),
     secondPassword: secretOf(keys, 'secondPassword'),
     dbPassword: secretOf(keys, 'dbPassword'),
     ca: keys.caFile?.path ?? keys.ca ?? inAddress(draft.ca),

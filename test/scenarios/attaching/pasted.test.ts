@@ -17,6 +17,7 @@ test.each([
   ['a:1；b：2/', { endpoints: ['a:1', 'b:2'] }],
   ['- a:1\n  * b:2', { endpoints: ['a:1', 'b:2'] }],
   ['db4', { endpoints: ['db4'] }],
+  ['nomad server members -address http://n1:4646', { engine: 'nomad', endpoints: ['n1:4646'] }],
   ['https://a:2379,https://b:2379', { endpoints: ['a:2379', 'b:2379'], security: 'full' }],
   [
     'postgresql:///shop?host=db4&port=5433&connect_timeout=3',
@@ -169,6 +170,16 @@ test.each([
     { engine: 'mariadb', endpoints: ['a:3306'], password: 'w #d' },
   ],
   ['some-tool --password=word\npassword: two words', 'some-tool --password=*\npassword: *', {}],
+  [
+    'consul members -http-addr=c1:8500 -token abc',
+    'consul members -http-addr=c1:8500 -token *',
+    { engine: 'consul', endpoints: ['c1:8500'], password: 'abc' },
+  ],
+  [
+    'VAULT_ADDR=https://v1 VAULT_TOKEN=hvs.abc',
+    'VAULT_ADDR=https://v1 VAULT_TOKEN=*',
+    { engine: 'vault', endpoints: ['v1:8200'], password: 'hvs.abc', security: 'full' },
+  ],
 ])('the password of %j is masked', (text, masked, draft) => {
   const reading = read(text)
   expect(reading).toMatchObject({ draft, masked: masked.replaceAll('*', MASK) })

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import type { Target } from '../../../contract/engines'
+import { TOKEN_USER, type Target } from '../../../contract/engines'
 import { MEMORY_ONLY_SECRET_STORE } from '../../../contract/ports'
 import { parseConfig } from '../../config'
 import { Variables, writeConfig } from '../../config/write'
@@ -20,7 +20,7 @@ writeFileSync(caFile, CERTIFICATE)
 afterAll(() => rmSync(directory, { recursive: true }))
 
 it.each(ENGINES)('a cluster of $name is read back as it was stored, and no secret is written', async (engine) => {
-  const login = { user: '007', password: SECRET }
+  const login = { user: engine.tokenVariable === undefined ? '007' : TOKEN_USER, password: SECRET }
   const target: Target = {
     engine: engine.id,
     endpoints: ['[::1]:1', 'b:2'],

@@ -68,15 +68,18 @@ export function exportCluster(cluster: StoredCluster, variables: Variables): Map
     stored.sealed === '' ? {} : secret(name, { kind: 'memory', ...(stored.file && { file: stored.file }) }, role)
   const pem = (name: string, given: string | null | undefined): Mapping =>
     !given || given === 'system' ? {} : { [isPemText(given) ? name : `${name}File`]: given }
+  const credentials = (user: string | undefined, stored: StoredSecret, role = ''): Mapping =>
+    engine.tokenVariable === undefined || role === 'replication'
+      ? { user, ...secret('password', stored, role) }
+      : secret('token', stored, role)
   const login = (role: 'operator' | 'replication'): Mapping | undefined => {
     const stored = operations?.[role]
-    return stored ? { user: stored.user, ...secret('password', stored.password, role) } : undefined
+    return stored ? credentials(stored.user, stored.password, role) : undefined
   }
   return compact({
     name: info.name,
     address: addressText(cluster),
-    user: auth?.user,
-    ...secret('password', record.password),
+    ...credentials(auth?.user, record.password),
     ...secret('secondPassword', record.secondPassword),
     dbUser: dbAuth?.user,
     ...secret('dbPassword', record.dbPassword),

@@ -1,13 +1,16 @@
 /** The engines that Quorate attaches to. */
 import type { EngineDescription, Target } from '../../../contract/engines'
 import type { Engine } from './engine'
+import { CONSUL } from './drivers/consul/description'
 import { ETCD } from './drivers/etcd/description'
 import { MARIADB } from './drivers/mariadb/description'
 import { NATS } from './drivers/nats/description'
+import { NOMAD } from './drivers/nomad/description'
 import { PATRONI } from './drivers/patroni/description'
 import { POSTGRES } from './drivers/postgres/description'
 import { RABBITMQ } from './drivers/rabbitmq/description'
 import { REDIS } from './drivers/redis/description'
+import { VAULT } from './drivers/vault/description'
 import { ZOOKEEPER } from './drivers/zookeeper/description'
 
 export const ENGINES: readonly [Engine, ...Engine[]] = [
@@ -19,6 +22,9 @@ export const ENGINES: readonly [Engine, ...Engine[]] = [
   { ...ZOOKEEPER, driver: () => import('./drivers/zookeeper') },
   { ...MARIADB, driver: () => import('./drivers/mariadb') },
   { ...NATS, driver: () => import('./drivers/nats') },
+  { ...CONSUL, driver: () => import('./drivers/consul') },
+  { ...NOMAD, driver: () => import('./drivers/nomad') },
+  { ...VAULT, driver: () => import('./drivers/vault') },
 ]
 
 const DESCRIPTION_FIELDS = [
@@ -29,6 +35,7 @@ const DESCRIPTION_FIELDS = [
   'fields',
   'options',
   'defaultUser',
+  'tokenVariable',
   'takesDbAuth',
   'secondPassword',
   'forgetsMembers',

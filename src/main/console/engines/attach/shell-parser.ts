@@ -135,6 +135,8 @@ export function parseShellCommands(text: string): readonly (readonly SourceText[
 /** An engine's own command-line client. The values of the tables are setting names. */
 export interface CliTool {
   readonly programs: readonly string[]
+  /** Long flags may have one hyphen, as in programs written in Go. The tables spell them with two. */
+  readonly hasSingleDashes?: true
   /** Flags that take a value. */
   readonly flags: Readonly<Record<string, string>>
   /** Flags with an optional value that is joined to the flag. */
@@ -174,12 +176,13 @@ export const settingsFromVariables = (
   )
 
 /** Restores the hyphens of a flag. One typographic dash may stand for one hyphen or for two. */
-function withHyphens(word: SourceText, { flags, joinedFlags, switches }: CliTool): SourceText {
+function withHyphens(word: SourceText, { flags, joinedFlags, switches, hasSingleDashes }: CliTool): SourceText {
   const [whole = '', dashes = '-', raw = ''] = FLAG.exec(word.text) ?? []
   const name = raw.replace(new RegExp(DASH, 'g'), '-')
   const isKnown = [flags, joinedFlags, switches].some((table) => lookUpSetting(table, `--${name}`) !== undefined)
   const isLong =
     dashes.length === 2 ||
+    (hasSingleDashes === true && name.length > 1) ||
     (dashes !== '-' && name.length > 1 && (isKnown || dashes === '—' || /^.[a-z-]+=/.test(word.text)))
   if (!isLong) return dashes === '-' ? word : { ...word, text: `-${word.text.slice(1)}` }
   return {

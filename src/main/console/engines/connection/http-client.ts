@@ -29,6 +29,8 @@ export interface HttpClientOptions {
   readonly auth?: ConnectionConfig['auth']
   /** Sent with each request, as a bearer token. */
   readonly token?: string
+  /** Sent with each request. */
+  readonly headers?: Readonly<Record<string, string>>
 }
 
 /** A slow request delays no other while fewer than this many are in flight. */
@@ -81,10 +83,10 @@ export class HttpClient {
     post?: {
       readonly body: string
       readonly headers: Readonly<Record<string, string>>
-      readonly method?: 'POST' | 'PATCH'
+      readonly method?: 'POST' | 'PATCH' | 'PUT'
     },
   ): Promise<HttpResponse> {
-    const { auth, token, bytesMax = POLL_RESPONSE_BYTES_MAX } = this.#options
+    const { auth, token, headers, bytesMax = POLL_RESPONSE_BYTES_MAX } = this.#options
     const options = {
       ...splitEndpoint(this.#endpoint),
       path,
@@ -94,6 +96,7 @@ export class HttpClient {
       headers: {
         'accept-encoding': 'gzip',
         ...(token !== undefined && { authorization: `Bearer ${token}` }),
+        ...headers,
         ...post?.headers,
       },
       ...(auth && { auth: `${auth.user}:${auth.password}` }),

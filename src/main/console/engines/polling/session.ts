@@ -208,6 +208,7 @@ async function testMemberConnection(
     return { steps: [failedStep(endpoint, connectionError)], outcome: { ok: false, connectionError } }
   }
   const { memberId, members } = outcome.response
+  const passedSecret = spec.tokenVariable === undefined ? 'passed.password' : 'passed.token'
   const names = (members ?? []).map(({ id, name }) => name || id)
   return {
     outcome,
@@ -215,7 +216,7 @@ async function testMemberConnection(
       ...(spec.startsPlain === true && access.tls !== null ? [passedStep(endpoint, 'tls', 'passed.tls')] : []),
       ...(access.auth === null
         ? []
-        : [passedStep(endpoint, 'auth', access.auth.password === '' ? 'passed.user' : 'passed.password')]),
+        : [passedStep(endpoint, 'auth', access.auth.password === '' ? 'passed.user' : passedSecret)]),
       passedStep(endpoint, 'status', 'passed.status', {
         engine: engineLabel(spec.name, outcome.response),
         name: members?.find(({ id }) => id === memberId)?.name ?? memberId ?? endpoint,

@@ -77,10 +77,10 @@ function setViaHost(via: string): void {
       ><TextInput v-model="form.user" :placeholder="engine?.defaultUser" :maxlength="256"
     /></Field>
     <div v-if="acceptsField('password') && form.isPasswordHeld" class="held">
-      <span>{{ t('attach.held') }}</span
+      <span>{{ t(engine?.tokenVariable ? 'attach.heldToken' : 'attach.held') }}</span
       ><Button size="s" @press="form.isPasswordHeld = false">{{ t('attach.replace') }}</Button>
     </div>
-    <Field v-else-if="acceptsField('password')" :label="t('attach.password')"
+    <Field v-else-if="acceptsField('password')" :label="t(engine?.tokenVariable ? 'attach.token' : 'attach.password')"
       ><TextInput v-model="form.password" type="password" autocomplete="new-password" :maxlength="4096"
     /></Field>
     <Field v-if="engine?.secondPassword" :label="engine.secondPassword[locale === 'zh-CN' ? locale : 'en']">

@@ -42,6 +42,8 @@ export default {
     user: 'User',
     password: 'Password',
     held: 'The pasted password is used.',
+    token: 'Token',
+    heldToken: 'The pasted token is used.',
     replace: 'Enter another',
     dbUser: 'Database user',
     dbPassword: 'Database password',

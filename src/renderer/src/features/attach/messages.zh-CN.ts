@@ -43,6 +43,8 @@ export default {
     chosen: '已读取 {name}。',
     user: '用户名',
     password: '密码',
+    token: '令牌',
+    heldToken: '将使用粘贴的令牌。',
     held: '使用粘贴的密码。',
     replace: '改用其他密码',
     dbUser: '数据库用户',

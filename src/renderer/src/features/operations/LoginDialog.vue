@@ -13,7 +13,7 @@ const { t } = useI18n()
 const formatFailure = useFailureFormatter()
 const client = useConsole()
 const kind = useClusters().byId(props.clusterId)?.kind
-const defaultUser = useEngines().value.find(({ id }) => id === kind)?.defaultUser
+const { defaultUser, tokenVariable } = useEngines().value.find(({ id }) => id === kind) ?? {}
 const { save, busy, failure } = useOperationSettings(props.clusterId)
 const form = reactive({ user: props.user ?? defaultUser ?? '', password: '' })
 
@@ -33,10 +33,12 @@ const submit = (): Promise<void> => set({ user: form.user.trim(), password: form
     @update:open="emit('close')"
   >
     <div class="fields">
-      <Field required :label="t('operations.logins.user')"
+      <Field v-if="!tokenVariable" required :label="t('operations.logins.user')"
         ><TextInput v-model="form.user" :maxlength="256" @enter="submit"
       /></Field>
-      <Field :label="t('operations.logins.password')" :hint="user === null ? undefined : t('operations.logins.again')"
+      <Field
+        :label="t(tokenVariable ? 'operations.logins.token' : 'operations.logins.password')"
+        :hint="user === null || tokenVariable ? undefined : t('operations.logins.again')"
         ><TextInput v-model="form.password" type="password" @enter="submit"
       /></Field>
       <FailureNotice v-if="failure" :words="formatFailure(failure)" />

@@ -52,6 +52,7 @@ export default {
       heading: 'Logins',
       user: 'User',
       password: 'Password',
+      token: 'Token',
       again: 'The stored password is replaced, so enter it again.',
       inMemory: 'A password is held only in memory, until Quorate exits.',
       lacksSecret: 'A password was not stored. Enter it again before the next operation.',

@@ -52,6 +52,7 @@ export default {
       heading: '账号',
       user: '用户',
       password: '密码',
+      token: '令牌',
       again: '已保存的密码将被替换，请重新输入。',
       inMemory: '有密码只保存在内存中，直到 Quorate 退出。',
       lacksSecret: '有密码未能保存。请在下次操作前重新输入。',

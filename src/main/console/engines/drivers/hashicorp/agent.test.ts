@@ -1,0 +1,126 @@
+/** The bodies are shortened recordings of Consul 1.7.3 and Nomad 1.11.3. */
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { durationMs } from './api'
+import { hostOf, mockServers, NAMES, TOKEN, type Responder } from './servers.fixture'
+
+interface View {
+  leader: string | null
+  term: number
+  voters: readonly string[]
+  isClient?: true
+}
+const raftAddress = (name: string): string => `${hostOf(name)}:8300`
+
+function selfOf(engine: string, name: string, { leader, term, voters, isClient }: View): object {
+  const raft = {
+    applied_index: '27',
+    commit_index: '28',
+    fsm_pending: '0',
+    last_contact: leader === name ? '0' : '31.5ms',
+    last_log_index: '29',
+    last_snapshot_index: '0',
+    latest_configuration: `[${voters.map((each) => `{Suffrage:Voter ID:id-${each} Address:${raftAddress(each)}}`).join(' ')}]`,
+    state: leader === name ? 'Leader' : leader === null ? 'Candidate' : 'Follower',
+    term: String(term),
+  }
+  const stats = {
+    ...(!isClient && { raft }),
+    runtime: { goroutines: '91' },
+    [engine]: { leader_addr: leader ? raftAddress(leader) : '' },
+  }
+  return engine === 'consul'
+    ? {
+        Config: { Datacenter: 'dc1', NodeName: name, NodeID: `id-${name}`, Version: '1.7.3' },
+        Meta: { zone: `z-${name}` },
+        Stats: stats,
+      }
+    : {
+        config: { Region: 'global', Datacenter: `z-${name}`, Version: { Version: '1.11.3' } },
+        member: { Name: `${name}.global`, Tags: { id: `id-${name}` } },
+        stats,
+      }
+}
+
+describe.each(['consul', 'nomad'])('%s', (engine) => {
+  async function start(token?: string | null) {
+    const views: Record<string, View> = Object.fromEntries(
+      NAMES.map((name) => [name, { leader: 'n1', term: 4, voters: NAMES }]),
+    )
+    const change = (names: readonly string[], view: Partial<View>): void => {
+      for (const name of names) Object.assign(views[name] ?? {}, view)
+    }
+    const respond: Responder = (name, path, sent) => {
+      const view = views[name] ?? { leader: null, term: 0, voters: [] }
+      if (path === 'status/peers?stale') return [200, view.voters.map(raftAddress)]
+      if (sent !== TOKEN) return [403, sent === 'expired' ? 'ACL not found' : 'Permission denied']
+      if (path === 'agent/self') return [200, selfOf(engine, name, view)]
+      return [
+        200,
+        { Servers: view.voters.map((each) => ({ ID: `id-${each}`, Name: each, SerfStatus: 'alive', Healthy: true })) },
+      ]
+    }
+    return { change, ...(await mockServers(engine, respond, onTestFinished, token)) }
+  }
+
+  test('one address finds all servers, each with its own values', async () => {
+    const { text, codes, moment } = await (await start()).observe()
+    expect([text, codes]).toEqual([expect.stringMatching(/n1 leads.*term 4.*3 of 3 voters agree; can lose 1/), []])
+    expect(moment.observations[2]).toMatchObject({
+      name: 'n3',
+      location: { zone: 'z-n3' },
+      groups: [{ role: 'follower', log: { last: { value: 29n }, committed: { value: 28n }, applied: { value: 27n } } }],
+      metrics: { [`${engine}.last-contact`]: 31.5, [`${engine}.apply-backlog`]: 1 },
+    })
+  })
+
+  test('a server of another cluster at a guessed address gets no token', async () => {
+    const { change, observe, trusted } = await start()
+    change(['n3'], { voters: ['n7'] })
+    expect((await observe()).margin).toMatchObject({ voters: 3, agreeing: 2 })
+    expect([...trusted].sort()).toEqual(['n1', 'n2'])
+  })
+
+  test('a leader that is cut off does not count, before it steps down or after it has raised its term', async () => {
+    const { change, observe } = await start()
+    await observe()
+    change(['n2', 'n3'], { leader: 'n2', term: 6 })
+    for (const view of [{}, { leader: null, term: 14 }]) {
+      change(['n1'], view)
+      expect(await observe()).toMatchObject({
+        text: expect.stringMatching(/n2 leads.*term 6/),
+        margin: { agreeing: 2, canLose: 0 },
+      })
+    }
+  })
+
+  test('a dropped server stays visible, and the margin follows the new voters', async () => {
+    const { change, observe, kill } = await start()
+    await observe()
+    kill('n3')
+    change(NAMES, { voters: ['n1', 'n2'] })
+    const { margin, codes, text } = await observe()
+    expect(margin).toMatchObject({ voters: 2, canLose: 0 })
+    expect([codes, text]).toEqual([
+      expect.arrayContaining(['node-failed']),
+      expect.stringContaining('n3 is no longer in the Raft'),
+    ])
+  })
+
+  test.each([
+    [null, /requires a token.*--token-file/],
+    ['expired', /does not accept the token/],
+    ['powerless', /lacks the privilege agent:read.*policy = "read"/],
+  ])('the token %s is explained', async (token, reason) => {
+    expect((await (await start(token)).observe()).reasons).toMatch(reason)
+  })
+
+  test('a client agent is refused with the address of a server', async () => {
+    const { change, observe } = await start()
+    change(['n2'], { isClient: true })
+    expect((await observe()).reasons).toMatch(/client, not a server.*such as 127\.0\.0\.21:/)
+  })
+})
+
+test('durations', () => {
+  expect(['1m2.5s', '500µs', 'never', '0', '3x'].map((text) => durationMs(text))).toEqual([62_500, 0.5, NaN, NaN, NaN])
+})

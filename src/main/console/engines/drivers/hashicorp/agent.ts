@@ -1,0 +1,230 @@
+/** The driver of Consul and Nomad, whose agents report the statistics of the same Raft library. */
+import * as v from 'valibot'
+import type { GroupObservation, Role } from '../../../../../core/observation'
+import type { Driver, EngineSpec, MemberResponse } from '../../engine'
+import type { HttpResponse } from '../../connection/http-client'
+import type { MemberConnection } from '../../connection/member-connection'
+import { MEMBERS_MAX } from '../../limits'
+import { compactMetricValues } from '../../polling/broker-metrics'
+import { findMemberByAddress, type KnownMember } from '../../polling/membership'
+import {
+  buildLogObservation,
+  buildObservation,
+  locationFromTags,
+  NOT_REPORTED,
+  timed,
+  type Timed,
+} from '../../polling/observation-builders'
+import { createRates } from '../../polling/rates'
+import { createSessionDriver, type Session } from '../../polling/session'
+import { Api, durationMs, parseBody, tryParseBody, unusableError } from './api'
+import {
+  atSamePort,
+  GROUP_ID,
+  isLocated,
+  knownMember,
+  leaderReadings,
+  peerStatusOf,
+  positionOf,
+  RAFT_ADDRESS,
+  reportedMember,
+  vitalsOf,
+  type RaftServer,
+} from './raft'
+
+const index = v.pipe(
+  v.string(),
+  v.regex(/^\d{1,20}$/),
+  v.transform((digits) => BigInt(digits)),
+)
+const CONFIGURATION_ENTRY = /\{Suffrage:(\w+) ID:(\S{1,64}) Address:([^\s}]{1,300})\}/g
+
+/** The parts of `stats` that both engines have. Every value is a string. */
+export const COMMON_STATS = {
+  raft: v.optional(
+    v.object({
+      state: v.string(),
+      term: index,
+      last_log_index: index,
+      last_snapshot_index: index,
+      commit_index: index,
+      applied_index: index,
+      last_contact: v.optional(v.string()),
+      latest_configuration: v.pipe(
+        v.string(),
+        v.transform((text) =>
+          [...text.matchAll(CONFIGURATION_ENTRY)]
+            .slice(0, MEMBERS_MAX)
+            .map(([, suffrage, id = '', address = '']) => ({ id, address, voter: suffrage === 'Voter' })),
+        ),
+      ),
+    }),
+  ),
+  runtime: v.optional(v.object({ goroutines: v.optional(v.string()) })),
+}
+
+/** What `/v1/agent/self` reports. The rest of it, which includes the configuration, is dropped. */
+export interface AgentSelf {
+  readonly id: string
+  readonly name: string
+  readonly version: string
+  /** The datacenter or region, each of which has a Raft group of its own. */
+  readonly scope: string
+  /** The leader's Raft address; empty if it knows none. */
+  readonly leaderAddress: string
+  readonly tags: Readonly<Record<string, unknown>>
+  /** Without `raft`, the agent is a client. */
+  readonly stats: v.InferOutput<v.ObjectSchema<typeof COMMON_STATS, undefined>>
+}
+
+export interface AgentEngine {
+  readonly spec: EngineSpec
+  readonly selfSchema: v.GenericSchema<unknown, AgentSelf>
+  /** The policy rule that allows reading the agent. */
+  readonly agentGrant: string
+}
+
+const PEERS_PATH = 'status/peers?stale'
+const peersSchema = v.nullable(v.array(v.pipe(v.string(), v.regex(/^\S{1,300}:\d+$/))))
+const autopilotSchema = v.object({
+  Servers: v.array(v.object({ ID: v.string(), Name: v.string(), SerfStatus: v.string(), Healthy: v.boolean() })),
+})
+type Autopilot = v.InferOutput<typeof autopilotSchema>['Servers']
+
+const ROLES = new Map<string, Role>([
+  ['Leader', 'leader'],
+  ['Follower', 'follower'],
+  ['Candidate', 'candidate'],
+])
+
+class AgentSession implements Session {
+  readonly #engine: AgentEngine
+  readonly #endpoint: string
+  readonly #api: Api
+  readonly #rates = createRates<'commits'>()
+  /** The Raft addresses that the endpoint listed without a token; null until it is identified. */
+  #peers: readonly string[] | null = null
+
+  constructor(engine: AgentEngine, connection: MemberConnection) {
+    this.#engine = engine
+    this.#endpoint = connection.endpoint
+    this.#api = new Api(engine.spec, connection)
+  }
+
+  async read(known: readonly KnownMember[]): Promise<MemberResponse> {
+    const { spec, selfSchema, agentGrant } = this.#engine
+    const peers = (this.#peers ??= await this.#identify(known))
+    const request = await timed(() => this.#api.get('agent/self'))
+    const self = parseBody(selfSchema, this.#api.expectOk(request.value, 'the privilege agent:read', agentGrant))
+    const { raft } = self.stats
+    if (raft === undefined)
+      throw unusableError(
+        `${this.#endpoint} is a ${spec.name} client, not a server.`,
+        `Specify the address of a server${peers[0] === undefined ? '' : `, such as ${atSamePort(peers[0], this.#endpoint)}`}.`,
+      )
+    // Its body is the same with status 429, which means that a server is unhealthy.
+    const health = raft.state === 'Leader' ? await this.#api.tryGet('operator/autopilot/health') : null
+    return this.#respond(self, raft, tryParseBody(autopilotSchema, health)?.Servers ?? [], request, known)
+  }
+
+  /** A new endpoint gets the token only if it runs this engine, and lists a server that is known already. */
+  async #identify(known: readonly KnownMember[]): Promise<readonly string[]> {
+    const response = await this.#api.getWithoutToken(PEERS_PATH)
+    if (response.status === 404) throw this.#api.wrongEngine(response, PEERS_PATH)
+    if (response.status !== 200) throw new Error(this.#api.describe(response))
+    const peers = parseBody(peersSchema, response) ?? []
+    const isMember =
+      known.length === 0 ||
+      findMemberByAddress(known, this.#endpoint) !== undefined ||
+      known.some(({ notes }) => peers.includes(notes?.[RAFT_ADDRESS] ?? ''))
+    if (isMember) return peers
+    throw unusableError(
+      `${this.#endpoint} lists no server of this cluster, so it was not sent the token.`,
+      'Let it join the cluster, or attach it separately.',
+    )
+  }
+
+  #respond(
+    self: AgentSelf,
+    raft: NonNullable<AgentSelf['stats']['raft']>,
+    autopilot: Autopilot,
+    request: Timed<HttpResponse>,
+    known: readonly KnownMember[],
+  ): MemberResponse {
+    const engine = this.#engine.spec.id
+    const servers = raft.latest_configuration.map((entry): RaftServer => {
+      const health = autopilot.find(({ ID }) => ID === entry.id)
+      const name =
+        entry.id === self.id
+          ? self.name
+          : (known.find(({ id }) => id === entry.id)?.name ??
+            health?.Name.replace(`.${self.scope}`, '') ??
+            entry.address)
+      const isGone = health?.SerfStatus === 'failed' || health?.SerfStatus === 'left'
+      return {
+        ...entry,
+        name,
+        isUnhealthy: health?.Healthy === false,
+        ...(isGone ? { status: 'down' } : health?.Healthy && { status: 'up' }),
+      }
+    })
+    const own = servers.find(({ id }) => id === self.id)
+    const role = ROLES.get(raft.state) ?? NOT_REPORTED
+    const group: GroupObservation = {
+      groupId: GROUP_ID,
+      role: role === 'follower' && own?.voter !== true ? 'learner' : role,
+      fence: { kind: 'raft-term', value: raft.term },
+      leaderId:
+        self.leaderAddress === ''
+          ? null
+          : (servers.find(({ address }) => address === self.leaderAddress)?.id ?? NOT_REPORTED),
+      members: servers.length === 0 ? NOT_REPORTED : servers.map(reportedMember),
+      log: buildLogObservation({
+        last: positionOf(raft.last_log_index),
+        committed: positionOf(raft.commit_index),
+        applied: positionOf(raft.applied_index),
+      }),
+      peers: [],
+    }
+    const lastContactMs = role === 'follower' && group.leaderId !== null ? durationMs(raft.last_contact) : NaN
+    return {
+      clusterId: self.scope,
+      clusterName: `${engine} ${self.scope}`,
+      memberId: self.id,
+      members: [
+        ...servers.map((server) => knownMember(server)),
+        ...(own ? [] : [{ id: self.id, name: self.name, voter: false, addresses: [] }]),
+      ],
+      // A server that lost its data returns under its name with a new id.
+      replaces: known.flatMap(({ id, name }) =>
+        own && name === self.name && !servers.some((each) => each.id === id) ? id : [],
+      ),
+      hints: servers.flatMap(({ id, address }) =>
+        id === self.id || isLocated(known, id) ? [] : atSamePort(address, this.#endpoint),
+      ),
+      report: buildObservation({
+        rttMs: request.rttMs,
+        version: self.version,
+        groups: [group],
+        clientAddress: this.#endpoint,
+        ...locationFromTags(self.tags),
+        peerStatus: peerStatusOf(servers),
+        readings: [
+          ...(role === 'leader' ? leaderReadings(engine, servers, known) : []),
+          ...(Number.isNaN(lastContactMs) ? [] : [{ rule: `${engine}.last-contact` as const, value: lastContactMs }]),
+        ],
+        vitals: vitalsOf(request),
+        metrics: compactMetricValues({
+          [`${engine}.commits`]: this.#rates({ commits: Number(raft.commit_index) }).commits,
+          [`${engine}.apply-backlog`]: Math.max(0, Number(raft.commit_index - raft.applied_index)),
+          [`${engine}.last-contact`]: lastContactMs,
+          [`${engine}.since-snapshot`]: Number(raft.last_log_index - raft.last_snapshot_index),
+          [`${engine}.goroutines`]: Number(self.stats.runtime?.goroutines),
+        }),
+      }),
+    }
+  }
+}
+
+export const createAgentDriver = (engine: AgentEngine): Driver =>
+  createSessionDriver(engine.spec, (connection) => new AgentSession(engine, connection))

@@ -1,0 +1,127 @@
+/** The HTTP API of one server. Its callers send the token only after they have identified the server. */
+import type * as v from 'valibot'
+import { connectionError, DriverError, missingPrivilegeError, wrongEngineError } from '../../connection/errors'
+import type { HttpClient, HttpResponse } from '../../connection/http-client'
+import type { MemberConnection } from '../../connection/member-connection'
+import { ABANDON_AFTER_MS } from '../../limits'
+import { parseBoundedJson, parseWithSchema } from '../../polling/bounded-json'
+import type { Product } from './describe'
+
+/** A request that needs the leader may hang with it. A server must not appear hung for that. */
+const OPTIONAL_TIMEOUT_MS = 500
+const ERROR_CHARACTERS_MAX = 160
+/** How the engines reject a token that is unknown or expired, as opposed to one that lacks a privilege. */
+const BAD_TOKEN = /ACL (token )?not found|token expired|invalid token/i
+
+export const parseBody = <Schema extends v.GenericSchema>(
+  schema: Schema,
+  { text }: HttpResponse,
+): v.InferOutput<Schema> => parseWithSchema(schema, parseBoundedJson(text))
+
+/** Returns null for a missing or unexpected body. */
+export function tryParseBody<Schema extends v.GenericSchema>(
+  schema: Schema,
+  response: HttpResponse | null,
+): v.InferOutput<Schema> | null {
+  try {
+    return response && parseBody(schema, response)
+  } catch {
+    return null
+  }
+}
+
+export class Api {
+  readonly #spec: Product
+  readonly #endpoint: string
+  readonly #token: string
+  readonly #anonymous: HttpClient
+  readonly #authorized: HttpClient
+
+  constructor(spec: Product, connection: MemberConnection, token = connection.access.auth?.password ?? '') {
+    this.#spec = spec
+    this.#endpoint = connection.endpoint
+    this.#token = token.trim()
+    this.#anonymous = connection.httpClient()
+    this.#authorized =
+      this.#token === '' ? this.#anonymous : connection.httpClient({ headers: { [`x-${spec.id}-token`]: this.#token } })
+  }
+
+  getWithoutToken(path: string): Promise<HttpResponse> {
+    return this.#anonymous.get(`/v1/${path}`, ABANDON_AFTER_MS)
+  }
+
+  get(path: string): Promise<HttpResponse> {
+    return this.#authorized.get(`/v1/${path}`, ABANDON_AFTER_MS)
+  }
+
+  /** Resolves to null if the request fails or is slow. */
+  tryGet(path: string): Promise<HttpResponse | null> {
+    return this.#authorized.tryGet(`/v1/${path}`, OPTIONAL_TIMEOUT_MS)
+  }
+
+  put(path: string, body: object = {}): Promise<HttpResponse> {
+    return this.#authorized.get(`/v1/${path}`, ABANDON_AFTER_MS, {
+      method: 'PUT',
+      headers: {},
+      body: JSON.stringify(body),
+    })
+  }
+
+  /** The status and the engine's own text, on one line. */
+  describe({ status, text }: HttpResponse): string {
+    const safe = this.#token === '' ? text : text.replaceAll(this.#token, '…')
+    return `status ${status} ${safe.slice(0, ERROR_CHARACTERS_MAX).replace(/[\s\p{C}]+/gu, ' ')}`.trim()
+  }
+
+  /** Throws unless the request succeeded. `grant` is the policy rule that allows `privilege`. */
+  expectOk(response: HttpResponse, privilege: string, grant: string): HttpResponse {
+    if (response.status === 200) return response
+    const [endpoint, { tokenVariable = '' }] = [this.#endpoint, this.#spec]
+    const rejected = (message: string, hint: string): DriverError =>
+      new DriverError(connectionError('auth-failed', 'auth-failed', 'auth', message, hint))
+    if (BAD_TOKEN.test(response.text))
+      throw rejected(
+        `${endpoint} does not accept the token.`,
+        'It has expired, was revoked, or belongs to another cluster. Create a new one, then authenticate again.',
+      )
+    if (response.status !== 403) throw new Error(this.describe(response))
+    if (this.#token === '')
+      throw rejected(
+        `${endpoint} requires a token.`,
+        `Specify a monitoring token: in the window, with --token-file, or in ${tokenVariable}.`,
+      )
+    throw new DriverError({
+      ...missingPrivilegeError(endpoint, privilege, grant),
+      message: `The token lacks ${privilege} at ${endpoint}, or is not valid.`,
+    })
+  }
+
+  /** For an endpoint that does not respond as this engine. */
+  wrongEngine({ status }: HttpResponse, path: string): DriverError {
+    return new DriverError(
+      wrongEngineError(this.#endpoint, this.#spec, `an HTTP server (status ${status} for /v1/${path})`),
+    )
+  }
+}
+
+/** For a server of the right engine that cannot be observed. */
+export const unusableError = (message: string, hint: string): DriverError =>
+  new DriverError(connectionError('bad-answer', 'unknown', 'status', message, hint))
+
+const DURATION_UNITS_MS: Readonly<Record<string, number>> = {
+  ns: 1e-6,
+  µs: 1e-3,
+  us: 1e-3,
+  ms: 1,
+  s: 1e3,
+  m: 6e4,
+  h: 36e5,
+}
+
+/** Parses Go's notation, such as `1m2.5s`. NaN for any other text. */
+export function durationMs(text = ''): number {
+  const parts = [...text.slice(0, 64).matchAll(/([\d.]+)([a-zµ]+)/gy)]
+  return parts.length === 0
+    ? NaN
+    : parts.reduce((sum, [, amount, unit = '']) => sum + Number(amount) * (DURATION_UNITS_MS[unit] ?? NaN), 0)
+}

@@ -1,0 +1,15 @@
+import type { EngineDiscovery } from '../../attach/discovery'
+import { cliTool } from '../hashicorp/cli-tool'
+
+export const DISCOVERY: EngineDiscovery = {
+  traces: {
+    programs: ['nomad'],
+    command: / agent\b/,
+    files: ['/etc/nomad.d/*.hcl', '/etc/nomad.d/*.json'],
+    port: /\bhttp"?\s*[=:]\s*(\d+)/,
+  },
+  tool: cliTool('nomad', {
+    flags: { '--address': 'address', '--ca-cert': 'ca' },
+    variables: { NOMAD_ADDR: 'address', NOMAD_TOKEN: 'password', NOMAD_SKIP_VERIFY: 'insecure' },
+  }),
+}

@@ -1,0 +1,48 @@
+import type { EngineSpec } from '../../engine'
+import { defineBrokerMetrics } from '../../polling/broker-metrics'
+import { describeServers, logMetrics } from '../hashicorp/describe'
+import { PRODUCT } from './product'
+import { RULES } from './rules'
+
+const COMMON = describeServers(PRODUCT)
+
+export const VAULT: EngineSpec = {
+  ...COMMON,
+  greeting: { path: '/v1/sys/health', pattern: /"initialized":\s*\w+,\s*"sealed":/ },
+  // Each poll of the active node is an entry in its audit log.
+  intervalMsMin: 1_000,
+  rules: RULES,
+  sharedRules: [...COMMON.sharedRules, 'cannot-take-over'],
+  metrics: [
+    ...logMetrics('vault'),
+    ...defineBrokerMetrics([
+      [
+        'vault.heartbeat-age',
+        'ms',
+        'highest',
+        [
+          'Last heartbeat',
+          'The time since a standby reached the active node: last_request_forwarding_heartbeat_ms of sys/health.',
+        ],
+        ['上次心跳', '备用节点距上次联系到活动节点的时间：sys/health 的 last_request_forwarding_heartbeat_ms。'],
+      ],
+      [
+        'vault.echo',
+        'ms',
+        'highest',
+        ['Heartbeat latency', 'The round trip from a standby to the active node: echo_duration_ms of sys/health.'],
+        ['心跳延迟', '备用节点到活动节点的往返时间：sys/health 的 echo_duration_ms。'],
+      ],
+      [
+        'vault.sealed',
+        'count',
+        'sum',
+        ['Sealed members', '1 while the member is sealed: sealed of sys/health.'],
+        ['已封印的成员', '成员被封印时为 1：sys/health 的 sealed。'],
+      ],
+    ]),
+    'clock-offset-ms',
+  ],
+  loadDiscovery: () => import('./discovery'),
+  loadOperations: () => import('./operations'),
+}

@@ -1,0 +1,132 @@
+/** The bodies are shortened recordings of Vault 2.0.1. */
+import { expect, onTestFinished, test } from 'vitest'
+import { hostOf, mockServers, NAMES, TOKEN, type Responder } from '../hashicorp/servers.fixture'
+import { identify } from './identity'
+
+interface View {
+  leader: string | null
+  isSealed?: boolean
+  isConnected?: boolean
+  clusterId?: string
+  token?: string
+}
+
+async function start() {
+  const views: Record<string, View> = Object.fromEntries(NAMES.map((name) => [name, { leader: 'n1' }]))
+  const respond: Responder = (name, path, sent) => {
+    const {
+      leader = null,
+      isSealed = false,
+      isConnected = true,
+      clusterId = '957faaec',
+      token = TOKEN,
+    } = views[name] ?? {}
+    const health = { initialized: true, sealed: isSealed, standby: leader !== name, version: '2.0.1' }
+    if (isSealed) return [503, path === 'sys/health' ? health : { errors: ['Vault is sealed'] }]
+    if (path === 'sys/health')
+      return leader === name
+        ? [200, { ...health, cluster_id: clusterId }]
+        : [isConnected ? 429 : 474, { ...health, cluster_id: clusterId, ha_connection_healthy: isConnected }]
+    if (path === 'sys/leader') {
+      const urlAt = (port: number): string => (leader === null ? '' : `https://${hostOf(leader)}:${port}`)
+      const indexes = { raft_committed_index: 60, raft_applied_index: 59 }
+      return [
+        200,
+        { is_self: leader === name, leader_address: urlAt(8200), leader_cluster_address: urlAt(8201), ...indexes },
+      ]
+    }
+    if (sent !== token || path === 'sys/ha-status') return [403, { errors: ['permission denied'] }]
+    const servers = NAMES.map((id) => {
+      const status = id === leader ? 'leader' : 'voter'
+      return [
+        id,
+        { id, address: `${hostOf(id)}:8201`, last_contact: '4.638043305s', last_term: 3, healthy: true, status },
+      ]
+    })
+    return [200, { data: { leader, servers: Object.fromEntries(servers) } }]
+  }
+  const change = (names: readonly string[], view: Partial<View>): void => {
+    for (const name of names) Object.assign(views[name] ?? {}, view)
+  }
+  return { change, ...(await mockServers('vault', respond, onTestFinished)) }
+}
+
+test('a standby leads to all members, and its term stays unknown', async () => {
+  const { text, codes, moment } = await (await start()).observe()
+  expect([text, codes]).toEqual([expect.stringMatching(/n1 leads.*term 3.*3 of 3 voters agree; can lose 1/), []])
+  expect(moment.observations[1]?.groups).toMatchObject([
+    {
+      role: 'follower',
+      fence: { unknown: 'not-supported' },
+      log: { committed: { value: 60n }, applied: { value: 59n } },
+    },
+  ])
+})
+
+test('a sealed member does not count, and with a dead one there is no quorum', async () => {
+  const { change, observe, kill, trusted } = await start()
+  change(['n3'], { isSealed: true })
+  const { issues, margin } = await observe()
+  expect(margin).toMatchObject({ voters: 3, answering: 3, agreeing: 2, canLose: 0 })
+  expect(issues).toContainEqual(expect.objectContaining({ code: 'vault.sealed', nodeId: 'n3', severity: 'warning' }))
+  expect(trusted).not.toContain('n3')
+
+  kill('n1')
+  change(['n2'], { isConnected: false })
+  expect(await observe()).toMatchObject({ state: 'no-quorum', codes: expect.arrayContaining(['vault.sealed']) })
+})
+
+test.each([{ leader: null }, { isConnected: false, leader: 'n3' }])(
+  'a member that is cut off does not count: %o',
+  async (view) => {
+    const { change, observe } = await start()
+    await observe()
+    change(['n2', 'n3'], { leader: 'n3' })
+    change(['n1'], view)
+    expect(await observe()).toMatchObject({
+      text: expect.stringMatching(/n3 leads/),
+      margin: { agreeing: 2, canLose: 0 },
+    })
+  },
+)
+
+test('an expired token raises an alert, and hides no member', async () => {
+  const { change, observe } = await start()
+  await observe()
+  change(NAMES, { token: 'another' })
+  expect(await observe()).toMatchObject({ state: 'quorate', codes: ['vault.token-refused'] })
+})
+
+test('another cluster at a guessed address gets no token', async () => {
+  const { change, observe, trusted } = await start()
+  change(['n3'], { clusterId: 'other' })
+  expect((await observe()).margin.agreeing).toBe(2)
+  expect(trusted).not.toContain('n3')
+})
+
+test.each([
+  [{ isSealed: true }, /is sealed.*vault operator unseal/],
+  [{ leader: null }, /reaches no active node/],
+  [{ token: 'another' }, /lacks read on sys\/storage\/raft\/autopilot\/state/],
+])('the only address is explained: %o', async (view, reason) => {
+  const { change, observe } = await start()
+  change(['n2'], view)
+  expect((await observe()).reasons).toMatch(reason)
+})
+
+test('standbys on one host are told apart by their api_addr or cluster port, and never guessed', () => {
+  const member = (id: string, raft: string, api = '') => ({
+    id,
+    name: id,
+    voter: true,
+    addresses: [],
+    notes: { raft, api },
+  })
+  const members = [
+    member('a', '127.0.0.1:8201'),
+    member('b', '127.0.0.1:7000', '127.0.0.1:9000'),
+    member('c', '127.0.0.1:7005'),
+  ]
+  const found = [8200, 9000, 9100].map((port) => identify(`localhost:${port}`, members, [], null)?.id)
+  expect(found).toEqual(['a', 'b', undefined])
+})

@@ -1,0 +1,240 @@
+/**
+ * The Vault driver, for integrated storage. Role and log positions are each member's own report, and need no token. The
+ * member list is the active node's, whoever is asked.
+ */
+import { unknown, type GroupObservation, type Reading } from '../../../../../core/observation'
+import type { MemberResponse } from '../../engine'
+import type { MemberConnection } from '../../connection/member-connection'
+import { compactMetricValues } from '../../polling/broker-metrics'
+import { findMemberByAddress, type KnownMember } from '../../polling/membership'
+import { buildLogObservation, buildObservation, NOT_REPORTED, timed } from '../../polling/observation-builders'
+import { createRates } from '../../polling/rates'
+import { createSessionDriver, type Session } from '../../polling/session'
+import { Api, parseBody, tryParseBody, unusableError } from '../hashicorp/api'
+import {
+  atSamePort,
+  GROUP_ID,
+  isLocated,
+  knownMember,
+  leaderReadings,
+  peerStatusOf,
+  positionOf,
+  reportedMember,
+  vitalsOf,
+} from '../hashicorp/raft'
+import { VAULT } from './description'
+import { API_ADDRESS, CLUSTER_ID, identify, membersAtHost, namedLeader, raftAddressOf } from './identity'
+import {
+  autopilotSchema,
+  haStatusSchema,
+  healthSchema,
+  leaderSchema,
+  type Health,
+  type Leader,
+  type VaultServer,
+} from './responses'
+
+const STATE_PATH = 'sys/storage/raft/autopilot/state'
+/** A standby needs the list only to notice that it was promoted or removed. */
+const STANDBY_LIST_INTERVAL_MS = 20_000
+
+/** A standby goes on naming a dead leader, but reports that it has lost contact. */
+const hasLeader = (health: Health, leader: Leader | null): boolean =>
+  leader !== null &&
+  (leader.is_self || (leader.leader_cluster_address !== '' && health.ha_connection_healthy !== false))
+
+function groupOf(
+  own: KnownMember,
+  members: readonly KnownMember[],
+  health: Health,
+  leader: Leader | null,
+  servers: readonly VaultServer[] | null,
+): GroupObservation {
+  const { raft_committed_index: committed, raft_applied_index: applied } = leader ?? {}
+  const named = namedLeader(members, leader)?.id ?? NOT_REPORTED
+  const term = servers?.find(({ id }) => id === own.id)?.term ?? 0n
+  return {
+    groupId: GROUP_ID,
+    role: leader === null ? NOT_REPORTED : leader.is_self ? 'leader' : own.voter ? 'follower' : 'learner',
+    fence:
+      term === 0n ? unknown(leader?.is_self ? 'not-reported' : 'not-supported') : { kind: 'raft-term', value: term },
+    // A leader that has stepped down may name itself until another takes the lock.
+    leaderId: leader?.is_self ? own.id : hasLeader(health, leader) && named !== own.id ? named : null,
+    members: servers?.map(reportedMember) ?? NOT_REPORTED,
+    log: buildLogObservation({
+      ...(committed !== undefined && { committed: positionOf(committed) }),
+      ...(applied !== undefined && { applied: positionOf(applied) }),
+    }),
+    peers: [],
+    ...(health.sealed && {
+      writesRefused: 'vault.sealed',
+      ineligible: [{ memberId: own.id, reason: 'unhealthy', setting: 'sealed' }],
+    }),
+  }
+}
+
+class VaultSession implements Session {
+  readonly #endpoint: string
+  readonly #api: Api
+  readonly #rates = createRates<'commits'>()
+  #listedAtMs = -Infinity
+
+  constructor(connection: MemberConnection) {
+    this.#endpoint = connection.endpoint
+    this.#api = new Api(VAULT, connection)
+  }
+
+  async read(known: readonly KnownMember[]): Promise<MemberResponse> {
+    const request = await timed(() => this.#api.getWithoutToken('sys/health'))
+    if (request.value.status === 404) throw this.#api.wrongEngine(request.value, 'sys/health')
+    const health = parseBody(healthSchema, request.value)
+    this.#expectMember(health, known)
+    const leader = health.sealed ? null : await this.#readLeader()
+    const listed = await this.#readServers(health, leader, known)
+    const servers = listed === 'refused' ? null : listed
+    const members =
+      servers?.map((server) =>
+        knownMember(server, {
+          [CLUSTER_ID]: health.cluster_id ?? '',
+          ...(server.api && { [API_ADDRESS]: server.api }),
+        }),
+      ) ?? known.map((each) => ({ ...each, addresses: [] }))
+    const own = identify(this.#endpoint, members, known, leader)
+    const report = buildObservation({
+      rttMs: request.rttMs,
+      version: health.version || NOT_REPORTED,
+      groups: [],
+      clientAddress: this.#endpoint,
+      vitals: vitalsOf(request),
+      metrics: this.#metricsOf(health, leader),
+    })
+    const cluster = {
+      clusterId: health.cluster_id ?? null,
+      ...(health.cluster_name && { clusterName: health.cluster_name }),
+    }
+    if (own === undefined) return { ...cluster, memberId: null, members: this.#guessAddresses(members), report }
+
+    const led = leader?.is_self ? servers : null
+    const readings: Reading[] = [
+      ...(health.sealed ? [{ rule: 'vault.sealed' } as const] : []),
+      ...(listed === 'refused' && leader?.is_self ? [{ rule: 'vault.token-refused', about: null } as const] : []),
+      ...(led ? leaderReadings(VAULT.id, led, known) : []),
+    ]
+    const others = servers === null ? [] : members.filter(({ id }) => id !== own.id)
+    return {
+      ...cluster,
+      memberId: own.id,
+      members: [own, ...others],
+      hints: members.flatMap((each) =>
+        each.id === own.id || isLocated(known, each.id) ? [] : this.#addressesOf(each, members, leader),
+      ),
+      report: {
+        ...report,
+        groups: [groupOf(own, members, health, leader, led)],
+        readings,
+        peerStatus: peerStatusOf(led ?? []),
+      },
+    }
+  }
+
+  /** Throws unless the endpoint can be observed as a member. No request before it carries the token. */
+  #expectMember({ initialized, sealed, cluster_id: clusterId }: Health, known: readonly KnownMember[]): void {
+    const expected = known.find(({ notes }) => notes?.[CLUSTER_ID])?.notes?.[CLUSTER_ID]
+    if (!initialized)
+      throw unusableError(`${this.#endpoint} is not initialized.`, 'Initialize it, or let it join the cluster.')
+    if (sealed && known.length === 0)
+      throw unusableError(
+        `${this.#endpoint} is sealed, and cannot list the members.`,
+        'Unseal it with vault operator unseal, or specify the address of an unsealed member too.',
+      )
+    if (!sealed && expected !== undefined && clusterId !== expected)
+      throw unusableError(
+        `${this.#endpoint} belongs to another cluster, so it was not sent the token.`,
+        'Detach the cluster and attach it again if that is intended.',
+      )
+  }
+
+  async #readLeader(): Promise<Leader> {
+    const response = await this.#api.getWithoutToken('sys/leader')
+    // It fails while it cannot read the leader's entry from its storage.
+    if (response.status >= 500) return { is_self: false, leader_address: '', leader_cluster_address: '' }
+    const leader = parseBody(leaderSchema, response)
+    if (leader.raft_applied_index !== undefined) return leader
+    throw unusableError(
+      `${this.#endpoint} does not use integrated storage.`,
+      'Attach the cluster that holds its storage instead.',
+    )
+  }
+
+  /** Null if the list was not read. The first list is required; afterwards the members can be observed without one. */
+  async #readServers(
+    health: Health,
+    leader: Leader | null,
+    known: readonly KnownMember[],
+  ): Promise<readonly VaultServer[] | 'refused' | null> {
+    if (known.length === 0) return this.#withApiAddresses(await this.#readFirstList(health, leader))
+    const isDue = leader?.is_self || performance.now() - this.#listedAtMs >= STANDBY_LIST_INTERVAL_MS
+    if (!isDue || !hasLeader(health, leader)) return null
+    const response = await this.#api.tryGet(STATE_PATH)
+    this.#listedAtMs = performance.now()
+    if (response?.status === 403) return 'refused'
+    const servers = tryParseBody(autopilotSchema, response)
+    if (!servers?.length) return null
+    const isComplete = findMemberByAddress(known, this.#endpoint) && servers.every(({ id }) => isLocated(known, id))
+    return isComplete ? servers : this.#withApiAddresses(servers)
+  }
+
+  async #readFirstList(health: Health, leader: Leader | null): Promise<readonly VaultServer[]> {
+    const response = hasLeader(health, leader) ? await this.#api.get(STATE_PATH) : null
+    if (response === null || response.status === 307)
+      throw unusableError(
+        `${this.#endpoint} reaches no active node, and only that lists the members.`,
+        'Unseal or start a majority of the members, then try again.',
+      )
+    const grant = `path "${STATE_PATH}" { capabilities = ["read"] }`
+    return parseBody(autopilotSchema, this.#api.expectOk(response, `read on ${STATE_PATH}`, grant))
+  }
+
+  async #withApiAddresses(servers: readonly VaultServer[]): Promise<readonly VaultServer[]> {
+    const nodes = tryParseBody(haStatusSchema, await this.#api.tryGet('sys/ha-status'))?.nodes ?? []
+    return servers.map((server) => {
+      const api = nodes.find((node) => node.cluster_address === server.address.toLowerCase())?.api_address
+      // An address that several members share is that of a load balancer.
+      return api && nodes.filter((node) => node.api_address === api).length === 1 ? { ...server, api } : server
+    })
+  }
+
+  /** Where a member may respond, likeliest first. */
+  #addressesOf(member: KnownMember, members: readonly KnownMember[], leader: Leader | null): string[] {
+    const samePort = atSamePort(raftAddressOf(member), this.#endpoint)
+    const sharesHost = membersAtHost(members, samePort).length > 1
+    const advertised =
+      member.notes?.[API_ADDRESS] ??
+      (sharesHost && member === namedLeader(members, leader) ? leader?.leader_address : '')
+    return [...new Set([advertised || samePort, samePort])]
+  }
+
+  /** For an endpoint that matches no member, such as an alias: it only leads to the members. */
+  #guessAddresses(members: readonly KnownMember[]): KnownMember[] {
+    if (membersAtHost(members, this.#endpoint).length > 1)
+      throw unusableError(
+        `Several members share the host of ${this.#endpoint}, and a standby does not report which one it is.`,
+        'Grant the token read on sys/ha-status, and use the api_addr of each member.',
+      )
+    return members.map((each) => ({ ...each, addresses: this.#addressesOf(each, members, null) }))
+  }
+
+  #metricsOf(health: Health, leader: Leader | null): Record<`${string}.${string}`, number> {
+    const [committed, applied] = [Number(leader?.raft_committed_index), Number(leader?.raft_applied_index)]
+    const isConnected = leader?.is_self === false && hasLeader(health, leader)
+    return compactMetricValues({
+      'vault.commits': this.#rates({ commits: committed }).commits,
+      'vault.apply-backlog': Math.max(0, committed - applied),
+      'vault.heartbeat-age': health.last_request_forwarding_heartbeat_ms,
+      'vault.echo': isConnected ? health.echo_duration_ms : undefined,
+      'vault.sealed': Number(health.sealed),
+    })
+  }
+}
+
+export const { connect, testConnection } = createSessionDriver(VAULT, (connection) => new VaultSession(connection))

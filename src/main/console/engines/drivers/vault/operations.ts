@@ -1,0 +1,56 @@
+import * as v from 'valibot'
+import type { RestartHook } from '../../../operations/restart'
+import { text } from '../../../operations/verb'
+import type { EngineOperations } from '../../engine'
+import { parseBody, tryParseBody } from '../hashicorp/api'
+import { Control, switchoverVerb } from '../hashicorp/switchover'
+import { PRODUCT } from './product'
+import { leaderSchema } from './responses'
+
+const STEP_DOWN = 'sys/step-down'
+const capabilitiesSchema = v.object({ capabilities: v.array(v.string()) })
+
+const SWITCHOVER = switchoverVerb({
+  namesSuccessor: false,
+  expectedPauseMs: 2_000,
+  privilege: text(
+    `a token with update and sudo on ${STEP_DOWN}, and the policy default`,
+    `对 ${STEP_DOWN} 具有 update 和 sudo 权限且带有 default 策略的令牌`,
+  ),
+  path: () => STEP_DOWN,
+  async isPermitted({ operator }) {
+    const response = await operator.put('sys/capabilities-self', { paths: [STEP_DOWN] })
+    if (response.status === 403) return false
+    const { capabilities } = parseBody(capabilitiesSchema, response)
+    return capabilities.includes('root') || ['update', 'sudo'].every((each) => capabilities.includes(each))
+  },
+  leads: async ({ monitor }) =>
+    tryParseBody(leaderSchema, await monitor.getWithoutToken('sys/leader'))?.is_self === true,
+})
+
+/** A member with a Shamir seal comes back sealed, and Quorate has no unseal keys. */
+const restartHook: RestartHook<Control> = (_cluster, memberId) => ({
+  conditions: [
+    {
+      code: 'auto-unseal',
+      text: text('The member unseals itself', '成员可以自动解封'),
+      async check(context) {
+        const response = await context.control(memberId).monitor.getWithoutToken('sys/seal-status')
+        if (parseBody(v.object({ recovery_seal: v.boolean() }), response).recovery_seal) return null
+        return {
+          message: text(
+            'Without auto-unseal, a restarted member stays sealed.',
+            '未启用自动解封时，重启后的成员将保持封印状态。',
+          ),
+          advice: text('Restart and unseal the members by hand, one at a time.', '请手动逐个重启并解封成员。'),
+        }
+      },
+    },
+  ],
+})
+
+export const OPERATIONS: EngineOperations<Control> = {
+  openControl: (endpoint, access) => new Control(PRODUCT, endpoint, access),
+  verbs: [SWITCHOVER],
+  restartHook,
+}

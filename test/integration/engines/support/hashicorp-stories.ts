@@ -1,0 +1,103 @@
+/** What the tests of Consul, Nomad and Vault have in common. */
+import { execFileSync } from 'node:child_process'
+import { expect, onTestFinished } from 'vitest'
+import { present } from '../../../../src/core/base'
+import { knownOr, type NodeObservation } from '../../../../src/core/observation'
+import { engineOf, ENGINES } from '../../../../src/main/console/engines'
+import { detectEngine } from '../../../../src/main/console/engines/attach/detect-engine'
+import { findCandidates, hostScanScript, parseScanOutput } from '../../../../src/main/console/engines/attach/host-scan'
+import { value } from '../../support/console'
+import { HashiCorpCluster, NAMES, type Product } from './hashicorp'
+import { CLUSTER, OperatedConsole } from './operations'
+import { watch, type Watched } from './watched'
+
+async function start(product: Product): Promise<HashiCorpCluster> {
+  const cluster = await HashiCorpCluster.start(product)
+  onTestFinished(() => cluster.close())
+  return cluster
+}
+
+/** Attaches one address, and waits until all three servers agree. */
+export async function watched(product: Product): Promise<{ cluster: HashiCorpCluster; console: Watched }> {
+  const cluster = await start(product)
+  const console = await watch(cluster.target())
+  await console.untilSaid(/^Writes go on\..* 3 of 3 voters agree; can lose 1/)
+  await console.untilWell()
+  return { cluster, console }
+}
+
+/** A console that may operate the cluster, and has only the monitoring token so far. */
+export async function operated(product: Product): Promise<{ cluster: HashiCorpCluster; quorate: OperatedConsole }> {
+  const cluster = await start(product)
+  const quorate = await OperatedConsole.start({})
+  const address = `${product}://${cluster.endpointOf('n1')}`
+  await quorate.succeed('cluster', 'attach', address, CLUSTER, '--token-file', quorate.file(cluster.tokens.monitor))
+  await quorate.succeed('cluster', 'mode', CLUSTER, 'operate')
+  return { cluster, quorate }
+}
+
+export const setOperator = (quorate: OperatedConsole, token: string): Promise<unknown> =>
+  quorate.succeed('cluster', 'operator', CLUSTER, '--token-file', quorate.file(token))
+
+type RaftStats = { raft: Record<string, string> }
+
+/** Whether a server leads, its commit and applied index, and its term if it reports one. */
+async function ownReport(cluster: HashiCorpCluster, name: string): Promise<string> {
+  if (cluster.product === 'vault') {
+    const own = await cluster.api<Record<string, unknown>>(name, 'sys/leader')
+    return [own['is_self'], own['raft_committed_index'], own['raft_applied_index']].join()
+  }
+  const self = await cluster.api<{ Stats?: RaftStats; stats?: RaftStats }>(name, 'agent/self')
+  const raft = (self.Stats ?? self.stats)?.raft ?? {}
+  return [raft['state'] === 'Leader', raft['commit_index'], raft['applied_index'], raft['term']].join()
+}
+
+function observedReport({ groups: [group] }: NodeObservation, hasTerm: boolean): string {
+  if (group === undefined) return ''
+  const values = [group.log.committed, group.log.applied, ...(hasTerm ? [group.fence] : [])]
+  return [group.role === 'leader', ...values.map((each) => knownOr<{ value: bigint }, null>(each, null)?.value)].join()
+}
+
+export async function expectValuesOfApi(cluster: HashiCorpCluster, console: Watched): Promise<void> {
+  await console.untilSeen('the values of the API', async ({ moment }) => {
+    const own = await Promise.all(NAMES.map((name) => ownReport(cluster, name)))
+    return NAMES.every((name, at) =>
+      moment.observations.some(
+        (each) => each.name === name && observedReport(each, cluster.product !== 'vault') === own[at],
+      ),
+    )
+  })
+}
+
+/** The scan of this host finds the API port, and the greeting there names the engine. */
+export async function expectFound(cluster: HashiCorpCluster): Promise<void> {
+  const [engine, endpoint] = [present(engineOf(cluster.target()), 'it is in the table'), cluster.endpointOf('n1')]
+  expect((await detectEngine(endpoint, { tls: null, tunnel: null }, ENGINES)).engine?.id).toBe(engine.id)
+  const { traces } = present(await engine.loadDiscovery?.(), 'each engine leaves traces').DISCOVERY
+  const scan = parseScanOutput(execFileSync('sh', ['-c', hostScanScript([traces], 'mark')], { encoding: 'utf8' }))
+  const places = findCandidates(engine, traces, scan).flatMap((each) => each.places)
+  expect(places.map(({ host, port }) => `${host}:${port}`)).toContain(endpoint)
+}
+
+/** Returns the former leader, once another leads and exactly one incident reports the failure. */
+export async function failLeader(
+  cluster: HashiCorpCluster,
+  console: Watched,
+  fault: 'kill' | 'pause',
+): Promise<string> {
+  const [leader, sinceMs] = [await cluster.leader(), Date.now()]
+  await cluster.servers[fault](leader)
+  const successor = await cluster.leader(NAMES.filter((name) => name !== leader))
+  await console.untilSaid(new RegExp(`^Writes go on\\. ${successor} leads.* ${leader} .*losing one more stops writes`))
+  await console.untilFiring('node-failed')
+  const incidents = value(
+    await console.client.call('incidents.list', {
+      clusterId: console.clusterId,
+      fromMs: sinceMs,
+      toMs: null,
+      limit: 10,
+    }),
+  )
+  expect(incidents).toHaveLength(1)
+  return leader
+}

@@ -1,0 +1,40 @@
+import { describe, expect, test } from 'vitest'
+import { isInstalled, NAMES } from '../../integration/engines/support/hashicorp'
+import {
+  expectFound,
+  expectValuesOfApi,
+  failLeader,
+  operated,
+  setOperator,
+  watched,
+} from '../../integration/engines/support/hashicorp-stories'
+import { blockersOf } from '../../integration/engines/support/operations'
+import { restartAll, sameNames, setHostCommands } from '../../integration/engines/support/operations-restart'
+import { underWriter } from '../../integration/engines/support/operations-writer'
+
+describe.skipIf(!isInstalled('nomad'))('Nomad', () => {
+  test('shows the values of the API; the leader hangs, and the next one is killed', async () => {
+    const { cluster, console } = await watched('nomad')
+    await expectFound(cluster)
+    await expectValuesOfApi(cluster, console)
+    cluster.servers.resume(await failLeader(cluster, console, 'pause'))
+    await console.untilSaid(/3 of 3 voters agree/)
+    await console.untilWell()
+    await failLeader(cluster, console, 'kill')
+  })
+
+  test('a switchover needs a management token; it and a rolling restart lose no write', async () => {
+    const { cluster, quorate } = await operated('nomad')
+    await expect.poll(async () => blockersOf((await quorate.plan('switchover')).plan)).toEqual(['privileges: not-met'])
+    await setOperator(quorate, cluster.tokens.operator)
+    await setHostCommands(quorate, cluster.servers, sameNames(NAMES))
+    const report = await underWriter(cluster.store(), async () => {
+      const before = await cluster.leader()
+      const successor = NAMES.findLast((name) => name !== before) ?? ''
+      await quorate.perform('switchover', '--to', successor)
+      expect(await cluster.leader()).toBe(successor)
+      await restartAll(quorate, cluster.servers, NAMES)
+    })
+    expect(report).toMatchObject({ lost: 0 })
+  })
+})

@@ -1,0 +1,39 @@
+import { describe, expect, test } from 'vitest'
+import { isInstalled, NAMES } from '../../integration/engines/support/hashicorp'
+import {
+  expectFound,
+  expectValuesOfApi,
+  failLeader,
+  operated,
+  setOperator,
+  watched,
+} from '../../integration/engines/support/hashicorp-stories'
+import { blockersOf } from '../../integration/engines/support/operations'
+import { underWriter } from '../../integration/engines/support/operations-writer'
+
+describe.skipIf(!isInstalled('vault'))('Vault', () => {
+  test('the leader hangs; then one member is sealed and one killed, which stops writes', async () => {
+    const { cluster, console } = await watched('vault')
+    await expectFound(cluster)
+    await expectValuesOfApi(cluster, console)
+    const hung = await failLeader(cluster, console, 'pause')
+    await cluster.servers.kill(hung)
+    cluster.servers.restart(hung)
+    await console.untilFiring('vault.sealed')
+
+    const leader = await cluster.leader()
+    await cluster.servers.kill(NAMES.find((name) => name !== hung && name !== leader) ?? '')
+    await console.untilSeen('no quorum', ({ derivation }) => derivation.state === 'no-quorum')
+    await cluster.unseal(hung)
+    await console.untilSaid(/^Writes go on\./)
+  })
+
+  test('a switchover needs the privilege to step down, and loses no write', async () => {
+    const { cluster, quorate } = await operated('vault')
+    await expect.poll(async () => blockersOf((await quorate.plan('switchover')).plan)).toEqual(['privileges: not-met'])
+    await setOperator(quorate, cluster.tokens.operator)
+    const before = await cluster.leader()
+    expect(await underWriter(cluster.store(), () => quorate.perform('switchover'))).toMatchObject({ lost: 0 })
+    expect(await cluster.leader()).not.toBe(before)
+  })
+})
