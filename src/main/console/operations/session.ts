@@ -115,11 +115,24 @@ export class Session {
     }
   }
 
+  /**
+   * The plan may be another server's. Where ids come from a process's first sight, as Redis's run ids do, that server
+   * knows a restarted member under another id, so the member is found by its address.
+   */
+  #ownId(memberId: string): string {
+    if (this.fence === NO_FENCE) return memberId
+    const { expected } = this.cluster.view().moment
+    const planned = this.snapshot.moment.expected.find(({ id }) => id === memberId)?.endpoint
+    if (!planned || expected.some(({ id }) => id === memberId)) return memberId
+    return expected.find(({ endpoint }) => endpoint === planned)?.id ?? memberId
+  }
+
   #control(memberId: string): unknown {
     // The login for changes goes only to the members that the plan names.
     if (!this.snapshot.moment.expected.some(({ id }) => id === memberId))
       throw new Error(`${memberId} is not a member in this plan.`)
-    const control = this.#controls.get(memberId) ?? fenced(this.cluster.openControl(memberId, this.#logins), this.fence)
+    const control =
+      this.#controls.get(memberId) ?? fenced(this.cluster.openControl(this.#ownId(memberId), this.#logins), this.fence)
     this.#controls.set(memberId, control)
     return control
   }
