@@ -9,6 +9,7 @@ import { say, withProgress } from './say.mjs'
 const INSTALL_TIMEOUT_MS = 900_000
 
 export const CURRENT_VERSIONS = {
+  mongodb: '8.3.7',
   postgresql: '18.6',
   'redis-server': '8.8.0',
   'valkey-server': '9.1.0',
@@ -19,7 +20,7 @@ export const CURRENT_VERSIONS = {
 }
 
 /** Debian has no package of these, so test:full installs them too. */
-export const CI_ENGINES = ['vault']
+export const CI_ENGINES = ['mongodb', 'vault']
 
 /** Tests that run as root start some servers as other users, who cannot enter root's cache. */
 const prefixOf = (name) =>

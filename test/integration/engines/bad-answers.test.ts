@@ -16,6 +16,7 @@ const BEGINNINGS = {
   resp: `$${FLOOD_BYTES}\r\n`,
   postgres: 'R\x06\x40\x00\x00',
   mysql: '\xff\xff\xff\x00',
+  mongodb: '\0\0\x40\x06\0\0\0\0\x01\0\0\0\xdd\x07\0\0',
   line: 'INFO {"a":"',
 }
 

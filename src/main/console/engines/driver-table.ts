@@ -4,6 +4,7 @@ import type { Engine } from './engine'
 import { CONSUL } from './drivers/consul/description'
 import { ETCD } from './drivers/etcd/description'
 import { MARIADB } from './drivers/mariadb/description'
+import { MONGODB } from './drivers/mongodb/description'
 import { NATS } from './drivers/nats/description'
 import { NOMAD } from './drivers/nomad/description'
 import { PATRONI } from './drivers/patroni/description'
@@ -21,6 +22,7 @@ export const ENGINES: readonly [Engine, ...Engine[]] = [
   { ...PATRONI, driver: () => import('./drivers/patroni') },
   { ...ZOOKEEPER, driver: () => import('./drivers/zookeeper') },
   { ...MARIADB, driver: () => import('./drivers/mariadb') },
+  { ...MONGODB, driver: () => import('./drivers/mongodb') },
   { ...NATS, driver: () => import('./drivers/nats') },
   { ...CONSUL, driver: () => import('./drivers/consul') },
   { ...NOMAD, driver: () => import('./drivers/nomad') },

@@ -105,6 +105,12 @@ export type Greeting =
   | { readonly kind: 'expected' | 'expects-tls' | 'silent' }
   | { readonly kind: 'http' | 'other'; readonly what: string }
 
+export interface AddressParts {
+  readonly scheme: string
+  readonly hosts: readonly string[]
+  readonly parameters: readonly (readonly [name: string, value: string])[]
+}
+
 /** An engine's description, and how its port is recognised. */
 export interface EngineSpec extends EngineDescription {
   /**
@@ -116,6 +122,10 @@ export interface EngineSpec extends EngineDescription {
   readonly otherSchemes?: readonly string[]
   /** Engine-specific aliases for address parameters. Each maps to one of the `fields` or `options`. */
   readonly synonyms?: Readonly<Record<string, string>>
+  /** Replaces the parameters of an address, if `synonyms` cannot express what they or its scheme mean. */
+  translateParameters?(address: AddressParts): AddressParts['parameters']
+  /** True if the endpoint is only a DNS name under which the driver looks up the members. Nothing listens there. */
+  isSeedName?(endpoint: string, options: Target['options']): boolean
   /** Loads the code that parses pasted text and finds the engine on a host. */
   loadDiscovery?(): Promise<{ readonly DISCOVERY: EngineDiscovery }>
   /** Loads the engine's verbs. Default: only the generic restart. */

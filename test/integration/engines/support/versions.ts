@@ -1,6 +1,14 @@
 import { currentPrograms } from '../../../../scripts/setup/engines.mjs'
 
-type Package = 'postgresql' | 'redis-server' | 'valkey-server' | 'rabbitmq-server' | 'consul' | 'nomad' | 'vault'
+type Package =
+  | 'mongodb'
+  | 'postgresql'
+  | 'redis-server'
+  | 'valkey-server'
+  | 'rabbitmq-server'
+  | 'consul'
+  | 'nomad'
+  | 'vault'
 
 /** The folder of the programs of conda-forge's package; null if it is not installed. */
 export const programsOf = (name: Package): string | null => currentPrograms(name)

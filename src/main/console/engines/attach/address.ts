@@ -3,17 +3,14 @@ import { isIPv6 } from 'node:net'
 import type { TargetDraft } from '../../../../contract/attaching'
 import { addressOf, type EngineDescription, type TargetField } from '../../../../contract/engines'
 import { ADDRESS_SEPARATOR, fail, ok, splitAddresses, type Failure, type Result } from '../../../../core/base'
-import type { EngineSpec } from '../engine'
+import type { AddressParts, EngineSpec } from '../engine'
 
-export interface Address {
+export interface Address extends AddressParts {
   /** Null for `http://`, `https://` and schemes that no engine lists. */
   readonly engine: EngineSpec | null
-  readonly scheme: string
   /** The raw text before the @; null if there is none. */
   readonly credentials: string | null
-  readonly hosts: readonly string[]
   readonly path: string
-  readonly parameters: readonly (readonly [name: string, value: string])[]
   /** Set if the list is not one cluster's address. The other fields then describe the first one, with all hosts. */
   readonly conflict?: Failure<'usage'>
 }
@@ -160,10 +157,9 @@ export function draftFromParameters(
 }
 
 /** Returns the credentials, path and query of an address as named values. */
-export function addressParameters(
-  engine: EngineSpec | undefined,
-  { credentials, path, parameters }: Address,
-): Address['parameters'] {
+export function addressParameters(engine: EngineSpec | undefined, address: Address): Address['parameters'] {
+  const { credentials, path } = address
+  const parameters = engine?.translateParameters?.(address) ?? address.parameters
   const [user, password = ''] = splitAt(credentials ?? '', ':')
   const inPath = path.startsWith('/') ? undefined : engine?.options?.find(({ isPath }) => isPath)
   const before: Address['parameters'] = [

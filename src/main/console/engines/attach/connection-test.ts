@@ -54,6 +54,8 @@ async function testEndpoint(engine: Engine, endpoint: string, access: Connection
   // fault.
   const driver = await engine.driver()
   const deadlineMs = Date.now() + CONNECTION_TEST_TIMEOUT_MS
+  if (engine.isSeedName?.(endpoint, access.options) === true)
+    return { endpoint, ...(await driver.testConnection(endpoint, access, { kind: 'expected' }, deadlineMs)) }
   const { steps, connectionError, greeting } = await testTransport(engine, endpoint, access, CONNECTION_TEST_TIMEOUT_MS)
   // Check before the driver runs, which would send the password to an unknown server or wait for it until the timeout.
   const mismatch = (connectionError === null ? greeting.kind !== 'expected' : connectionError.step === 'tls')

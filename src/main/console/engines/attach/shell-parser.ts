@@ -141,6 +141,8 @@ export interface CliTool {
   readonly flags: Readonly<Record<string, string>>
   /** Flags with an optional value that is joined to the flag. */
   readonly joinedFlags?: Readonly<Record<string, string>>
+  /** Those of `flags` whose value the tool prompts for if another flag follows. */
+  readonly promptingFlags?: readonly string[]
   readonly switches?: Readonly<Record<string, string>>
   /** The settings of the positional arguments, in order. */
   readonly operands?: readonly string[]
@@ -204,6 +206,8 @@ function settingsFromArguments(tool: CliTool, words: SourceText[]): ParsedSettin
     else if (mayTakeValue !== undefined) settings.push([mayTakeValue, joined ?? syntheticText('')])
     else if (takesValue === undefined)
       settings.push([lookUpSetting(tool.switches, flag) ?? 'unused', joined ?? syntheticText('true')])
+    else if (joined === undefined && tool.promptingFlags?.includes(flag) && /^(--\w|-\w$)/.test(words[0]?.text ?? ''))
+      settings.push([takesValue, syntheticText('')])
     else settings.push(withRestOfList([takesValue, joined ?? words.shift() ?? syntheticText('')], words))
   }
   // A flag for addresses may be repeated.

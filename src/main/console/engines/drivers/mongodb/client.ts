@@ -1,0 +1,94 @@
+/** Sends commands as OP_MSG on one socket of a member's connection. */
+import type { Socket } from 'node:net'
+import { deserialize, serialize, type Document } from 'bson'
+import { DriverError, responseTooLargeError } from '../../connection/errors'
+import type { MemberConnection } from '../../connection/member-connection'
+
+const OP_MSG = 2013
+/** The offsets in a message: its length is at 0, and its only section is one document. */
+const AT = { requestId: 4, responseTo: 8, opCode: 12, document: 21 } as const
+
+export const CODES = { unauthorized: 13, commandNotFound: 59 } as const
+
+/** The server has rejected a command. */
+export class CommandError extends Error {
+  readonly serverCode: number
+
+  constructor({ code, errmsg = 'the command failed' }: Document) {
+    super(String(errmsg).replace(/\p{Cc}/gu, ' '))
+    this.serverCode = Number(code)
+  }
+}
+
+export const hasCode = (error: unknown, code: number): boolean =>
+  error instanceof CommandError && error.serverCode === code
+
+export function encodeMessage(document: Document, requestId: number, responseTo = 0): Buffer {
+  const message = Buffer.concat([Buffer.alloc(AT.document), serialize(document, { ignoreUndefined: true })])
+  message.writeInt32LE(message.length)
+  message.writeInt32LE(requestId, AT.requestId)
+  message.writeInt32LE(responseTo, AT.responseTo)
+  message.writeInt32LE(OP_MSG, AT.opCode)
+  return message
+}
+
+/** A checksum may follow the document. */
+export const decodeMessage = (message: Buffer): Document =>
+  deserialize(message.subarray(AT.document), { allowObjectSmallerThanBufferSize: true, bsonRegExp: true })
+
+export class Client {
+  readonly connection: MemberConnection
+  readonly #socket: Socket
+  readonly #waiting = new Map<number, { resolve(reply: Document): void; reject(error: Error): void }>()
+  #received: Buffer = Buffer.alloc(0)
+  #requestId = 0
+  #failure: Error | null = null
+
+  constructor(connection: MemberConnection) {
+    this.connection = connection
+    this.#socket = connection
+      .openSocket()
+      .on('data', (part: Buffer) => {
+        try {
+          this.#receive(part)
+        } catch (error) {
+          this.#fail(error as Error)
+        }
+      })
+      .on('error', (error) => this.#fail(error))
+      .on('close', () => this.#fail(new Error('the connection closed before the response was complete')))
+  }
+
+  /** Throws a `CommandError` if the server rejects the command. */
+  async command(command: Document, database = 'admin'): Promise<Document> {
+    if (this.#failure !== null) throw this.#failure
+    const id = (this.#requestId = (this.#requestId + 1) % 2 ** 31)
+    this.#socket.write(encodeMessage({ ...command, $db: database }, id))
+    const reply = await new Promise<Document>((resolve, reject) => this.#waiting.set(id, { resolve, reject }))
+    if (reply['ok'] !== 1) throw new CommandError(reply)
+    return reply
+  }
+
+  #receive(part: Buffer): void {
+    const { endpoint, responseBytesMax } = this.connection
+    this.#received = Buffer.concat([this.#received, part])
+    while (this.#received.length >= AT.document) {
+      const [length, id] = [this.#received.readInt32LE(), this.#received.readInt32LE(AT.responseTo)]
+      const request = this.#waiting.get(id)
+      if (request === undefined || length <= AT.document || this.#received.readInt32LE(AT.opCode) !== OP_MSG)
+        throw new Error('it is not a reply in the MongoDB wire protocol')
+      if (length > responseBytesMax) throw new DriverError(responseTooLargeError(endpoint, responseBytesMax))
+      if (this.#received.length < length) return
+      request.resolve(decodeMessage(this.#received.subarray(0, length)))
+      this.#waiting.delete(id)
+      this.#received = this.#received.subarray(length)
+    }
+  }
+
+  #fail(error: Error): void {
+    this.#failure ??= error
+    for (const request of this.#waiting.values()) request.reject(this.#failure)
+    this.#waiting.clear()
+    this.#socket.destroy()
+  }
+}

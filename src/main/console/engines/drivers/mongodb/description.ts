@@ -1,0 +1,43 @@
+import type { EngineSpec } from '../../engine'
+import { isSeedName, SRV_SCHEME, translateParameters } from './address'
+import { METRICS } from './metrics'
+import { RULES } from './rules'
+
+/** An OP_MSG with `{ isMaster: 1, $db: 'admin' }`, which every version answers without a login. */
+const IS_MASTER =
+  '\x37\0\0\0\x01\0\0\0\0\0\0\0\xdd\x07\0\0\0\0\0\0\0' +
+  '\x22\0\0\0\x10isMaster\0\x01\0\0\0\x02$db\0\x06\0\0\0admin\0\0'
+
+export const MONGODB: EngineSpec = {
+  id: 'mongodb',
+  name: 'MongoDB',
+  otherSchemes: [SRV_SCHEME],
+  defaultPort: 27017,
+  fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
+  tls: { parameter: 'tls', values: { false: null, insecure: 'none', 'verify-ca': 'ca', true: 'full' } },
+  synonyms: { ssl: 'tls' },
+  options: [
+    { name: 'database', label: { en: 'Database', 'zh-CN': '数据库' }, usual: 'admin', isPath: true },
+    { name: 'auth-source', label: { en: 'Authentication database', 'zh-CN': '认证数据库' }, usual: '' },
+    { name: 'auth-mechanism', label: { en: 'Authentication mechanism', 'zh-CN': '认证机制' }, usual: 'SCRAM-SHA-256' },
+    { name: 'replica-set', label: { en: 'Replica set name', 'zh-CN': '副本集名称' }, usual: '' },
+    { name: 'srv', label: { en: 'DNS name with SRV records', 'zh-CN': '带 SRV 记录的 DNS 名称' }, usual: '' },
+  ],
+  translateParameters,
+  isSeedName,
+  greeting: { send: IS_MASTER, pattern: /^.{12}\xdd\cG\0\0.*maxWireVersion\0/s },
+  rules: RULES,
+  metrics: METRICS,
+  sharedRules: [
+    'quorum-lost',
+    'no-leader',
+    'members-disagree',
+    'cannot-take-over',
+    'quorum-at-risk',
+    'low-availability',
+    'leader-changes',
+    'clock-offset',
+  ],
+  loadDiscovery: () => import('./discovery'),
+  loadOperations: () => import('./operations'),
+}

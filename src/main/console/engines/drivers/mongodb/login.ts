@@ -1,0 +1,78 @@
+/** Logs a client in, with SCRAM or with its TLS certificate. */
+import { Binary, type Document } from 'bson'
+import * as v from 'valibot'
+import type { Login } from '../../../../../contract/engines'
+import { authFailedError, connectionError, DriverError } from '../../connection/errors'
+import type { ConnectionConfig } from '../../engine'
+import { hasCode, type Client } from './client'
+import { runScram, type ScramMechanism } from './scram'
+import { lookUpAuthSource } from './srv'
+
+const X509 = 'MONGODB-X509'
+const MECHANISMS = ['SCRAM-SHA-256', 'SCRAM-SHA-1', X509] as const
+const AUTHENTICATION_FAILED = 18
+const MECHANISM_UNAVAILABLE = 334
+
+const saslSchema = v.object({ conversationId: v.number(), done: v.boolean(), payload: v.instance(Binary) })
+const mechanismsSchema = v.object({ saslSupportedMechs: v.optional(v.array(v.string()), []) })
+
+const loginError = (message: string, hint: string): DriverError =>
+  new DriverError(connectionError('auth-failed', 'auth-failed', 'auth', message, hint))
+
+/** In the order of precedence that MongoDB's own drivers use. */
+export const authSourceOf = async (options: ConnectionConfig['options'] = {}): Promise<string> =>
+  options['auth-source'] ??
+  (options['srv'] === undefined ? undefined : await lookUpAuthSource(options['srv'])) ??
+  options['database'] ??
+  'admin'
+
+async function negotiate(client: Client, { user }: Login, database: string): Promise<ScramMechanism> {
+  const reply = await client.command({ hello: 1, saslSupportedMechs: `${database}.${user}` })
+  const offered = v.parse(mechanismsSchema, reply).saslSupportedMechs
+  return offered.includes('SCRAM-SHA-1') && !offered.includes('SCRAM-SHA-256') ? 'SCRAM-SHA-1' : 'SCRAM-SHA-256'
+}
+
+async function logInWithScram(client: Client, mechanism: ScramMechanism, auth: Login, database: string): Promise<void> {
+  let last = null as v.InferOutput<typeof saslSchema> | null
+  const exchange = async (message: string): Promise<string> => {
+    const command: Document =
+      last === null
+        ? { saslStart: 1, mechanism, options: { skipEmptyExchange: true } }
+        : { saslContinue: 1, conversationId: last.conversationId }
+    last = v.parse(saslSchema, await client.command({ ...command, payload: Buffer.from(message) }, database))
+    return last.payload.toString('utf8')
+  }
+  await runScram(mechanism, auth, exchange)
+  if (last?.done === false) await exchange('')
+}
+
+/** Does nothing without credentials. Throws a `DriverError` if they are rejected. */
+export async function logIn(client: Client): Promise<void> {
+  const { endpoint, access } = client.connection
+  const { auth, options } = access
+  const given = options?.['auth-mechanism']?.toUpperCase().replace(/^DEFAULT$/, '') || undefined
+  if (given !== undefined && !v.is(v.picklist(MECHANISMS), given))
+    throw loginError(`The mechanism ${given} is not supported.`, `Use one of ${MECHANISMS.join(', ')}.`)
+  const database = given === X509 || auth === null ? '$external' : await authSourceOf(options)
+  try {
+    if (given === X509) await client.command({ authenticate: 1, mechanism: X509, user: auth?.user }, database)
+    else if (auth !== null)
+      await logInWithScram(client, given ?? (await negotiate(client, auth, database)), auth, database)
+  } catch (error) {
+    if (hasCode(error, MECHANISM_UNAVAILABLE))
+      throw loginError(
+        `${endpoint} does not offer this authentication mechanism to the user.`,
+        'Leave authMechanism out, or check authenticationMechanisms of the server.',
+      )
+    if (!hasCode(error, AUTHENTICATION_FAILED)) throw error
+    if (given === X509)
+      throw loginError(
+        `${endpoint} has no user for the client certificate.`,
+        "Specify a certificate, and create a user with the certificate's subject in $external.",
+      )
+    throw new DriverError({
+      ...authFailedError(endpoint, auth),
+      hint: `Check both. If the user is not defined in the database ${database}, name its database with ?authSource=NAME.`,
+    })
+  }
+}

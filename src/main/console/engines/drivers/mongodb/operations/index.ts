@@ -1,0 +1,8 @@
+import type { EngineOperations } from '../../../engine'
+import { MongoControl } from './control'
+import { SWITCHOVER } from './switchover'
+
+export const OPERATIONS: EngineOperations<MongoControl> = {
+  openControl: (endpoint, access) => new MongoControl(endpoint, access),
+  verbs: [SWITCHOVER],
+}

@@ -1,0 +1,95 @@
+/** What a primary knows of its secondaries: their lag, and whether enough of them can acknowledge a write. Pure. */
+import type { GroupObservation, Ineligibility, PeerObservation, Reading } from '../../../../../core/observation'
+import { memberIdFromName } from '../../polling/membership'
+import { buildLag, NOT_REPORTED } from '../../polling/observation-builders'
+import { STATE, type Config, type MemberConfig, type MemberStatus, type ServerStatus, type Status } from './responses'
+
+/** An idle primary writes every 10 s, so a healthy secondary seems that far behind for an instant. */
+const TOO_FAR_BEHIND_MS = 30_000
+
+export const delaySecondsOf = (member: MemberConfig): number => member.secondaryDelaySecs ?? member.slaveDelay ?? 0
+
+/** By the primary's clock. For a member that is down, it is measured from its last known position. */
+export function lagMsOf({ optimes, members }: Status, member: MemberStatus): number | undefined {
+  const [ahead, behind] =
+    member.lastAppliedWallTime === undefined
+      ? [members.find(({ self }) => self)?.optimeDate, member.optimeDate]
+      : [optimes.lastAppliedWallTime, member.lastAppliedWallTime]
+  return ahead === undefined || behind === undefined ? undefined : Math.max(0, ahead - behind)
+}
+
+export const oplogWindowMsOf = ({ oplog }: ServerStatus): number | undefined =>
+  oplog && 1_000 * (oplog.latestOptime.seconds - oplog.earliestOptime.seconds)
+
+/** Until the oplog is full, its window is only the age of the member. */
+export const fullOplogWindowMsOf = (server: ServerStatus | null): number | undefined =>
+  server !== null && (server.oplogTruncation?.truncateCount ?? 0) > 0 ? oplogWindowMsOf(server) : undefined
+
+export type Replication = Pick<GroupObservation, 'peers' | 'canLoseMax' | 'writesRefused'> & {
+  readonly ineligible: readonly Ineligibility[]
+  readonly readings: readonly Reading[]
+}
+
+/** Arbiters and delayed members vote, but acknowledge no write in time. */
+function majorityWrites(
+  status: Status,
+  config: Config,
+  server: ServerStatus | null,
+): Omit<Replication, 'peers' | 'ineligible'> {
+  const voters = config.members.filter(({ votes }) => votes > 0)
+  const running = voters.flatMap((member) => {
+    const seen = status.members.find(({ name, health }) => name === member.host && health === 1)
+    return seen === undefined ? [] : [{ member, state: seen.state }]
+  })
+  const acknowledging = running.filter(
+    ({ member, state }) => (state === STATE.primary || state === STATE.secondary) && delaySecondsOf(member) === 0,
+  )
+  const spareVotes = running.length - Math.floor(voters.length / 2) - 1
+  const spare = acknowledging.length - (status.writeMajorityCount ?? 0)
+  const isDefault = server?.defaultRWConcern?.defaultWriteConcern.w === 'majority'
+  if (spareVotes < 0) return { writesRefused: 'mongodb.cut-off', readings: [{ rule: 'mongodb.cut-off' }] }
+  if (spare >= spareVotes) return { readings: [] }
+  if (!isDefault)
+    return { readings: spare > 0 ? [] : [{ rule: spare < 0 ? 'mongodb.majority-writes' : 'mongodb.no-spare-copy' }] }
+  return spare < 0
+    ? { writesRefused: 'mongodb.writes-wait', readings: [{ rule: 'mongodb.writes-wait' }] }
+    : { canLoseMax: spare, readings: [] }
+}
+
+export function replicationOf(status: Status, config: Config, server: ServerStatus | null): Replication {
+  const windowMs = fullOplogWindowMsOf(server)
+  const secondaries = status.members.flatMap((member) => {
+    const settings = config.members.find(({ host }) => host === member.name)
+    if (member.self === true || settings === undefined || settings.arbiterOnly) return []
+    const lagMs = lagMsOf(status, member)
+    const isCurrent = member.health === 1 && lagMs !== undefined
+    const excessMs = isCurrent && member.state === STATE.secondary ? lagMs - 1_000 * delaySecondsOf(settings) : 0
+    return [
+      { ...member, id: memberIdFromName(member.name), lagMs, excessMs, seconds: isCurrent ? lagMs / 1_000 : null },
+    ]
+  })
+  const writes = majorityWrites(status, config, server)
+  return {
+    ...writes,
+    peers: secondaries.map(({ id, seconds, stateStr }): PeerObservation => ({
+      id,
+      stage: 'applied',
+      position: NOT_REPORTED,
+      lag: buildLag({ basis: 'leader-progress', seconds: seconds ?? NOT_REPORTED }),
+      flow: stateStr,
+    })),
+    ineligible: secondaries
+      .filter(({ excessMs }) => excessMs > TOO_FAR_BEHIND_MS)
+      .map(({ id }) => ({ memberId: id, reason: 'lag', setting: 'lastAppliedWallTime' })),
+    readings: [
+      ...writes.readings,
+      ...secondaries.flatMap(({ id, name, lagMs, excessMs }): Reading[] => [
+        ...(excessMs > 0 ? [{ rule: 'mongodb.lag', about: id, value: excessMs } as const] : []),
+        // It matters most for a member that is down, and readings about those are dropped.
+        ...(lagMs && windowMs
+          ? [{ rule: 'mongodb.oplog-headroom', about: null, subject: name, value: lagMs / windowMs } as const]
+          : []),
+      ]),
+    ],
+  }
+}

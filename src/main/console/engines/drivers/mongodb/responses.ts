@@ -1,0 +1,117 @@
+/** The fields of MongoDB's replies that Quorate reads. */
+import { ObjectId, Timestamp } from 'bson'
+import * as v from 'valibot'
+
+export const STATE = { primary: 1, secondary: 2, initialSync: 5, arbiter: 7 } as const
+
+const SET_SIZE_MAX = 50
+const name = v.pipe(v.string(), v.maxLength(300))
+const integer = v.pipe(v.number(), v.safeInteger())
+const listOf = <Schema extends v.GenericSchema>(schema: Schema) => v.pipe(v.array(schema), v.maxLength(SET_SIZE_MAX))
+/** A value that a version may lack, or report in another form. */
+const lenient = <Schema extends v.GenericSchema>(schema: Schema) => v.fallback(v.optional(schema), undefined)
+const count = lenient(v.pipe(v.number(), v.finite()))
+/** In Unix milliseconds. MongoDB reports an unknown time as 1970. */
+const time = lenient(
+  v.pipe(
+    v.date(),
+    v.transform((date) => date.getTime()),
+    v.minValue(1),
+  ),
+)
+/** Seconds, and a counter within the second. */
+const timestamp = v.pipe(
+  v.instance(Timestamp),
+  v.transform(({ t, i }) => ({ seconds: t, counter: i })),
+  v.check(({ seconds }) => seconds > 0),
+)
+const optime = lenient(v.object({ ts: timestamp, t: integer }))
+export type Optime = NonNullable<v.InferOutput<typeof optime>>
+
+export const helloSchema = v.object({
+  msg: v.optional(v.string()),
+  setName: v.optional(name),
+  /** Set while a server that was started for a replica set has no configuration that lists it. */
+  isreplicaset: v.optional(v.boolean()),
+  me: v.optional(name),
+  primary: v.optional(name),
+  isWritablePrimary: v.boolean(),
+  secondary: v.optional(v.boolean()),
+  arbiterOnly: v.optional(v.boolean()),
+  hosts: v.optional(listOf(name), []),
+  passives: v.optional(listOf(name), []),
+  arbiters: v.optional(listOf(name), []),
+  localTime: time,
+})
+export type Hello = v.InferOutput<typeof helloSchema>
+
+export const statusSchema = v.object({
+  date: time,
+  myState: integer,
+  term: integer,
+  heartbeatIntervalMillis: v.optional(integer, 2_000),
+  writeMajorityCount: count,
+  syncSourceHost: lenient(name),
+  optimes: v.object({
+    appliedOpTime: optime,
+    durableOpTime: optime,
+    lastCommittedOpTime: optime,
+    lastAppliedWallTime: time,
+    lastCommittedWallTime: time,
+  }),
+  members: listOf(
+    v.object({
+      name,
+      self: v.optional(v.boolean()),
+      health: v.number(),
+      state: integer,
+      stateStr: name,
+      optime,
+      optimeDate: time,
+      electionTime: lenient(timestamp),
+      lastAppliedWallTime: time,
+      lastHeartbeat: time,
+      configVersion: count,
+      configTerm: count,
+    }),
+  ),
+})
+export type Status = v.InferOutput<typeof statusSchema>
+export type MemberStatus = Status['members'][number]
+
+export const configSchema = v.object({
+  config: v.object({
+    settings: v.object({ replicaSetId: v.optional(v.instance(ObjectId)) }),
+    members: listOf(
+      v.object({
+        host: name,
+        arbiterOnly: v.boolean(),
+        hidden: v.boolean(),
+        priority: v.number(),
+        votes: v.number(),
+        secondaryDelaySecs: count,
+        /** Its name before 5.0. */
+        slaveDelay: count,
+        tags: v.optional(v.record(v.string(), v.unknown()), {}),
+      }),
+    ),
+  }),
+})
+export type Config = v.InferOutput<typeof configSchema>['config']
+export type MemberConfig = Config['members'][number]
+
+export const serverStatusSchema = v.object({
+  pid: count,
+  connections: lenient(v.object({ current: count, available: count })),
+  mem: lenient(v.object({ resident: count })),
+  opcounters: lenient(v.object({ insert: count, update: count, delete: count, query: count, getmore: count })),
+  globalLock: lenient(v.object({ currentQueue: v.object({ total: count }) })),
+  oplog: lenient(v.object({ earliestOptime: timestamp, latestOptime: timestamp })),
+  oplogTruncation: lenient(v.object({ truncateCount: count })),
+  repl: lenient(v.object({ rbid: count })),
+  defaultRWConcern: lenient(v.object({ defaultWriteConcern: v.object({ w: v.unknown() }) })),
+  metrics: lenient(v.object({ repl: v.object({ stateTransition: v.object({ lastStateTransition: v.string() }) }) })),
+})
+export type ServerStatus = v.InferOutput<typeof serverStatusSchema>
+
+export const buildInfoSchema = v.object({ version: name })

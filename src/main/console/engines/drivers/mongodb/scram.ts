@@ -1,0 +1,46 @@
+/** The client's side of SCRAM (RFC 5802 and 7677), with MongoDB's treatment of passwords. */
+import { createHash, createHmac, pbkdf2, randomBytes } from 'node:crypto'
+import { promisify } from 'node:util'
+import type { Login } from '../../../../../contract/engines'
+
+export const SCRAM_HASHES = { 'SCRAM-SHA-256': 'sha256', 'SCRAM-SHA-1': 'sha1' } as const
+export type ScramMechanism = keyof typeof SCRAM_HASHES
+
+/** Fewer would make the proof easy to crack, and more would let a server occupy the console. */
+const ITERATIONS = { min: 4_096, max: 1_000_000 } as const
+
+/** The mapping and normalisation of SASLprep. The server has already refused passwords with prohibited characters. */
+const saslPrep = (password: string): string =>
+  password
+    .replace(/[\p{Zs}\u200b]/gu, ' ')
+    .replace(/[\u00ad\u1806\u2060\ufeff]|\u034f|[\u180b-\u180d]|\u200c|\u200d|[\ufe00-\ufe0f]/g, '')
+    .normalize('NFKC')
+
+/** `exchange` sends a message and returns the server's next one. Throws unless the server knows the password too. */
+export async function runScram(
+  mechanism: ScramMechanism,
+  { user, password }: Login,
+  exchange: (message: string) => Promise<string>,
+  nonce = randomBytes(24).toString('base64'),
+): Promise<void> {
+  const hash = SCRAM_HASHES[mechanism]
+  const hmac = (key: Buffer, text: string): Buffer => createHmac(hash, key).update(text).digest()
+  const first = `n=${user.replaceAll('=', '=3D').replaceAll(',', '=2C')},r=${nonce}`
+  const challenge = await exchange(`n,,${first}`)
+  const [, fullNonce = '', salt = '', count] = /^r=([^,]+),s=([^,]+),i=(\d+)/.exec(challenge) ?? []
+  const iterations = Number(count)
+  if (!fullNonce.startsWith(nonce) || !(iterations >= ITERATIONS.min && iterations <= ITERATIONS.max))
+    throw new Error('its SCRAM challenge is invalid')
+  const secret =
+    hash === 'sha1' ? createHash('md5').update(`${user}:mongo:${password}`).digest('hex') : saslPrep(password)
+  const keyBytes = createHash(hash).digest().length
+  const salted = await promisify(pbkdf2)(secret, Buffer.from(salt, 'base64'), iterations, keyBytes, hash)
+  const final = `c=biws,r=${fullNonce}`
+  const transcript = `${first},${challenge},${final}`
+  const clientKey = hmac(salted, 'Client Key')
+  const signature = hmac(createHash(hash).update(clientKey).digest(), transcript)
+  const proof = Buffer.from(clientKey.map((byte, at) => byte ^ signature.readUInt8(at)))
+  const [verifier] = (await exchange(`${final},p=${proof.toString('base64')}`)).split(',')
+  if (verifier !== `v=${hmac(hmac(salted, 'Server Key'), transcript).toString('base64')}`)
+    throw new Error('it did not prove that it knows the password')
+}

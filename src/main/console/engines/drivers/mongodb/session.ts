@@ -1,0 +1,184 @@
+/** Polls one member of a replica set. */
+import * as v from 'valibot'
+import {
+  authFailedError,
+  connectionError,
+  DriverError,
+  missingPrivilegeError,
+  versionTooOldError,
+} from '../../connection/errors'
+import type { MemberConnection } from '../../connection/member-connection'
+import type { ConnectionConfig, MemberResponse } from '../../engine'
+import { createRefreshSchedule } from '../../polling/background-fetch'
+import type { KnownMember } from '../../polling/membership'
+import { timed } from '../../polling/observation-builders'
+import { createRates } from '../../polling/rates'
+import type { Session } from '../../polling/session'
+import { Client, CODES, CommandError, hasCode } from './client'
+import { MONGODB } from './description'
+import { logIn } from './login'
+import { buildMemberResponse, responseFromHello, type Details, type Identity } from './observation'
+import {
+  buildInfoSchema,
+  configSchema,
+  helloSchema,
+  serverStatusSchema,
+  statusSchema,
+  type Config,
+  type Hello,
+} from './responses'
+import { RollbackDetector } from './rollbacks'
+
+/** Without its largest sections. The oplog section waits for a lock, which must not make the member appear hung. */
+const SERVER_STATUS = {
+  serverStatus: 1,
+  oplog: 1,
+  wiredTiger: 0,
+  tcmalloc: 0,
+  locks: 0,
+  metrics: { commands: false, operatorCounters: false, aggStageCounters: false, query: false },
+  maxTimeMS: 500,
+}
+
+/** By the settings of a member's client, which outlive its sessions: a rollback may follow a broken connection. */
+const ROLLBACKS = new WeakMap<ConnectionConfig, RollbackDetector>()
+
+const notAMember = (message: string, hint: string): DriverError =>
+  new DriverError(connectionError('wrong-engine', 'unknown', 'status', message, hint))
+
+function membershipOf({ endpoint, access }: MemberConnection, hello: Hello): Pick<Identity, 'setName' | 'me'> {
+  const { setName, me } = hello
+  if (hello.msg === 'isdbgrid')
+    throw notAMember(
+      `${endpoint} is a mongos router, not a member of a replica set.`,
+      'Attach each shard and the config servers separately. db.adminCommand("getShardMap") lists their addresses.',
+    )
+  if (setName === undefined || me === undefined)
+    throw hello.isreplicaset === true || setName !== undefined
+      ? notAMember(
+          `${endpoint} has no replica set configuration that lists it.`,
+          'It may still be starting. Otherwise run rs.initiate() on it, or rs.add() on the primary.',
+        )
+      : notAMember(
+          `${endpoint} is a standalone MongoDB server, not a member of a replica set.`,
+          'Specify a member of a replica set, or restart this server with --replSet NAME and run rs.initiate().',
+        )
+  const expected = access.options?.['replica-set'] ?? setName
+  if (expected !== setName)
+    throw notAMember(
+      `${endpoint} belongs to the replica set ${JSON.stringify(setName)}, not to ${JSON.stringify(expected)}.`,
+      'Check the host and replicaSet in the address.',
+    )
+  return { setName, me }
+}
+
+export class MemberSession implements Session {
+  readonly #client: Client
+  readonly #rollbacks: RollbackDetector
+  readonly #isConfigDue = createRefreshSchedule('rarely')
+  readonly #isServerStatusDue = createRefreshSchedule()
+  readonly #ratesOf = createRates<'reads' | 'writes'>()
+  #isLoggedIn = false
+  /** Undefined until it was requested, and null if the member declined. */
+  #version: string | null | undefined
+  #config: Config | null = null
+  #sample: Pick<Details, 'server' | 'isServerStatusDenied' | 'rates'> = {
+    server: null,
+    isServerStatusDenied: false,
+    rates: {},
+  }
+
+  constructor(connection: MemberConnection) {
+    this.#client = new Client(connection)
+    this.#rollbacks = ROLLBACKS.get(connection.access) ?? new RollbackDetector()
+    ROLLBACKS.set(connection.access, this.#rollbacks)
+  }
+
+  async read(known: readonly KnownMember[]): Promise<MemberResponse> {
+    const { connection } = this.#client
+    // The first request also waits for the connection, so it does not measure the RTT.
+    if (this.#version === undefined) await this.#hello()
+    const hello = await timed(() => this.#hello())
+    const membership = membershipOf(connection, hello.value)
+    const hasLogin = await this.#logIn(hello.value)
+    if (this.#version === undefined) this.#version = await this.#readVersion()
+    const identity = {
+      ...membership,
+      hello,
+      version: this.#version,
+      certificateEndsAtMs: connection.certificateExpiresAtMs,
+    }
+    return hasLogin ? buildMemberResponse(identity, await this.#readDetails()) : responseFromHello(identity, known)
+  }
+
+  async #hello(): Promise<Hello> {
+    try {
+      return v.parse(helloSchema, await this.#client.command({ hello: 1 }))
+    } catch (error) {
+      if (!hasCode(error, CODES.commandNotFound)) throw error
+      const version = (await this.#readVersion()) ?? 'before 4.4'
+      throw new DriverError(versionTooOldError(this.#client.connection.endpoint, MONGODB, version, '4.4.2'))
+    }
+  }
+
+  /** Returns false for a member that holds no users. */
+  async #logIn({ arbiterOnly, isWritablePrimary, secondary, primary, me }: Hello): Promise<boolean> {
+    if (arbiterOnly === true) return false
+    try {
+      if (!this.#isLoggedIn) await logIn(this.#client)
+      this.#isLoggedIn = true
+      return true
+    } catch (error) {
+      const maySync = !isWritablePrimary && secondary !== true && primary !== me
+      if (maySync && error instanceof DriverError && error.connectionError.needsPassword) return false
+      throw error
+    }
+  }
+
+  async #readVersion(): Promise<string | null> {
+    try {
+      return v.parse(buildInfoSchema, await this.#client.command({ buildInfo: 1 })).version
+    } catch (error) {
+      if (error instanceof CommandError) return null
+      throw error
+    }
+  }
+
+  async #readDetails(): Promise<Details> {
+    const status = v.parse(statusSchema, await this.#privileged('replSetGetStatus'))
+    const { configVersion, configTerm } = status.members.find(({ self }) => self) ?? {}
+    if (this.#isConfigDue(configVersion, configTerm) || this.#config === null)
+      this.#config = v.parse(configSchema, await this.#privileged('replSetGetConfig')).config
+    if (this.#isServerStatusDue(status.myState, status.term)) await this.#refreshSample(status.myState)
+    return { ...this.#sample, status, config: this.#config, hasRolledBack: this.#rollbacks.isRecent(performance.now()) }
+  }
+
+  /** Runs a command that needs the action of the same name. */
+  async #privileged(action: string): Promise<unknown> {
+    const { endpoint, access } = this.#client.connection
+    try {
+      return await this.#client.command({ [action]: 1 })
+    } catch (error) {
+      if (!hasCode(error, CODES.unauthorized)) throw error
+      const grant = `db.grantPrivilegesToRole(ROLE, [{ resource: { cluster: true }, actions: ["${action}"] }])`
+      throw new DriverError(
+        /requires authentication/.test((error as Error).message)
+          ? authFailedError(endpoint, access.auth)
+          : missingPrivilegeError(endpoint, `the action ${action}`, grant),
+      )
+    }
+  }
+
+  async #refreshSample(state: number): Promise<void> {
+    try {
+      const server = v.parse(serverStatusSchema, await this.#client.command(SERVER_STATUS))
+      const { insert = NaN, update = NaN, delete: deleted = NaN, query = NaN } = server.opcounters ?? {}
+      const rates = this.#ratesOf({ writes: insert + update + deleted, reads: query })
+      this.#sample = { server, isServerStatusDenied: false, rates }
+      this.#rollbacks.record(server, state, performance.now())
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error
+      this.#sample = { server: null, isServerStatusDenied: hasCode(error, CODES.unauthorized), rates: {} }
+    }
+  }
+}
