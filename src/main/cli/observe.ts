@@ -137,7 +137,7 @@ async function diagnoseConnection(engine: Engine, target: Target, tunnels: Tunne
   const failure = connectionTest.ok ? connectionTest.value.failure : connectionTest.error
   if (failure?.code === 'unreachable' && target.endpoints.length === 1)
     return { ...failure, hint: `${failure.hint ?? ''} ${OTHER_MEMBER_HINT}` }
-  return failure?.code === 'auth-failed' && target.auth === null
+  return failure?.code === 'auth-failed' && target.auth === null && engine.tokenVariable === undefined
     ? { ...failure, hint: `${failure.hint ?? ''} ${CREDENTIALS_HINT}` }
     : failure
 }
