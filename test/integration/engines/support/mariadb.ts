@@ -157,6 +157,7 @@ export class MariadbServers {
       'mariadb-install-db',
       '--no-defaults',
       `--datadir=${this.servers.folder('m1')}`,
+      this.#tmpdir(1),
       '--auth-root-authentication-method=normal',
       '--skip-test-db',
       '--skip-name-resolve',
@@ -173,6 +174,11 @@ export class MariadbServers {
     this.#start(n, options)
   }
 
+  /** A starting server deletes all temporary tables in its `tmpdir`, which crashes another that is using one. */
+  #tmpdir(n: number): string {
+    return `--tmpdir=${this.servers.folder(`tmp${n}`)}`
+  }
+
   #start(n: number, options: readonly string[]): void {
     const { directory } = this.servers
     this.servers.start(
@@ -182,6 +188,7 @@ export class MariadbServers {
         '--no-defaults',
         `--datadir=${directory}/m${n}`,
         `--socket=${directory}/m${n}.sock`,
+        this.#tmpdir(n),
         '--bind-address=127.0.0.1',
         `--port=${this.port(n)}`,
         ...SMALL,
