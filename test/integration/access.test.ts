@@ -107,12 +107,12 @@ describe.skipIf(!installed('redis-server', 'redis-server'))('the whole contract'
 
   beforeAll(async () => {
     running = await startConsole(servers.folder('console'), {}, (end) => ends.push(end))
-    const [orders, vault] = [await attach('orders'), await attach('vault')]
-    value(await running.client.call('dependencies.set', { clusterId: orders.clusterId, on: vault.clusterId }))
-    ;[own, hidden] = await Promise.all([disturb('orders', orders.clusterId), disturb('vault', vault.clusterId)])
+    const [orders, payroll] = [await attach('orders'), await attach('payroll')]
+    value(await running.client.call('dependencies.set', { clusterId: orders.clusterId, on: payroll.clusterId }))
+    ;[own, hidden] = await Promise.all([disturb('orders', orders.clusterId), disturb('payroll', payroll.clusterId)])
     const webhook = { kind: 'webhook', url: 'http://127.0.0.1:1/sesame-webhook' } as const
     value(await running.client.call('receivers.add', { clusterId: null, target: webhook }))
-    hiddenWords = ['vault', vault.endpoint, ...Object.values(hidden)]
+    hiddenWords = ['payroll', payroll.endpoint, ...Object.values(hidden)]
   }, 2 * PATIENCE_MS)
   afterAll(async () => {
     for (const end of ends) await end()
