@@ -226,6 +226,15 @@ describe('a command', () => {
     expect((await asking.handlers['receivers.add'](wanted, FROM_WINDOW)).ok).toBe(true)
   })
 
+  test('that fails is reported without its arguments', async () => {
+    const onFailure = vi.fn()
+    const { receivers, observe } = receiversOf({ mayRun: async () => true, onFailure })
+    const target = { kind: 'command' as const, command: ['false', '--key', 'secret'] }
+    await receivers.handlers['receivers.add']({ clusterId: null, target }, FROM_WINDOW)
+    observe([alert('n1')])
+    await vi.waitFor(() => expect(onFailure.mock.calls[0]?.[0].name).toBe('false'), PATIENT)
+  })
+
   test('reads the message as data, and no shell reads its arguments', async () => {
     const hostile = '$(exit 1); `reboot` "'
     expect(await run(hostile, 'grep', '-qxF', hostile)).toBe('done')

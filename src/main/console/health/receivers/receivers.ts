@@ -59,6 +59,12 @@ export interface ReceiversConfig {
 const noSuchReceiver = fail('not-found', 'There is no such receiver.', 'It may have been removed.')
 const toReceiver = ({ settings, outbox }: ActiveReceiver): Receiver => ({ ...show(settings), ...outbox.state() })
 
+/** Viewers see notices. An unnamed command is called by its command line, whose arguments may be secret. */
+const forNotice = ({ id, name, target }: Settings): Pick<Receiver, 'id' | 'name'> => ({
+  id,
+  name: target.kind === 'command' && name === commandLine(target.command) ? (target.command[0] ?? '') : name,
+})
+
 export class Receivers {
   private readonly ports: ReceiversPorts
   private readonly dispatcher: Dispatcher
@@ -234,7 +240,7 @@ export class Receivers {
     const onProgress = (isIdle: boolean): void => {
       const { failure } = receiver.outbox.state()
       const reason = failure?.reason ?? null
-      if (reason !== reportedReason) this.ports.onFailure(receiver.settings, (reportedReason = reason))
+      if (reason !== reportedReason) this.ports.onFailure(forNotice(receiver.settings), (reportedReason = reason))
       // People must not get a message again after a crash. Alerts come in storms, and their receivers deduplicate.
       if (isIdle || KIND_TRAITS[settings.target.kind].gets === 'incidents') this.save(this.all)
     }
