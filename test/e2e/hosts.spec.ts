@@ -7,12 +7,14 @@ import path from 'node:path'
 import type { Page } from '@playwright/test'
 import { expect, test } from './support'
 import { createWithOlderRelease, startSshHost, type SshHost } from './support/ssh-host'
-import { applyPlan, goToLab, inBothThemes, QUORATE, sentence } from './support/story'
+import { applyPlan, goToLab, inBothThemes, sentence } from './support/story'
 
 const PASSWORD = 'correct horse'
 const OTHER_KEY = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${'A'.repeat(43)}`
 /** Below the ports that Quorate and the system choose, and another one for each run. */
 const PORT = 10_400 + 3 * (process.pid % 500)
+const ON_ONE_HOST =
+  /^Writes go on\. n\d leads .*3 of 3 voters agree\. Can lose 1 member, but losing host db1 stops writes\./
 let host: SshHost
 test.beforeEach(async () => {
   host = await startSshHost(PASSWORD)
@@ -67,7 +69,7 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   })
   await page.getByLabel('Port on each host').fill(String(PORT))
   await page.getByRole('button', { name: 'Start a 3-node cluster on these hosts' }).click()
-  await expect(sentence(page)).toHaveText(QUORATE, { timeout: 60_000 })
+  await expect(sentence(page)).toHaveText(ON_ONE_HOST, { timeout: 60_000 })
   await goToLab(page, 'Options')
   await expect(page.getByRole('row', { name: /^n3/ })).toContainText(`db1:${PORT + 2}`)
   await page.getByRole('button', { name: 'Add a node…' }).click()
@@ -146,7 +148,7 @@ test("a host behind a command is asked about once, and reached by the system's s
   await expect(dialog.getByText('The host rejected this password.')).toBeVisible()
   await password.fill(PASSWORD)
   await password.press('Enter')
-  await expect(sentence(page)).toHaveText(QUORATE, { timeout: 60_000 })
+  await expect(sentence(page)).toHaveText(ON_ONE_HOST, { timeout: 60_000 })
   await goToLab(page, 'Options')
   await expect(page.getByText('n1, n2, n3: started by an older version of Quorate.')).toBeVisible()
   await inBothThemes(page, `hosts-upgrade-${transport}`)

@@ -48,8 +48,8 @@ it('holds only what runs, and what a desktop needs', () => {
     'better_sqlite3.node',
     'docs',
     'grafana-dashboard.json',
-    'quorate.schema.json',
     'licences.md',
+    'quorate.schema.json',
   ])
   expect(existsSync(path.join(resources, 'docs/guide/README.md'))).toBe(true)
   // From the .deb: a small system may be set to install no manuals.
