@@ -63,7 +63,9 @@ async function restoredOutcome(restored: Restored): Promise<Outcome> {
   const lines = [
     `${directory} is restored from the backup of ${new Date(createdAtMs).toISOString()}.`,
     ...(previous === null ? [] : [`The files that it replaced are in ${previous}.`]),
-    ...(files.includes('tokens.json') ? ['Tokens that were revoked since then work again: revoke them anew.'] : []),
+    ...(files.includes('tokens.json')
+      ? ['Tokens that were revoked since then are valid again: repeat their revocation.']
+      : []),
     ...withoutMembers.map(
       ({ name, clusterId }) =>
         `${name} lacks its members' data: copy their directories to ${path.join(directory, 'sandboxes', clusterId)}, or remove the cluster.`,
