@@ -10,6 +10,9 @@ const INSTALL_TIMEOUT_MS = 900_000
 
 export const CURRENT_VERSIONS = {
   mongodb: '8.3.7',
+  'mysql-server': '9.6.0',
+  'kubernetes-server': '1.34.3',
+  'kubernetes-client': '1.34.3',
   postgresql: '18.6',
   'redis-server': '8.8.0',
   'valkey-server': '9.1.0',

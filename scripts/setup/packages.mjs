@@ -53,6 +53,8 @@ const TESTS = [
   command('prometheus', 'prometheus'),
   command('sshd', 'openssh-server'),
   command('nginx', 'nginx-light'),
+  command('haproxy', 'haproxy'),
+  command('dig', 'bind9-dnsutils'),
   command('prometheus-alertmanager', 'prometheus-alertmanager'),
 ]
 export const NEEDS = {
