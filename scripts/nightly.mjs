@@ -9,6 +9,7 @@ import { runInForeground } from './setup/launch.mjs'
 import { ensureNode } from './setup/node.mjs'
 import { inRoot } from './setup/places.mjs'
 import { say } from './setup/say.mjs'
+import { ensureContainerRuntimes } from './setup/unpacked.mjs'
 
 const vitest = (...files) => [inRoot('node_modules', 'vitest', 'vitest.mjs'), 'run', ...files]
 
@@ -62,7 +63,11 @@ const PARTS = {
   properties: { argv: vitest('src/', 'test/integration/wal'), env: { PROPERTY_SEED: String(Date.now() % 2 ** 31) } },
   disturbances: { argv: vitest('--project=nightly', 'disturbances'), env: {} },
   engines: { argv: vitest('--project=nightly', 'test/nightly/engines'), env: {} },
-  platforms: { argv: vitest('--project=nightly', 'test/nightly/platforms'), env: {}, before: ensureCurrentEngines },
+  platforms: {
+    argv: vitest('--project=nightly', 'test/nightly/platforms'),
+    env: {},
+    before: () => ensureCurrentEngines().then(ensureContainerRuntimes),
+  },
   service: { argv: vitest('--project=nightly', 'test/nightly/service'), env: {} },
   shards: { argv: vitest('--project=nightly', 'test/nightly/shards'), env: {} },
   crashes: { argv: vitest('test/integration/crash.test.ts'), env: { CRASHES: '500' } },
