@@ -8,8 +8,6 @@ import { parseFromAgent } from '../../contract/agent'
 import type { ClusterInfo } from '../../contract/clusters'
 import { affectedClusterIds } from '../../contract/incidents'
 import { consoleContract, type ConsoleContract } from '../../contract/console'
-import type { LoadState } from '../../contract/load'
-import type { ManagedClusterState } from '../../contract/managed'
 import { SETTINGS_DEFAULTS, settingsSchema, type SystemStatus } from '../../contract/system'
 import { thresholdsFor, type Thresholds } from '../../core/observe'
 import type { Channel } from '../../wire/channel'
@@ -23,8 +21,6 @@ import { runInBackground } from './background'
 import { Canaries, canariesSchema } from './canary'
 import { clusterHandlers } from './clusters/handlers'
 import { configHandlers, createReloader, declareClusters, refusingDeclared } from './config'
-import { conflictHandlers } from './conflicts'
-import { transactionHandlers } from './transactions'
 import { openCommandSocket, type CommandSocket } from './command-socket'
 import {
   READ_ONLY_HOLDER,
@@ -45,14 +41,11 @@ import { groupHandlers } from './clusters/group-handlers'
 import { hostHandlers } from './hosts/handlers'
 import { restoreDeferredNotices } from './system/deferred-notices'
 import { reportingInvalidData } from './system/stored-data-notices'
-import { registerManagedClusters } from './managed/registry-sync'
 import { createLive, createSleepDetector, type Live, type ClusterUpdate, type SleepDetector } from './live'
 import { MetricsEndpoint } from './metrics'
 import { Approvals, approvalsSchema, Operations } from './operations'
 import { OperationSettingsStore, operationSettingsSchema } from './operation-settings'
 import { type ConsoleOptions, isReadOnly, runsForCommand } from './options'
-import type { ConsistencyTests } from './consistency-test'
-import { openConsistencyTests } from './consistency-test/handlers'
 import { Prometheus, sourcesSchema } from './prometheus'
 import { watchNetworkChanges, Hosts, localHost, portOwner, type Roaming } from './hosts'
 import { openConnectionPool, removeStaleTunnels, Tunnels } from '../ssh'
@@ -61,16 +54,7 @@ import { createPromptBroker, type PromptBroker } from './hosts/prompts'
 import { createRegistry, declaredSchema, detachedSchema, registrySchema, type Registry } from './registry'
 import { ownsSites, siteDialer, Sites, storedSitesSchema, withSites, WITHOUT_SITES } from './sites'
 import { summaryHandlers } from './clusters/summaries'
-import { ManagedClusters } from './managed'
-import {
-  createManagedCluster,
-  loadHandlers,
-  managedClusterHandlers,
-  startAndReport,
-  type ManagedHandlersOptions,
-} from './managed/handlers'
-import { shardHandlers } from './managed/shards/handlers'
-import { operableManagedCluster } from './managed/verbs'
+import { ManagedService } from './managed-service'
 import {
   createNotices,
   createSettings,
@@ -85,19 +69,10 @@ import { Tokens, tokensSchema } from './tokens'
 import { createTopic } from '../../wire/topic'
 import { UsedHosts } from './hosts/used-hosts'
 import { createConnectionTraces } from './hosts/connection-traces'
-import {
-  BadgePublisher,
-  badgeOf,
-  consoleEvent,
-  nodeExitEvent,
-  GAP_EVENT_MIN_MS,
-  operationEvents,
-  Recorder,
-} from './clusters'
+import { BadgePublisher, badgeOf, consoleEvent, GAP_EVENT_MIN_MS, Recorder } from './clusters'
 
 export type { Badge, ConsoleOptions, Notification } from './options'
 
-const FIRST_CLUSTER = { name: 'Local cluster', nodes: 3 }
 const STOP_TIMEOUT_MS = 4_500
 
 /** Creates the service. It is usable immediately; nodes start and endpoints are polled in the background. */
@@ -138,8 +113,6 @@ export class ConsoleService {
   private readonly directory: DataDirectory
   private readonly document: OpenDocument
   private readonly lists = createTopic<readonly ClusterInfo[]>()
-  private readonly states = createTopic<ManagedClusterState>()
-  private readonly loads = createTopic<LoadState>()
   private readonly statuses = createTopic<SystemStatus>()
   private readonly startedAtMs: number
   readonly notices: Notices
@@ -153,8 +126,7 @@ export class ConsoleService {
   private readonly hosts: Hosts
   private readonly prompts: PromptBroker
   private readonly connectionTraces = createConnectionTraces()
-  private readonly managed: ManagedClusters
-  private readonly consistencyTests: ConsistencyTests
+  private readonly managed: ManagedService
   private readonly theory: TheoryRuns
   private readonly engines: Engines
   private readonly canaries: Canaries
@@ -174,8 +146,6 @@ export class ConsoleService {
   private readonly handlersWithSites: Handlers<ConsoleContract>
   private readonly sleep: SleepDetector
   private readonly roaming: Roaming
-  /** The last published state of each managed cluster. */
-  private readonly lastManagedStates = new Map<string, ManagedClusterState>()
   /** Channels of the connected windows and commands. */
   readonly channels = new Set<Channel>()
   private readonly tunnels = (via: string, sshConfig: string | null): Tunnels =>
@@ -253,12 +223,12 @@ export class ConsoleService {
       settings: () => this.settings.get(),
       thresholds: (clusterId) => this.thresholds(clusterId),
       members: (clusterId) =>
-        this.managed
+        this.managed.clusters
           .cluster(clusterId)
           ?.file.nodes.flatMap((node) => (node.host ? [{ ...node, host: this.hosts.remote(node.host) }] : [])) ?? [],
       openStoredList: (name, schema) => this.document(`${name}.json`, schema, []),
       sharing: this.ha,
-      lab: (clusterId) => this.managed.cluster(clusterId)?.state() ?? null,
+      lab: (clusterId) => this.managed.clusters.cluster(clusterId)?.state() ?? null,
       onPlanned: (clusterId) => this.live.markPlannedChange(clusterId),
       hosts: (clusterId) => this.usedHosts.statusesFor(clusterId),
       cluster: (clusterId) => this.registry.get(clusterId),
@@ -298,8 +268,18 @@ export class ConsoleService {
       log,
       onStep: this.connectionTraces.recordStep,
     })
-    this.managed = this.openManagedClusters()
-    this.consistencyTests = openConsistencyTests(this.managedOptions(), this.live, this.recorder.health)
+    this.managed = new ManagedService({
+      options,
+      directory,
+      hosts: this.hosts,
+      registry: this.registry,
+      notices: this.notices,
+      live: this.live,
+      recorder: this.recorder,
+      placements: this.placements,
+      onConnectRequested: () => this.prompts.clearRefusals(),
+      onDeleted: (clusterId) => this.forget(clusterId),
+    })
     this.theory = openTheory(options, directory.file('theory-scratch'), createConsole)
     this.engines = this.openEngines()
     const { attached } = this.engines
@@ -379,11 +359,7 @@ export class ConsoleService {
 
   async start(): Promise<void> {
     if (this.options.mode === 'history') return this.usedHosts.close()
-    const found = await this.managed.load()
-    registerManagedClusters(found, {
-      ...this.managedOptions(),
-      onUnreadable: (clusterId) => this.live.expected(clusterId, []),
-    })
+    const files = await this.managed.load()
     if (this.options.config) await this.applyConfig(this.options.config)
     this.activeRecorder?.retainOnly(this.registry.list().map(({ id }) => id))
     this.activeRecorder?.event(
@@ -402,14 +378,8 @@ export class ConsoleService {
     if (!runsForCommand(this.options.mode)) this.sites.start()
     if (!runsForCommand(this.options.mode))
       void runInBackground(this.options.log, 'the interrupted operations', () => this.warnOfInterruptedOperations())
-    // Clusters on remote hosts are always resumed, because they never stopped running.
-    const resumesLocal = this.settings.get().resumeSandboxes && !runsForCommand(this.options.mode)
     void runInBackground(this.options.log, 'the clusters that ran', () =>
-      this.resumeManagedClusters(
-        found.files
-          .filter((file) => file.running && (resumesLocal || file.nodes.some(({ host }) => host !== undefined)))
-          .map((file) => file.clusterId),
-      ),
+      this.managed.resume(files, { isFirstStart: this.isFirstStart, ...this.settings.get() }),
     )
     void runInBackground(this.options.log, 'the secret store', () => this.checkSecretStore())
     this.options.onTheme?.(this.settings.get().theme)
@@ -449,10 +419,6 @@ export class ConsoleService {
   /** The recorder, for events that this console only observes. Null in the console of a read-only command. */
   private get activeRecorder(): Recorder | null {
     return isReadOnly(this.options.mode) ? null : this.recorder
-  }
-
-  private expectMembers(clusterId: string): void {
-    this.placements.expect(clusterId, this.managed.expected(clusterId))
   }
 
   /** Returns the caller that holds a token, or null if the token is unknown, revoked or expired. */
@@ -512,10 +478,7 @@ export class ConsoleService {
       consoleEvent('console-stopped', 'event.console-stopped', { atMs: options.nowMs(), clusterId: null }),
     )
     const timer = new Promise<void>((resolve) => void setTimeout(resolve, STOP_TIMEOUT_MS).unref())
-    await Promise.race([
-      Promise.all([this.theory.close(), this.consistencyTests.close().then(() => this.managed.close())]),
-      timer,
-    ])
+    await Promise.race([Promise.all([this.theory.close(), this.managed.close()]), timer])
     this.hosts.close()
     for (const channel of this.channels) channel.close()
     await this.commandSocket?.close()
@@ -531,7 +494,7 @@ export class ConsoleService {
     if (this.stopping) return
     this.pollTimer = setTimeout(() => this.pollMembers(), this.settings.get().pollIntervalMs)
     this.engines.pollAll(this.settings.get().pollIntervalMs)
-    this.managed.poll()
+    this.managed.clusters.poll()
   }
 
   /** Opens the socket for the CLI. A failure does not affect the window. */
@@ -552,23 +515,6 @@ export class ConsoleService {
       clusterId,
       thresholdsFor(Math.max(intervalMsMin, this.settings.get().pollIntervalMs)),
     )
-  }
-
-  private openManagedClusters(): ManagedClusters {
-    const { log, nowMs } = this.options
-    return new ManagedClusters({
-      directory: this.directory.file('sandboxes'),
-      isReadOnly: this.directory.isReadOnly,
-      hostOf: ({ host }) => this.hosts.of(host),
-      log,
-      nowMs,
-      zoneOf: (clusterId, { nodeId, host }) => this.placements.zoneOf(clusterId, nodeId, host?.name),
-      onObservation: this.live.observe,
-      onState: (state) => this.onManagedStateChange(state),
-      onMembers: (clusterId) => this.expectMembers(clusterId),
-      onLoadState: (state) => this.loads.publish(state),
-      onLoadSample: (clusterId, sample) => this.recorder.loadSample(clusterId, sample),
-    })
   }
 
   private openEngines(): Engines {
@@ -611,9 +557,8 @@ export class ConsoleService {
       cluster: async (clusterId) => {
         await this.resumed
         const info = this.registry.get(clusterId)
-        const view = () => this.live.view(clusterId)
-        if (info?.isManaged) return operableManagedCluster(info, view, this.managedOptions())
-        const cluster = info && (await this.engines.operable(info, view))
+        if (info?.isManaged) return this.managed.operable(info)
+        const cluster = info && (await this.engines.operable(info, () => this.live.view(clusterId)))
         return cluster && { ...cluster, lastResponses: () => this.live.lastResponses(clusterId) }
       },
       settings: (clusterId) => settings.settings(clusterId),
@@ -644,7 +589,8 @@ export class ConsoleService {
         return found.ok ? affectedClusterIds(found.value) : []
       },
       modeOf: (clusterId) => this.operationSettings.settings(clusterId).mode,
-      inUse: (clusterId) => pathsAndHostsOf(this.engines.targetOf(clusterId), this.managed.cluster(clusterId)?.state()),
+      inUse: (clusterId) =>
+        pathsAndHostsOf(this.engines.targetOf(clusterId), this.managed.clusters.cluster(clusterId)?.state()),
       redeemApproval: (...args) => approvals.redeem(...args),
       audit: this.audit.record,
     })
@@ -676,7 +622,7 @@ export class ConsoleService {
       clusters: () => registry.list(),
       targetOf: (clusterId) => engines.targetOf(clusterId),
       stateOf: (clusterId) => {
-        const state = managed.state(clusterId)
+        const state = managed.clusters.state(clusterId)
         return state.ok ? state.value : null
       },
     })
@@ -692,23 +638,6 @@ export class ConsoleService {
         })
     this.engines.pollAll()
     this.warnOfUnsavedSecrets()
-  }
-
-  private async resumeManagedClusters(runningIds: readonly string[]): Promise<void> {
-    const options = this.managedOptions()
-    const start = (clusterId: string): Promise<unknown> =>
-      isReadOnly(this.options.mode) || this.options.startsNoMember === true
-        ? this.managed.attachReadOnly(clusterId)
-        : startAndReport(clusterId, options)
-    if (this.isFirstStart && this.options.firstCluster && this.registry.list().length === 0) {
-      const created = await createManagedCluster(FIRST_CLUSTER, options)
-      if (created.ok) await start(created.value.id)
-      else
-        this.notices.raise('first-cluster', 'warning', 'notice.sandbox-not-started', {
-          cluster: FIRST_CLUSTER.name,
-          reason: created.error.message,
-        })
-    } else await Promise.all(runningIds.map(start))
   }
 
   private async checkSecretStore(): Promise<void> {
@@ -732,23 +661,6 @@ export class ConsoleService {
     if (update.changed) this.badge.onDerivation(update.derivation)
   }
 
-  private onManagedStateChange(state: ManagedClusterState): void {
-    const { clusterId, nodes, phase, operation } = state
-    const [before, eventContext] = [this.lastManagedStates.get(clusterId), { atMs: this.options.nowMs(), clusterId }]
-    this.lastManagedStates.set(clusterId, state)
-    const exitEvents = nodes.map((node) =>
-      nodeExitEvent(
-        before?.nodes.find(({ nodeId }) => nodeId === node.nodeId),
-        node,
-        eventContext,
-      ),
-    )
-    for (const event of [...exitEvents, ...operationEvents(before?.operation ?? null, operation, eventContext)])
-      if (event) this.activeRecorder?.event(event)
-    this.registry.pause(clusterId, phase === 'stopped' || phase === 'stopping')
-    this.states.publish(state)
-  }
-
   private onSleepGap(fromMs: number, toMs: number): void {
     this.live.resetBaseline()
     void this.roaming.reconnect()
@@ -762,7 +674,6 @@ export class ConsoleService {
   private forget(clusterId: string, keepsHistory = false): void {
     this.live.remove(clusterId)
     this.placements.forget(clusterId, keepsHistory)
-    this.lastManagedStates.delete(clusterId)
     if (keepsHistory) this.recorder.detach(clusterId)
     else this.recorder.forget(clusterId)
     for (const part of [this.prometheus, this.canaries, this.dependencies, this.operationSettings])
@@ -792,28 +703,9 @@ export class ConsoleService {
     if (this.handlers) this.statuses.publish(this.status())
   }
 
-  private managedOptions(): ManagedHandlersOptions {
-    const { managed, hosts, registry, notices, states, loads, recorder } = this
-    return {
-      managed,
-      hosts,
-      registry,
-      notices,
-      states,
-      loads,
-      nowMs: this.options.nowMs,
-      onEvent: (event) => recorder.event(event),
-      onConnectRequested: () => this.prompts.clearRefusals(),
-      onCreated: (clusterId) => this.expectMembers(clusterId),
-      onDeleted: (clusterId) => this.forget(clusterId),
-    }
-  }
-
   private createHandlers(): Handlers<ConsoleContract> {
     const { registry, engines, live, lists, notices, settings, statuses, recorder } = this
     return {
-      ...conflictHandlers(this.managedOptions()),
-      ...transactionHandlers(this.managedOptions()),
       ...clusterHandlers({
         registry,
         live,
@@ -826,10 +718,7 @@ export class ConsoleService {
       ...summaryHandlers({ registry, live, recorder, nowMs: this.options.nowMs }),
       ...WITHOUT_SITES,
       ...groupHandlers({ registry, live, past: recorder.past }),
-      ...managedClusterHandlers(this.managedOptions()),
-      ...shardHandlers(this.managedOptions()),
-      ...loadHandlers(this.managedOptions()),
-      ...this.consistencyTests.handlers,
+      ...this.managed.handlers(),
       ...this.theory.handlers,
       ...hostHandlers({ prompts: this.prompts, traces: this.connectionTraces, used: this.usedHosts }),
       ...engines.handlers,

@@ -1,0 +1,161 @@
+/** The part of the composition root that joins managed clusters to the other domains. */
+import type { ClusterInfo } from '../../contract/clusters'
+import type { LoadState } from '../../contract/load'
+import type { ManagedClusterState } from '../../contract/managed'
+import { createTopic } from '../../wire/topic'
+import { nodeExitEvent, operationEvents, type Recorder } from './clusters'
+import { conflictHandlers } from './conflicts'
+import type { ConsistencyTests } from './consistency-test'
+import { openConsistencyTests } from './consistency-test/handlers'
+import type { DataDirectory } from './data-directory'
+import type { Live } from './live'
+import { ManagedClusters, type ClusterFile } from './managed'
+import {
+  createManagedCluster,
+  loadHandlers,
+  managedClusterHandlers,
+  startAndReport,
+  type ManagedHandlersOptions,
+} from './managed/handlers'
+import { registerManagedClusters } from './managed/registry-sync'
+import { shardHandlers } from './managed/shards/handlers'
+import { operableManagedCluster } from './managed/verbs'
+import { isReadOnly, runsForCommand, type ConsoleOptions } from './options'
+import type { Placements } from './placement'
+import { transactionHandlers } from './transactions'
+
+const FIRST_CLUSTER = { name: 'Local cluster', nodes: 3 }
+
+interface Ports extends Pick<
+  ManagedHandlersOptions,
+  'hosts' | 'registry' | 'notices' | 'onConnectRequested' | 'onDeleted'
+> {
+  readonly options: ConsoleOptions
+  readonly directory: DataDirectory
+  readonly live: Live
+  readonly recorder: Recorder
+  readonly placements: Placements
+}
+
+export class ManagedService {
+  readonly clusters: ManagedClusters
+  private readonly ports: Ports
+  private readonly context: ManagedHandlersOptions
+  private readonly consistencyTests: ConsistencyTests
+  /** The last published state of each cluster. */
+  private readonly lastStates = new Map<string, ManagedClusterState>()
+
+  constructor(ports: Ports) {
+    const { options, directory, hosts, live, recorder, placements } = ports
+    const expectMembers = (clusterId: string): void => placements.expect(clusterId, this.clusters.expected(clusterId))
+    this.ports = ports
+    this.clusters = new ManagedClusters({
+      directory: directory.file('sandboxes'),
+      isReadOnly: directory.isReadOnly,
+      hostOf: ({ host }) => hosts.of(host),
+      log: options.log,
+      nowMs: options.nowMs,
+      zoneOf: (clusterId, { nodeId, host }) => placements.zoneOf(clusterId, nodeId, host?.name),
+      onObservation: live.observe,
+      onState: (state) => this.onState(state),
+      onMembers: expectMembers,
+      onLoadState: (state) => this.context.loads.publish(state),
+      onLoadSample: (clusterId, sample) => recorder.loadSample(clusterId, sample),
+    })
+    this.context = {
+      ...ports,
+      managed: this.clusters,
+      states: createTopic<ManagedClusterState>(),
+      loads: createTopic<LoadState>(),
+      nowMs: options.nowMs,
+      onEvent: (event) => recorder.event(event),
+      onCreated: expectMembers,
+      onDeleted: (clusterId) => {
+        this.lastStates.delete(clusterId)
+        ports.onDeleted(clusterId)
+      },
+    }
+    this.consistencyTests = openConsistencyTests(this.context, live, recorder.health)
+  }
+
+  handlers() {
+    return {
+      ...conflictHandlers(this.context),
+      ...transactionHandlers(this.context),
+      ...managedClusterHandlers(this.context),
+      ...shardHandlers(this.context),
+      ...loadHandlers(this.context),
+      ...this.consistencyTests.handlers,
+    }
+  }
+
+  operable(info: ClusterInfo): ReturnType<typeof operableManagedCluster> {
+    return operableManagedCluster(info, () => this.ports.live.view(info.id), this.context)
+  }
+
+  /** Reads the clusters' folders and lists them. Starts nothing. */
+  async load(): Promise<readonly ClusterFile[]> {
+    const found = await this.clusters.load()
+    registerManagedClusters(found, {
+      ...this.context,
+      onUnreadable: (clusterId) => this.ports.live.expected(clusterId, []),
+    })
+    return found.files
+  }
+
+  /** Starts the clusters that were running, or at the first start of the app a new one. */
+  async resume(
+    files: readonly ClusterFile[],
+    { isFirstStart, resumeSandboxes }: { readonly isFirstStart: boolean; readonly resumeSandboxes: boolean },
+  ): Promise<void> {
+    const { options, registry } = this.ports
+    if (isFirstStart && options.firstCluster && registry.list().length === 0) return this.createFirstCluster()
+    // Clusters on remote hosts are always resumed, because they never stopped running.
+    const resumesLocal = resumeSandboxes && !runsForCommand(options.mode)
+    await Promise.all(
+      files
+        .filter(({ running, nodes }) => running && (resumesLocal || nodes.some(({ host }) => host !== undefined)))
+        .map(({ clusterId }) => this.start(clusterId)),
+    )
+  }
+
+  async close(): Promise<void> {
+    await this.consistencyTests.close()
+    await this.clusters.close()
+  }
+
+  private start(clusterId: string): Promise<unknown> {
+    const { mode, startsNoMember } = this.ports.options
+    return isReadOnly(mode) || startsNoMember === true
+      ? this.clusters.attachReadOnly(clusterId)
+      : startAndReport(clusterId, this.context)
+  }
+
+  private async createFirstCluster(): Promise<void> {
+    const created = await createManagedCluster(FIRST_CLUSTER, this.context)
+    if (created.ok) await this.start(created.value.id)
+    else
+      this.ports.notices.raise('first-cluster', 'warning', 'notice.sandbox-not-started', {
+        cluster: FIRST_CLUSTER.name,
+        reason: created.error.message,
+      })
+  }
+
+  private onState(state: ManagedClusterState): void {
+    const { options, recorder, registry } = this.ports
+    const { clusterId, nodes, phase, operation } = state
+    const [before, eventContext] = [this.lastStates.get(clusterId), { atMs: options.nowMs(), clusterId }]
+    this.lastStates.set(clusterId, state)
+    const exitEvents = nodes.map((node) =>
+      nodeExitEvent(
+        before?.nodes.find(({ nodeId }) => nodeId === node.nodeId),
+        node,
+        eventContext,
+      ),
+    )
+    for (const event of [...exitEvents, ...operationEvents(before?.operation ?? null, operation, eventContext)])
+      if (event && !isReadOnly(options.mode)) recorder.event(event)
+    registry.pause(clusterId, phase === 'stopped' || phase === 'stopping')
+    this.context.states.publish(state)
+  }
+}
