@@ -40,7 +40,7 @@ const ENGINES = 'test/integration/engines/*.test.ts'
 const PATIENT = { environment: 'node', globalSetup: './test/integration/support/bundle.ts' } as const
 
 /** Short files that take long. Vitest starts the largest files first, so these would run last, with idle workers. */
-const SLOW = /\/test\/integration\/(guide|hosts\/away|hosts\/lost-route)\.test\.ts$/
+const SLOW = /\/test\/integration\/guide\.test\.ts$/
 class SlowFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId }: TestSpecification): number => (SLOW.test(moduleId) ? 0 : 1)

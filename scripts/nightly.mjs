@@ -83,6 +83,8 @@ const PARTS = {
   'shard-probes': { argv: vitest('--project=nightly', 'shard-probes'), env: { PROBE_SECONDS: '60' } },
   strangers: { argv: vitest('test/integration/strangers'), env: { STRANGERS_SECONDS: '600' } },
   hosts: { argv: vitest('test/integration/hosts/histories.test.ts'), env: { HOSTS_ROUNDS: '20' } },
+  'lost-hosts': { argv: vitest('--project=nightly', 'test/nightly/hosts'), env: {} },
+  package: { argv: vitest('--project=package', 'npm.test'), env: VARIANTS },
   kinds: { argv: vitest('test/integration/kinds.test.ts', 'test/integration/hosts/kinds.test.ts'), env: VARIANTS },
   variants: {
     argv: vitest(...withVariants('test/integration/**/*.test.ts').filter((file) => !file.endsWith('kinds.test.ts'))),

@@ -131,8 +131,8 @@ const longTests = ({ endToEnd, canTestPackage }) => ({
 const QUICK = {
   needs: NEEDS.quickTests,
   lanes: (tools) => [
-    { ...STATIC_CHECKS, 'Short simulations': () => campaigns([0, CAMPAIGN.quickShare]) },
-    quickTests(tools),
+    STATIC_CHECKS,
+    { ...quickTests(tools), 'Short simulations': () => campaigns([0, CAMPAIGN.quickShare]) },
   ],
 }
 const FULL = {

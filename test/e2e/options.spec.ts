@@ -110,49 +110,51 @@ test('options chosen at the beginning are in force, and one is changed under loa
   await expect(rowOf(again, 'Snapshot after')).toContainText('20,000 entries')
 })
 
-test('a change waits for a member that does not answer, is cancelled, and goes on once the member is back', async ({
-  quorate,
-}) => {
-  test.setTimeout(240_000)
-  const { page, transport } = quorate
-  await page.getByRole('radio', { name: '5', exact: true }).click()
-  await page.getByRole('button', { name: 'Start a local 5-node cluster' }).click()
-  await expect(sentence(page)).toHaveText(allAgree(5), { timeout: 60_000 })
-  // Paused, it does not lead, so it is restarted after the other followers.
-  const last = 'n5'
-  await goToLab(page, 'Options')
-  const actions = page.getByRole('group', { name: `Actions for ${last}` })
-  await actions.getByRole('button', { name: 'Pause' }).click()
-  await expect(sentence(page)).toHaveText(AT_RISK, { timeout: 30_000 })
-  await expect.poll(() => leaderOf(page)).toMatch(/n[1-4]/)
-  await panel(page).getByRole('button', { name: 'Change…' }).click()
-  const dialog = page.getByRole('alertdialog')
-  await dialog.getByRole('switch', { name: 'Forwarding' }).click()
-  await dialog.getByRole('button', { name: 'Change the options' }).click()
-  await expect(progress(page).getByText(`${last} not running; waiting for it`)).toBeVisible(RESTARTS)
-  await expect(progress(page).getByText('3 of 5 members are done.')).toBeVisible()
-  const [bar, filled] = await Promise.all([
-    progress(page).getByRole('progressbar').boundingBox(),
-    progress(page).getByRole('progressbar').locator('div').boundingBox(),
-  ])
-  expect((filled?.width ?? 0) / (bar?.width ?? 1)).toBeCloseTo(0.6, 1)
-  await progress(page).scrollIntoViewIfNeeded()
-  await inBothThemes(page, `options-waiting-${transport}`)
+test(
+  'a change waits for a member that does not answer, is cancelled, and goes on once the member is back',
+  { tag: '@variant' },
+  async ({ quorate }) => {
+    test.setTimeout(240_000)
+    const { page, transport } = quorate
+    await page.getByRole('radio', { name: '5', exact: true }).click()
+    await page.getByRole('button', { name: 'Start a local 5-node cluster' }).click()
+    await expect(sentence(page)).toHaveText(allAgree(5), { timeout: 60_000 })
+    // Paused, it does not lead, so it is restarted after the other followers.
+    const last = 'n5'
+    await goToLab(page, 'Options')
+    const actions = page.getByRole('group', { name: `Actions for ${last}` })
+    await actions.getByRole('button', { name: 'Pause' }).click()
+    await expect(sentence(page)).toHaveText(AT_RISK, { timeout: 30_000 })
+    await expect.poll(() => leaderOf(page)).toMatch(/n[1-4]/)
+    await panel(page).getByRole('button', { name: 'Change…' }).click()
+    const dialog = page.getByRole('alertdialog')
+    await dialog.getByRole('switch', { name: 'Forwarding' }).click()
+    await dialog.getByRole('button', { name: 'Change the options' }).click()
+    await expect(progress(page).getByText(`${last} not running; waiting for it`)).toBeVisible(RESTARTS)
+    await expect(progress(page).getByText('3 of 5 members are done.')).toBeVisible()
+    const [bar, filled] = await Promise.all([
+      progress(page).getByRole('progressbar').boundingBox(),
+      progress(page).getByRole('progressbar').locator('div').boundingBox(),
+    ])
+    expect((filled?.width ?? 0) / (bar?.width ?? 1)).toBeCloseTo(0.6, 1)
+    await progress(page).scrollIntoViewIfNeeded()
+    await inBothThemes(page, `options-waiting-${transport}`)
 
-  await progress(page).getByRole('button', { name: 'Cancel' }).click()
-  await expect(page.getByText('Changing the options: cancelled', { exact: true })).toBeVisible(RESTARTS)
-  await expect(panel(page).getByText(/^Still on the old values: /)).toContainText(last)
-  await inBothThemes(page, `options-cancelled-${transport}`)
-  await actions.getByRole('button', { name: 'Resume' }).click()
-  await expect(sentence(page)).toHaveText(allAgree(5), { timeout: 60_000 })
-  await panel(page).getByRole('button', { name: 'Resume…' }).click()
-  await expect(dialog.getByRole('listitem')).toHaveCount(2)
-  await inBothThemes(page, `options-go-on-${transport}`)
-  await dialog.getByRole('button', { name: 'Resume' }).click()
-  await expect(rowOf(page, 'Forwarding').getByRole('cell').first()).toHaveText('Ondefault Off', RESTARTS)
-  await expect(panel(page).getByText(/^Still on the old values: /)).toBeHidden()
-  await expect(sentence(page)).toHaveText(allAgree(5), { timeout: 60_000 })
-})
+    await progress(page).getByRole('button', { name: 'Cancel' }).click()
+    await expect(page.getByText('Changing the options: cancelled', { exact: true })).toBeVisible(RESTARTS)
+    await expect(panel(page).getByText(/^Still on the old values: /)).toContainText(last)
+    await inBothThemes(page, `options-cancelled-${transport}`)
+    await actions.getByRole('button', { name: 'Resume' }).click()
+    await expect(sentence(page)).toHaveText(allAgree(5), { timeout: 60_000 })
+    await panel(page).getByRole('button', { name: 'Resume…' }).click()
+    await expect(dialog.getByRole('listitem')).toHaveCount(2)
+    await inBothThemes(page, `options-go-on-${transport}`)
+    await dialog.getByRole('button', { name: 'Resume' }).click()
+    await expect(rowOf(page, 'Forwarding').getByRole('cell').first()).toHaveText('Ondefault Off', RESTARTS)
+    await expect(panel(page).getByText(/^Still on the old values: /)).toBeHidden()
+    await expect(sentence(page)).toHaveText(allAgree(5), { timeout: 60_000 })
+  },
+)
 
 test(
   'how reads are answered waits for a stop; what cannot be done says why',

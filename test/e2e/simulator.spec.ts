@@ -114,7 +114,7 @@ test('one liar too many breaks PBFT, and the shortest run says how', { tag: '@va
   await expect.poll(() => timeMs(page)).toBe(0)
 })
 
-test('all kinds run side by side, and a figure opens its run', async ({ quorate: { page } }) => {
+test('all kinds run side by side, and a figure opens its run', { tag: '@variant' }, async ({ quorate: { page } }) => {
   test.slow()
   await openSimulator(page)
   await page.getByRole('tab', { name: 'Side by side' }).click()

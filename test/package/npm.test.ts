@@ -6,6 +6,7 @@ import os from 'node:os'
 import path from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
+import { ALL_VARIANTS } from '../variants'
 
 const PATIENCE = { timeout: 60_000, interval: 250 }
 const GENERATED = ['.git', 'node_modules', 'out', 'dist', 'test-results']
@@ -103,7 +104,7 @@ async function expectMainJob(prefix: string, command: string, PATH: string): Pro
 }
 
 describe.skipIf(process.platform === 'win32')('the npm package', () => {
-  it("installs globally from a git URL, and does the main job on the system's Node", async () => {
+  it.runIf(ALL_VARIANTS)("installs globally from a git URL, and does the main job on the system's Node", async () => {
     const prefix = emptyFolder('global')
     await install(prefix, SYSTEM_PATH, '--global', '--ignore-scripts=false', `git+file://${await commitSource()}`)
     await expectMainJob(prefix, path.join(prefix, 'bin/quorate'), SYSTEM_PATH)

@@ -2,9 +2,9 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, it } from 'vitest'
-import { temporaryFolder } from '../support/folders'
-import { run } from '../support/quorate'
-import { mayHaveHosts, startHosts } from '../support/ssh-hosts'
+import { temporaryFolder } from '../../integration/support/folders'
+import { run } from '../../integration/support/quorate'
+import { mayHaveHosts, startHosts } from '../../integration/support/ssh-hosts'
 
 const HOSTS = ['host1', 'host2', 'host3']
 const saying = (text: string): string => expect.stringContaining(text) as string

@@ -15,12 +15,12 @@ import {
   stateOf,
   untilState,
   value,
-} from '../support/console'
-import { temporaryFolder } from '../support/folders'
-import { quorate, run } from '../support/quorate'
-import { spawnServe } from '../support/serve-process'
-import { certified, mayHaveHosts, openWay, startHosts } from '../support/ssh-hosts'
-import { until } from '../support/until'
+} from '../../integration/support/console'
+import { temporaryFolder } from '../../integration/support/folders'
+import { quorate, run } from '../../integration/support/quorate'
+import { spawnServe } from '../../integration/support/serve-process'
+import { certified, mayHaveHosts, openWay, startHosts } from '../../integration/support/ssh-hosts'
+import { until } from '../../integration/support/until'
 
 const HOSTS = ['host1', 'host2', 'host3']
 const TIMEOUT_MS = 40_000
