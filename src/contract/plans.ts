@@ -87,6 +87,11 @@ export interface PlanStep {
   readonly resumesWrites?: true
   /** Once it is sent, the operation only goes forward. */
   readonly isPointOfNoReturn?: true
+  /**
+   * Only on a step that a function or a route adds. If it fails, the operation rolls back (`stop`), ends as failed
+   * (`fail`), or goes on (`continue`).
+   */
+  readonly onFailure?: 'stop' | 'fail' | 'continue'
 }
 
 export interface Plan {

@@ -49,12 +49,19 @@ const STEP_MARKS: Readonly<Record<StepStatus, string>> = {
 export const formatStep = ({ steps }: Plan, index: number, status: StepStatus): string =>
   `  ${STEP_MARKS[status]}  ${index + 1}. ${oneLine(steps[index]?.title.en ?? '')}`
 
+const ON_FAILURE = {
+  stop: 'a failure stops the operation',
+  fail: 'a failure fails the operation',
+  continue: 'a failure is only reported',
+}
+
 const stepLines = ({ steps, members }: Plan): string[] =>
-  steps.flatMap(({ title, memberId, command, host, pausesWrites, resumesWrites, isPointOfNoReturn }, i) => {
+  steps.flatMap(({ title, memberId, command, host, pausesWrites, resumesWrites, isPointOfNoReturn, onFailure }, i) => {
     const notes = [
       ...(pausesWrites ? ['writes pause'] : []),
       ...(isPointOfNoReturn ? ['point of no return'] : []),
       ...(resumesWrites ? ['writes resume'] : []),
+      ...(onFailure ? [ON_FAILURE[onFailure]] : []),
     ]
     const place = host === undefined ? (members[memberId ?? ''] ?? '') : `shell on ${host}`
     return [

@@ -4,14 +4,16 @@ import { needsApproval } from '../../../contract/approvals'
 import { HA_CONDITION } from '../../../contract/ha'
 import type { operationsContract, Refusable, Refusal } from '../../../contract/operations'
 import { isRunning, type Explanation, type Plan, type Run, type RunState } from '../../../contract/plans'
-import { fail, confirmsName, ok, type Result } from '../../../core/base'
+import { fail, confirmsName, ok, toJson, type Result } from '../../../core/base'
 import type { Handlers } from '../../../wire/handlers'
 import { withTimeoutOr } from '../time/with-timeout'
 import { NO_FENCE, type Fence } from './fence'
 import type { PlanBasis } from './journal'
+import { additionsTo, withAdditions } from './participants'
 import { allConditions, describeStep, freshSnapshot, makePlan, snapshotOf, whyNotAllowed } from './planner'
 import type { OperableCluster, OperationsPorts } from './ports'
 import { checkConditions, isSatisfied, topologyChange } from './preflight'
+import type { Change } from './progress'
 import * as refusals from './refusals'
 import { JOURNAL_FAILED, Runner } from './runner'
 import { Session } from './session'
@@ -20,6 +22,7 @@ import { OperationStore, type StoredOperation } from './store'
 import type { Procedure, Verb } from './verb'
 
 export { Approvals, approvalsSchema } from './approvals'
+export type { AddedStep, Participant, ParticipantContext, PlannedOperation } from './participants'
 export type { Logins, OperableCluster, OperationsPorts } from './ports'
 
 /** How long a console that stops waits for a rollback, or for writes to resume. */
@@ -204,6 +207,9 @@ export class Operations {
       )
     )
       return refusals.SETTINGS_CHANGED
+    const planned = { cluster: snapshot, verb: verb.id, input: operation.progress.plan.input }
+    if (toJson(additionsTo(procedure, planned, this.#ports.participants?.() ?? [])) !== toJson(basis.additions ?? []))
+      return refusals.ADDITIONS_CHANGED
     const asked = allConditions(verb, procedure, request, { allowed: null, idle: this.#whyBusy(session.cluster) })
     const election = electionConditions(this.#ports, session.cluster.info.id)
     const conditions = await checkConditions(session, [...election, ...asked], request.waive)
@@ -365,12 +371,14 @@ export class Operations {
     const logins = await this.#ports.logins(cluster.info.id)
     try {
       const basis = journal.readBasis()
-      const procedure = verb?.plan(basis.snapshot, basis.request, basis.facts)
-      if (verb === undefined || procedure === undefined || 'code' in procedure) return null
+      const own = verb?.plan(basis.snapshot, basis.request, basis.facts)
+      if (verb === undefined || own === undefined || 'code' in own) return null
+      const procedure = withAdditions(own, basis.additions ?? [])
       const untitled = (steps: Plan['steps']): object[] => steps.map(({ title: _title, ...step }) => step)
       if (!isDeepStrictEqual(untitled(procedure.steps.map(describeStep)), untitled(progress.plan.steps))) return null
       const session = new Session(cluster, basis.snapshot, logins, this.#ports.shell, fence)
-      const runner = new Runner(procedure, progress, session, (change) => this.#store.record(operation, change))
+      const record = (change: Change): boolean => this.#store.record(operation, change)
+      const runner = new Runner(procedure, progress, session, record, this.#ports.participants?.())
       return { operation, basis, verb, procedure, session, runner }
     } catch (error) {
       this.#ports.log.warn(`Operation ${progress.plan.id} cannot be restored: ${String(error)}`)

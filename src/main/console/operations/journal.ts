@@ -7,6 +7,7 @@ import path from 'node:path'
 import type { Plan } from '../../../contract/plans'
 import { crc32, fromJson, toJson, utf8Encode } from '../../../core/base'
 import { flushDirectory, replaceFile, writeDurably } from '../data-directory/durable-files'
+import type { Addition } from './participants'
 import type { JournalRecord } from './progress'
 import type { ClusterSnapshot, VerbRequest } from './verb'
 
@@ -16,11 +17,12 @@ export interface JournalHeader {
   readonly safePoints: readonly number[]
 }
 
-/** The arguments of `Verb.plan`. */
+/** The arguments of `Verb.plan`, and the steps that other domains add. */
 export interface PlanBasis {
   readonly snapshot: ClusterSnapshot
   readonly request: VerbRequest
   readonly facts: unknown
+  readonly additions?: readonly Addition[]
 }
 
 const RESERVED_BYTES = { base: 64 * 1024, perStep: 2 * 1024 }

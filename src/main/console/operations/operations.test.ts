@@ -440,3 +440,103 @@ test('a published plan brings no host command, and a malformed one is ignored', 
   put('operations/plans/0000000b', { cluster: 'Shop', header: { version: 1, plan: { id: '0000000b' } } })
   expect(await servers[0].call('get', { id: '0000000b' })).toBeUndefined()
 })
+
+const ADDED = ['before', 'before-restart', 'before-pause', 'in-pause', 'after-pause', 'after-restart', 'after']
+
+/** A participant with a step in every position. `behaviour` replaces what a step does, by position. */
+function withParticipant(world, { isRequired = true, ...behaviour } = {}) {
+  const participant = {
+    name: 'test',
+    positions: ADDED,
+    steps: () =>
+      participant.positions.map((at) => ({
+        id: 'step',
+        at,
+        memberId: 'n1',
+        title: t(at),
+        command: '',
+        timeoutMs: 20_000,
+        isRequired,
+      })),
+    async run({ at }, context) {
+      world.cluster.sent.push(context.outcome === null ? at : `${at} ${context.outcome}`)
+      await behaviour[at]?.(context)
+    },
+  }
+  world.cluster.overrides.pause = { stopsMember: true }
+  const ports = { participants: () => [participant] }
+  return { participant, ports, console: world.startConsole(ports) }
+}
+const refuse = () => Promise.reject(new OperationError({ message: t('No.') }))
+const hang = ({ signal }) => new Promise((_resolve, reject) => signal.addEventListener('abort', reject))
+
+test('the steps of a participant are in the plan, and run in their positions', async () => {
+  const world = setUp()
+  const run = await withParticipant(world).console.perform()
+  const order =
+    'before,before-restart,before-pause,pause,in-pause,promote,repoint,resume,after-pause,after-restart,after'
+  expect(world.cluster.sent.join()).toBe(`${order} done`)
+  expect(run.plan.steps.map(({ title }) => title.en).join()).toBe(order.replace('in-pause', 'catch-up,in-pause'))
+  expect(run.state).toBe('done')
+})
+
+test.each([
+  ['before', 'before,after rolled-back'],
+  ['before-restart', 'before,before-restart,after-restart rolled-back,after rolled-back'],
+  [
+    'in-pause',
+    'before,before-restart,before-pause,pause,in-pause,after-pause rolled-back,after-restart rolled-back,after rolled-back',
+  ],
+])('a failure at %s rolls back, and closes the spans that had begun', async (at, sent) => {
+  const world = setUp()
+  const run = await withParticipant(world, { [at]: refuse }).console.perform()
+  expect(run).toMatchObject({ state: 'rolled-back', failure: { message: t('No.') } })
+  expect(world.cluster.sent.join()).toBe(sent)
+  expect(world.cluster).toMatchObject({ leader: 'n1', paused: false })
+})
+
+test('the failure of an added step that is not required is only reported', async () => {
+  const run = await withParticipant(setUp(), { isRequired: false, before: refuse, after: refuse }).console.perform()
+  expect(run).toMatchObject({ state: 'done', results: [t('No.'), t('No.')] })
+})
+
+test('a required step after the operation fails it, and continuing repeats only that step', async () => {
+  const world = setUp()
+  const { console } = withParticipant(world, { after: vi.fn().mockImplementationOnce(refuse) })
+  const run = await console.perform()
+  expect(run).toMatchObject({ state: 'failed', canUndo: false })
+  world.cluster.sent = []
+  expect(await console.finish('continue', run.plan)).toMatchObject({ state: 'done' })
+  expect(world.cluster.sent).toEqual(['after done'])
+})
+
+test('a step in the pause gets only what is left of the budget', async () => {
+  const world = setUp()
+  const run = await withParticipant(world, { 'in-pause': hang }).console.perform({ maxPauseMs: 50 })
+  expect(run).toMatchObject({ state: 'rolled-back', failure: { message: { en: expect.stringContaining('budget') } } })
+  expect(world.cluster.paused).toBe(false)
+})
+
+test('cancelling ends an added step', async () => {
+  const world = setUp()
+  const { console } = withParticipant(world, { isRequired: false, before: hang })
+  const plan = await console.plan()
+  await console.call('apply', plan)
+  await vi.waitUntil(() => world.cluster.sent.length > 0)
+  expect(await console.finish('cancel', plan)).toMatchObject({ state: 'rolled-back' })
+  expect(world.cluster.sent).toEqual(['before', 'after rolled-back'])
+})
+
+test('other added steps refuse a plan, but do not keep an interrupted run from continuing', async () => {
+  const world = setUp()
+  const { console, participant, ports } = withParticipant(world)
+  const plan = await console.plan()
+  participant.positions = ADDED.slice(0, -1)
+  expect(await console.finish('apply', plan)).toMatchObject({ code: 'cluster-changed' })
+  world.console = console
+  const { id } = await crashAt(world, 'after', 'promote')
+  participant.positions = []
+  world.cluster.sent = []
+  expect(await world.startConsole(ports).finish('continue', { id })).toMatchObject({ state: 'done' })
+  expect(world.cluster.sent.join()).toBe('before-restart,before-pause,repoint,resume,after-pause,after-restart')
+})

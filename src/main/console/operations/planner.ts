@@ -6,6 +6,7 @@ import { PLAN_LIFETIME_MS, type Explanation, type Plan, type PlanStep, type Verb
 import { retry } from '../time/wait'
 import { resolveArguments } from './arguments'
 import type { JournalHeader, PlanBasis } from './journal'
+import { additionsTo, withAdditions } from './participants'
 import type { OperableCluster, OperationsPorts } from './ports'
 import { checkConditions, isSatisfied } from './preflight'
 import { Session } from './session'
@@ -130,6 +131,7 @@ export const describeStep = (step: Step<unknown>): PlanStep => ({
   ...(step.pausesWrites && { pausesWrites: true }),
   ...(step.resumesWrites && { resumesWrites: true }),
   ...(step.isPointOfNoReturn && { isPointOfNoReturn: true }),
+  ...(step.onFailure && { onFailure: step.onFailure }),
 })
 
 export interface PlanRequest {
@@ -161,8 +163,12 @@ export async function makePlan(
     } catch (error) {
       return { code: 'conditions-not-met', ...session.explain(error) }
     }
-    const procedure = verb.plan(snapshot, request, facts)
-    if ('code' in procedure) return procedure
+    const own = verb.plan(snapshot, request, facts)
+    if ('code' in own) return own
+    const operation = { cluster: snapshot, verb: verb.id, input: resolved.input }
+    const additions = additionsTo(own, operation, ports.participants?.() ?? [])
+    const procedure = withAdditions(own, additions)
+    const basis = { snapshot, request, facts, ...(additions.length > 0 && { additions }) }
     const asked = [
       ...electionConditions(ports, info.id),
       ...allConditions(verb, procedure, request, { allowed: whyNotAllowed(info, ports), idle: whyBusy() }),
@@ -177,13 +183,9 @@ export async function makePlan(
       }
     }
     const conditions = await checkConditions(session, asked, waive)
-    const plan = describePlan({ snapshot, request, facts }, verb, procedure, {
-      conditions,
-      author,
-      createdAtMs: ports.nowMs(),
-    })
+    const plan = describePlan(basis, verb, procedure, { conditions, author, createdAtMs: ports.nowMs() })
     const safePoints = procedure.steps.flatMap(({ isSafePoint }, i) => (isSafePoint ? [i] : []))
-    return { header: { version: 1, plan, safePoints }, basis: { snapshot, request, facts } }
+    return { header: { version: 1, plan, safePoints }, basis }
   } finally {
     session.close()
   }

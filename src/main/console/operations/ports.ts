@@ -8,6 +8,7 @@ import type { Refusal } from '../../../contract/operations'
 import type { Explanation, Plan } from '../../../contract/plans'
 import type { Log } from '../../../contract/ports'
 import type { NodeObservation } from '../../../core/observation'
+import type { Participant } from './participants'
 import type { ShellResult, Verb } from './verb'
 
 export interface Logins {
@@ -57,6 +58,8 @@ export interface Coordinator {
 
 export interface OperationsPorts {
   readonly ha?: Coordinator
+  /** The domains that add steps to operations. */
+  readonly participants?: () => readonly Participant[]
   /** Called when a run of another server cannot be resumed, so that the user must decide. */
   readonly onInterrupted?: () => void
   /** The folder of plans and journals; null if nothing may be stored. */

@@ -33,7 +33,8 @@ export class Progress {
   constructor(plan: Plan, safePoints: readonly number[]) {
     this.plan = plan
     // The end of a plan is not a place to roll back to.
-    this.#safePoints = safePoints.filter((index) => index < plan.steps.length - 1)
+    const last = plan.steps.findLastIndex(({ onFailure }) => onFailure === undefined)
+    this.#safePoints = safePoints.filter((index) => index < last)
     this.#statuses = plan.steps.map(() => 'pending')
   }
 
@@ -72,6 +73,11 @@ export class Progress {
     return this.#statuses[index] === 'done'
   }
 
+  /** True if a runner has come to the step, whatever became of it. */
+  wasReached(index: number): boolean {
+    return this.#statuses[index] !== 'pending'
+  }
+
   /** True if the step has taken effect, or may have. */
   mayBeInEffect(index: number): boolean {
     return this.isDone(index) || (this.sent.has(index) && this.#statuses[index] !== 'rejected')
@@ -80,7 +86,9 @@ export class Progress {
   /** The first step after the last safe point that was reached. */
   get rollbackLimit(): number {
     const reached = this.#safePoints.findLast((point) =>
-      this.#statuses.slice(0, point + 1).every((each) => each === 'done'),
+      this.#statuses
+        .slice(0, point + 1)
+        .every((each, i) => each === 'done' || this.plan.steps[i]?.onFailure !== undefined),
     )
     return (reached ?? -1) + 1
   }

@@ -108,3 +108,12 @@ export function wrongState(run: Run | null): Refusal {
     ),
   })
 }
+
+export const ADDITIONS_CHANGED: Refusal = {
+  code: 'cluster-changed',
+  message: text(
+    'The functions or routes that take part in this operation have changed since the plan was made.',
+    '生成计划之后，参与此操作的函数或路由已发生变化。',
+  ),
+  advice: text('Make a new plan.', '请重新生成计划。'),
+}

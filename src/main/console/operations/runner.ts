@@ -8,6 +8,7 @@ import type { Explanation, RunState } from '../../../contract/plans'
 import { formatDuration } from '../../../core/observe'
 import { sleep } from '../time/wait'
 import { NO_FENCE } from './fence'
+import { isClosing, type Participant, type Participation } from './participants'
 import { topologyChange } from './preflight'
 import type { Change, Progress } from './progress'
 import { AttemptTimeout, type RunServices, type Session } from './session'
@@ -45,7 +46,10 @@ export class Runner {
   readonly #record: (change: Change) => boolean
   /** By `performance.now()`. A run that is continued gets a new budget. */
   #pausedAtMs: number | null = null
-  #isCancelled = false
+  readonly #participants: readonly Participant[]
+  readonly #cancellation = new AbortController()
+  /** The indexes of the added steps that this runner has run. */
+  readonly #participated = new Set<number>()
   #hasDetached = false
 
   constructor(
@@ -53,7 +57,9 @@ export class Runner {
     progress: Progress,
     session: Session,
     record: (change: Change) => boolean,
+    participants: readonly Participant[] = [],
   ) {
+    this.#participants = participants
     this.#procedure = procedure
     this.#progress = progress
     this.#session = session
@@ -66,7 +72,7 @@ export class Runner {
 
   /** Rolls back as soon as that is possible: past a point of no return, at the next safe point. */
   cancel(): void {
-    this.#isCancelled = true
+    this.#cancellation.abort()
   }
 
   /** Sends and records nothing more. The next console finds the run interrupted. */
@@ -93,18 +99,37 @@ export class Runner {
     // Until the point of no return has taken effect, everything from the first fence that may have lapsed is repeated.
     const isCommitted = steps.some((step, i) => i >= rollbackLimit && step.isPointOfNoReturn && progress.isDone(i))
     const first = steps.findIndex(
-      (step, i) => !progress.isDone(i) || (step.lapses && i >= rollbackLimit && !isCommitted),
+      (step, i) => !step.participation && (!progress.isDone(i) || (step.lapses && i >= rollbackLimit && !isCommitted)),
     )
     let skipped: StepFailure | null = null
+    /** After a failure, the run goes on only as far as the next safe point. */
+    const isOver = (index: number): boolean =>
+      skipped !== null && steps.slice(0, index).findLast((each) => !each.participation)?.isSafePoint === true
     for (const [index, step] of steps.entries()) {
-      if (first < 0 || index < first || (isCommitted && progress.isDone(index))) continue
+      const isPast = first < 0 || index < first || (isCommitted && progress.isDone(index))
+      if (step.participation !== undefined) {
+        const { addition, span } = step.participation
+        if (addition.at === 'after' || (isOver(index) && !isClosing(addition))) break
+        const isInSpan = first >= 0 && this.#indexOf(span[1]) >= first
+        const isRepeated = addition.at === 'in-pause' ? !isPast : addition.at !== 'before' && isInSpan
+        // What was to precede a step that has begun is too late now.
+        const isLate = !isClosing(addition) && this.#hasBegun(index)
+        if (!isRepeated && (progress.isDone(index) || isLate)) continue
+        const failure = await this.#participate(step.participation, index, null)
+        if (this.#isDetached) return
+        if (failure !== null && !isClosing(addition) && !progress.isPastPointOfNoReturn)
+          return this.#stop(failure, step)
+        skipped ??= failure
+        continue
+      }
+      if (isPast) continue
+      if (isOver(index)) break
       const failure = await this.#runStep(step, index)
       if (this.#isDetached) return
       if (failure !== null && !(step.isOptional && progress.isPastPointOfNoReturn)) return this.#stop(failure, step)
       skipped ??= failure
-      if (step.isSafePoint && skipped !== null) break
     }
-    this.#end(skipped === null ? 'done' : progress.isPaused ? 'halted' : 'failed', skipped?.explanation ?? null)
+    await this.#end(skipped === null ? 'done' : progress.isPaused ? 'halted' : 'failed', skipped?.explanation ?? null)
   }
 
   /** Undoes the steps since the last safe point, last first. `cause` is null if the user asked for it. */
@@ -116,7 +141,7 @@ export class Runner {
     const { rollbackLimit } = progress
     let failure: Explanation | null = null
     for (const [index, step] of [...this.#procedure.steps.entries()].slice(rollbackLimit).reverse()) {
-      if (!progress.sent.has(index) && !progress.isDone(index)) continue
+      if (step.participation || (!progress.sent.has(index) && !progress.isDone(index))) continue
       try {
         await this.#session.fence.commit()
         if (progress.sent.has(index)) await this.#undo(step)
@@ -128,7 +153,7 @@ export class Runner {
         if (error instanceof OperationError) break
       }
     }
-    this.#end(failure === null ? 'rolled-back' : progress.isPaused ? 'halted' : 'failed', failure ?? cause)
+    await this.#end(failure === null ? 'rolled-back' : progress.isPaused ? 'halted' : 'failed', failure ?? cause)
   }
 
   async #stop({ explanation, isUnknown = false }: StepFailure, step: Step<unknown>): Promise<void> {
@@ -136,12 +161,80 @@ export class Runner {
     if (!isPastPointOfNoReturn) return this.rollBack(explanation)
     // A step that both pauses and resumes writes leaves their state to the engine.
     const isHalted = isPaused && !(step.pausesWrites && step.resumesWrites)
-    this.#end(isHalted ? 'halted' : isUnknown && step.isPointOfNoReturn ? 'unknown' : 'failed', explanation)
+    await this.#end(isHalted ? 'halted' : isUnknown && step.isPointOfNoReturn ? 'unknown' : 'failed', explanation)
   }
 
-  #end(state: RunState, failure: Explanation | null): void {
+  /** Runs the added steps that close a span which has begun, and records the end. */
+  async #end(state: RunState, failure: Explanation | null): Promise<void> {
     this.#session.close()
-    this.#record({ type: 'state', state, failure })
+    let missed: Explanation | undefined
+    for (const [index, { participation }] of this.#procedure.steps.entries()) {
+      if (participation === undefined || !isClosing(participation.addition) || this.#participated.has(index)) continue
+      if (participation.addition.at !== 'after' && !this.#isOpen(participation, index)) continue
+      const result = await this.#participate(participation, index, state)
+      missed ??= result?.explanation
+    }
+    this.#record({
+      type: 'state',
+      state: state === 'done' && missed ? 'failed' : state,
+      failure: failure ?? missed ?? null,
+    })
+  }
+
+  #indexOf(stepId: string): number {
+    return this.#procedure.steps.findIndex(({ id }) => id === stepId)
+  }
+
+  /** True if one of the verb's steps from `index` on may be in effect. */
+  #hasBegun(index: number): boolean {
+    return this.#procedure.steps.some((step, i) => i >= index && !step.participation && this.#progress.mayBeInEffect(i))
+  }
+
+  /** True if the span of a closing step has begun, and was not closed since. */
+  #isOpen({ addition, span }: Participation, index: number): boolean {
+    const [progress, opening] = [this.#progress, addition.at.replace('after', 'before')]
+    return this.#procedure.steps.some(({ id, participation: other }, i) => {
+      const opens = other === undefined ? id === span[0] : other.span[0] === span[0] && other.addition.at === opening
+      return opens && (this.#participated.has(i) || (!progress.isDone(index) && progress.wasReached(i)))
+    })
+  }
+
+  /** Runs an added step. Returns its failure only if it is required; another is reported among the results. */
+  async #participate(
+    { addition }: Participation,
+    index: number,
+    outcome: RunState | null,
+  ): Promise<StepFailure | null> {
+    const [progress, cancellation] = [this.#progress, this.#cancellation.signal]
+    const canStop = !isClosing(addition) && !progress.isPastPointOfNoReturn
+    if (canStop && cancellation.aborted) return { explanation: CANCELLED }
+    const participant = this.#participants.find(({ name }) => name === addition.participant)
+    const timeoutMs = Math.min(addition.timeoutMs, isClosing(addition) ? Infinity : this.#budgetLeftMs())
+    this.#participated.add(index)
+    try {
+      this.#record({ type: 'step', index, status: 'sent' })
+      await this.#session.fence.commit()
+      await this.#attempt(async (context) => {
+        if (participant === undefined) throw new Error(`This console has no ${addition.participant}.`)
+        const signal = canStop ? AbortSignal.any([context.signal, cancellation]) : context.signal
+        const { plan } = progress
+        await participant.run(addition, { ...context, signal, plan, cluster: this.#session.snapshot, outcome })
+      }, timeoutMs)
+      this.#record({ type: 'step', index, status: 'done' })
+      return null
+    } catch (error) {
+      this.#record({ type: 'step', index, status: 'failed' })
+      if (canStop && cancellation.aborted) return { explanation: CANCELLED }
+      const isOverBudget = error instanceof AttemptTimeout && timeoutMs < addition.timeoutMs
+      const cause = this.#session.explain(error)
+      const explanation =
+        error instanceof OperationError
+          ? cause
+          : this.#describeFailure(addition, { isOverBudget, detail: isOverBudget ? undefined : cause.message })
+      if (addition.isRequired) return { explanation }
+      this.#record({ type: 'reported', result: explanation.message })
+      return null
+    }
   }
 
   /** Returns null once the step is done. */
@@ -222,7 +315,7 @@ export class Runner {
   }
 
   #describeFailure(
-    { title, advice }: Step<unknown>,
+    { title, advice }: Pick<Step<unknown>, 'title' | 'advice'>,
     { isOverBudget, detail }: { readonly isOverBudget: boolean; readonly detail: Translations | undefined },
   ): Explanation {
     const budget = formatDuration(this.#progress.plan.pause?.budgetMs ?? 0)
@@ -267,7 +360,7 @@ export class Runner {
   }
 
   #throwIfStopped(): void {
-    if (this.#isDetached || (this.#isCancelled && !this.#progress.isPastPointOfNoReturn))
+    if (this.#isDetached || (this.#cancellation.signal.aborted && !this.#progress.isPastPointOfNoReturn))
       throw new OperationError(CANCELLED)
   }
 

@@ -1,6 +1,7 @@
 /** Plans and journals as other servers publish them. They are input, so they are validated before use. */
 import * as v from 'valibot'
 import { codeSchema, planId, RUN_STATES, STEP_STATUSES, verbInputSchema } from '../../../contract/plans'
+import { POSITIONS } from './participants'
 
 const DATE_MS_MAX = 8.64e15
 
@@ -51,6 +52,7 @@ const planSchema = v.object({
       pausesWrites: flag,
       resumesWrites: flag,
       isPointOfNoReturn: flag,
+      onFailure: v.exactOptional(v.picklist(['stop', 'fail', 'continue'])),
     }),
   ),
   canApply: v.boolean(),
@@ -69,6 +71,17 @@ const basisSchema = v.object({
   }),
   request: v.strictObject({ ...verbInputSchema.entries, waive: v.array(codeSchema) }),
   facts: v.optional(v.unknown()),
+  additions: v.exactOptional(
+    v.array(
+      v.looseObject({
+        participant: v.string(),
+        id: v.string(),
+        at: v.picklist(POSITIONS),
+        title: translations,
+        timeoutMs: v.number(),
+      }),
+    ),
+  ),
 })
 
 export const sharedPlanSchema = v.object({

@@ -8,6 +8,7 @@ import type { Service } from '../../../contract/operation-settings'
 import type { Refusal } from '../../../contract/operations'
 import type { Explanation, Plan, PlanStep, Risk, VerbDescription, VerbInput } from '../../../contract/plans'
 import type { NodeObservation } from '../../../core/observation'
+import type { Participation } from './participants'
 
 export const text = (en: string, chinese: string): Translations => ({ en, 'zh-CN': chinese })
 
@@ -105,6 +106,10 @@ export interface Step<Control> extends PlanStep {
   readonly isOptional?: true
   /** The cluster is whole once it is done: no rollback goes back past it, and a cancelled run can end here. */
   readonly isSafePoint?: true
+  /** It stops its member, which is back by the next safe point. */
+  readonly stopsMember?: true
+  /** Set on the steps of other domains, never by a verb. */
+  readonly participation?: Participation
   /**
    * Observes the step's effect. Asked before sending, repeatedly afterwards, and by the next console. Nothing is sent
    * while it throws; an OperationError fails the step. If omitted, the step is done when `send` resolves, and must be

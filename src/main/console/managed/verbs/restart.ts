@@ -142,6 +142,7 @@ function stepsOf({ cluster }: Target, nodeId: string, { leading }: Facts): Step<
       memberId: nodeId,
       title: text(`Restart ${nodeId}`, `重启 ${nodeId}`),
       command: `stop ${nodeId}\nstart ${nodeId}`,
+      stopsMember: true,
       isPointOfNoReturn: true,
       timeoutMs: RESTART_TIMEOUT_MS,
       isDone: (context) => Promise.resolve(node().state === 'running' && (context.recall(pidKey) ?? pid()) !== pid()),

@@ -83,6 +83,7 @@ export function stopAndStart<Control>(
       timeoutMs: STOP_TIMEOUT_MS,
       advice: CHECK_COMMANDS,
       changesTopology: true,
+      stopsMember: true,
       // No budget can shorten this pause: the way back is to start the member, like the way forward.
       ...(pausesWrites && { pausesWrites, isPointOfNoReturn: true }),
       async isDone(context) {

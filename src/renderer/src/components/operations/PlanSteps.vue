@@ -30,6 +30,7 @@ const translate = useTranslation()
             <span>{{ translate(step.title) }}</span>
             <Badge v-if="step.pausesWrites" tone="risk">{{ t('operate.plan.pausesWrites') }}</Badge>
             <Badge v-if="step.resumesWrites" tone="ok">{{ t('operate.plan.resumesWrites') }}</Badge>
+            <Badge v-if="step.onFailure">{{ t(`operate.plan.onFailure.${step.onFailure}`) }}</Badge>
           </p>
           <CommandText
             v-if="step.command !== ''"

@@ -59,6 +59,11 @@ export default {
       cannotWaive: 'This condition cannot be waived.',
       steps: 'Steps',
       pausesWrites: 'Writes pause',
+      onFailure: {
+        stop: 'A failure stops the operation',
+        fail: 'A failure fails the operation',
+        continue: 'A failure is only reported',
+      },
       resumesWrites: 'Writes resume',
       noReturn: 'Point of no return',
       shell: 'Runs in a shell on {host}',

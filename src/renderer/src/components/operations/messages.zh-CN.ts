@@ -58,6 +58,7 @@ export default {
       cannotWaive: '此条件不可豁免。',
       steps: '步骤',
       pausesWrites: '暂停写入',
+      onFailure: { stop: '失败则中止操作', fail: '失败则操作记为失败', continue: '失败仅作报告' },
       resumesWrites: '恢复写入',
       noReturn: '此后不可回滚',
       shell: '在 {host} 的 shell 中运行',

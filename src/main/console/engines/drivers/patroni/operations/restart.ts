@@ -25,6 +25,7 @@ const restartStep = (member: Member, change = AS_STANDBY): Step<PatroniControl> 
   memberId: member.id,
   title: text(`Restart PostgreSQL on ${member.name}`, `重启 ${member.name} 上的 PostgreSQL`),
   command: formatChange(change),
+  stopsMember: true,
   isPointOfNoReturn: true,
   timeoutMs: TIMEOUT_MS,
   isDone: (context) => hasRestarted(context, member),

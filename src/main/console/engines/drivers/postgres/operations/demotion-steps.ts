@@ -121,6 +121,7 @@ export function stopStep(demotion: Demotion): PgStep {
       '# To roll back:',
       startAfter(UNFENCE, host),
     ].join('\n'),
+    stopsMember: true,
     pausesWrites: true,
     // Somebody may start the server while no console is running.
     lapses: true,
