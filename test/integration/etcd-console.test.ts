@@ -33,6 +33,21 @@ describe.skipIf(!etcdInstalled())('an attached etcd', () => {
     expect(value(await client.call('clusters.list', {}))).toEqual([])
   })
 
+  test('the successor of a killed leader is seen long before the next regular poll', async () => {
+    const { client } = await startConsole()
+    const { id: clusterId } = value(await client.call('engines.attach', { name: 'Orders', target: target() }))
+    const before = await untilState(client, clusterId, 'quorate')
+    value(await client.call('system.setSettings', { pollIntervalMs: 60_000 }))
+    const name = before.topology.nodes.find((node) => node.id === leaderOf(before))?.name ?? ''
+    await etcd.kill(name)
+    await until('another member leads', 30_000, async () => {
+      const { leader } = await derivationOf(client, clusterId)
+      return 'value' in leader && leader.value !== null && leader.value !== leaderOf(before)
+    })
+    etcd.restart(name)
+    await etcd.ready()
+  })
+
   test('a killed leader is seen in the observations, in the events, and as an alert until the member is back', async () => {
     const { client, notified } = await startConsole()
     const { id: clusterId } = value(await client.call('engines.attach', { name: 'Orders', target: target() }))

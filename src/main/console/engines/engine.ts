@@ -88,6 +88,10 @@ export interface ConnectionConfig {
   /** Opens tunnels to other ports of the member's host. */
   readonly tunnels?: Tunnels
   readonly options?: Target['options']
+  /**
+   * Call it when the member closes a connection that was to stay open between polls. The member is then polled at once.
+   */
+  readonly onClosed?: () => void
 }
 
 /** A client for one member, at its own endpoint. */

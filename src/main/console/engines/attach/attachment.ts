@@ -103,6 +103,7 @@ export class Attachment {
   tryStartRound(): boolean {
     if (performance.now() - this.#lastPollAtMs < (this.engine.intervalMsMin ?? 0)) return false
     this.#lastPollAtMs = performance.now()
+    this.#observed.onRegularRound()
     return true
   }
 

@@ -1,6 +1,7 @@
 /** HTTP client for a member, using the cluster's certificates and tunnel. Redirects are never followed. */
 import { Agent as HttpAgent, request as httpRequest } from 'node:http'
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https'
+import type { Socket } from 'node:net'
 import { TLSSocket, type DetailedPeerCertificate } from 'node:tls'
 import { gunzipSync } from 'node:zlib'
 import type { ConnectionConfig } from '../engine'
@@ -52,16 +53,18 @@ export class HttpClient {
   readonly #agent: HttpAgent
   readonly #socketPath: string | undefined
   readonly #options: HttpClientOptions
+  #onClosed: ConnectionConfig['onClosed']
 
   constructor(
     endpoint: string,
-    { tls, tunnel }: Pick<ConnectionConfig, 'tls' | 'tunnel'>,
+    { tls, tunnel, onClosed }: Pick<ConnectionConfig, 'tls' | 'tunnel' | 'onClosed'>,
     options: HttpClientOptions = {},
   ) {
     this.#endpoint = endpoint
     this.#isSecure = tls !== null
     this.#socketPath = tunnel?.file
     this.#options = options
+    this.#onClosed = onClosed
     this.#agent =
       tls === null
         ? new HttpAgent({ keepAlive: true, maxSockets: CONNECTIONS_MAX })
@@ -134,6 +137,7 @@ export class HttpClient {
                 resolve({ ...head, body: Buffer.concat(parts) })
                 // The server has closed its side. Node would otherwise send a shutdown and wait for it.
                 if (!request.shouldKeepAlive) socket.destroy()
+                else if (!request.reusedSocket) this.#reportLossOf(socket)
               })
               .on('data', (part: Buffer) => {
                 if ((bytes += part.length) > bytesMax)
@@ -161,7 +165,14 @@ export class HttpClient {
   }
 
   close(): void {
+    this.#onClosed = undefined
     this.#agent.destroy()
+  }
+
+  /** An idle socket may close without an `end` event. After `timeout`, it is the agent that closes it. */
+  #reportLossOf(socket: Socket): void {
+    const report = (): void => this.#onClosed?.()
+    socket.once('close', report).once('timeout', () => socket.off('close', report))
   }
 }
 

@@ -29,6 +29,7 @@ export class MemberConnection {
   responseBytesMax = POLL_RESPONSE_BYTES_MAX
   readonly #resources = new Set<{ close(): void }>()
   #bytes = 0
+  #completedPolls = 0
   #isClosed = false
 
   constructor(endpoint: string, access: ConnectionConfig) {
@@ -71,7 +72,14 @@ export class MemberConnection {
     socket.once('secureConnect', () => {
       ;[this.certificateExpiresAtMs, this.lastHandshakeAtMs] = [certificateChainExpiryMs(socket), performance.now()]
     })
-    return socket.on('error', () => undefined).once('close', () => this.#resources.delete(resource))
+    const pollsBefore = this.#completedPolls
+    const onLost = (): void => {
+      if (this.#completedPolls > pollsBefore && !this.#isClosed) this.access.onClosed?.()
+    }
+    return socket
+      .once('end', onLost)
+      .on('error', onLost)
+      .once('close', () => this.#resources.delete(resource))
   }
 
   /**
@@ -88,7 +96,7 @@ export class MemberConnection {
     return this.#register(
       new HttpClient(
         this.endpoint.replace(/\d+$/, String(port)),
-        { tls: isPlain ? null : this.access.tls, tunnel },
+        { ...this.access, tls: isPlain ? null : this.access.tls, tunnel },
         options,
       ),
     )
@@ -106,6 +114,11 @@ export class MemberConnection {
   /** Restarts the byte count for the next poll. */
   resetByteCount(): void {
     this.#bytes = 0
+  }
+
+  /** The sockets that are still open are persistent: from now on, their loss is reported to `access.onClosed`. */
+  completePoll(): void {
+    this.#completedPolls += 1
   }
 
   close(): void {

@@ -8,15 +8,25 @@ const SATURATED_SHARE = 0.8
 /** An RTT up to this is reported however busy the console was. */
 const HARMLESS_RTT_MS = 50
 
+/**
+ * Returns a function that tells whether the console has been saturated since now, and for long enough to explain a
+ * delay.
+ */
+export function watchOwnLoad(): (delayMs: number) => boolean {
+  const before = performance.eventLoopUtilization()
+  return (delayMs) => {
+    const { active, utilization } = performance.eventLoopUtilization(before)
+    return utilization > SATURATED_SHARE && active > SATURATED_SHARE * delayMs
+  }
+}
+
 /** If the console was saturated during `poll`, a long RTT becomes unknown, and a timeout is no evidence. */
 export async function discountingOwnLoad(
   timeoutMs: number,
   poll: () => Promise<PollResult>,
 ): Promise<{ readonly outcome: PollResult; readonly isEvidence: boolean }> {
-  const before = performance.eventLoopUtilization()
+  const explains = watchOwnLoad()
   const outcome = await poll()
-  const { active, utilization } = performance.eventLoopUtilization(before)
-  const explains = (delayMs: number): boolean => utilization > SATURATED_SHARE && active > SATURATED_SHARE * delayMs
   if (!outcome.ok)
     return { outcome, isEvidence: outcome.connectionError.reachability !== 'timeout' || !explains(timeoutMs) }
   const { response } = outcome

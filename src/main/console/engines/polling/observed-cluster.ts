@@ -34,6 +34,7 @@ import { splitEndpoint } from '../connection/transport'
 import { untrustedHostError, connectionError, type ConnectionError } from '../connection/errors'
 import { extendAllowlist, isHostAllowed, tlsAuthenticatesMembers } from './password-allowlist'
 import { RegressionDetector } from './position-regression'
+import { QuickPolls } from './quick-polls'
 
 export interface ObservedClusterOptions {
   readonly clusterId: string
@@ -78,6 +79,7 @@ export class ObservedCluster {
   /** The `moreToTell` promises already awaited. An unreachable member still has its last one. */
   readonly #awaited = new WeakSet<Promise<void>>()
   readonly #regressions: RegressionDetector
+  readonly #quick: QuickPolls
   #membership: Membership
   /** Derived from the membership and cached: every response needs it, and it rarely changes. */
   #roster: Roster
@@ -86,6 +88,11 @@ export class ObservedCluster {
   constructor(options: ObservedClusterOptions) {
     this.#options = options
     this.#regressions = new RegressionDetector(options.engine.id)
+    this.#quick = new QuickPolls({
+      latest: this.#latest,
+      poll: (nodeId) => this.#pollQuickly(nodeId),
+      intervalMsMin: options.engine.intervalMsMin ?? 0,
+    })
     this.#membership = options.membership ?? newMembership(options.target.endpoints)
     this.#roster = buildRoster(this.#membership, options.engine)
   }
@@ -136,6 +143,11 @@ export class ObservedCluster {
     const expected = this.expected
     const observations = expected.map((member) => this.#latest.get(member.id)).filter((each) => each !== undefined)
     return { clusterId: this.#options.clusterId, atMs: this.#options.nowMs(), expected, observations }
+  }
+
+  /** Call it before each regular round. From then on, the cluster is also polled between them during a failover. */
+  onRegularRound(): void {
+    this.#quick.onRegularRound()
   }
 
   /** Runs one polling round. A poll that is still in flight is awaited, not repeated. */
@@ -201,6 +213,7 @@ export class ObservedCluster {
 
   close(): void {
     this.#closed = true
+    this.#quick.close()
     for (const member of this.#clients.values()) member.close()
     this.#clients.clear()
   }
@@ -241,7 +254,16 @@ export class ObservedCluster {
       .map((endpoint) => ({ nodeId: endpointId(endpoint), name: endpoint, endpoint, memberId: null }))
   }
 
+  #pollQuickly(nodeId: string): boolean {
+    const target = this.#roster.targets.find((each) => each.nodeId === nodeId)
+    if (this.#inFlight.has(nodeId)) return false
+    // A poll that throws does so again in the next regular round, which logs it.
+    if (target !== undefined) this.#observe(target).catch(() => undefined)
+    return true
+  }
+
   #observe(target: PollTarget): Promise<NodeObservation> {
+    this.#quick.requirePublishing(target.nodeId)
     const running = this.#inFlight.get(target.nodeId)
     if (running !== undefined) return running
     const pending = this.#poll(target).finally(() => this.#inFlight.delete(target.nodeId))
@@ -253,15 +275,18 @@ export class ObservedCluster {
     const { withheld, timeoutMs = POLL_TIMEOUT_MS } = this.#options
     if (target.memberId === null) this.#hintTriedAtMs.set(target.endpoint, this.#options.nowMs())
     const { outcome, isEvidence } = await discountingOwnLoad(timeoutMs, async () =>
-      withheld === null ? this.#pollEndpoint(target, timeoutMs) : { ok: false, connectionError: withheld },
+      withheld === null
+        ? this.#quick.time(target.nodeId, () => this.#pollEndpoint(target, timeoutMs))
+        : { ok: false, connectionError: withheld },
     )
     const observation = this.#observationOf(outcome.ok ? target : this.#resolveTarget(target), outcome)
     // An unidentified endpoint that does not respond counts as a member only while no member is known.
     const counts = this.expected.some((member) => member.id === observation.nodeId)
-    if (!this.#closed && counts && isEvidence) {
-      this.#latest.set(observation.nodeId, observation)
-      this.#options.onObservation?.(observation)
-    }
+    if (!this.#closed && counts && isEvidence)
+      this.#quick.receive(observation, () => {
+        this.#latest.set(observation.nodeId, observation)
+        this.#options.onObservation?.(observation)
+      })
     return observation
   }
 
@@ -398,6 +423,7 @@ export class ObservedCluster {
     for (const known of [this.#latest, this.#responseMetadata])
       for (const id of known.keys()) if (!ids.has(id)) known.delete(id)
     this.#regressions.retainOnly(ids)
+    this.#quick.retainOnly(ids)
     if (!this.#closed) this.#options.onMembership?.(next)
   }
 
@@ -421,8 +447,12 @@ export class ObservedCluster {
     const known = this.#clients.get(endpoint)
     if (known?.isTrusted === isTrusted) return known
     known?.close()
+    const onClosed = (): void => {
+      for (const each of this.#roster.targets)
+        if (each.endpoint === endpoint) this.#quick.onConnectionClosed(each.nodeId)
+    }
     const member = {
-      ...connectMember(engine, endpoint, { tls, auth: isTrusted ? auth : null, dbAuth, options }, tunnels),
+      ...connectMember(engine, endpoint, { tls, auth: isTrusted ? auth : null, dbAuth, options, onClosed }, tunnels),
       isTrusted,
     }
     this.#clients.set(endpoint, member)

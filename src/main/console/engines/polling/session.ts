@@ -157,7 +157,10 @@ class SessionClient implements MemberClient {
       abortAfterMs,
       abandoned,
     )
-    if (outcome.ok) return outcome
+    if (outcome.ok) {
+      connection.completePoll()
+      return outcome
+    }
     this.#disconnect()
     // A reused connection may have been closed long ago. Only a new one shows the member's current state.
     return isNew || outcome === abandoned ? outcome : this.#read(known, abortAfterMs)

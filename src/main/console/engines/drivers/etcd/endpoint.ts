@@ -70,6 +70,7 @@ export class EtcdEndpoint {
   readonly #tls: TlsMaterial | null
   readonly #tunnel: Tunnel | null
   #client: Client
+  #isWatched = false
 
   constructor(endpoint: string, { tls, tunnel }: Pick<ConnectionConfig, 'tls' | 'tunnel'>) {
     this.endpoint = endpoint
@@ -101,6 +102,17 @@ export class EtcdEndpoint {
   /** True if the connection is established, so that a call's duration is an RTT and includes no handshake. */
   get connected(): boolean {
     return this.#client.getChannel().getConnectivityState(false) === connectivityState.READY
+  }
+
+  /** Calls `onClosed` once, when the established connection is lost. */
+  watchConnection(onClosed: () => void): void {
+    if (this.#isWatched || !this.connected) return
+    this.#isWatched = true
+    const channel = this.#client.getChannel()
+    channel.watchConnectivityState(connectivityState.READY, Infinity, () => {
+      this.#isWatched = false
+      if (channel.getConnectivityState(false) !== connectivityState.SHUTDOWN) onClosed()
+    })
   }
 
   async status(token: string | null, deadlineMs: number): Promise<CallOutcome<EtcdStatus>> {

@@ -78,6 +78,7 @@ export class EtcdMemberConnection implements MemberClient {
       this.#stalls.reset()
       return read
     }
+    if (this.#access.onClosed) this.channel.watchConnection(this.#access.onClosed)
     if (this.#isScrapeDue()) void this.#scraper.refresh()
     // A one-shot check needs the quota from the first scrape and peer liveness from the second.
     if (this.#scraper.scrapeCount < 2) await withTimeoutOr(this.#scraper.refresh(), waitBudgetMs(deadlineMs), undefined)

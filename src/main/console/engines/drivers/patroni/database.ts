@@ -26,7 +26,7 @@ const driver = () => import('../postgres')
  * here.
  */
 async function databaseAccess(
-  { options = {}, tls: apiTls }: ConnectionConfig,
+  { options = {}, tls: apiTls, onClosed }: ConnectionConfig,
   auth: ConnectionConfig['auth'],
 ): Promise<Omit<ConnectionConfig, 'tunnel'>> {
   const { sslrootcert, sslmode = sslrootcert === undefined ? 'disable' : 'verify-full' } = options
@@ -38,7 +38,7 @@ async function databaseAccess(
   const ca = sslrootcert ?? (verify === 'none' ? null : apiTls?.ca)
   const tls = await loadTls(targetOfDraft({ security: verify ?? 'plain', ...(ca && { ca }) }).tls, Date.now())
   if (!tls.ok) throw tlsError(tls.error.message, tls.error.hint)
-  return { tls: tls.value, auth, options }
+  return { tls: tls.value, auth, options, ...(onClosed && { onClosed }) }
 }
 
 /** Patroni sets each standby's application_name to its member name. */
