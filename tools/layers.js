@@ -76,11 +76,12 @@ export const LAYERS = [
   // The one reader of users' files.
   row('src/main/text-file', ['src/core/base'], true),
   // The configuration file. A section may use the parsers and types of the domain that it configures.
-  row('src/main/config', ['src/contract', 'src/core', 'src/main/console', 'src/main/text-file'], true, [
-    '@valibot/to-json-schema',
-    'valibot',
-    'yaml',
-  ]),
+  row(
+    'src/main/config',
+    ['src/contract', 'src/core', 'src/runtime/trust', 'src/main/console', 'src/main/text-file'],
+    true,
+    ['@valibot/to-json-schema', 'valibot', 'yaml'],
+  ),
   // The JSON that the command line and the HTTP API share.
   row('src/main/public-json', ['src/contract', 'src/core', 'src/main/console/messages']),
   row('src/main/static-files', ['src/contract'], true),
@@ -100,9 +101,12 @@ export const LAYERS = [
   ),
   // One domain each, blind to each other: a domain declares the interface it needs, service.ts passes it in.
   row('src/main/console/*', ['src/contract', 'src/core', 'src/wire', 'src/main/console/time'], true, ['valibot']),
-  row('src/main/console/system', ['src/contract', 'src/core', 'src/wire', 'src/main/console/data-directory'], true, [
-    'valibot',
-  ]),
+  row(
+    'src/main/console/system',
+    ['src/contract', 'src/core', 'src/runtime/trust', 'src/wire', 'src/main/console/data-directory'],
+    true,
+    ['valibot'],
+  ),
   // Engines bring rules with messages of their own.
   row('src/main/console/messages', ['src/contract', 'src/core', 'src/main/console/engines/driver-table']),
   row(
@@ -223,9 +227,11 @@ export const LAYERS = [
   // It makes a certificate for its handshakes.
   row('src/main/console/handshakes', ['src/contract', 'src/runtime/trust'], true),
   // What every HTTP port has.
-  row('src/main/listening', [], true),
+  row('src/main/listening', ['src/runtime/trust'], true),
   // The one client of a server. The command line and sites use it.
-  row('src/main/remote', ['src/contract', 'src/core/base', 'src/wire', 'src/main/text-file'], true, ['ws']),
+  row('src/main/remote', ['src/contract', 'src/core', 'src/runtime/trust', 'src/wire', 'src/main/text-file'], true, [
+    'ws',
+  ]),
   row(
     'src/main/console/metrics',
     ['src/contract', 'src/core', 'src/wire', 'src/main/listening', 'src/main/console/data-directory'],
@@ -295,6 +301,7 @@ export const LAYERS = [
     [
       'src/contract',
       'src/core',
+      'src/runtime/trust',
       'src/wire',
       'src/main/config',
       'src/main/console',

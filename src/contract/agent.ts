@@ -125,6 +125,8 @@ const startNode = v.pipe(
     proofs: v.exactOptional(list(misbehaviourProof)),
     /** Only in a sharded cluster. */
     shards: v.exactOptional(shardsStart),
+    /** The node refuses TLS connections without a post-quantum key exchange. Default: false. */
+    requiresPostQuantum: v.exactOptional(v.boolean()),
     timing: v.object({
       tickMs: integer(1, 10_000),
       electionTicks: integer(2, 10_000),
@@ -383,6 +385,7 @@ const observation: v.GenericSchema<unknown, NodeObservation> = v.object({
       bytesPerSecond: measured(number),
       messagesPerSecond: rates,
       silentForMs: measured(number),
+      keyExchange: v.exactOptional(v.nullable(measured(id))),
     }),
   ),
   alarms: list(v.object({ code: id, text, about: v.exactOptional(id), proof: v.exactOptional(text) })),

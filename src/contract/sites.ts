@@ -1,6 +1,7 @@
 /** Sites: servers whose clusters this console shows beside its own. Their ids are qualified, as `SITE~ID`. */
 import * as v from 'valibot'
 import type { Failure } from '../core/base'
+import type { KeyExchange } from '../core/observation'
 import type { Role } from './access'
 import type { ClusterInfo } from './clusters'
 import { call, stream } from './define'
@@ -58,6 +59,7 @@ export interface Site {
     readonly user: string
     readonly role: Role
     readonly clockAheadMs: number
+    readonly keyExchange: KeyExchange
   } | null
   /** False if the token ends with this process. */
   readonly isTokenSaved: boolean

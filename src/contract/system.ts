@@ -57,6 +57,8 @@ export const settingsSchema = v.object({
   metrics: v.optional(v.nullable(v.object({ host: v.picklist(METRICS_HOSTS), port: memberPort })), null),
   /** The overview no longer invites the user to attach a cluster. */
   attachInvitationDismissed: v.optional(v.boolean(), false),
+  /** Quorate's own TLS refuses every key exchange that is not post-quantum. */
+  requirePostQuantum: v.optional(v.boolean(), false),
 })
 export type Settings = v.InferOutput<typeof settingsSchema>
 
@@ -80,6 +82,7 @@ export const SETTINGS_DEFAULTS: Settings = {
   nodeFile: '',
   metrics: null,
   attachInvitationDismissed: false,
+  requirePostQuantum: false,
 }
 
 /** The first flight of one end of a TLS handshake. */
@@ -105,7 +108,9 @@ export const systemContract = {
   'system.status': call<SystemStatus>('read', { scope: visibleStatus })(v.object({}), []),
   'system.dismiss': call<null>('operate', { scope: 'console' })(v.object({ noticeId: v.string() }), []),
   'system.settings': call<Settings>('read', { scope: (settings) => ({ ...settings, zones: {} }) })(v.object({}), []),
-  'system.setSettings': call<Settings>('admin', { scope: 'console' })(v.partial(settingsSchema), []),
+  'system.setSettings': call<Settings>('admin', { scope: 'console' })(v.partial(settingsSchema), [
+    'post-quantum-unavailable',
+  ]),
   'system.watch': stream<SystemStatus>('read', { scope: visibleStatus })(v.object({}), {
     policy: 'coalesce',
     itemsMax: 1,

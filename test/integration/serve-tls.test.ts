@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import path from 'node:path'
+import { connect } from 'node:tls'
 import { expect, it, onTestFinished } from 'vitest'
 import { dialServer } from '../../src/main/remote'
 import { clientOver } from '../../src/wire/client'
@@ -33,6 +34,21 @@ it('serves TLS with JSON logs, and renews its certificate on SIGHUP whatever els
   const dial = (ca: string) => dialServer({ url: `https://localhost:${port}`, token: TOKEN, ca, version: '' })
   const client = clientOver(value(await dial(first.cert)).channel)
 
+  const acceptsClassical = (): Promise<boolean> => {
+    const socket = connect({ host: '127.0.0.1', port: Number(port), rejectUnauthorized: false, ecdhCurve: 'X25519' })
+    return once(socket, 'secureConnect')
+      .then(
+        () => true,
+        () => false,
+      )
+      .finally(() => socket.destroy())
+  }
+  expect(await acceptsClassical()).toBe(true)
+  write('quorate.yaml', `${CONFIG}settings: { requirePostQuantum: true }\n`)
+  child.kill('SIGHUP')
+  await until('a classical key exchange to be refused', 30_000, async () => !(await acceptsClassical()))
+  expect(value(await dial(first.cert)).keyExchange).toBe('X25519MLKEM768')
+
   write('tls.pem', renewed.cert + first.key)
   child.kill('SIGHUP')
   await until('the wrong key to be reported', 30_000, () => printed.includes('stays in use. The key does not belong'))
@@ -42,6 +58,7 @@ it('serves TLS with JSON logs, and renews its certificate on SIGHUP whatever els
   write('quorate.yaml', `${CONFIG}mistake: true\n`)
   child.kill('SIGHUP')
   await until('the new certificate', 30_000, async () => (await dial(renewed.cert)).ok)
+  expect(await acceptsClassical()).toBe(false)
   expect(value(await client.call('access.caller', {}))).toMatchObject({ name: 'ada', role: 'viewer' })
 
   child.kill('SIGTERM')

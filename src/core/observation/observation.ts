@@ -389,6 +389,9 @@ export interface GroupObservation {
   readonly placement?: PlacementObservation
 }
 
+/** The key exchange group that a TLS connection has agreed, such as `X25519MLKEM768`; null for one without TLS. */
+export type KeyExchange = Measured<string> | null
+
 /** A link as measured by the observing member, in the direction from it to `peerId`. */
 export interface LinkObservation {
   readonly peerId: string
@@ -398,6 +401,8 @@ export interface LinkObservation {
   /** Messages sent on this link, by protocol message kind. */
   readonly messagesPerSecond: Readonly<Record<string, number>>
   readonly silentForMs: Measured<number>
+  /** Only for a connected link of a managed cluster. */
+  readonly keyExchange?: KeyExchange
 }
 
 export interface Alarm {

@@ -107,6 +107,7 @@ function linkBetween(
     rttMs: sent?.rttMs ?? unknown('unreachable'),
     bytesPerSecond: sent?.bytesPerSecond ?? unknown('unreachable'),
     messagesPerSecond: sent?.messagesPerSecond ?? {},
+    ...(sent?.keyExchange !== undefined && { keyExchange: sent.keyExchange }),
   }
 }
 

@@ -5,6 +5,7 @@ import type {
   Epoch,
   GroupKind,
   Lag,
+  KeyExchange,
   Measured,
   MemberLocation,
   Position,
@@ -113,6 +114,7 @@ export interface TopologyLink {
   readonly rttMs: Measured<number>
   readonly bytesPerSecond: Measured<number>
   readonly messagesPerSecond: Readonly<Record<string, number>>
+  readonly keyExchange?: KeyExchange
 }
 
 export type MatrixColumn = 'leader' | 'fence' | 'members' | 'last' | 'committed' | 'applied' | 'age'

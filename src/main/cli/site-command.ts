@@ -3,6 +3,7 @@ import path from 'node:path'
 import { Command, InvalidArgumentError } from 'commander'
 import { isSiteName, SITE_LIMITS, type Site, type SiteState } from '../../contract/sites'
 import { fail, ok, type Result } from '../../core/base'
+import { knownOr } from '../../core/observation'
 import type { ConsoleClient } from '../../wire/client'
 import { readTextFile } from '../text-file'
 import { localTime, tableOutcome } from './alerts/history-access'
@@ -40,6 +41,7 @@ const publicSite = ({ name, url, via, state, failure, lastSeenAtMs, clusters, se
   serverVersion: server?.version ?? null,
   user: server?.user ?? null,
   role: server?.role ?? null,
+  keyExchange: server?.keyExchange ?? null,
 })
 
 async function withConsole(
@@ -108,7 +110,7 @@ async function list(client: ConsoleClient): Promise<Outcome> {
     LABELS[state],
     String(clusters),
     server
-      ? `${server.user} (${server.role}), Quorate ${server.version}`
+      ? `${server.user} (${server.role}), Quorate ${server.version}${server.keyExchange === null ? '' : `, key exchange ${knownOr(server.keyExchange, 'unknown')}`}`
       : [failure?.message, failure?.hint, lastSeenAtMs !== null && `Last seen ${localTime(lastSeenAtMs)}.`]
           .filter(Boolean)
           .join(' '),

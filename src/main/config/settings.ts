@@ -2,7 +2,8 @@
 import * as v from 'valibot'
 import { settingsSchema } from '../../contract/system'
 import { UNIT_MS } from '../../core/base'
-import { duration, optional } from './fields'
+import { postQuantumFailure } from '../../runtime/trust'
+import { converting, duration, optional } from './fields'
 
 export const settingsSection = v.pipe(
   v.strictObject({
@@ -15,6 +16,16 @@ export const settingsSection = v.pipe(
       'How long the history is kept, in whole days. Default: 30d.',
     ),
     language: optional(settingsSchema.entries.language, 'The language of the window and of notifications.'),
+    requirePostQuantum: optional(
+      v.pipe(
+        v.boolean(),
+        converting((isRequired: boolean) => {
+          const unmet = postQuantumFailure(isRequired)
+          return unmet === null ? isRequired : new Error(`${unmet.message} ${unmet.hint ?? ''}`)
+        }),
+      ),
+      "Quorate's own TLS accepts only the key exchange X25519MLKEM768. Default: false.",
+    ),
   }),
   v.transform(({ pollInterval, retention, ...rest }) => ({
     ...rest,

@@ -1,7 +1,9 @@
 /** An HTTP server that unauthenticated clients cannot exhaust. */
 import { createServer, type RequestListener, type Server } from 'node:http'
+import type { Server as HttpsServer } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
+import { isPostQuantumRequired, keyExchangeOptions } from '../../runtime/trust'
 
 /**
  * Maximum number of connections that have not presented the token, whether from pages or from unknown clients. A new
@@ -52,6 +54,7 @@ export async function listen(
     (await import('node:https')).createServer({
       ...UNAUTHENTICATED_LIMITS,
       ...certificate,
+      ...keyExchangeOptions(),
       handshakeTimeout: IDLE_TIMEOUT_MS,
     })
   const server: Server = secure ?? createServer(UNAUTHENTICATED_LIMITS)
@@ -76,7 +79,7 @@ export async function listen(
     await stopped
     clearTimeout(timer)
   }
-  const setCertificate = (renewed: Certificate): void => secure?.setSecureContext(renewed)
+  const setCertificate = secure ? followKeyExchangePolicy(secure, certificate) : () => undefined
   return new Promise((resolve) => {
     server
       .on('error', resolve)
@@ -84,6 +87,19 @@ export async function listen(
         resolve({ server, port: (server.address() as AddressInfo).port, protect, setCertificate, close, onRequest }),
       )
   })
+}
+
+/** Applies a change of the policy before the next handshake. Returns the function that replaces the certificate. */
+function followKeyExchangePolicy(server: HttpsServer, first: Certificate): HttpListener['setCertificate'] {
+  let applied = { certificate: first, isRequired: isPostQuantumRequired() }
+  const apply = (certificate: Certificate): void => {
+    server.setSecureContext({ ...certificate, ...keyExchangeOptions() })
+    applied = { certificate, isRequired: isPostQuantumRequired() }
+  }
+  server.prependListener('connection', () => {
+    if (applied.isRequired !== isPostQuantumRequired()) apply(applied.certificate)
+  })
+  return apply
 }
 
 function limitUnauthenticated(server: Server): Pick<HttpListener, 'protect'> & { readonly evictAll: () => void } {

@@ -14,6 +14,8 @@ import {
   PROTOCOL_VERSION,
 } from '../../contract/loopback'
 import { fail, ok, type Result } from '../../core/base'
+import type { KeyExchange } from '../../core/observation'
+import { keyExchangeOf, keyExchangeOptions, postQuantumFailure } from '../../runtime/trust'
 import { webSocketChannel, type Channel } from '../../wire/channel'
 import { readTextFile } from '../text-file'
 import { connectionFailure, handshakeFailure, serverVersion } from './failures'
@@ -36,6 +38,7 @@ export interface ServerConnection {
   readonly channel: Channel
   /** The server's version. */
   readonly version: string
+  readonly keyExchange: KeyExchange
 }
 
 const CA_BYTES_MAX = 1024 * 1024
@@ -58,6 +61,8 @@ export async function dialServer(options: DialOptions, signal?: AbortSignal): Pr
     )
   if (!isTokenText(options.token))
     return fail('unauthorized', 'The token is empty or malformed.', 'Copy it as `quorate token create` printed it.')
+  const unmet = isTls ? postQuantumFailure() : null
+  if (unmet !== null) return { ok: false, error: unmet }
   const ca = await readAuthorities(options)
   if (!ca.ok) return ca
   const { WebSocket } = await import('ws')
@@ -69,6 +74,7 @@ export async function dialServer(options: DialOptions, signal?: AbortSignal): Pr
         socket: transport,
         host: to.host,
         ca: ca.value,
+        ...keyExchangeOptions(),
         ...(isIP(to.host) === 0 && { servername: to.host }),
       })
     : transport
@@ -97,7 +103,13 @@ export async function dialServer(options: DialOptions, signal?: AbortSignal): Pr
       socket.once('open', () => {
         closeWhenSilent(socket, stream)
         socket.once('close', () => transport.destroy())
-        settle(ok({ channel: webSocketChannel(socket), version: serverVersion(response) ?? 'unknown' }))
+        settle(
+          ok({
+            channel: webSocketChannel(socket),
+            version: serverVersion(response) ?? 'unknown',
+            keyExchange: keyExchangeOf(stream),
+          }),
+        )
       })
     }
     socket.on('upgrade', onResponse)

@@ -2,6 +2,7 @@
 import type { IncomingMessage } from 'node:http'
 import { PROTOCOL_HEADER, PROTOCOL_VERSION, VERSION_HEADER } from '../../contract/loopback'
 import { fail, type Result } from '../../core/base'
+import { isPostQuantumRequired, POST_QUANTUM_GROUP } from '../../runtime/trust'
 
 const REASONS: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'the connection was refused',
@@ -25,6 +26,14 @@ export function connectionFailure(
       code === 'ERR_TLS_CERT_ALTNAME_INVALID'
         ? 'Use a name that the certificate is issued for.'
         : 'Check its validity, and give the certificate of the authority that issued it.',
+    )
+  if (/ALERT.(HANDSHAKE.FAILURE|PROTOCOL.VERSION)/i.test(`${code} ${message}`))
+    return fail(
+      'unreachable',
+      `${url.host} has no TLS version, cipher or key exchange in common with this machine.`,
+      isPostQuantumRequired()
+        ? `This machine requires post-quantum key exchange. The server, or its proxy, must offer ${POST_QUANTUM_GROUP}.`
+        : 'The server may require post-quantum key exchange, which needs a current Node.js 24 here.',
     )
   if (/^ERR_SSL_(WRONG_VERSION|PACKET_LENGTH)|^EPROTO$/.test(code))
     return fail('not-a-server', `${url.host} does not accept TLS connections.`, 'Check the scheme and the port.')

@@ -14,6 +14,7 @@ import { findBuildPaths, type BuildPaths } from './build-paths'
 import { isExposed, publicUrlOf, type Endpoint } from './endpoint'
 import { startServer, type RunningServer } from './server'
 import { readCertificate, resolveEndpoint, signInSettings, type EndpointFlags } from './settings'
+import { postQuantumFailure } from '../../runtime/trust'
 
 export interface ServeOptions {
   readonly dataDirectory: string
@@ -83,6 +84,11 @@ export async function runServe(options: ServeOptions): Promise<Result<HeadlessCo
   })
   if (!opened.ok) return opened
   const console = opened.value
+  const unmet = endpoint.tls && postQuantumFailure()
+  if (unmet) {
+    await console.stop()
+    return fail('usage', unmet.message, unmet.hint)
+  }
   let isStopping = false
   const server = await startServer({
     endpoint,

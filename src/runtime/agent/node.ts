@@ -18,7 +18,7 @@ import {
 import { Rest, type DriverOptions } from '../driver'
 import type { Log } from '../ports'
 import { TcpTransport, type TcpOptions } from '../tcp'
-import { readCredentials, type Credentials } from '../trust'
+import { postQuantumFailure, readCredentials, requirePostQuantum, type Credentials } from '../trust'
 import type { OpenFailureCode } from '../wal'
 import { Accusations } from './accusations'
 import { allAddresses } from './addresses'
@@ -132,7 +132,15 @@ export async function startNode(
   return ok(run(start, node.value, logs, listening.value, host.send))
 }
 
-function credentialsOf({ credentialsFile, nodeId, clusterId }: NodeStart): Result<Credentials, 'bad-start'> {
+function credentialsOf({
+  credentialsFile,
+  nodeId,
+  clusterId,
+  requiresPostQuantum = false,
+}: NodeStart): Result<Credentials, 'bad-start'> {
+  requirePostQuantum(requiresPostQuantum)
+  const unmet = postQuantumFailure()
+  if (unmet !== null) return fail('bad-start', `The node did not start: ${unmet.message}`, unmet.hint)
   const read = readCredentials(credentialsFile)
   if (read.ok && read.value.kind === 'peer' && read.value.name === nodeId && read.value.clusterId === clusterId)
     return read

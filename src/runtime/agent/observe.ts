@@ -110,6 +110,7 @@ export class Observer {
         rttMs: link.rttMs ?? unknown('not-measured'),
         bytesPerSecond: link.bytesPerSecond,
         messagesPerSecond: this.rates.get(link.peerId) ?? {},
+        ...(link.keyExchange !== undefined && { keyExchange: link.keyExchange }),
         silentForMs: link.silentForMs ?? unknown('not-measured'),
       }))
   }

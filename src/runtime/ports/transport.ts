@@ -1,3 +1,5 @@
+import type { KeyExchange } from '../../core/observation'
+
 /** What came from one peer since this process started. The peer sent `received + missing - doubled` frames. */
 export interface FrameCounts {
   readonly received: number
@@ -17,6 +19,8 @@ export interface LinkStatistics {
   readonly silentForMs: number | null
   /** Left out if the peer does not number its frames. */
   readonly frames?: FrameCounts
+  /** Left out while there is no connection. */
+  readonly keyExchange?: KeyExchange
 }
 
 /** Whether a client can be given an answer now: it reads what it asked for, has to read first, or is gone. */

@@ -1,8 +1,9 @@
 /** The outgoing half of a link: dials one peer, sends it frames, and measures the round trip with probes. */
 import { assert, ByteReader, ByteWriter } from '../../core/base'
+import type { KeyExchange } from '../../core/observation'
 import type { LinkStatistics } from '../ports'
 import { FRAME_PREFIX_BYTES } from '../../core/wire'
-import { dialMember, type Dialled } from '../trust'
+import { dialMember, keyExchangeOf, type Dialled } from '../trust'
 import { Lanes } from './lanes'
 import { TCP_LIMITS } from './limits'
 import { Outbox } from './outbox'
@@ -52,6 +53,7 @@ export class Link {
   private askedMs = Infinity
   private lastHeardMs: number | null = null
   private lastRefusal = ''
+  private keyExchange: KeyExchange = null
 
   constructor(host: LinkHost, peer: TcpMember) {
     this.host = host
@@ -117,6 +119,7 @@ export class Link {
       timeoutMs: TCP_LIMITS.dialTimeoutMs,
       frameBytesMax: TCP_LIMITS.frameBytesMax,
       onWelcome: (socket) => {
+        this.keyExchange = keyExchangeOf(socket)
         this.welcomed(new Outbox(socket, TCP_LIMITS.peerQueueBytesMax, this.host.markDirty))
       },
       onFrame: (frame) => {
@@ -161,6 +164,7 @@ export class Link {
       rttMs: connected ? this.rttMs : null,
       bytesPerSecond: this.sent.perSecond(),
       silentForMs: this.lastHeardMs === null ? null : now - this.lastHeardMs,
+      ...(this.state === 'up' && { keyExchange: this.keyExchange }),
       ...(this.tally.counts && { frames: this.tally.counts }),
     }
   }

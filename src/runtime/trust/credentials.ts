@@ -20,6 +20,7 @@ import tls from 'node:tls'
 import { fail, ok, type Result } from '../../core/base'
 import type { Hello } from '../../core/wire'
 import { issueCertificate, newKeyPair } from './certificate'
+import { keyExchangeOptions } from './key-exchange'
 
 export type HolderKind = Hello['kind']
 
@@ -185,6 +186,7 @@ export function parseCredentials(content: string, besideIt?: () => string): Resu
       key,
       cert: certificate.toString(),
       ca: authority.toString(),
+      ...keyExchangeOptions(),
       minVersion: 'TLSv1.3',
     })
     return ok({ ...holder, privateKey, certificate, authorityKey: authority.publicKey, context })

@@ -8,6 +8,7 @@ import type { Duplex } from 'node:stream'
 import tls from 'node:tls'
 import { decodeWelcome, encodeHello, framed, FrameReader, PROTOCOL_VERSION, refusalText } from '../../core/wire'
 import { isHolder, type Credentials } from './credentials'
+import { postQuantumFailure } from './key-exchange'
 import { TRUST_LIMITS } from './limits'
 import { localSocketOf } from './local-socket'
 import { DiallerProof } from './proof'
@@ -117,6 +118,8 @@ class Dial implements Dialled {
     socket.setNoDelay(true)
     this.#listen(socket)
     socket.once('secureConnect', () => {
+      const unmet = postQuantumFailure()
+      if (unmet !== null) return this.end(unmet.message, true)
       this.#certificate = socket.getPeerX509Certificate() ?? null
       this.#greet(socket)
     })

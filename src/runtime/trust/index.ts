@@ -9,5 +9,13 @@ export {
   type Authority,
   type Credentials,
 } from './credentials'
+export {
+  isPostQuantumRequired,
+  keyExchangeOf,
+  keyExchangeOptions,
+  POST_QUANTUM_GROUP,
+  postQuantumFailure,
+  requirePostQuantum,
+} from './key-exchange'
 export { TRUST_LIMITS } from './limits'
 export { localSocketOf } from './local-socket'

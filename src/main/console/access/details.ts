@@ -18,7 +18,7 @@ const RECORDED = [
   'role clusters expiresAtMs',
   // Alerts and settings.
   'alertId code enabled limit notify pendingForMs resolveAfterMs members rule untilMs set silenceId receiverId severity target.kind noticeId',
-  'pollIntervalMs retentionDays resumeSandboxes notifications theme language metrics',
+  'pollIntervalMs retentionDays resumeSandboxes requirePostQuantum notifications theme language metrics',
 ].flatMap((paths) => paths.split(' '))
 
 const DETAILS_MAX = 32

@@ -38,6 +38,7 @@ function exportSettings(settings: Settings): Mapping {
     pollInterval: isSet('pollIntervalMs') ? formatExactly(settings.pollIntervalMs) : null,
     retention: isSet('retentionDays') ? formatExactly(settings.retentionDays * UNIT_MS.d) : null,
     language: isSet('language') ? settings.language : null,
+    requirePostQuantum: isSet('requirePostQuantum') ? settings.requirePostQuantum : null,
   })
 }
 

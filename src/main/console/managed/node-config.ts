@@ -3,6 +3,7 @@ import { optionsOf } from '../../../core/protocols'
 import { LOOPBACK_TIMING, type NodeStart, type PeerAddress } from '../../../contract/agent'
 import { memberFolder, type ClusterFile, type ClusterFileMember, type HostOf } from './cluster-file'
 import { CREDENTIALS_FILE, SIGNING_KEY_FILE } from './credentials'
+import { isPostQuantumRequired } from '../../../runtime/trust'
 
 /** Heartbeats are sent every 3 ticks, and an election starts after 10 to 20. */
 const RTTS_PER_TICK = 2
@@ -54,5 +55,6 @@ export function buildNodeStart(file: ClusterFile, node: ClusterFile['nodes'][num
     ...(file.shards && { shards: file.shards }),
     ...(proofs === undefined ? {} : { proofs }),
     ...(refills === undefined ? {} : { isRefill: refills }),
+    ...(isPostQuantumRequired() && { requiresPostQuantum: true }),
   }
 }

@@ -1,5 +1,6 @@
 /** The connection to one site. It reconnects with back-off, and carries calls and streams with qualified ids. */
 import { fail, ok, type Failure, type Result } from '../../../core/base'
+import type { KeyExchange } from '../../../core/observation'
 import type { Channel } from '../../../wire/channel'
 import { clientOver, type CallOptions } from '../../../wire/client'
 import { fitsWithin } from '../../../wire/measure'
@@ -22,6 +23,7 @@ const REFUSALS = ['unauthorized', 'rate-limited', 'token-missing']
 export interface Dialled {
   readonly channel: Channel
   readonly version: string
+  readonly keyExchange?: KeyExchange
 }
 
 type OnItem = (payload: unknown) => void
@@ -30,6 +32,7 @@ type OnEnd = (error: Failure | null) => void
 /** One connection. What it returns is qualified and bounded, but not yet checked. */
 export interface Session {
   readonly version: string
+  readonly keyExchange: KeyExchange
   call(name: string, input: unknown, options?: CallOptions): Promise<Result<unknown>>
   /** An exception in `onItem` ends the connection. If items were dropped, the stream starts over. */
   open(name: string, input: unknown, onItem: OnItem, onEnd?: OnEnd): () => void
@@ -63,7 +66,7 @@ function bounded({ code, message, hint }: Failure): Failure {
 
 function openSession(
   site: string,
-  { channel, version }: Dialled,
+  { channel, version, keyExchange = null }: Dialled,
   onHeard: () => void,
   onEnd: (failure: Failure) => void,
 ): Session {
@@ -88,6 +91,7 @@ function openSession(
   }) as unknown as UntypedClient
   return {
     version,
+    keyExchange,
     end,
     call: async (name, input, options) => {
       const result = await client.call(name, input, options)

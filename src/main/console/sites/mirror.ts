@@ -91,7 +91,7 @@ export class Mirror {
     if (!listed.ok) return listed
     const { name: user, role } = v.parse(schemas.identitySchema, identity.value)
     const clockAheadMs = Math.abs(aheadMs) < SITE_LIMITS.clockNoiseMs ? 0 : aheadMs
-    this.server = { version: session.version, user, role, clockAheadMs }
+    this.server = { version: session.version, user, role, clockAheadMs, keyExchange: session.keyExchange }
     this.#setClusters(this.memory.clusters)
     this.historyFromMs = extent.ok ? v.parse(schemas.extentSchema, extent.value).fromMs : null
     const incidents = (v.parse(schemas.incidentsSchema, listed.value) as unknown as Incident[]).toReversed()

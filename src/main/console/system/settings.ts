@@ -3,6 +3,7 @@ import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import { declaredError } from '../../../contract/declared'
 import type { Settings } from '../../../contract/system'
+import { postQuantumFailure, requirePostQuantum } from '../../../runtime/trust'
 
 /** Storage for the settings. A data directory document satisfies it. */
 export interface SettingsDocument {
@@ -15,8 +16,10 @@ export type SettingsStore = ReturnType<typeof createSettings>
 export function createSettings(document: SettingsDocument, onChange: (settings: Settings) => void) {
   let declared: { readonly file: string; readonly values: Partial<Settings> } = { file: '', values: {} }
   let settings = document.get()
+  requirePostQuantum(settings.requirePostQuantum)
   const update = (): Settings => {
     settings = { ...document.get(), ...declared.values }
+    requirePostQuantum(settings.requirePostQuantum)
     onChange(settings)
     return settings
   }
@@ -33,10 +36,12 @@ export function createSettings(document: SettingsDocument, onChange: (settings: 
     /** Updates the settings. Omitted or undefined fields stay unchanged. */
     change: (change: { readonly [Field in keyof Settings]?: Settings[Field] | undefined }): Result<
       Settings,
-      'internal' | 'declared'
+      'internal' | 'declared' | 'post-quantum-unavailable'
     > => {
       const given = Object.entries(change).filter(([, value]) => value !== undefined)
       if (given.some(([field]) => field in declared.values)) return declaredError('This setting', declared.file)
+      const unmet = postQuantumFailure(change.requirePostQuantum === true)
+      if (unmet !== null) return { ok: false, error: unmet }
       const written = document.set({ ...document.get(), ...(Object.fromEntries(given) as Partial<Settings>) })
       return written.ok ? ok(update()) : fail('internal', written.error.message, written.error.hint)
     },

@@ -20,6 +20,8 @@ export default {
     through: 'through {via}',
     lastSeen: 'last seen {when}',
     clockAhead: 'its clock is {span} ahead',
+    keyExchange: 'key exchange {group}',
+    keyExchangeUnknown: 'key exchange unknown',
     clockBehind: 'its clock is {span} behind',
     tokenNotSaved: 'the token is not saved',
     notCurrent: 'This page is not current.',

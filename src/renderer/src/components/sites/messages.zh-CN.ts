@@ -23,6 +23,8 @@ export default {
     through: '经由 {via}',
     lastSeen: '最后响应于 {when}',
     clockAhead: '其时钟快 {span}',
+    keyExchange: '密钥交换 {group}',
+    keyExchangeUnknown: '密钥交换未知',
     clockBehind: '其时钟慢 {span}',
     tokenNotSaved: '令牌未保存',
     notCurrent: '此页面不是最新状态。',

@@ -42,6 +42,7 @@ const retention = setting('retentionDays')
 const poll = setting('pollIntervalMs')
 const notifications = setting('notifications')
 const resume = setting('resumeSandboxes')
+const postQuantum = setting('requirePostQuantum')
 const updatesUrl = setting('updatesUrl')
 const nodeFile = setting('nodeFile')
 const isAdmin = computed(() => access.canAll('admin'))
@@ -124,6 +125,10 @@ watchPostEffect(() => {
         <Field v-if="isAdmin" inline :label="t('settings.resume')" :hint="t('settings.resumeHint')"
           ><Switch v-model="resume"
         /></Field>
+        <Field v-if="isAdmin" inline :label="t('settings.postQuantum')" :hint="t('settings.postQuantumHint')"
+          ><Switch v-model="postQuantum" :disabled="isDeclared('requirePostQuantum')"
+        /></Field>
+        <DeclaredNote v-if="isAdmin && isDeclared('requirePostQuantum')" />
       </div>
     </Panel>
     <div v-if="!access.identity?.isSignedIn" ref="sites" class="section" tabindex="-1"><Sites /></div>

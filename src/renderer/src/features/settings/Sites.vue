@@ -20,6 +20,10 @@ const detailsOf = ({ url, via, clusters, server, lastSeenAtMs, isTokenSaved }: S
     t('sites.clusters', { n: clusters }, clusters),
     server && t('sites.identity', { user: server.user, role: t(`sites.roles.${server.role}`) }),
     server && `Quorate ${server.version}`,
+    server?.keyExchange &&
+      (typeof server.keyExchange === 'string'
+        ? t('sites.keyExchange', { group: server.keyExchange })
+        : t('sites.keyExchangeUnknown')),
     server?.clockAheadMs &&
       t(server.clockAheadMs > 0 ? 'sites.clockAhead' : 'sites.clockBehind', {
         span: format.value.duration(Math.abs(server.clockAheadMs)),

@@ -22,6 +22,9 @@ export default {
     notificationsHint: 'When an incident needs attention, and when it is resolved.',
     resume: 'Restart local clusters on launch',
     resumeHint: 'Clusters that were running when Quorate was closed start with it.',
+    postQuantum: 'Require post-quantum key exchange',
+    postQuantumHint:
+      'Quorate’s own TLS then refuses sites, browsers and members without X25519MLKEM768. Members apply it at their next start.',
     sources: 'Updates and downloads',
     updatesUrl: {
       label: 'Check for updates',

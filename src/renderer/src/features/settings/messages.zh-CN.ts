@@ -25,6 +25,9 @@ export default {
     notificationsHint: '事故需要处理时，以及恢复时。',
     resume: '启动时恢复本地集群',
     resumeHint: '关闭 Quorate 时正在运行的集群会随之启动。',
+    postQuantum: '要求后量子密钥交换',
+    postQuantumHint:
+      'Quorate 自身的 TLS 将拒绝不支持 X25519MLKEM768 的站点、浏览器和成员。成员在下次启动时应用此设置。',
     sources: '更新与下载',
     updatesUrl: {
       label: '检查更新',

@@ -2,7 +2,7 @@
 /** One link in both directions, as measured by each end, with buttons to cut and restore it. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown } from '../../../../core/observation'
+import { isUnknown, knownOr } from '../../../../core/observation'
 import type { TopologyLink } from '../../../../core/observe/types'
 import { useFormat } from '../../composables'
 import { Button } from '../../ui'
@@ -44,6 +44,10 @@ const directions = computed(() =>
         <dd>{{ rttText(link.rttMs, locale) ?? '–' }}</dd>
         <dt>{{ t('topology.columns.bytes') }}</dt>
         <dd>{{ isUnknown(link.bytesPerSecond) ? '–' : `${format.bytes(link.bytesPerSecond)}/s` }}</dd>
+        <template v-if="link.keyExchange !== undefined">
+          <dt>{{ t('topology.keyExchange.label') }}</dt>
+          <dd>{{ knownOr(link.keyExchange, t('topology.keyExchange.unknown')) ?? t('topology.keyExchange.local') }}</dd>
+        </template>
         <template v-for="rate of ratesOf(link)" :key="rate.kind"
           ><dt>{{ kindText(rate.kind, t) }}</dt>
           <dd>{{ format.number(rate.perSecond, rate.perSecond < 10 ? 1 : 0) }}/s</dd></template

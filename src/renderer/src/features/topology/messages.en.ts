@@ -20,6 +20,11 @@ export default {
     more: 'More',
     neverHeard: 'Not seen since the console started.',
     linkUnseen: 'This direction is not measured.',
+    keyExchange: {
+      label: 'Key exchange',
+      local: 'None (local socket)',
+      unknown: 'Unknown (not reported by the runtime)',
+    },
     drawer: { node: 'Status of {name}', link: '{from} and {to}' },
     columns: {
       name: 'Member',

@@ -23,6 +23,7 @@ export default {
     more: '其他',
     neverHeard: '自控制台启动以来从未收到其消息。',
     linkUnseen: '没有成员测量此方向。',
+    keyExchange: { label: '密钥交换', local: '无（本地套接字）', unknown: '未知（运行时未报告）' },
     drawer: { node: '{name} 的状态', link: '{from} 与 {to}' },
     columns: {
       name: '成员',
