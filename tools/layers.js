@@ -215,6 +215,7 @@ export const LAYERS = [
       'src/contract',
       'src/core',
       'src/wire',
+      'src/main/kubernetes',
       'src/main/ssh/shell',
       'src/main/console/operations',
       'src/main/console/stored-secret',
@@ -262,9 +263,12 @@ export const LAYERS = [
     'valibot',
   ]),
   row('src/main/console/placement', ['src/contract', 'src/core', 'src/wire'], true, ['valibot']),
-  row('src/main/console/prometheus', ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines'], true, [
-    'valibot',
-  ]),
+  row(
+    'src/main/console/prometheus',
+    ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines', 'src/main/kubernetes'],
+    true,
+    ['valibot'],
+  ),
   // A client of other consoles.
   row(
     'src/main/console/sites',
@@ -282,6 +286,12 @@ export const LAYERS = [
   ),
   // How a host is reached: configuration, known keys, connections. The console and the command line use it.
   row('src/main/ssh', ['src/contract', 'src/core', 'src/main/text-file'], true, ['ssh2', 'valibot']),
+  // How a Kubernetes cluster is reached: kubeconfig, API, port-forward. It shares the socket files of SSH tunnels.
+  row('src/main/kubernetes', ['src/contract', 'src/core', 'src/main/ssh/tunnels', 'src/main/text-file'], true, [
+    'valibot',
+    'ws',
+    'yaml',
+  ]),
   row(
     'src/main/console',
     [
@@ -290,6 +300,7 @@ export const LAYERS = [
       'src/wire',
       'src/main/config',
       'src/main/console',
+      'src/main/kubernetes',
       'src/main/ssh',
       'src/main/terminal',
     ],
@@ -323,6 +334,7 @@ export const LAYERS = [
       'src/wire',
       'src/sim',
       'src/theory',
+      'src/main/kubernetes',
       'src/main/ssh',
       'src/main/terminal',
       'src/runtime/client',

@@ -363,7 +363,7 @@ const observation: v.GenericSchema<unknown, NodeObservation> = v.object({
   name: id,
   atMs: number,
   rttMs: measured(number),
-  source: v.object({ endpoint: id, path: v.picklist(['process', 'direct', 'ssh', 'simulated']) }),
+  source: v.object({ endpoint: id, path: v.picklist(['process', 'direct', 'ssh', 'port-forward', 'simulated']) }),
   reachability: v.picklist([
     'ok',
     'refused',

@@ -11,7 +11,6 @@ import {
   type Verification,
 } from './engines'
 import { PORT_MAX } from './fields'
-import { SSH_ERROR_CODES } from './ssh-connection'
 
 /** The connection settings parsed from a text. Any of them may be missing. */
 export interface TargetDraft extends Readonly<Partial<Record<TargetField, string>>> {
@@ -106,7 +105,7 @@ export interface DiscoveredEngine {
 /** Allows time for a password prompt or a host key prompt. */
 export const VIA_SSH_TIMEOUT_MS = 3 * 60_000
 
-const { via, sshConfig, tls } = targetSchema.entries
+const { via, sshConfig, kubeconfig, tls } = targetSchema.entries
 const text = v.pipe(v.string(), v.maxLength(PASTED_CHARACTERS_MAX))
 const hostOrEndpoint = v.pipe(
   v.string(),
@@ -123,20 +122,20 @@ export const attachingContract = {
   'engines.understand': call<ParsedConnectionText>('admin', ADMIN_VIEW)(v.object({ text, held: heldSecretsId }), []),
   /** Looks up the member endpoints in the `store` that a text names. */
   'engines.locate': call<readonly string[]>('admin', { scope: 'console' })(
-    v.object({ text, held: heldSecretsId, via, sshConfig }),
+    v.object({ text, held: heldSecretsId, via, sshConfig, kubeconfig }),
     [...CONNECTION_ERROR_CODES],
     VIA_SSH_TIMEOUT_MS,
   ),
   /** Detects the engine behind a port. Sends no password. */
   'engines.recognise': call<DetectedEngine>('admin', { scope: 'console' })(
-    v.object({ endpoint: hostOrEndpoint, tls, via, sshConfig }),
+    v.object({ endpoint: hostOrEndpoint, tls, via, sshConfig, kubeconfig }),
     [...CONNECTION_ERROR_CODES],
     VIA_SSH_TIMEOUT_MS,
   ),
   /** Lists the engines on a host, responding ones first. */
   'engines.survey': call<readonly DiscoveredEngine[]>('admin', { scope: 'console' })(
-    v.object({ via: via.wrapped, sshConfig }),
-    [...SSH_ERROR_CODES],
+    v.object({ via: via.wrapped, sshConfig, kubeconfig }),
+    [...CONNECTION_ERROR_CODES],
     VIA_SSH_TIMEOUT_MS,
   ),
 } as const

@@ -1,5 +1,6 @@
 /** Attached clusters: the supported engines, and how to connect to their members. */
 import * as v from 'valibot'
+import { isKubernetesAddress } from '../core/base'
 import type { EngineMetricName, EngineRuleCode, NodeObservation, MemberMetricName } from '../core/observation'
 import type { EngineLimit, IssueCode, LocalizedMessage } from '../core/observe'
 import type { ClusterInfo } from './clusters'
@@ -178,14 +179,23 @@ export const targetSchema = v.object({
   /** Values of the engine's options, by name. */
   options: v.exactOptional(v.pipe(v.record(engineId, v.pipe(v.string(), v.maxLength(256))), v.maxEntries(16))),
   /**
-   * The SSH host through which all members are reached, as `ssh` knows it. Member addresses are resolved there. Omitted
-   * for direct connections.
+   * The SSH host through which all members are reached, as `ssh` knows it, or `k8s://CONTEXT/NAMESPACE`. Member
+   * addresses are resolved there. Omitted for direct connections.
    */
   via: v.exactOptional(hostText),
   /** An SSH configuration file other than the user's own, as in `ssh -F`. */
   sshConfig: v.exactOptional(hostText),
+  /** Kubeconfig files other than the console's own, separated as in KUBECONFIG. */
+  kubeconfig: v.exactOptional(v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(16 * 1024))),
 })
 export type Target = v.InferOutput<typeof targetSchema>
+
+/** The part of a target that decides how its members are reached. */
+export type Route = Pick<Target, 'engine' | 'options' | 'via' | 'sshConfig' | 'kubeconfig'>
+
+/** True for the API servers of a Kubernetes context, which is named by the option `context`. */
+export const isControlPlane = ({ engine = '' }: Route): boolean => isKubernetesAddress(`${engine}://`)
+export const usesKubeconfig = (route: Route): boolean => isControlPlane(route) || isKubernetesAddress(route.via)
 
 /**
  * The id of pasted secrets that the console has cached. Sent with a target, their password overrides the target's own.
@@ -203,6 +213,8 @@ export const CONNECTION_ERROR_CODES = [
   'no-rights',
   'too-old',
   'bad-answer',
+  'bad-kubeconfig',
+  'plugin-failed',
   ...SSH_ERROR_CODES,
 ] as const
 export type ConnectionErrorCode = (typeof CONNECTION_ERROR_CODES)[number]

@@ -50,7 +50,7 @@ export interface HostConnectionTrace {
 
 /** A command that an SSH configuration runs on the console's machine. */
 export interface HostCommand {
-  readonly option: 'Match exec' | 'ProxyCommand' | 'KnownHostsCommand' | 'LocalCommand'
+  readonly option: 'Match exec' | 'ProxyCommand' | 'KnownHostsCommand' | 'LocalCommand' | 'exec'
   /** The command as written in the file, with tokens such as `%h`, so that one approval covers every host. */
   readonly text: string
   readonly file: string

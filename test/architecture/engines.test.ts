@@ -3,7 +3,9 @@ import { ENGINES } from '../../src/main/console/engines/driver-table'
 import { read, under } from './project'
 
 const FOLDER = 'src/main/console/engines/drivers'
-const NAMES = new RegExp(`(?<![a-z])(${ENGINES.map(({ id }) => id).join('|')})`, 'i')
+/** Kubernetes is also a route to the members of every other engine. */
+const IDS = ENGINES.map(({ id }) => id).filter((id) => id !== 'k8s')
+const NAMES = new RegExp(`(?<![a-z])(${IDS.join('|')})`, 'i')
 /**
  * Words of published formats: the kind of an epoch, a field of old files, and the library whose specification the
  * simulator follows.

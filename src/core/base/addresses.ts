@@ -11,3 +11,8 @@ export const splitAddresses = (text: string): string[] =>
     .split(SEPARATORS)
     .map((each) => each.replace(/(?<=[^:/])\/+$/, ''))
     .filter((each) => each !== '')
+
+/** Starts the address of a Kubernetes context, or of one of its namespaces. */
+export const KUBERNETES_SCHEME = 'k8s://'
+export const isKubernetesAddress = (text: string | undefined): boolean =>
+  text?.toLowerCase().startsWith(KUBERNETES_SCHEME) === true

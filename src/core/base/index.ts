@@ -1,4 +1,4 @@
-export { ADDRESS_SEPARATOR, splitAddresses } from './addresses'
+export { ADDRESS_SEPARATOR, isKubernetesAddress, KUBERNETES_SCHEME, splitAddresses } from './addresses'
 export { AssertionError, assert, present, unreachable } from './assert'
 export { ByteReader, ByteWriter, fromHex, readWhole, toHex, utf8Decode, utf8Encode } from './bytes'
 export { crc32 } from './crc32'

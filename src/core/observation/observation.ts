@@ -456,7 +456,10 @@ export interface NodeObservation {
   /** Console clock. */
   readonly atMs: number
   readonly rttMs: Measured<number>
-  readonly source: { readonly endpoint: string; readonly path: 'process' | 'direct' | 'ssh' | 'simulated' }
+  readonly source: {
+    readonly endpoint: string
+    readonly path: 'process' | 'direct' | 'ssh' | 'port-forward' | 'simulated'
+  }
   readonly reachability: Reachability
   /** Why it is unreachable, as text. */
   readonly reason?: string

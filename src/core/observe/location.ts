@@ -1,4 +1,5 @@
 /** Finds the failure domains of members: from their addresses, from their engines, and from each other. */
+import { isKubernetesAddress } from '../base'
 import {
   DOMAIN_LEVELS,
   type ClusterMoment,
@@ -38,12 +39,12 @@ export function locationOf({ host, rack, domain: zone, region }: ExpectedMember)
 
 /**
  * Adds the failure domains to a member. Its host defaults to that of its address; loopback behind the SSH destination
- * `via` is that machine.
+ * `via` is that machine. The address of a pod names no machine.
  */
 export function withLocation(member: ExpectedMember, known: MemberLocation | undefined, via?: string): ExpectedMember {
   const { zone, ...others } = known ?? NOWHERE
-  const host =
-    addressHostOf(member.endpoint) ?? (via === undefined || member.endpoint === '' ? undefined : sshHostOf(via))
+  const behind = via === undefined || member.endpoint === '' ? undefined : sshHostOf(via)
+  const host = isKubernetesAddress(via) ? undefined : (addressHostOf(member.endpoint) ?? behind)
   return { ...(host && { host }), ...member, ...others, ...(zone && { domain: zone }) }
 }
 

@@ -22,6 +22,8 @@ const DETECTED_WITHIN_MS = 15_000
 
 function kindOf({ observation }: MemberState): (typeof CAUSES)[number]['kind'] {
   if (observation?.lacksSecret) return 'no-secret'
+  // Only the reason tells an expired token from a missing privilege or an unreachable API server.
+  if (observation?.reachability === 'tunnel-down' && observation.source.path === 'port-forward') return 'unread'
   if (observation?.reachability === 'tunnel-down')
     return observation.unreachedHost === undefined ? 'tunnel-down' : 'host'
   if (observation?.reachability === 'auth-failed') return 'auth-failed'

@@ -12,7 +12,7 @@ export function peerStatusIn({ observations, peerStatus }: ClusterMoment): Reado
 
 /** True if the console reaches the member over a network, and does not supervise its process. */
 export const isRemote = (observation: NodeObservation | null): boolean =>
-  observation?.source.path === 'direct' || observation?.source.path === 'ssh'
+  ['direct', 'ssh', 'port-forward'].includes(observation?.source.path ?? '')
 
 interface Member {
   readonly id: string

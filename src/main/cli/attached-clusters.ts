@@ -3,19 +3,18 @@
  * console of the data directory.
  */
 import path from 'node:path'
-import { filterByName, isSameName } from '../../core/base'
+import { filterByName, isSameName, KUBERNETES_SCHEME } from '../../core/base'
 import { VIA_SSH_TIMEOUT_MS } from '../../contract/attaching'
 import type { ClusterInfo } from '../../contract/clusters'
-import type { PasswordFiles, Target } from '../../contract/engines'
+import { isControlPlane, type PasswordFiles, type Target } from '../../contract/engines'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '../../contract/fields'
 import type { ConsoleClient } from '../../wire/client'
 import { EXIT } from './exit-codes'
 import { failed, printed, type Outcome } from './outcome'
 import { withConsole } from './managed-clusters'
 import { isRemote } from './running-console'
-import { sshOptions } from './ssh-options'
 import type { AddressTarget, TargetFlags } from './target'
-import { withSshTunnels } from './ssh-tunnels'
+import { withTunnels } from './tunnels'
 import { findCluster } from './find-cluster'
 
 const TUNNEL_CALL_OPTIONS = { timeoutMs: VIA_SSH_TIMEOUT_MS }
@@ -106,6 +105,16 @@ async function renewSecrets(
   return renewed.ok ? clusterOutcome(`${cluster.name} has its credentials restored.`, cluster) : failed(renewed.error)
 }
 
+/** Approves the commands on the target's route when the console asks, which then stores the approval. */
+function allowCommandsOf(target: Target, client: ConsoleClient): void {
+  const context = isControlPlane(target) ? `${KUBERNETES_SCHEME}${target.options?.['context'] ?? ''}` : undefined
+  client.open('hosts.questions', {}, (questions) => {
+    for (const { id, kind, host } of questions)
+      if (kind === 'commands' && [target.via, context].some((each) => `${each}/`.startsWith(`${host}/`)))
+        void client.call('hosts.answer', { questionId: id, answer: '' })
+  })
+}
+
 export function attachAddress(
   dataDirectory: string,
   { target: parsedTarget, ifAsked }: AddressTarget,
@@ -118,6 +127,7 @@ export function attachAddress(
     withConsole(
       dataDirectory,
       async (client) => {
+        if (flags.allowCommands === true) allowCommandsOf(target, client)
         const auth = ifAsked !== undefined && (await requiresPassword(client, target)) ? ifAsked : target.auth
         const attachName =
           name ?? `${target.engine ?? ''} ${target.endpoints[0] ?? ''}`.slice(0, CLUSTER_NAME_CHARACTERS_MAX)
@@ -143,7 +153,7 @@ export function attachAddress(
     )
   // A first connection from this process stores what these two options allow, so that it also applies to the console.
   return target.via !== undefined && (flags.acceptNew === true || flags.allowCommands === true)
-    ? withSshTunnels(target.via, sshOptions(flags), dataDirectory, attach)
+    ? withTunnels(target, flags, dataDirectory, attach)
     : attach()
 }
 

@@ -6,7 +6,7 @@ import { connectToConsole } from '../console/command-socket'
 import { detectEngineAtHost, engineOf, type Tunnels } from '../console/engines'
 import { isRemote } from './running-console'
 import { sshOptions } from './ssh-options'
-import { useSshTunnels } from './ssh-tunnels'
+import { kubeconfigOf, useTunnels } from './tunnels'
 import { EXAMPLE_ADDRESS, type TargetFlags } from './target'
 
 const LIST_TIMEOUT_MS = 2_000
@@ -50,6 +50,7 @@ export async function withDetectedEngine(
   text: string,
   flags: TargetFlags,
   dataDirectory: string,
+  environment: NodeJS.ProcessEnv,
 ): Promise<Result<string>> {
   const endpoints = splitAddresses(text)
   const isEndpoint = (each: string): boolean => v.is(endpointSchema, each)
@@ -60,7 +61,11 @@ export async function withDetectedEngine(
     (await isClusterName(text, dataDirectory))
   )
     return ok(text)
-  return flags.via === undefined
-    ? detect(endpoints, flags, null)
-    : useSshTunnels(flags.via, sshOptions(flags), dataDirectory, (tunnels) => detect(endpoints, flags, tunnels))
+  const route = { ...sshOptions(flags), ...(flags.via !== undefined && { via: flags.via }) }
+  return useTunnels(
+    { ...route, ...kubeconfigOf(route, flags.kubeconfig, environment) },
+    flags,
+    dataDirectory,
+    (tunnels) => detect(endpoints, flags, tunnels),
+  )
 }

@@ -19,7 +19,7 @@ import { exitCodeOf, failed, printed, type Outcome, type Finish } from './outcom
 import { JSON_VERSION } from '../public-json/version'
 import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions, type SshFlags } from './ssh-options'
 import { formatColumns } from './columns'
-import { withSshTunnels } from './ssh-tunnels'
+import { withTunnels } from './tunnels'
 import { jsonOption } from './flags'
 
 const configOf = (flags: SshFlags): string | null => sshOptions(flags).sshConfig ?? null
@@ -77,7 +77,7 @@ async function runListHosts(name: string | undefined, flags: SshFlags & { readon
 function runEngineDiscovery(host: string | undefined, flags: SshFlags): Promise<Outcome> {
   if (host === undefined)
     return Promise.resolve(failed({ code: 'usage', message: '--what-runs needs a host.', hint: 'Name the host.' }))
-  return withSshTunnels(host, sshOptions(flags), undefined, async (tunnels) => {
+  return withTunnels({ via: host, ...sshOptions(flags) }, flags, undefined, async (tunnels) => {
     const found = await findEnginesOnHost(tunnels)
     if (!found.ok) return failed(found.error)
     const engines = found.value.map((each) => {

@@ -46,7 +46,7 @@ export function observeCommand(
       const { acceptNew = false, allowCommands = false } = sshOptions(options)
       const timeoutMs = parseDuration(options.timeout, { bare: 'ms', minMs: 50, maxMs: TIMEOUT_MS_MAX })
       if (!timeoutMs.ok) return finish(failed(timeoutMs.error))
-      const address = await withDetectedEngine(text, options, options.data)
+      const address = await withDetectedEngine(text, options, options.data, environment)
       const target = address.ok ? await readTarget(address.value, options, environment) : address
       if (!target.ok) return finish(failed(target.error))
       if (target.value.kind === 'address' && isRemote()) return finish(failed(localOnly('Observing an address')))

@@ -12,9 +12,8 @@ import {
   type ClusterDerivation,
   type ClusterState,
 } from '../../core/observe'
-import { type Engine, engineOf, loadTls, ObservedCluster, runConnectionTest } from '../console/engines'
+import { type Engine, engineOf, loadTls, ObservedCluster, runConnectionTest, type Tunnels } from '../console/engines'
 import { engineLimits } from '../console/health'
-import type { Tunnels } from '../ssh'
 import { acquireConsole, noConsoleFailure } from './console-connection'
 import { EXIT, type ExitCode } from './exit-codes'
 import { failed, printed, type Outcome } from './outcome'
@@ -22,7 +21,7 @@ import { observationJson } from '../public-json/observation'
 import { clockOf } from './running-console'
 import { observationTable } from './table'
 import { EXAMPLE_ADDRESS, type AddressTarget, type ObserveTarget } from './target'
-import { withSshTunnels } from './ssh-tunnels'
+import { withTunnels } from './tunnels'
 import { watch, type ObserveOnce, type Observed, type Watcher } from './watch'
 import { findCluster } from './find-cluster'
 
@@ -36,7 +35,7 @@ export interface ObserveOptions {
   readonly dataDirectory: string
   /** Trusts and stores the keys of unknown hosts. */
   readonly acceptNew: boolean
-  /** Allows the SSH configuration to run local commands. */
+  /** Allows the SSH configuration and the kubeconfig to run local commands. */
   readonly allowCommands: boolean
 }
 
@@ -48,11 +47,9 @@ function observeAddress(
   options: ObserveOptions,
   handler: ObservationHandler,
 ): Promise<Outcome> {
-  const { via, sshConfig } = address.target
-  const observeBy = (tunnels: Tunnels | null): Promise<Outcome> => observeMembers(address, options, tunnels, handler)
-  return via === undefined
-    ? observeBy(null)
-    : withSshTunnels(via, { ...options, sshConfig }, options.dataDirectory, observeBy)
+  return withTunnels(address.target, options, options.dataDirectory, (tunnels) =>
+    observeMembers(address, options, tunnels, handler),
+  )
 }
 
 async function observeMembers(

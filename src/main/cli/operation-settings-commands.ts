@@ -26,7 +26,7 @@ import { engineTokenFile, secretFileOf, tokenFileOption } from './engine-token'
 import { readPassword } from './password-file'
 import { isRemote } from './running-console'
 import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions, type SshFlags } from './ssh-options'
-import { useSshTunnels } from './ssh-tunnels'
+import { useTunnels } from './tunnels'
 
 interface Flags {
   readonly data: string
@@ -199,7 +199,9 @@ async function withSshConfig(client: ConsoleClient, clusterId: string, service: 
 
 /** Connects once, so that an unknown key or a rejected login shows now, and not in the middle of an operation. */
 async function connectionWarning({ host, sshConfig }: Service, flags: ServiceFlags): Promise<Pick<Outcome, 'stderr'>> {
-  const tried = await useSshTunnels(host, { ...flags, sshConfig }, flags.data, () => Promise.resolve(ok(null)))
+  const tried = await useTunnels({ via: host, ...(sshConfig && { sshConfig }) }, flags, flags.data, () =>
+    Promise.resolve(ok(null)),
+  )
   if (tried.ok) return {}
   const { message, hint = '' } = tried.error
   return { stderr: `Warning: the commands are saved, but cannot run now. ${message} ${hint}\n` }

@@ -12,7 +12,7 @@ import { EXIT } from './exit-codes'
 import { dataOption, jsonOption } from './flags'
 import { failed, printed, type Finish, type Outcome } from './outcome'
 import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions, type SshFlags } from './ssh-options'
-import { withSshTunnels } from './ssh-tunnels'
+import { withTunnels } from './tunnels'
 
 interface AddFlags extends SshFlags {
   readonly data: string
@@ -97,7 +97,7 @@ async function add(name: string, url: string, flags: AddFlags): Promise<Outcome>
     })
   // A first connection from this process records the host's key, or the consent, for the console.
   return via !== undefined && (flags.acceptNew === true || flags.allowCommands === true)
-    ? withSshTunnels(via, sshOptions(flags), data, request)
+    ? withTunnels({ via, ...sshOptions(flags) }, flags, data, request)
     : request()
 }
 

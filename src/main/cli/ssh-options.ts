@@ -19,7 +19,10 @@ export const acceptNewOption = (): Option =>
   new Option('--accept-new', 'trust the keys of unknown hosts; a changed key is still rejected')
 
 export const allowCommandsOption = (): Option =>
-  new Option('--allow-commands', 'allow the local commands of your SSH configuration (ProxyCommand, Match exec …)')
+  new Option(
+    '--allow-commands',
+    'allow the local commands of your SSH configuration (ProxyCommand, Match exec …) or kubeconfig',
+  )
 
 /** The options that every cluster command takes, besides the data directory. */
 export interface CommonOptions extends SshFlags {

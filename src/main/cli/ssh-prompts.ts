@@ -1,6 +1,7 @@
 /** Shows SSH prompts in the terminal, as the window does, and reports the progress of each host connection. */
 import path from 'node:path'
 import type { HostPrompt, HostConnectionTrace } from '../../contract/hosts'
+import { isKubernetesAddress } from '../../core/base'
 import type { ConsoleClient } from '../../wire/client'
 import { openDocument } from '../console/data-directory'
 import { checkFormat, FORMAT } from '../console/data-directory/format'
@@ -66,7 +67,7 @@ async function promptUser(question: HostPrompt, terminal: TerminalIo, signal: Ab
   }
   if (question.kind === 'commands') {
     terminal.printLine(
-      `To reach ${question.host}, your SSH configuration runs on this computer:\n${question.commands.map(({ option, text, file, line }) => `  ${option} ${text} (${file}, line ${line})`).join('\n')}`,
+      `To reach ${question.host}, your ${isKubernetesAddress(question.host) ? 'kubeconfig' : 'SSH configuration'} runs on this computer:\n${question.commands.map(({ option, text, file, line }) => `  ${option} ${text} (${file}, line ${line})`).join('\n')}`,
     )
     return (await confirm('Allow this from now on? (yes/no) ', null, terminal, signal)) ? '' : null
   }

@@ -2,7 +2,14 @@
 import type { Command } from 'commander'
 import * as v from 'valibot'
 import { targetOfDraft, type TargetDraft } from '../../contract/attaching'
-import { addressOf, endpointSchema, targetSchema, type Target } from '../../contract/engines'
+import {
+  addressOf,
+  endpointSchema,
+  targetSchema,
+  usesKubeconfig,
+  type Route,
+  type Target,
+} from '../../contract/engines'
 import { fail, ok, type Result } from '../../core/base'
 import {
   draftFromAddress,
@@ -17,6 +24,7 @@ import { processTerminal } from '../terminal/prompts'
 import { environmentSecret, secretFileOf, tokenFileOption } from './engine-token'
 import { readPassword } from './password-file'
 import { sshOptions, type SshFlags } from './ssh-options'
+import { kubeconfigOf, kubeconfigOption } from './tunnels'
 import { formatColumns } from './columns'
 
 export interface AddressTarget {
@@ -45,6 +53,7 @@ export interface TargetOptions {
   readonly dbPassword?: string
   readonly via?: string
   readonly sshConfig?: string
+  readonly kubeconfig?: string
 }
 
 const usageError = (message: string, hint: string) => fail('usage', message, hint)
@@ -96,7 +105,9 @@ export function parseTarget(
   const { ignored, user } = addressDraft.value
   if (address.credentials !== null && (options.user ?? user) !== user)
     return usageError('The address and --user name different users.', 'Name the user once.')
-  const { cert, via, sshConfig, ...given } = options
+  const { cert, via, sshConfig, kubeconfig, ...given } = options
+  if (kubeconfig !== undefined && !usesKubeconfig({ engine: engine.id, via: via ?? '' }))
+    return usageError('--kubeconfig requires a Kubernetes context.', 'Name it with --via k8s://CONTEXT/NAMESPACE.')
   if (sshConfig !== undefined && via === undefined)
     return usageError('--ssh-config requires an SSH host.', 'Name the host with --via HOST.')
   const draft: TargetDraft = { ...addressDraft.value, ...given, ...(cert !== undefined && { certificate: cert }) }
@@ -105,7 +116,11 @@ export function parseTarget(
     (draft.user ?? draft.secondPassword) !== undefined && environmentPassword !== undefined
       ? { password: environmentPassword, ...draft }
       : draft,
-    { ...(via !== undefined && { via }), ...(sshConfig !== undefined && { sshConfig }) },
+    {
+      ...(via !== undefined && { via }),
+      ...(sshConfig !== undefined && { sshConfig }),
+      ...(kubeconfig && { kubeconfig }),
+    },
   )
   if (!built.ok) return built
   const ifAsked =
@@ -115,11 +130,7 @@ export function parseTarget(
   return ok({ kind: 'address', target: built.value, ...(ifAsked && { ifAsked }), ...(ignored && { ignored }) })
 }
 
-function targetOf(
-  engine: Engine,
-  draft: TargetDraft,
-  route: Pick<Target, 'via' | 'sshConfig'>,
-): Result<Target, 'usage'> {
+function targetOf(engine: Engine, draft: TargetDraft, route: Route): Result<Target, 'usage'> {
   const { ca, certificate, key, serverName, user, password } = draft
   const candidate = { ...targetOfDraft(draft, engine.defaultUser), ...route }
   if (candidate.tls === null && [ca, certificate, key, serverName].some((each) => each !== undefined)) {
@@ -183,8 +194,9 @@ export const withTargetOptions = (command: Command): Command =>
     .option('--db-password-file <file>', 'file with the password of that user')
     .option(
       '--via <host>',
-      'reach all members through this host of your SSH configuration; their addresses are resolved there',
+      'reach all members through this host of your SSH configuration, or through port-forward with k8s://CONTEXT/NAMESPACE; their addresses are resolved there',
     )
+    .addOption(kubeconfigOption())
 
 function hasLonePassword(text: string): boolean {
   const address = parseAddress(text, ENGINES)
@@ -223,6 +235,7 @@ export async function readTarget(
     dbPassword: read[2],
     via,
     sshConfig: sshOptions(options).sshConfig,
+    ...kubeconfigOf({ engine: engine?.id ?? '', via: via ?? '' }, options.kubeconfig, environment),
   }
   const target = parseTarget(
     text,

@@ -2,7 +2,7 @@
 import path from 'node:path'
 import * as v from 'valibot'
 import { targetOfDraft } from '../../contract/attaching'
-import { addressOf, loginSchema, targetSchema, type Target } from '../../contract/engines'
+import { addressOf, loginSchema, targetSchema, usesKubeconfig, type Target } from '../../contract/engines'
 import { PEM_BYTES_MAX } from '../console/engines/limits'
 import { clusterAddress, type ClusterAddress } from './address'
 import {
@@ -64,8 +64,15 @@ export const connectionKeys = (source: Source) => ({
     targetSchema.entries.tls.wrapped.entries.verify.wrapped,
     "What is verified in a member's certificate: issuer and name, only the issuer, or nothing. Default: full.",
   ),
-  via: optional(targetSchema.entries.via.wrapped, 'The SSH host through which all members are reached.'),
+  via: optional(
+    targetSchema.entries.via.wrapped,
+    'The SSH host through which all members are reached, or k8s://CONTEXT/NAMESPACE.',
+  ),
   sshConfig: optional(filePath(source), "An SSH configuration other than the user's own."),
+  kubeconfig: optional(
+    targetSchema.entries.kubeconfig.wrapped,
+    "The kubeconfig for k8s:// addresses, or several as in KUBECONFIG. Default: the server's own, or its service account.",
+  ),
 })
 type ConnectionKeys = v.InferOutput<v.StrictObjectSchema<ReturnType<typeof connectionKeys>, undefined>>
 
@@ -80,6 +87,8 @@ export function* connectionMistakes(entries: Readonly<Record<string, unknown>>):
   const address = addressIn(entries)
   if (address === null) return
   const { engine, draft } = address
+  if (given('kubeconfig') && !usesKubeconfig({ engine: engine.id, via: String(entries['via']) }))
+    yield ['kubeconfig', 'It requires an address or a via that starts with k8s://.']
   const [password, second, dbPassword, cert, key] = ['password', 'secondPassword', 'dbPassword', 'cert', 'key'].map(
     given,
   )
@@ -117,7 +126,9 @@ export function targetOf(keys: ConnectionKeys, { directory }: Source): Target {
     serverName,
     via,
     sshConfig,
+    kubeconfig,
   } = keys
+  const kubeconfigFiles = kubeconfig?.split(path.delimiter).map((file) => path.resolve(directory, file))
   const inAddress = (file?: string): string | undefined =>
     file === undefined || file === 'system' || hasPem(file) ? file : path.resolve(directory, file)
   const given = {
@@ -137,5 +148,6 @@ export function targetOf(keys: ConnectionKeys, { directory }: Source): Target {
     ...targetOfDraft({ ...draft, ...defined }, engine.defaultUser),
     ...(via !== undefined && { via }),
     ...(sshConfig !== undefined && { sshConfig }),
+    ...(kubeconfigFiles && { kubeconfig: kubeconfigFiles.join(path.delimiter) }),
   }
 }

@@ -48,6 +48,7 @@ import { OperationSettingsStore, operationSettingsSchema } from './operation-set
 import { type ConsoleOptions, isReadOnly, runsForCommand } from './options'
 import { Prometheus, sourcesSchema } from './prometheus'
 import { watchNetworkChanges, Hosts, localHost, portOwner, type Roaming } from './hosts'
+import { Kubernetes } from '../kubernetes'
 import { openConnectionPool, removeStaleTunnels, Tunnels } from '../ssh'
 import { openSavedSecrets } from './hosts/saved-secrets'
 import { createPromptBroker, type PromptBroker } from './hosts/prompts'
@@ -148,6 +149,7 @@ export class ConsoleService {
   private readonly roaming: Roaming
   /** Channels of the connected windows and commands. */
   readonly channels = new Set<Channel>()
+  private readonly kubernetes = new Kubernetes({ mayRun: (prompt) => this.prompts.questions.mayRun(prompt) })
   private readonly tunnels = (via: string, sshConfig: string | null): Tunnels =>
     new Tunnels(this.hosts.network(sshConfig), via)
   private readonly badge = new BadgePublisher(
@@ -330,6 +332,7 @@ export class ConsoleService {
       ...options,
       stored: this.document('prometheus.json', sourcesSchema, []),
       tunnels: this.tunnels,
+      kubernetes: this.kubernetes,
       targetOf: (clusterId) => this.engines.targetOf(clusterId),
       viewOf: this.live.lastPublishedView,
       recorded: (query) => this.recorder.series(query),
@@ -480,6 +483,7 @@ export class ConsoleService {
     const timer = new Promise<void>((resolve) => void setTimeout(resolve, STOP_TIMEOUT_MS).unref())
     await Promise.race([Promise.all([this.theory.close(), this.managed.close()]), timer])
     this.hosts.close()
+    this.kubernetes.close()
     for (const channel of this.channels) channel.close()
     await this.commandSocket?.close()
     recorder.close()
@@ -525,6 +529,7 @@ export class ConsoleService {
       log,
       clusters: this.registry,
       tunnels: this.tunnels,
+      kubernetes: this.kubernetes,
       onObservation: (observation) => {
         this.placements.observe(observation)
         this.live.observe(this.dependencies.annotate(this.canaries.annotate(observation)))

@@ -105,7 +105,7 @@ export class Tunnels {
       refusal = dialled.ok ? null : { ...dialled.error, isBehindHost: dialled.error.code === 'not-reached' }
       return dialled
     }
-    const listening = process.platform === 'win32' ? UNSUPPORTED_ON_WINDOWS : listen(dial)
+    const listening = listenOnSocketFile(dial)
     const failure = (): TunnelFailure | null => {
       const before = listening.ok ? this.failure : listening.error
       return before === null ? refusal : { ...before, isBehindHost: false }
@@ -125,9 +125,11 @@ export class Tunnels {
   }
 }
 
-function listen(
+/** Creates a socket file, and joins each connection to it with a stream from `dial`. */
+export function listenOnSocketFile(
   dial: () => Promise<Result<Duplex>>,
 ): Result<{ readonly file: string; readonly close: () => void }, 'no-socket-files'> {
+  if (process.platform === 'win32') return UNSUPPORTED_ON_WINDOWS
   const directory = tunnelDirectory()
   try {
     const folder = mkdtempSync(path.join(directory, FOLDER))

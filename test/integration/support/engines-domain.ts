@@ -1,4 +1,5 @@
 /** The engines domain with its list of clusters in memory, for tests. */
+import { Kubernetes } from '../../../src/main/kubernetes'
 import { ok } from '../../../src/core/base'
 import type { SecretStore } from '../../../src/contract/ports'
 import type { NodeObservation } from '../../../src/core/observation'
@@ -45,6 +46,7 @@ export function testDomain(
     nowMs,
     log: { info: log, warn: log, error: log },
     clusters: createRegistry(document, () => undefined),
+    kubernetes: new Kubernetes({ mayRun: async () => false }),
     tunnels: () => {
       throw new Error('No test of this domain goes through another host.')
     },

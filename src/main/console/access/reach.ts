@@ -9,7 +9,7 @@ import { isObject } from './details'
 
 /** The paths of password files count only if a terminal sends them. The keys of `zones` are host names. */
 const IGNORED = /\.(passwordFiles?|zones)(\.|$)/
-const LOCAL = /(^|\.)(sshConfig|allowCommands|file|[a-z]+File|command|service)(\.|$)/
+const LOCAL = /(^|\.)(sshConfig|kubeconfig|allowCommands|file|[a-z]+File|command|service)(\.|$)/
 /** PEM text, or else a path. */
 const PEM = /(^|\.)(ca|tls\.certificate|tls\.key)$/
 /** A top-level `host` only labels a failure domain, or belongs to a call about the whole console. */
@@ -23,7 +23,8 @@ function fieldsOf(value: unknown, path: string): Field[] {
 }
 
 export const pathsAndHostsOf = (target?: Target | null, managed?: ManagedClusterState): unknown[] => [
-  ...[target?.tls?.ca, target?.tls?.certificate, target?.tls?.key, target?.sshConfig, managed?.sshConfig],
+  ...[target?.tls?.ca, target?.tls?.certificate, target?.tls?.key, target?.sshConfig, target?.kubeconfig],
+  managed?.sshConfig,
   ...(managed?.nodes.map(({ host }) => host) ?? []),
 ]
 

@@ -58,7 +58,7 @@ function exportMembers({ record: { membership }, locations, operations }: Stored
 
 export function exportCluster(cluster: StoredCluster, variables: Variables): Mapping {
   const { info, engine, record, operations, canary, prometheus, rules } = cluster
-  const { tls, auth, dbAuth, via, sshConfig } = record.target
+  const { tls, auth, dbAuth, via, sshConfig, kubeconfig } = record.target
   const secret = (name: string, stored: StoredSecret | undefined, role = ''): Mapping => {
     if (stored === undefined || stored.kind === 'none') return {}
     const file = passwordFileOf(stored)
@@ -91,6 +91,7 @@ export function exportCluster(cluster: StoredCluster, variables: Variables): Map
     verify: 'scheme' in engine.tls ? tls?.verify : null,
     via,
     sshConfig: via && sshConfig,
+    kubeconfig,
     group: info.group,
     critical: info.critical || null,
     approval: (info.critical && info.approval) || null,

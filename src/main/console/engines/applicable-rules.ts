@@ -1,6 +1,7 @@
 /** Decides which alert rules can fire for a cluster. The others still apply, but are not listed. Pure. */
 import type { EngineDescription, Target } from '../../../contract/engines'
 import { isEngineRule } from '../../../core/observe'
+import { pathOf } from './ports'
 
 const COMMON_RULES = ['node-failed', 'not-observed', 'high-latency', 'certificate-expiry', 'dependency-down']
 const ATTACHED_ONLY_RULES = [
@@ -22,7 +23,7 @@ export function canFire(
     engine: { canaryTarget, sharedRules = [] },
     target,
   } = attached
-  if (code.startsWith('host-')) return target.via !== undefined
+  if (code.startsWith('host-')) return pathOf(target) === 'ssh'
   if (code.startsWith('canary-')) return canaryTarget !== undefined
   return isEngineRule(code) || COMMON_RULES.includes(code) || sharedRules.some((each) => each === code)
 }

@@ -38,7 +38,7 @@ export type { CanaryConnection, Engine } from './engine'
 export { canFire } from './applicable-rules'
 export { ObservedCluster } from './polling/observed-cluster'
 export { loadTls } from './connection/tls'
-export type { EnginesPorts, Tunnels } from './ports'
+export { tunnelsTo, type EnginesPorts, type PodReference, type Tunnels } from './ports'
 export { runConnectionTest } from './attach/connection-test'
 export { engineOf, ENGINES, KNOWN_ENGINES } from './driver-table'
 

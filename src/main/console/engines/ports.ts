@@ -1,11 +1,13 @@
 /** The dependencies of the engines domain. */
 import type { Duplex } from 'node:stream'
 import type { ClusterInfo } from '../../../contract/clusters'
-import type { Target } from '../../../contract/engines'
+import { isControlPlane, type ConnectionErrorCode, type Route } from '../../../contract/engines'
 import type { Log, SecretStore } from '../../../contract/ports'
-import type { SshErrorCode as SshCode, SshRouteFailure } from '../../../contract/ssh-connection'
-import type { Failure, Result } from '../../../core/base'
+import { isKubernetesAddress, ok, type Failure, type Result } from '../../../core/base'
 import type { ExpectedMember, NodeObservation } from '../../../core/observation'
+import type { Kubernetes, Login, PodReference, Scope } from '../../kubernetes'
+
+export type { PodReference }
 
 /** The stored list of clusters of every kind. An engine's record of a cluster is stored with its name. */
 export interface ClusterList {
@@ -18,48 +20,78 @@ export interface ClusterList {
   remove(clusterId: string): Result<null>
 }
 
-/** An SSH tunnel to a member that only another host can reach. */
+/** A tunnel to a member that only another host can reach. */
 export interface Tunnel {
-  /** The SSH host name. */
+  /** The SSH host, or the Kubernetes namespace. */
   readonly via: string
   /** The local Unix socket that forwards to the member. */
   readonly file: string
   /** Why the tunnel is failing now; null if no failure is known. */
   readonly failure: TunnelFailure | null
   /** Returns the first hop that does not respond within `ms`; null if the host responds. */
-  findBrokenHop(ms: number): Promise<SshRouteFailure | null>
+  findBrokenHop(ms: number): Promise<RouteFailure | null>
   /** Opens a stream to the member without the Unix socket. */
-  dial(): Promise<Result<Duplex, SshCode>>
+  dial(): Promise<Result<Duplex, ConnectionErrorCode>>
   close(): void
 }
-export interface TunnelFailure extends Failure<SshCode> {
-  /** The SSH host responds, but the member behind it does not. */
+export interface TunnelFailure extends Failure<ConnectionErrorCode> {
+  /** The SSH host or API server responds, but the member behind it does not. */
   readonly isBehindHost: boolean
+  /** Nothing runs at the member's address. Default: whether the message says that the connection was refused. */
+  readonly isRefused?: boolean
+}
+export interface RouteFailure extends Failure<ConnectionErrorCode> {
+  /** The first hop that does not respond. */
+  readonly host: string
 }
 
 /** Runs POSIX shell scripts on a host. */
 export interface Shell {
-  run(script: string): Promise<Result<{ readonly stream: Duplex }, SshCode>>
+  run(script: string): Promise<Result<{ readonly stream: Duplex }, ConnectionErrorCode>>
 }
 
-/** All tunnels through one SSH host. */
+/** All tunnels through one SSH host, or into one Kubernetes namespace. */
 export interface Tunnels {
-  /** Connects to the host, unless it is already connected. */
-  connectHost(): Promise<Result<Shell, SshCode>>
-  open(to: { readonly host: string; readonly port: number }): Tunnel
+  /** Connects to the host, unless it is already connected. Kubernetes offers no shell. */
+  connectHost(): Promise<Result<Shell | null, ConnectionErrorCode>>
+  /** Returns null if the address is connected to directly. */
+  open(to: { readonly host: string; readonly port: number }): Tunnel | null
+  /** Through port-forward: the pod at an address, according to the cache. */
+  podAt?(to: { readonly host: string; readonly port: number }): PodReference | null
+  /** Through port-forward: the context and namespace, once `connectHost` has resolved them. */
+  readonly scope?: Scope | null
+  /** For a Kubernetes control plane: the settings and credentials of its context. */
+  readonly login?: Login
 }
 
-/** Returns null if the target's members are connected to directly. */
-export const tunnelsTo = (
-  { via, sshConfig }: Pick<Target, 'via' | 'sshConfig'>,
-  { tunnels }: Pick<EnginesPorts, 'tunnels'>,
-): Tunnels | null => (via === undefined ? null : tunnels(via, sshConfig ?? null))
+/** Chooses the way to a target's members. Returns null if they are connected to directly. */
+export function tunnelsTo(route: Route, ports: Pick<EnginesPorts, 'tunnels' | 'kubernetes'>): Tunnels | null {
+  const { via, sshConfig = null, kubeconfig = null, options } = route
+  const open = (to: string): Tunnels =>
+    isKubernetesAddress(to) ? ports.kubernetes.tunnels(to, kubeconfig) : ports.tunnels(to, sshConfig)
+  const tunnels = via === undefined ? null : open(via)
+  if (!isControlPlane(route)) return tunnels
+  const login = ports.kubernetes.login(options?.['context'] ?? '', kubeconfig)
+  return {
+    login,
+    open: (to) => tunnels?.open(to) ?? null,
+    connectHost: async () => {
+      const credentials = await login.credentials()
+      return credentials.ok ? (tunnels?.connectHost() ?? ok(null)) : credentials
+    },
+  }
+}
+
+/** Names that way in observations. */
+export const pathOf = ({ via }: Route): 'direct' | 'ssh' | 'port-forward' =>
+  via === undefined ? 'direct' : isKubernetesAddress(via) ? 'port-forward' : 'ssh'
 
 export interface EnginesPorts {
   readonly secrets: SecretStore
   readonly clusters: ClusterList
   /** A null `sshConfig` means the user's own SSH configuration. */
   readonly tunnels: (via: string, sshConfig: string | null) => Tunnels
+  readonly kubernetes: Pick<Kubernetes, 'contexts' | 'login' | 'tunnels'>
   /** Console clock, milliseconds since 1970. */
   readonly nowMs: () => number
   readonly log: Log

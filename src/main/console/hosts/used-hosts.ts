@@ -1,6 +1,7 @@
 /** Tracks the hosts that this console's clusters run on or are observed through, and the metrics that each reports. */
 import type { ClusterInfo } from '../../../contract/clusters'
 import type { Target } from '../../../contract/engines'
+import { isKubernetesAddress } from '../../../core/base'
 import {
   HOST_POLL_INTERVAL_MS,
   HOST_UNREACHABLE_AFTER_MS,
@@ -178,7 +179,8 @@ export class UsedHosts {
     }
     for (const cluster of this.options.clusters()) {
       const target = this.options.targetOf(cluster.id)
-      if (target?.via !== undefined) use({ ...configOf(target), name: target.via }, cluster, [])
+      if (target?.via !== undefined && !isKubernetesAddress(target.via))
+        use({ ...configOf(target), name: target.via }, cluster, [])
       const state = this.options.stateOf(cluster.id)
       const names = new Set(state?.nodes.flatMap(({ host }) => host ?? []))
       for (const name of names)

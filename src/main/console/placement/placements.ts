@@ -94,7 +94,7 @@ export class Placements {
   /** Takes note of the member's tags. */
   observe({ clusterId, nodeId, reachability, location }: NodeObservation): void {
     const reported = this.#entries.get(clusterId)?.reported
-    if (reachability !== 'ok' || diff(reported?.get(nodeId), location) === undefined) return
+    if ((reachability !== 'ok' && !location) || diff(reported?.get(nodeId), location) === undefined) return
     reported?.set(nodeId, location)
     this.#place(clusterId)
   }

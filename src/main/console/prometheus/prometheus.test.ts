@@ -1,4 +1,5 @@
 /** Against a stand-in that answers as it is told. The real Prometheus is in test/integration/engines. */
+import { Kubernetes } from '../../kubernetes'
 import { once } from 'node:events'
 import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -51,6 +52,7 @@ async function named(answer: typeof always, recorded: readonly (readonly [from: 
   const ports: PrometheusPorts = {
     nowMs: () => NOW,
     tunnels: () => expect.unreachable(),
+    kubernetes: new Kubernetes({ mayRun: () => expect.unreachable() }),
     stored: { get: () => kept, set: (all) => ok(((kept = all), null)) },
     secrets: { seal: async (text) => btoa(text), unseal: async (sealed) => atob(sealed) },
     targetOf: () => ({ endpoints: [], tls: null, auth: null }),

@@ -30,7 +30,7 @@ type StoredSource = v.InferOutput<typeof sourcesSchema>[number]
 /** By the id of each declared cluster. Null: it has no source. */
 type DeclaredSources = ReadonlyMap<string, { readonly source: PrometheusSource; readonly secret: string } | null>
 
-export interface PrometheusPorts extends Pick<EnginesPorts, 'tunnels' | 'nowMs'> {
+export interface PrometheusPorts extends Pick<EnginesPorts, 'tunnels' | 'kubernetes' | 'nowMs'> {
   readonly secrets: SecretStore
   readonly stored: { get(): readonly StoredSource[]; set(all: StoredSource[]): Result<null> }
   /** Null if the cluster is not attached. */

@@ -15,7 +15,7 @@ import { CONNECTION_TEST_TIMEOUT_MS } from '../limits'
 import { ObservedCluster } from '../polling/observed-cluster'
 import { endpointId } from '../polling/membership'
 import { loadTls } from '../connection/tls'
-import type { Tunnels } from '../ports'
+import { pathOf, type Tunnels } from '../ports'
 import { engineLabel } from '../polling/observation-builders'
 import { detectEngine } from './detect-engine'
 import { ENGINES } from '../driver-table'
@@ -78,6 +78,8 @@ export interface ConnectionTestResult {
  * cluster's owner can.
  */
 const ERROR_PRIORITY: readonly ConnectionErrorCode[] = [
+  'bad-kubeconfig',
+  'plugin-failed',
   'auth-failed',
   'no-rights',
   'certificate-rejected',
@@ -129,7 +131,7 @@ const truncateGroups = (observation: NodeObservation): NodeObservation =>
 function observationsOf(
   responses: readonly EndpointResponse[],
   atMs: number,
-  path: 'direct' | 'ssh',
+  path: NodeObservation['source']['path'],
 ): readonly NodeObservation[] {
   const idOf = ({ endpoint, answer }: EndpointResponse): string => answer.memberId ?? endpointId(endpoint)
   const first = responses.filter((one, at) => responses.findIndex((each) => idOf(each) === idOf(one)) === at)
@@ -190,7 +192,7 @@ export async function runConnectionTest(
       endpoint: addresses[0] ?? responses.find(({ answer }) => answer.memberId === id)?.endpoint ?? '',
     })),
     steps: reports.flatMap((each) => each.steps),
-    observations: observationsOf(responses, nowMs(), tunnels === null ? 'direct' : 'ssh'),
+    observations: observationsOf(responses, nowMs(), pathOf(target)),
   }
   return ok({ report, failure: failureOf(reports) })
 }

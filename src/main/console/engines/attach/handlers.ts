@@ -13,8 +13,12 @@ import { ENGINES } from '../driver-table'
 import { withTunnel } from '../connection/tunnel'
 import { loadEngineParsers, parsePastedInput, unmaskSecrets } from './parse-input'
 
-export const findEnginesOnHost = async (tunnels: Tunnels): ReturnType<typeof scanHost> =>
-  scanHost(tunnels, await loadEngineParsers(ENGINES))
+/** Finds the engines on the SSH host, or in the pods, that the tunnels lead to. */
+export async function findEnginesOnHost(tunnels: Tunnels | null): ReturnType<typeof scanHost> {
+  const [reached, parsers] = await Promise.all([tunnels?.connectHost(), loadEngineParsers(ENGINES)])
+  if (reached?.ok === false) return reached
+  return tunnels && reached?.value ? scanHost(reached.value, tunnels, parsers) : ok([])
+}
 
 /** Detects the engine at an address. If it has no port, the default port of each engine is tried. */
 export async function detectEngineAtHost(
@@ -83,6 +87,6 @@ export function attachingHandlers(ports: EnginesPorts, held: PendingSecrets): Ha
     },
     'engines.recognise': ({ endpoint, tls, ...route }) =>
       detectEngineAtHost(endpoint, tls, tunnelsTo(route, ports), ports.nowMs()),
-    'engines.survey': ({ via, sshConfig }) => findEnginesOnHost(ports.tunnels(via, sshConfig ?? null)),
+    'engines.survey': (route) => findEnginesOnHost(tunnelsTo(route, ports)),
   }
 }

@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import type { DiscoveredEngine } from '../../../../contract/attaching'
-import type { SshErrorCode } from '../../../../contract/ssh-connection'
+import type { ConnectionErrorCode } from '../../../../contract/engines'
 import { fail, ok, type Result } from '../../../../core/base'
 import { withTimeoutOr } from '../../time/with-timeout'
 import type { HostSignature } from './discovery'
@@ -218,7 +218,10 @@ async function confirmCandidates(
   return findings
 }
 
-async function runScanScript(shell: Shell, signature: readonly HostSignature[]): Promise<Result<string, SshErrorCode>> {
+async function runScanScript(
+  shell: Shell,
+  signature: readonly HostSignature[],
+): Promise<Result<string, ConnectionErrorCode>> {
   const marker = randomBytes(16).toString('hex')
   const started = await shell.run(hostScanScript(signature, marker))
   if (!started.ok) return started
@@ -252,16 +255,14 @@ async function runScanScript(shell: Shell, signature: readonly HostSignature[]):
 }
 
 export async function scanHost(
+  shell: Shell,
   tunnels: Tunnels,
   parsers: readonly EngineParser[],
-): Promise<Result<readonly DiscoveredEngine[], SshErrorCode>> {
-  const reached = await tunnels.connectHost()
-  const output = reached.ok
-    ? await runScanScript(
-        reached.value,
-        parsers.flatMap(({ traces: signature }) => signature ?? []),
-      )
-    : reached
+): Promise<Result<readonly DiscoveredEngine[], ConnectionErrorCode>> {
+  const output = await runScanScript(
+    shell,
+    parsers.flatMap(({ traces: signature }) => signature ?? []),
+  )
   if (!output.ok) return output
   const scan = parseScanOutput(output.value)
   const findings = await Promise.all(

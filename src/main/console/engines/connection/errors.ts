@@ -6,11 +6,10 @@ import {
   type ConnectionErrorCode,
   type Target,
 } from '../../../../contract/engines'
-import type { SshRouteFailure } from '../../../../contract/ssh-connection'
 import type { Failure } from '../../../../core/base'
 import type { Reachability } from '../../../../core/observation'
 import { formatBytes } from '../../../../core/observe'
-import type { TunnelFailure } from '../ports'
+import type { RouteFailure, TunnelFailure } from '../ports'
 
 export interface ConnectionError {
   readonly code: ConnectionErrorCode
@@ -63,21 +62,21 @@ export const connectionRefusedError = (endpoint: string): ConnectionError =>
 
 const TRY_SSH = 'Try the same host with `quorate ssh-debug`.'
 
-export const fromRouteBreak = ({ host, code, message, hint = TRY_SSH }: SshRouteFailure): ConnectionError => ({
+export const fromRouteBreak = ({ host, code, message, hint = TRY_SSH }: RouteFailure): ConnectionError => ({
   ...connectionError(code, 'tunnel-down', 'ssh', message, hint),
   unreachedHost: host,
 })
 
-/** Converts the failure of an SSH tunnel. */
+/** Converts the failure of a tunnel. */
 export function fromTunnelFailure(
   endpoint: string,
   via: string,
-  { isBehindHost, code, message, hint = TRY_SSH }: TunnelFailure,
+  { isBehindHost, code, message, hint = TRY_SSH, isRefused = /refused/i.test(message) }: TunnelFailure,
 ): ConnectionError {
   if (!isBehindHost) return fromRouteBreak({ host: via, code, message, hint })
   return connectionError(
     'unreachable',
-    /refused/i.test(message) ? 'refused' : 'timeout',
+    isRefused ? 'refused' : 'timeout',
     'tcp',
     `${endpoint} is unreachable from ${via}: ${message}`,
     hint,

@@ -92,7 +92,7 @@ export class MemberConnection {
     ...options
   }: HttpClientOptions & { readonly port?: number; readonly isPlain?: boolean } = {}): HttpClient {
     const other = port === this.port ? undefined : this.access.tunnels?.open({ host: this.host, port })
-    const tunnel = other === undefined ? this.access.tunnel : this.#register(other)
+    const tunnel = other ? this.#register(other) : this.access.tunnel
     return this.#register(
       new HttpClient(
         this.endpoint.replace(/\d+$/, String(port)),

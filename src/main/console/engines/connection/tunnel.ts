@@ -1,8 +1,8 @@
-/** Connects to members whose addresses are reachable only from an SSH host. */
-import type { SshRouteFailure } from '../../../../contract/ssh-connection'
+/** Connects to members whose addresses are reachable only from an SSH host, or inside Kubernetes. */
 import { sanitizePollResult } from '../polling/sanitize'
 import type { ConnectionConfig, PollResult, Engine, MemberClient } from '../engine'
-import type { Tunnel, Tunnels } from '../ports'
+import type { RouteFailure, Tunnel, Tunnels } from '../ports'
+import { withPodAddresses } from './pod-addresses'
 import { splitEndpoint } from './transport'
 import { fromRouteBreak, fromTunnelFailure } from './errors'
 
@@ -11,10 +11,10 @@ import { fromRouteBreak, fromTunnelFailure } from './errors'
  * 45 s to notice a lost route. So a failure is attributed to the member only if the host responds meanwhile.
  */
 function withRouteCheck(tunnel: Tunnel, endpoint: string, pollMember: MemberClient['poll']): MemberClient['poll'] {
-  let lastBreak: SshRouteFailure | null = null
+  let lastBreak: RouteFailure | null = null
   return async (timeoutMs, known): Promise<PollResult> => {
-    let checking: Promise<SshRouteFailure | null> | undefined
-    const check = (): Promise<SshRouteFailure | null> => (checking ??= tunnel.findBrokenHop(timeoutMs / 2))
+    let checking: Promise<RouteFailure | null> | undefined
+    const check = (): Promise<RouteFailure | null> => (checking ??= tunnel.findBrokenHop(timeoutMs / 2))
     // Started halfway, the route check ends together with the request.
     const halfway = setTimeout(() => void check(), timeoutMs / 2)
     const outcome = await pollMember(timeoutMs, known).finally(() => clearTimeout(halfway))
@@ -42,8 +42,13 @@ export function connectMember(
   const member = engine
     .driver()
     .then((driver) => driver.connect(endpoint, { ...access, tunnel, ...(tunnels && { tunnels }) }))
-  const pollMember: MemberClient['poll'] = async (timeoutMs, known) =>
+  const pollSanitized: MemberClient['poll'] = async (timeoutMs, known) =>
     sanitizePollResult(endpoint, engine, await (await member).poll(timeoutMs, known))
+  const verifiesAddress =
+    access.tls !== null && access.tls.serverName === null && (access.tls.verify ?? 'full') === 'full'
+  const pollMember = tunnels?.podAt
+    ? withPodAddresses(tunnels, endpoint, !verifiesAddress, pollSanitized)
+    : pollSanitized
   return {
     poll: tunnel === null ? pollMember : withRouteCheck(tunnel, endpoint, pollMember),
     close: () => {

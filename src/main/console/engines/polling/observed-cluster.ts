@@ -28,7 +28,8 @@ import {
   type PollTarget,
 } from './membership'
 import type { TlsMaterial } from '../connection/tls'
-import type { Tunnels } from '../ports'
+import { pathOf, type PodReference, type Tunnels } from '../ports'
+import { namesPod, podAtEndpoint } from '../connection/pod-addresses'
 import { connectMember } from '../connection/tunnel'
 import { splitEndpoint } from '../connection/transport'
 import { untrustedHostError, connectionError, type ConnectionError } from '../connection/errors'
@@ -41,7 +42,7 @@ export interface ObservedClusterOptions {
   readonly engine: Engine
   readonly target: Target
   readonly tls: TlsMaterial | null
-  /** The SSH tunnels to the members; null for direct connections. */
+  /** The tunnels to the members; null for direct connections. */
   readonly tunnels: Tunnels | null
   /** The error that prevents polling; null if there is none. */
   readonly withheld: ConnectionError | null
@@ -137,6 +138,19 @@ export class ObservedCluster {
     return this.#mayReceivePassword(auth, endpoint)
       ? { tls, auth, options, tunnel: tunnels?.open(splitEndpoint(endpoint)) ?? null, ...(tunnels && { tunnels }) }
       : null
+  }
+
+  /** Returns the pod of a member behind port-forward, whether it responds or not. Null if none is known. */
+  podOf(nodeId: string): PodReference | null {
+    return podAtEndpoint(this.#options.tunnels, this.expected.find(({ id }) => id === nodeId)?.endpoint ?? '')
+  }
+
+  /** Where pods are looked up; null without port-forward, or until the kubeconfig is read. */
+  get podScope(): { readonly context: string; readonly namespace: string; readonly isListed: boolean } | null {
+    const scope = this.#options.tunnels?.scope
+    if (!scope) return null
+    const { isLoaded, failure } = scope.cluster.namespace(scope.defaultNamespace).pods
+    return { context: scope.context, namespace: scope.defaultNamespace, isListed: isLoaded && failure === null }
   }
 
   moment(): ClusterMoment {
@@ -279,7 +293,12 @@ export class ObservedCluster {
         ? this.#quick.time(target.nodeId, () => this.#pollEndpoint(target, timeoutMs))
         : { ok: false, connectionError: withheld },
     )
-    const observation = this.#observationOf(outcome.ok ? target : this.#resolveTarget(target), outcome)
+    const reported = this.#observationOf(outcome.ok ? target : this.#resolveTarget(target), outcome)
+    const pod = podAtEndpoint(this.#options.tunnels, target.endpoint)
+    if (pod !== null && reported.reachability === 'ok') this.#preferPodName(target.endpoint, reported.nodeId, pod)
+    const observation = pod?.location.host
+      ? { ...reported, location: { ...reported.location, ...pod.location } }
+      : reported
     // An unidentified endpoint that does not respond counts as a member only while no member is known.
     const counts = this.expected.some((member) => member.id === observation.nodeId)
     if (!this.#closed && counts && isEvidence)
@@ -288,6 +307,18 @@ export class ObservedCluster {
         this.#options.onObservation?.(observation)
       })
     return observation
+  }
+
+  /**
+   * A given service or IP address may lead to another pod later. If the member that responded there has an address of
+   * its own, it is polled at that from now on.
+   */
+  #preferPodName(endpoint: string, memberId: string, pod: PodReference): void {
+    const { members, answeredAt } = this.#membership
+    if (answeredAt[endpoint] !== memberId || namesPod(endpoint, pod)) return
+    const [own = ''] = members.find(({ id }) => id === memberId)?.addresses ?? []
+    if (own !== endpoint && podAtEndpoint(this.#options.tunnels, own)?.uid === pod.uid)
+      this.#setMembership(applyBootstrapResponse(this.#membership, { endpoint, clusterId: null, members }))
   }
 
   /** While the poll of an unidentified endpoint was failing, another member may have reported whose endpoint it is. */
@@ -325,7 +356,7 @@ export class ObservedCluster {
       nodeId: target.nodeId,
       name: target.name,
       atMs: this.#options.nowMs(),
-      source: { endpoint: target.endpoint, path: this.#options.tunnels === null ? 'direct' : 'ssh' },
+      source: { endpoint: target.endpoint, path: pathOf(this.#options.target) },
     }
     if (!outcome.ok) {
       const { message, hint, lacksSecret, unreachedHost } = outcome.connectionError

@@ -76,6 +76,11 @@ export default {
       text: 'The response from the member could not be parsed.',
       hint: 'Check what is listening on that port, and read its log.',
     },
+    'bad-kubeconfig': { text: 'The kubeconfig is not usable.', hint: 'Check the file and the name of the context.' },
+    'plugin-failed': {
+      text: 'The exec plug-in of the kubeconfig gave no credentials.',
+      hint: 'Run kubectl with this context in a terminal, and log in there if it asks.',
+    },
     'still-a-member': { text: 'It is still a member.', hint: 'Remove it with the engine’s own tools first.' },
     'wrong-engine': {
       text: 'The server is a different or unsupported engine.',

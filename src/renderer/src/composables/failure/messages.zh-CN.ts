@@ -39,6 +39,11 @@ export default {
     'no-rights': { text: '该用户缺少权限。', hint: '授予权限后重试。' },
     'too-old': { text: '引擎版本过旧。', hint: '请升级该成员。' },
     'bad-answer': { text: '无法解析该成员的响应。', hint: '检查该端口上运行的服务，并查看其日志。' },
+    'bad-kubeconfig': { text: 'kubeconfig 无法使用。', hint: '请检查该文件和上下文名称。' },
+    'plugin-failed': {
+      text: 'kubeconfig 的 exec 插件未提供凭据。',
+      hint: '请在终端中用该上下文运行 kubectl，并按提示登录。',
+    },
     'still-a-member': { text: '它仍是集群成员。', hint: '请先用其引擎自带的工具移除它。' },
     'wrong-engine': { text: '该服务是其他引擎，或是不受支持的引擎。', hint: '请填写受支持引擎的客户端端口。' },
     'bad-certificate': {

@@ -1,0 +1,231 @@
+/** Requests to one API server. It only reads, and follows no redirect. */
+import { setMaxListeners } from 'node:events'
+import { Agent, request, type IncomingMessage, type RequestOptions } from 'node:http'
+import { pipeline, type Duplex, type Readable } from 'node:stream'
+import { createGunzip } from 'node:zlib'
+import * as v from 'valibot'
+import { ok } from '../../core/base'
+import { connectToServer, destinationOf, endpointOf, type Destination, type Dial } from './dial'
+import { quote, type ApiFailure, type Attempt } from './failure'
+import type { Credentials, Login } from './login'
+
+export const REQUEST_TIMEOUT_MS = 10_000
+export const RESPONSE_BYTES_MAX = 32 * 1024 * 1024
+
+export interface ApiRequest {
+  readonly path: string
+  /** What it needs, in the words of RBAC: "list pods in namespace db". */
+  readonly privilege: string
+  /** For the whole response. */
+  readonly timeoutMs?: number
+}
+
+export interface ApiResponse {
+  readonly status: number
+  readonly text: string
+  /** The server's clock, with a resolution of one second; NaN if it is not reported. */
+  readonly dateMs: number
+}
+
+export interface ClientOptions {
+  /** One of the servers behind the context's address. */
+  readonly server?: Destination
+  readonly dial?: Dial
+}
+
+const statusSchema = v.pipe(v.string(), v.parseJson(), v.object({ message: v.string() }))
+const TLS_ERROR_CODES = /CERT|SSL|TLS|UNABLE_TO_|SELF_SIGNED|EPROTO/
+
+export const errorOf = (thrown: unknown): Error => (thrown instanceof Error ? thrown : new Error(String(thrown)))
+
+export async function readText(body: Readable): Promise<string> {
+  const parts: Buffer[] = []
+  let bytes = 0
+  for await (const part of body as AsyncIterable<Buffer>) {
+    if ((bytes += part.length) > RESPONSE_BYTES_MAX) throw new Error('its response is larger than 32 MiB')
+    parts.push(part)
+  }
+  return Buffer.concat(parts).toString()
+}
+
+function bodyOf(response: IncomingMessage): Readable {
+  if (response.headers['content-encoding'] !== 'gzip') return response
+  return pipeline(response, createGunzip({ chunkSize: 256 * 1024 }), () => undefined)
+}
+
+export class ApiClient {
+  readonly login: Login
+  readonly #options: ClientOptions
+  readonly #closed = new AbortController()
+  /** A connection keeps the certificate of its handshake, so each certificate has its own pool. */
+  #pool: { readonly key: string; readonly agent: Agent } | null = null
+  /** The connection of the latest response. */
+  lastSocket: Duplex | null = null
+
+  constructor(login: Login, options: ClientOptions = {}) {
+    this.login = login
+    this.#options = options
+    setMaxListeners(0, this.#closed.signal)
+  }
+
+  get signal(): AbortSignal {
+    return this.#closed.signal
+  }
+
+  /** Returns the JSON of a successful response. */
+  async get<Schema extends v.GenericSchema>(
+    what: ApiRequest,
+    schema: Schema,
+  ): Promise<Attempt<v.InferOutput<Schema> & { readonly dateMs: number }>> {
+    const response = await this.send(what)
+    if (!response.ok) return response
+    const { status, text, dateMs } = response.value
+    if (status !== 200) return { ok: false, error: this.refusal(what, status, text) }
+    const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), text)
+    if (parsed.success) return ok({ ...(parsed.output as object), dateMs })
+    const message = `${this.#subject} sent a response that is not of Kubernetes.`
+    return { ok: false, error: { code: 'bad-answer', message, hint: 'Check the server in the kubeconfig.' } }
+  }
+
+  /** Returns a response of any status but 401. */
+  send(what: ApiRequest): Promise<Attempt<ApiResponse>> {
+    return this.stream(what, async (body, { statusCode: status = 0, headers }) =>
+      ok({ status, text: await readText(body), dateMs: Date.parse(headers.date ?? '') }),
+    )
+  }
+
+  /** Passes a response of any status but 401 to `read`. Aborting `signal` ends the request. */
+  stream<Value>(
+    what: ApiRequest,
+    read: (body: Readable, response: IncomingMessage) => Promise<Attempt<Value>>,
+    signal?: AbortSignal,
+  ): Promise<Attempt<Value>> {
+    const { timeoutMs = REQUEST_TIMEOUT_MS } = what
+    const attempt = (credentials: Credentials, mayRepeat = true): Promise<Attempt<Value>> =>
+      new Promise((resolve, reject) => {
+        const options = this.requestOptions(credentials, what.path)
+        const sent = request({
+          ...options,
+          headers: { ...options.headers, 'accept-encoding': 'gzip' },
+          agent: this.#agentFor(credentials),
+          signal: signal ?? this.signal,
+        })
+        let canRepeat = mayRepeat
+        const timer = setTimeout(() => {
+          canRepeat = false
+          reject(Object.assign(new Error(`no response within ${timeoutMs / 1000} s`), { code: 'ETIMEDOUT' }))
+          sent.destroy()
+        }, timeoutMs).unref()
+        sent.on('close', () => clearTimeout(timer))
+        sent.on('error', (error: NodeJS.ErrnoException) => {
+          // The server may close an idle connection just as it is reused.
+          if (canRepeat && sent.reusedSocket && error.code === 'ECONNRESET') resolve(attempt(credentials, false))
+          else reject(error)
+        })
+        sent.on('response', (response) => {
+          ;[canRepeat, this.lastSocket] = [false, response.socket]
+          if (response.statusCode !== 401) return void read(bodyOf(response), response).then(resolve, reject)
+          response.resume()
+          resolve({ ok: false, error: this.refusal(what, 401, '') })
+        })
+        sent.end()
+      })
+    return this.authenticated(attempt)
+  }
+
+  /** Runs a request, and once more with new credentials if the server rejects them. A thrown error is the socket's. */
+  async authenticated<Value>(attempt: (credentials: Credentials) => Promise<Attempt<Value>>): Promise<Attempt<Value>> {
+    for (let isFirst = true; ; isFirst = false) {
+      const credentials = await this.login.credentials()
+      if (!credentials.ok) return credentials
+      const result = await attempt(credentials.value).catch((error: unknown): Attempt<Value> => ({
+        ok: false,
+        error: this.#socketFailure(errorOf(error)),
+      }))
+      if (result.ok || result.error.status !== 401 || !isFirst || !this.login.reject(credentials.value)) return result
+    }
+  }
+
+  requestOptions({ server, headers }: Credentials, path: string): RequestOptions & { headers: object; path: string } {
+    return {
+      path: `${server.pathname.replace(/\/$/, '')}${path}`,
+      // As in kubectl, credentials are never sent without TLS.
+      headers: { host: server.host, 'user-agent': 'quorate', ...(server.protocol === 'https:' && headers) },
+    }
+  }
+
+  connect(credentials: Credentials): Promise<Duplex> {
+    const { server = destinationOf(credentials.server), dial } = this.#options
+    return connectToServer(credentials, server, dial, this.signal)
+  }
+
+  /** Explains a response that is no success. */
+  refusal({ privilege }: ApiRequest, status: number, text: string): ApiFailure {
+    const context = this.#contextName
+    if (status === 401)
+      return {
+        status,
+        code: 'auth-failed',
+        message: `${this.#subject} rejects the credentials: the token or certificate has expired or was revoked.`,
+        hint: `Log in again, or renew them in the kubeconfig, until \`kubectl --context ${context} version\` works. They are read again by themselves.`,
+      }
+    if (status === 403)
+      return {
+        status,
+        code: 'no-rights',
+        message: `The user of context ${context} may not ${privilege}.`,
+        hint: 'Grant that in a Role or ClusterRole.',
+      }
+    const parsed = v.safeParse(statusSchema, text)
+    return {
+      status,
+      code: status >= 429 ? 'unreachable' : 'bad-answer',
+      message: `${this.#subject} responded with ${status}${parsed.success ? `: ${quote(parsed.output.message)}` : ''}.`,
+      hint: `Check it with \`kubectl --context ${context} get --raw /readyz\`.`,
+    }
+  }
+
+  close(): void {
+    this.#closed.abort()
+    this.#pool?.agent.destroy()
+  }
+
+  get #contextName(): string {
+    return this.login.latest?.ok ? this.login.latest.value.name : this.login.name
+  }
+
+  get #subject(): string {
+    const { latest } = this.login
+    const server = this.#options.server ?? (latest?.ok ? destinationOf(latest.value.server) : null)
+    return `The API server ${server ? `${endpointOf(server)} ` : ''}of context ${this.#contextName}`
+  }
+
+  #socketFailure(cause: NodeJS.ErrnoException): ApiFailure {
+    const reason = quote(cause.message || String(cause.code))
+    return TLS_ERROR_CODES.test(String(cause.code))
+      ? {
+          code: 'certificate-rejected',
+          message: `${this.#subject} failed the TLS handshake: ${reason}.`,
+          hint: 'Check the certificates and tls-server-name in the kubeconfig.',
+        }
+      : {
+          cause,
+          code: 'unreachable',
+          message: `${this.#subject} is unreachable: ${reason}.`,
+          hint: 'Check the network and the VPN, and that the server runs.',
+        }
+  }
+
+  #agentFor(credentials: Credentials): Agent {
+    const key = [credentials.server.href, credentials.ca, credentials.certificate].join()
+    if (this.#pool?.key === key) return this.#pool.agent
+    // Requests in flight finish on the old connections.
+    for (const socket of Object.values(this.#pool?.agent.freeSockets ?? {}).flat()) socket?.destroy()
+    if (this.#pool) this.#pool.agent.maxFreeSockets = 0
+    const agent = Object.assign(new Agent({ keepAlive: true, maxFreeSockets: 4 }), {
+      createConnection: (_options: unknown, done: (error: Error | null, socket?: Duplex) => void): void =>
+        void this.connect(credentials).then((socket) => done(null, socket), done),
+    })
+    return (this.#pool = { key, agent }).agent
+  }
+}

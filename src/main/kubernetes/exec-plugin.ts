@@ -1,0 +1,160 @@
+/** Runs the program that a kubeconfig names to obtain credentials, once the user has allowed it. */
+import { spawn } from 'node:child_process'
+import path from 'node:path'
+import * as v from 'valibot'
+import type { HostCommand } from '../../contract/hosts'
+import { fail, KUBERNETES_SCHEME, ok, type Result } from '../../core/base'
+import { quote, type Attempt } from './failure'
+import type { Context, ExecPlugin } from './kubeconfig'
+
+export const PLUGIN_TIMEOUT_MS = 15_000
+const OUTPUT_BYTES_MAX = 1024 * 1024
+const SECRET_NAME = /secret|token$|password|key$/i
+
+/** Asks whether commands may run on this machine from now on. */
+export type Consent = (prompt: { readonly host: string; readonly commands: readonly HostCommand[] }) => Promise<boolean>
+
+export interface PluginCredentials {
+  readonly token: string
+  readonly certificate: string
+  readonly key: string
+  /** Infinity if they are valid until they are rejected. */
+  readonly expiresAtMs: number
+}
+
+const text = v.nullish(v.string(), '')
+const credentialSchema = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.object({
+    status: v.object({
+      token: v.pipe(text, v.trim(), v.regex(/^[ -~]*$/)),
+      clientCertificateData: text,
+      clientKeyData: text,
+      expirationTimestamp: text,
+    }),
+  }),
+  v.check(({ status }) => status.token !== '' || status.clientCertificateData !== ''),
+)
+
+/** Returns the command with its environment, as the user approves it. The text is stored, so secrets are masked. */
+export function describeCommand({ command, args, env }: Pick<ExecPlugin, 'command' | 'args' | 'env'>): string {
+  const words = [...env.map(({ name, value }) => `${name}=${value}`), command, ...args]
+  return words
+    .map((word, at) => {
+      const [name = '', value] = word.split('=')
+      const previous = words[at - 1] ?? ''
+      if (value !== undefined && SECRET_NAME.test(name)) return `${name}=…`
+      if (/^--[^=]+$/.test(previous) && SECRET_NAME.test(previous) && !word.startsWith('-')) return '…'
+      return /^[\w@%+=:,./-]+$/.test(word) ? word : JSON.stringify(word)
+    })
+    .join(' ')
+}
+
+function execInfoOf({ apiVersion, provideClusterInfo }: ExecPlugin, context: Context): string {
+  const cluster = {
+    server: context.server.href.replace(/\/$/, ''),
+    'tls-server-name': context.serverName || undefined,
+    'insecure-skip-tls-verify': !context.isVerified || undefined,
+    'certificate-authority-data': Buffer.from(context.ca).toString('base64') || undefined,
+    'proxy-url': context.proxy?.href,
+    config: context.execConfig,
+  }
+  const spec = { interactive: false, ...(provideClusterInfo && { cluster }) }
+  return JSON.stringify({ apiVersion, kind: 'ExecCredential', spec })
+}
+
+export interface PluginOptions {
+  readonly mayRun: Consent
+  readonly environment: NodeJS.ProcessEnv
+  readonly timeoutMs: number
+  /** Ends a running plug-in. */
+  readonly signal: AbortSignal
+}
+
+function readOutput(
+  plugin: ExecPlugin,
+  context: Context,
+  { environment, timeoutMs, signal }: PluginOptions,
+): Promise<Result<string, 'plugin-failed'>> {
+  const { command, args, env, file, installHint } = plugin
+  const subject = `The exec plug-in ${path.basename(command)} of context ${context.name}`
+  const logIn = `Run \`kubectl --context ${context.name} version\` in a terminal, and log in there if it asks.`
+  // In a process group of its own, it cannot prompt on the terminal, and can be ended with its children.
+  const isGroup = process.platform !== 'win32'
+  const child = spawn(path.basename(command) === command ? command : path.resolve(path.dirname(file), command), args, {
+    env: {
+      ...environment,
+      ...Object.fromEntries(env.map(({ name, value }) => [name, value])),
+      KUBERNETES_EXEC_INFO: execInfoOf(plugin, context),
+    },
+    stdio: ['ignore', 'pipe', 'pipe'],
+    detached: isGroup,
+    windowsHide: true,
+  })
+  return new Promise((resolve) => {
+    let [output, errors] = ['', '']
+    const finish = (result: Result<string, 'plugin-failed'>): void => {
+      clearTimeout(timer)
+      signal.removeEventListener('abort', onAbort)
+      resolve(result)
+    }
+    const stop = (what: string): void => {
+      try {
+        if (child.pid !== undefined) process.kill(isGroup ? -child.pid : child.pid, 'SIGKILL')
+      } catch {
+        // It has ended by itself.
+      }
+      for (const stream of [child.stdout, child.stderr]) stream.destroy()
+      finish(fail('plugin-failed', `${subject} ${what}.`, logIn))
+    }
+    const onAbort = (): void => stop('was stopped')
+    const timer = setTimeout(stop, timeoutMs, `did not finish within ${timeoutMs / 1000} s, and was stopped`)
+    signal.addEventListener('abort', onAbort)
+    child.stdout.setEncoding('utf8').on('data', (part: string) => {
+      if ((output += part).length > OUTPUT_BYTES_MAX) stop('printed more than 1 MiB, and was stopped')
+    })
+    child.stderr.setEncoding('utf8').on('data', (part: string) => (errors = (errors + part).slice(-OUTPUT_BYTES_MAX)))
+    child.on('error', ({ code }: NodeJS.ErrnoException) => {
+      const hint = quote(installHint) || 'Install it, or give its full path in the kubeconfig'
+      finish(fail('plugin-failed', `${subject} cannot be started (${code ?? 'unknown error'}).`, `${hint}.`))
+    })
+    child.on('close', (exitCode, signalName) => {
+      const reason = quote(errors.trim().split('\n').at(-1) ?? '') || `it ended with ${exitCode ?? signalName}`
+      finish(exitCode === 0 ? ok(output) : fail('plugin-failed', `${subject} failed: ${reason}.`, logIn))
+    })
+  })
+}
+
+export async function runPlugin(
+  plugin: ExecPlugin,
+  context: Context,
+  options: PluginOptions,
+): Promise<Attempt<PluginCredentials>> {
+  const { file, line, interactiveMode } = plugin
+  if (interactiveMode === 'Always' || JSON.stringify([plugin.command, plugin.args, plugin.env]).includes('\\u0000'))
+    return fail(
+      'plugin-failed',
+      `The exec plug-in of context ${context.name} ${interactiveMode === 'Always' ? 'needs a terminal' : 'has an invalid command'}.`,
+      'Use a context with a token, a certificate, or a plug-in that runs without input.',
+    )
+  const command: HostCommand = { option: 'exec', text: describeCommand(plugin), file, line }
+  if (!(await options.mayRun({ host: `${KUBERNETES_SCHEME}${context.name}`, commands: [command] })))
+    return fail(
+      'commands-refused',
+      `Context ${context.name} runs a command on this computer, which has not been allowed: ${command.text} (${file}, line ${line}).`,
+      'Read it. If it is yours, allow it in the window, or with --allow-commands.',
+    )
+  const output = options.signal.aborted ? ok('') : await readOutput(plugin, context, options)
+  if (!output.ok) return output
+  const parsed = v.safeParse(credentialSchema, output.value)
+  if (!parsed.success)
+    return fail(
+      'plugin-failed',
+      `The exec plug-in of context ${context.name} printed no token or certificate.`,
+      'It must print an ExecCredential as JSON. Try the context with kubectl.',
+    )
+  const { token, clientCertificateData, clientKeyData, expirationTimestamp } = parsed.output.status
+  const expiresAtMs = Date.parse(expirationTimestamp) || Infinity
+  return ok({ token, certificate: clientCertificateData, key: clientKeyData, expiresAtMs })
+}

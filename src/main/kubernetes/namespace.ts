@@ -1,0 +1,104 @@
+/** Finds the pod behind an address, as the network and the DNS of the cluster would for a pod of one namespace. */
+import { isIP } from 'node:net'
+import type { ApiClient } from './client'
+import type { Destination } from './dial'
+import { Informer } from './informer'
+import { hasEnded, podSchema, serviceSchema, type Pod, type Service } from './objects'
+
+/** How many addresses are remembered. */
+const ADDRESSES_MAX = 1_024
+
+export interface Backend {
+  /** Its last known state. */
+  readonly pod: Pod
+  readonly port: number
+  /** The pod was deleted, and none of its name exists now. */
+  readonly isGone: boolean
+}
+
+export interface ParsedHost {
+  /** Null if the name has none. */
+  readonly namespace: string | null
+  /** An IP address, a pod, a service, or `hostname.service`. */
+  readonly name: string
+}
+
+/**
+ * Returns the readings of a host, likeliest first. `db-0.db` may be a pod under a headless service, or a service in the
+ * namespace `db`.
+ */
+export function parseHost(given: string): readonly ParsedHost[] {
+  const host = given.toLowerCase().replace(/\.$/, '')
+  const [, dashed, podNamespace] = /^(\d+(?:-\d+){3})\.([a-z\d-]+)\.pod(?:\.|$)/.exec(host) ?? []
+  if (dashed && podNamespace) return [{ namespace: podNamespace, name: dashed.replaceAll('-', '.') }]
+  const [, name, namespace, suffix] = /^([a-z\d-]+(?:\.[a-z\d-]+)??)\.([a-z\d-]+)(\.svc(?:\..+)?)?$/.exec(host) ?? []
+  const qualified = name && namespace && isIP(host) === 0 ? [{ namespace, name }] : []
+  return suffix ? qualified : [{ namespace: null, name: host }, ...qualified]
+}
+
+/** Returns the DNS name that a pod keeps when it is recreated; null if it has none. */
+export const stableHostOf = ({ hostname, namespace }: Pod): string | null =>
+  hostname === '' ? null : `${hostname}.${namespace}.svc`
+
+const namesPort = ({ containers }: Pod, port: number): boolean =>
+  containers.some((each) => each.ports.some((one) => one.port === port) || each.portArguments.includes(String(port)))
+
+const byReadiness = (one: Pod, other: Pod): number =>
+  Number(other.isReady) - Number(one.isReady) || one.name.localeCompare(other.name, 'en', { numeric: true })
+
+function targetPortOf({ ports }: Service, pod: Pod, port: number): number {
+  const target = ports.find((each) => each.port === port)?.targetPort ?? port
+  if (typeof target === 'number') return target
+  return pod.containers.flatMap((each) => each.ports).find(({ name }) => name === target)?.port ?? port
+}
+
+export class Namespace {
+  readonly name: string
+  readonly pods: Informer<Pod>
+  readonly services: Informer<Service>
+  /** By name and port: the last result, and the revision of the caches that it was found in. */
+  readonly #found = new Map<string, { readonly backend: Backend | null; readonly revision: number }>()
+
+  constructor(client: ApiClient, name: string) {
+    this.name = name
+    this.pods = new Informer(client, 'pods', name, podSchema)
+    this.services = new Informer(client, 'services', name, serviceSchema)
+  }
+
+  /** Looks in the caches. An address that no pod has now leads to the successor of the pod that had it. */
+  find({ host, port }: Destination): Backend | null {
+    void this.pods.start()
+    const [key, revision] = [`${host} ${port}`, this.pods.revision + this.services.revision]
+    const last = this.#found.get(key)
+    if (last?.revision === revision) return last.backend
+    const before = last?.backend ?? null
+    const successor = before && this.pods.get(this.name, before.pod.name)
+    const former = before && { ...before, pod: successor ?? before.pod, isGone: !successor }
+    const pod = this.#findPod(host, port)
+    // A service keeps leading to one pod, so that the member at an address does not change.
+    const isPinned = former !== null && (!former.isGone || former.pod.owner?.kind === 'StatefulSet')
+    const backend = pod ? { pod, port, isGone: false } : isPinned ? former : (this.#findByService(host, port) ?? former)
+    this.#found.delete(key)
+    this.#found.set(key, { backend, revision })
+    for (const [oldest] of this.#found) if (this.#found.size <= ADDRESSES_MAX || !this.#found.delete(oldest)) break
+    return backend
+  }
+
+  #findPod(host: string, port: number): Pod | undefined {
+    if (isIP(host) === 0)
+      return this.pods.get(this.name, host) ?? this.pods.all().find((each) => each.hostname === host)
+    // Pods in the network of their node share its address.
+    const pods = this.pods.all().filter((each) => !hasEnded(each) && each.addresses.includes(host))
+    return pods.find((each) => namesPort(each, port)) ?? pods[0]
+  }
+
+  #findByService(host: string, port: number): Backend | null {
+    const service = this.services.all().find((each) => each.name === host || each.addresses.includes(host))
+    if (service === undefined || service.selector.length === 0) return null
+    const [pod] = this.pods
+      .all()
+      .filter((each) => !hasEnded(each) && service.selector.every(([label, value]) => each.labels[label] === value))
+      .sort(byReadiness)
+    return pod ? { pod, port: targetPortOf(service, pod, port), isGone: false } : null
+  }
+}

@@ -1,0 +1,233 @@
+/** Tunnels to the pods of one namespace, through port-forward. */
+import type { Duplex } from 'node:stream'
+import { fail, KUBERNETES_SCHEME, ok } from '../../core/base'
+import type { MemberLocation } from '../../core/observation'
+import { listenOnSocketFile } from '../ssh/tunnels'
+import type { Cluster } from './cluster'
+import { endpointOf, type Destination } from './dial'
+import type { ApiFailure, Attempt } from './failure'
+import { parseHost, stableHostOf, type Backend } from './namespace'
+import { hasEnded } from './objects'
+import { forwardPort } from './port-forward'
+
+/** A member's pod. */
+export interface PodReference {
+  readonly context: string
+  readonly namespace: string
+  readonly name: string
+  readonly uid: string
+  /** It was deleted, and no pod of its name exists now. The other fields are the last known ones. */
+  readonly isGone: boolean
+  readonly isTerminating: boolean
+  readonly location: MemberLocation
+  /** The port in the pod, which a service may have translated. */
+  readonly port: number
+  /** Its IP addresses. */
+  readonly addresses: readonly string[]
+  /** The DNS name that it keeps when it is recreated; null if it has none. */
+  readonly stableHost: string | null
+}
+
+export interface Scope {
+  readonly cluster: Cluster
+  readonly context: string
+  /** Null if the address names none. */
+  readonly namespace: string | null
+  /** That of the address, or else of the context. */
+  readonly defaultNamespace: string
+}
+
+interface ForwardFailure extends ApiFailure {
+  /** The API server responds, but the pod does not. */
+  readonly isBehindHost: boolean
+  /** Nothing runs at the address. */
+  readonly isRefused?: boolean
+}
+
+const behindHost = (message: string, hint: string, isRefused: boolean): ForwardFailure => ({
+  code: 'unreachable',
+  message,
+  hint,
+  isBehindHost: true,
+  isRefused,
+})
+const ofRoute = (failure: ApiFailure): ForwardFailure => ({ ...failure, isBehindHost: false })
+const isRunning = ({ pod, isGone }: Backend): boolean => !isGone && !hasEnded(pod) && pod.addresses.length > 0
+
+export class PodTunnels {
+  readonly #via: string
+  readonly #resolveScope: () => Promise<Attempt<Scope>>
+  #scope: Scope | null = null
+  #connecting: Promise<Attempt<null>> | null = null
+  #failure: ApiFailure | null = null
+
+  constructor(via: string, resolveScope: () => Promise<Attempt<Scope>>) {
+    this.#via = via
+    this.#resolveScope = resolveScope
+  }
+
+  /** Null until `connectHost` has read the kubeconfig. */
+  get scope(): Scope | null {
+    return this.#scope
+  }
+
+  /** Logs in, which may prompt the user and run a plug-in. */
+  connectHost(): Promise<Attempt<null>> {
+    return (this.#connecting ??= this.#connect().then((result) => {
+      ;[this.#failure, this.#connecting] = [result.ok ? null : result.error, null]
+      return result
+    }))
+  }
+
+  /** Returns the pod at an address, according to the caches. */
+  podAt(to: Destination): PodReference | null {
+    const [scope, backend] = [this.#scope, this.#find(to)]
+    if (scope === null || backend === null) return null
+    const { pod, port, isGone } = backend
+    const { namespace, name, uid, addresses, isTerminating } = pod
+    const [location, stableHost] = [scope.cluster.locationOf(pod), stableHostOf(pod)]
+    return {
+      context: scope.context,
+      namespace,
+      name,
+      uid,
+      isGone,
+      isTerminating,
+      location,
+      port,
+      addresses,
+      stableHost,
+    }
+  }
+
+  open(to: Destination | { readonly path: string }) {
+    const state: { refusal: ForwardFailure | null; isDoubted: boolean } = { refusal: null, isDoubted: false }
+    const dial = async (): Promise<Attempt<Duplex>> => {
+      if ('path' in to) state.refusal = behindHost('Port-forward reaches no socket files.', 'Give a port.', false)
+      const dialled = 'path' in to ? null : await this.#dial(to, state)
+      return dialled ? ok(dialled) : fail('unreachable', state.refusal?.message ?? '', state.refusal?.hint)
+    }
+    const listening = listenOnSocketFile(dial)
+    const failureNow = (): ForwardFailure | null => {
+      const failure = listening.ok ? this.#routeFailure : listening.error
+      return failure === null ? state.refusal : ofRoute(failure)
+    }
+    return {
+      via: this.#via,
+      ...(listening.ok ? listening.value : { file: '', close: (): void => undefined }),
+      dial,
+      findBrokenHop: (ms: number) => this.#findBreak(ms),
+      get failure() {
+        return failureNow()
+      },
+    }
+  }
+
+  get #routeFailure(): ApiFailure | null {
+    const login = this.#scope?.cluster.client.login
+    const isPending = this.#connecting !== null && (login === undefined || login.isPending)
+    if (this.#failure !== null || !isPending) return this.#failure
+    const message = `The login to ${this.#via} has not finished yet.`
+    return { code: 'unreachable', message, hint: 'Its exec plug-in may be running, or waiting for your consent.' }
+  }
+
+  async #connect(): Promise<Attempt<null>> {
+    const scope = this.#scope ? ok(this.#scope) : await this.#resolveScope()
+    if (!scope.ok) return scope
+    this.#scope = scope.value
+    const credentials = await scope.value.cluster.client.login.credentials()
+    return credentials.ok ? ok(null) : credentials
+  }
+
+  async #findBreak(ms: number): Promise<(ApiFailure & { readonly host: string }) | null> {
+    const cluster = this.#scope?.cluster
+    let timer: NodeJS.Timeout | undefined
+    const silence = new Promise<Attempt<null>>((resolve) => {
+      const message = `${KUBERNETES_SCHEME}${this.#scope?.context ?? ''} did not respond within ${Math.round(ms)} ms.`
+      timer = setTimeout(resolve, ms, fail('unreachable', message, 'Check the API server, and the route to it.'))
+    })
+    const pinged = this.#routeFailure === null && cluster ? await Promise.race([cluster.ping(ms), silence]) : null
+    clearTimeout(timer)
+    const failure = pinged?.ok === false ? pinged.error : this.#routeFailure
+    return failure && { ...failure, host: this.#via }
+  }
+
+  /** Returns the namespaces in which a host may be, each with its name there. */
+  #candidates(host: string) {
+    const scope = this.#scope
+    if (scope === null) return []
+    return parseHost(host).map(({ namespace, name }) => ({
+      namespace: scope.cluster.namespace(namespace ?? scope.defaultNamespace),
+      name,
+    }))
+  }
+
+  #find({ host, port }: Destination): Backend | null {
+    for (const { namespace, name } of this.#candidates(host)) {
+      const backend = namespace.find({ host: name, port })
+      if (backend !== null) return backend
+    }
+    return null
+  }
+
+  /** Waits for the caches, but for that of services only if no pod matches. `isDoubted` lists the pods again. */
+  async #resolve({ host, port }: Destination, isDoubted: boolean): Promise<Backend | ForwardFailure> {
+    const candidates = this.#candidates(host)
+    for (const { namespace, name } of candidates) {
+      const { pods, services } = namespace
+      await Promise.all([isDoubted ? pods.relist() : pods.start(), this.#scope?.cluster.nodes.start()])
+      if (namespace.find({ host: name, port }) === null) await (isDoubted ? services.relist() : services.start())
+      const backend = namespace.find({ host: name, port })
+      if (backend !== null) return isRunning(backend) || pods.failure === null ? backend : ofRoute(pods.failure)
+    }
+    const [{ namespace: own, name = host } = {}] = candidates
+    if (own?.pods.failure) return ofRoute(own.pods.failure)
+    const unlisted = own?.services.failure ? ` ${own.services.failure.message}` : ''
+    const service = name.split('.')[1]
+    return behindHost(
+      `No pod or service in namespace ${own?.name} has this address.${unlisted}`,
+      `Check the namespace, and list the pods with \`quorate hosts ${this.#via} --what-runs\`.`,
+      // Its siblings are there, so the name is valid and the pod is missing.
+      own?.pods.all().some(({ hostname }) => hostname.endsWith(`.${service}`)) === true,
+    )
+  }
+
+  /** Returns null after it has set `state.refusal`. */
+  async #dial(to: Destination, state: { refusal: ForwardFailure | null; isDoubted: boolean }): Promise<Duplex | null> {
+    const connected = await this.connectHost()
+    const onError = (text: string): void => {
+      // The kubelet also reports the reset of an established connection, which says nothing about the next one.
+      if (!/refused|not running|not found|failed to find|no such/i.test(text)) return
+      state.refusal = behindHost(
+        `${text}.`,
+        `Check that the member runs, and listens on ${endpointOf(to)} and on localhost.`,
+        true,
+      )
+    }
+    const attempt = async (isDoubted: boolean): Promise<Duplex | ForwardFailure> =>
+      connected.ok ? this.#forward(await this.#resolve(to, isDoubted), onError) : ofRoute(connected.error)
+    let result = await attempt(false)
+    // The watch may have missed a change. One new list per outage of the member rules that out.
+    if ('code' in result && result.isBehindHost && !state.isDoubted) result = await attempt(true)
+    state.refusal = 'code' in result ? result : null
+    state.isDoubted = state.refusal?.isBehindHost === true
+    return 'code' in result ? null : result
+  }
+
+  async #forward(backend: Backend | ForwardFailure, onError: (text: string) => void): Promise<Duplex | ForwardFailure> {
+    if ('code' in backend) return backend
+    const { pod, port, isGone } = backend
+    const hint = `See \`kubectl --context ${this.#scope?.context} -n ${pod.namespace} describe pod ${pod.name}\`.`
+    const deleted = behindHost(`The pod ${pod.name} was deleted.`, 'Check the workload that should recreate it.', true)
+    if (isGone || this.#scope === null) return deleted
+    if (!isRunning(backend)) return behindHost(`The pod ${pod.name} is not running (${pod.phase}).`, hint, true)
+    const forwarded = await forwardPort(this.#scope.cluster.client, pod, port, onError)
+    if (forwarded.ok) return forwarded.value
+    const { status = 0, message } = forwarded.error
+    if (status === 404) return deleted
+    // Only this error shows that the API server works, and the node does not.
+    return status >= 500 && /backend|upgrade|sandbox/i.test(message)
+      ? behindHost(`The node ${pod.node} does not forward to pod ${pod.name}. ${message}`, hint, false)
+      : ofRoute(forwarded.error)
+  }
+}
