@@ -1,6 +1,7 @@
 import type { MessageKey } from '../../core/observe'
 import claims from './availability-messages'
 import domains from './domain-messages'
+import foresight from './foresight-messages'
 import shards from './shard-messages'
 
 export default {
@@ -140,6 +141,7 @@ export default {
   'group.noun.watchers': '监视者',
   ...claims,
   ...domains,
+  ...foresight,
   ...shards,
   'group.says': '组 {group}：{groupKey}',
   'refill.others': '其他成员报告各自所在的视图',

@@ -9,6 +9,7 @@
  */
 import { AVAILABILITY_MESSAGE_PARAMETERS } from './availability-messages'
 import { DOMAIN_MESSAGE_PARAMETERS } from './domain-messages'
+import { FORESIGHT_MESSAGE_PARAMETERS } from './foresight-messages'
 import { GROUP_MESSAGE_PARAMETERS } from './group-messages'
 import { SHARD_MESSAGE_PARAMETERS } from './shards/messages'
 
@@ -115,6 +116,7 @@ export const MESSAGE_PARAMETERS = {
 
   ...AVAILABILITY_MESSAGE_PARAMETERS,
   ...DOMAIN_MESSAGE_PARAMETERS,
+  ...FORESIGHT_MESSAGE_PARAMETERS,
   ...GROUP_MESSAGE_PARAMETERS,
   ...SHARD_MESSAGE_PARAMETERS,
   // Events recorded by earlier versions have this key.
