@@ -351,7 +351,7 @@ export const LAYERS = [
       'src/main/text-file',
     ],
     true,
-    ['commander', 'ws', 'valibot'],
+    ['commander', 'csv-parse', 'ws', 'valibot'],
   ),
   row('src/preload', ['src/contract'], false, ['electron']),
   row(`${R}/ui`, ['src/core/base'], false, ['vue', 'reka-ui', 'lucide-vue-next']),

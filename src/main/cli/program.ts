@@ -36,6 +36,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       alerts: async () => (await import('./alerts/list-commands')).alertsCommand(dataDirectory, finish),
       incidents: async () => (await import('./alerts/list-commands')).incidentsCommand(dataDirectory, finish),
       events: async () => (await import('./alerts/list-commands')).eventsCommand(dataDirectory, finish),
+      anomalies: async () => (await import('./anomalies/command')).anomaliesCommand(finish),
       site: async () => (await import('./site-command')).siteCommand(dataDirectory, finish),
       serve: async () => (await import('./serve-command')).serveCommand(options, finish),
     },
