@@ -183,6 +183,7 @@ export const CONSOLE_MESSAGES = {
   'passed.address': '{host} is an address.',
   'passed.resolved': '{host} is {address}.',
   'passed.ssh': '{host} is connected.',
+  'passed.socket': 'The socket file accepts connections.',
   'passed.tcp': 'Port {port} accepts connections.',
   'passed.tls': 'The certificates are accepted on both sides.',
   'passed.user': 'The user is accepted.',

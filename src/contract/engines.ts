@@ -83,6 +83,8 @@ export interface EngineDescription {
     | { readonly scheme: string }
     | { readonly parameter: string; readonly values: Readonly<Record<string, Verification | null>> }
   readonly defaultPort: number
+  /** Its usual socket file. Only an engine that has one takes socket files as endpoints: `id:///path`. */
+  readonly defaultSocket?: string
   readonly fields: readonly TargetField[]
   readonly options?: readonly EngineOption[]
   /** The user that a password without a user name belongs to. */
@@ -141,6 +143,16 @@ export const endpointSchema = v.pipe(
   v.check((each) => Number(each.slice(each.lastIndexOf(':') + 1)) < 2 ** 16),
 )
 
+/** The kernel truncates a longer path, and an address cannot hold the excluded characters. */
+const socketFileSchema = v.pipe(v.string(), v.regex(/^\/[^\s\p{C},;?@]*[^\s\p{C},;?@/]$/u), v.maxBytes(107))
+/** Only the user may name a socket file. An address that a member announces must match `endpointSchema`. */
+export const givenEndpointSchema = v.union([endpointSchema, socketFileSchema])
+export const isSocketFile = (endpoint: string): boolean => endpoint.startsWith('/')
+
+/** The endpoint of a member on this machine, if its settings are the defaults. */
+export const localEndpointOf = ({ defaultSocket, defaultPort }: EngineDescription): string =>
+  defaultSocket ?? `localhost:${String(defaultPort)}`
+
 export const loginSchema = v.object({ user: v.pipe(v.string(), v.minLength(1), v.maxLength(256)), password })
 export type Login = v.InferOutput<typeof loginSchema>
 /** The user of a login that is a token. It is never sent. */
@@ -159,8 +171,8 @@ const passwordFiles = v.exactOptional(passwordFilesSchema)
 export const targetSchema = v.object({
   /** Default: the first engine of the list. */
   engine: v.exactOptional(engineId),
-  /** Each is host:port. Every member is polled at its own endpoint. */
-  endpoints: v.pipe(v.array(endpointSchema), v.minLength(1), v.maxLength(64)),
+  /** Each is host:port or a socket file. Every member is polled at its own endpoint. */
+  endpoints: v.pipe(v.array(givenEndpointSchema), v.minLength(1), v.maxLength(64)),
   tls: v.nullable(
     v.object({
       /** null: the system's certificate authorities. */
@@ -262,9 +274,10 @@ export const enginesContract = {
     [...CONNECTION_ERROR_CODES],
   ),
   /** Adds the address of a member that the others do not report. */
-  'engines.addEndpoint': call<null>('admin', { scope: 'console' })(v.object({ clusterId, endpoint: endpointSchema }), [
-    ...CONNECTION_ERROR_CODES,
-  ]),
+  'engines.addEndpoint': call<null>('admin', { scope: 'console' })(
+    v.object({ clusterId, endpoint: givenEndpointSchema }),
+    [...CONNECTION_ERROR_CODES],
+  ),
   /** Removes a member that its engine no longer lists. Rejected while any member still lists it. */
   'engines.forget': call<null>('admin')(v.object({ clusterId, nodeId }), ['still-a-member']),
   /**

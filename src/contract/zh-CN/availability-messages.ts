@@ -24,6 +24,7 @@ export default {
   'layout.archivers': '{names} 正在归档日志。',
   'layout.subscribers': '{names} 是逻辑订阅者。',
   'layout.dependency': '它依赖 {name}。',
+  'state.unknown.leader': '未知。{voters} 个投票成员中有 {answering} 个响应，但给出领导者的成员太少。',
   'state.unknown.alone': '未知。{names} 未给出其他成员；请提供另一个成员的地址。',
   'state.unknown.unidentified': '未知。{names} 无响应；请提供另一个成员的地址。',
   'ineligible.priority': '其优先级将它排除在外',

@@ -162,6 +162,7 @@ export default {
   'passed.address': '{host} 是一个地址。',
   'passed.resolved': '{host} 解析为 {address}。',
   'passed.ssh': '已连接 {host}。',
+  'passed.socket': '套接字文件接受连接。',
   'passed.tcp': '端口 {port} 接受连接。',
   'passed.tls': '双方都接受了证书。',
   'passed.user': '用户已被接受。',

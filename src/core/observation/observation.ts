@@ -469,6 +469,8 @@ export interface NodeObservation {
   readonly unreachedHost?: string
   /** No member has ever identified itself, so nothing is known of the cluster behind this endpoint. */
   readonly isUnidentified?: true
+  /** It has no endpoint, and no other member reports on it now. That is no evidence of a failure. */
+  readonly isUnpolled?: true
   /** The host:port at which applications connect to this member. */
   readonly clientAddress?: string
   /** Where it runs, according to its engine's tags or its scheduler's labels. */

@@ -127,6 +127,8 @@ export const ENGLISH_MESSAGES = {
   'state.unknown.last-seen': 'Unknown. No response for {forMs}; last seen {lastKey}.',
   'state.unknown.primary':
     'Unknown. {answering} standby responds, and no primary can be polled. | Unknown. {answering} standbys respond, and no primary can be polled.',
+  'state.unknown.leader':
+    'Unknown. {answering} of {voters} voters responds, but does not name its leader. | Unknown. {answering} of {voters} voters respond, but too few name their leader.',
   'state.unknown.partly':
     'Unknown. {answering} of {voters} voters responds, too few to determine the state. | Unknown. {answering} of {voters} voters respond, too few to determine the state.',
   'state.behind.unseen': 'This console is lagging. Its data is {forMs} old.',

@@ -377,6 +377,12 @@ function unknownStateMessage(groupState: GroupState, margin: QuorumMargin, prior
   if (alone.length > 0) return membersMessage('state.unknown.alone', alone)
   if (margin.answering > 0 && groupState.rule === 'primary')
     return message('state.unknown.primary', { answering: margin.answering })
+  if (
+    margin.answering >= margin.needed &&
+    groupState.rule === 'majority' &&
+    groupState.voters.some(({ group }) => group !== null && isUnknown(group.leaderId))
+  )
+    return message('state.unknown.leader', { answering: margin.answering, voters: margin.voters })
   if (margin.answering > 0)
     return message('state.unknown.partly', { answering: margin.answering, voters: margin.voters })
   if (groupState.memberStates.some(({ observation }) => observation?.lacksSecret))

@@ -51,11 +51,11 @@ export function isUnobserved(
   othersRespond: boolean,
 ): boolean {
   if (observation === null || stale || answering) return false
-  const { reachability, isUnidentified } = observation
+  const { reachability, isUnidentified, isUnpolled } = observation
   if (isUnidentified === true && !othersRespond) return true
   // A member that rejects a login is running, whatever its peers report.
   if (reachability === 'auth-failed') return true
   if (isDown(reachability) || status === 'down') return false
-  if (reachability === 'tunnel-down') return true
+  if (reachability === 'tunnel-down' || isUnpolled === true) return true
   return isRemote(observation) && (status === 'up' || isImpliedAlive || !othersRespond)
 }

@@ -5,7 +5,7 @@ import * as v from 'valibot'
 import { lookUpCluster, splitAddresses } from '../../core/base'
 import { VIA_SSH_TIMEOUT_MS } from '../../contract/attaching'
 import type { CanaryStatus } from '../../contract/canary'
-import { endpointSchema } from '../../contract/engines'
+import { givenEndpointSchema } from '../../contract/engines'
 import type { ConsoleClient } from '../../wire/client'
 import { engineOf, ENGINES } from '../console/engines'
 import {
@@ -114,7 +114,7 @@ async function runDepends(client: ConsoleClient, cluster: AttachedCluster, { on,
 async function addAddress(client: ConsoleClient, cluster: AttachedCluster, text: string): Promise<Outcome> {
   const [endpoint, another] = splitAddresses(text)
   if (another !== undefined) return usageError('Several addresses are given.', 'Add one at a time.')
-  if (!v.is(endpointSchema, endpoint))
+  if (!v.is(givenEndpointSchema, endpoint))
     return usageError('The address is not host:port.', 'For example: db2.example.com:5432')
   const added = await client.call(
     'engines.addEndpoint',

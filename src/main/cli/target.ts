@@ -4,7 +4,8 @@ import * as v from 'valibot'
 import { targetOfDraft, type TargetDraft } from '../../contract/attaching'
 import {
   addressOf,
-  endpointSchema,
+  givenEndpointSchema,
+  isSocketFile,
   targetSchema,
   usesKubeconfig,
   type Route,
@@ -155,12 +156,12 @@ function targetOf(engine: Engine, draft: TargetDraft, route: Route): Result<Targ
     return usageError('A password requires a user.', 'Name the user with --user NAME.')
   const parsed = v.safeParse(targetSchema, candidate)
   if (parsed.success) return ok(parsed.output)
-  const invalidEndpoint = candidate.endpoints.find((endpoint) => !v.safeParse(endpointSchema, endpoint).success)
+  const invalidEndpoint = candidate.endpoints.find((endpoint) => !v.safeParse(givenEndpointSchema, endpoint).success)
   return usageError(
     invalidEndpoint === undefined
       ? `The target is not valid: ${parsed.issues[0].message}.`
-      : `${invalidEndpoint} is not host:port.`,
-    EXAMPLE,
+      : `${invalidEndpoint} is not ${isSocketFile(invalidEndpoint) ? 'the path of a socket file, of at most 107 bytes' : 'host:port'}.`,
+    `For example: quorate observe ${exampleAddress(engine)}`,
   )
 }
 

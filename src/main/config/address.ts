@@ -1,7 +1,7 @@
 /** A cluster's address. It may hold a password by mistake, so no message quotes it. */
 import * as v from 'valibot'
 import type { TargetDraft } from '../../contract/attaching'
-import { endpointSchema } from '../../contract/engines'
+import { givenEndpointSchema } from '../../contract/engines'
 import { draftFromAddress, exampleAddress, parseAddress } from '../console/engines/attach/address'
 import { ENGINES } from '../console/engines/driver-table'
 import type { Engine } from '../console/engines/engine'
@@ -36,7 +36,7 @@ function parse(text: string): ClusterAddress | Error {
   if (!draft.ok) return new Error(`${draft.error.message} ${draft.error.hint ?? ''}`)
   const { endpoints = [], ignored = [], password } = draft.value
   if (password !== undefined) return new Error(HAS_SECRET)
-  const invalid = endpoints.findIndex((endpoint) => !v.is(endpointSchema, endpoint))
+  const invalid = endpoints.findIndex((endpoint) => !v.is(givenEndpointSchema, endpoint))
   if (invalid >= 0) return new Error(`Host ${String(invalid + 1)} of the address is not HOST or HOST:PORT.`)
   if (endpoints.length === 0 || endpoints.length > MEMBERS_MAX)
     return new Error(`Give 1 to ${String(MEMBERS_MAX)} hosts.`)

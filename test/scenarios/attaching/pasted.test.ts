@@ -17,6 +17,21 @@ test.each([
   ['a:1；b：2/', { endpoints: ['a:1', 'b:2'] }],
   ['- a:1\n  * b:2', { endpoints: ['a:1', 'b:2'] }],
   ['db4', { endpoints: ['db4'] }],
+  ['docker:///run/a.sock, docker://m2', { engine: 'docker', endpoints: ['/run/a.sock', 'm2:2376'] }],
+  ['unix:///run/docker.sock', { engine: 'docker', endpoints: ['/run/docker.sock'] }],
+  ['sudo docker -H unix:///run/a.sock node ls', { engine: 'docker', endpoints: ['/run/a.sock'] }],
+  [
+    'DOCKER_HOST=tcp://m1 DOCKER_TLS_VERIFY=1 DOCKER_CERT_PATH=/c',
+    {
+      engine: 'docker',
+      endpoints: ['m1:2376'],
+      security: 'full',
+      ca: '/c/ca.pem',
+      certificate: '/c/cert.pem',
+      key: '/c/key.pem',
+    },
+  ],
+  ['docker -H tcp://m1 exec db psql -h db4', { engine: 'postgres', endpoints: ['db4:5432'] }],
   ['nomad server members -address http://n1:4646', { engine: 'nomad', endpoints: ['n1:4646'] }],
   ['https://a:2379,https://b:2379', { endpoints: ['a:2379', 'b:2379'], security: 'full' }],
   [

@@ -2,7 +2,7 @@
  * Input that reaches beyond the console: files and commands of its machine, and addresses that would get a cluster's
  * credentials or data. Fields are recognised by name, so that those of a new call are covered too.
  */
-import type { Target } from '../../../contract/engines'
+import { isSocketFile, type Target } from '../../../contract/engines'
 import type { ManagedClusterState } from '../../../contract/managed'
 import { isLocalUser, type Request } from '../../../wire/handlers'
 import { isObject } from './details'
@@ -12,6 +12,8 @@ const IGNORED = /\.(passwordFiles?|zones)(\.|$)/
 const LOCAL = /(^|\.)(sshConfig|kubeconfig|allowCommands|file|[a-z]+File|command|service)(\.|$)/
 /** PEM text, or else a path. */
 const PEM = /(^|\.)(ca|tls\.certificate|tls\.key)$/
+/** host:port, or else a socket file, which is on the server unless it is reached through another host. */
+const ENDPOINT = /\.(endpoint|endpoints\.\d+)$/
 /** A top-level `host` only labels a failure domain, or belongs to a call about the whole console. */
 const ADDRESS = /\.(acceptNew|peerUrl|\w+\.host(\.name|\.address)?)$/
 
@@ -24,6 +26,7 @@ function fieldsOf(value: unknown, path: string): Field[] {
 
 export const pathsAndHostsOf = (target?: Target | null, managed?: ManagedClusterState): unknown[] => [
   ...[target?.tls?.ca, target?.tls?.certificate, target?.tls?.key, target?.sshConfig, target?.kubeconfig],
+  ...(target?.endpoints.filter(isSocketFile) ?? []),
   managed?.sshConfig,
   ...(managed?.nodes.map(({ host }) => host) ?? []),
 ]
@@ -33,8 +36,14 @@ export function whyOutOfReach({ input, caller }: Request, inUse: () => readonly 
   if (isLocalUser(caller)) return null
   const isNew = ([path, value]: Field): boolean => !IGNORED.test(path) && !inUse().includes(value)
   const fields = fieldsOf(input, '')
+  const isDirect = !fields.some(([path]) => path === '.target.via')
   const local = fields
-    .filter(([path, value]) => LOCAL.test(path) || (PEM.test(path) && !String(value).includes('-----BEGIN')))
+    .filter(
+      ([path, value]) =>
+        LOCAL.test(path) ||
+        (PEM.test(path) && !String(value).includes('-----BEGIN')) ||
+        (isDirect && ENDPOINT.test(path) && isSocketFile(String(value))),
+    )
     .find(isNew)
   if (local !== undefined)
     return [

@@ -2,6 +2,7 @@
 import type { EngineDescription, Target } from '../../../contract/engines'
 import type { Engine } from './engine'
 import { CONSUL } from './drivers/consul/description'
+import { DOCKER } from './drivers/docker/description'
 import { ETCD } from './drivers/etcd/description'
 import { MARIADB } from './drivers/mariadb/description'
 import { MONGODB } from './drivers/mongodb/description'
@@ -27,6 +28,7 @@ export const ENGINES: readonly [Engine, ...Engine[]] = [
   { ...CONSUL, driver: () => import('./drivers/consul') },
   { ...NOMAD, driver: () => import('./drivers/nomad') },
   { ...VAULT, driver: () => import('./drivers/vault') },
+  { ...DOCKER, driver: () => import('./drivers/docker') },
 ]
 
 const DESCRIPTION_FIELDS = [
@@ -34,6 +36,7 @@ const DESCRIPTION_FIELDS = [
   'name',
   'tls',
   'defaultPort',
+  'defaultSocket',
   'fields',
   'options',
   'defaultUser',

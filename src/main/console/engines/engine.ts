@@ -72,6 +72,11 @@ export interface MemberResponse {
   readonly membersVersion?: string
   /** The member's data position, for engines without a cluster id. Omitted while the member cannot report it. */
   readonly dataPosition?: DataPosition
+  /**
+   * By id: what this member reports about the others, if the engine announces no addresses for them. It stands in for
+   * the poll of a member that has no endpoint.
+   */
+  readonly relayed?: ReadonlyMap<string, PollResult>
   readonly report: Omit<NodeObservation, keyof ObservationIdentity>
 }
 export type PollResult =

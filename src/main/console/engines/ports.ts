@@ -50,12 +50,14 @@ export interface Shell {
   run(script: string): Promise<Result<{ readonly stream: Duplex }, ConnectionErrorCode>>
 }
 
+export type Destination = { readonly host: string; readonly port: number } | { readonly path: string }
+
 /** All tunnels through one SSH host, or into one Kubernetes namespace. */
 export interface Tunnels {
   /** Connects to the host, unless it is already connected. Kubernetes offers no shell. */
   connectHost(): Promise<Result<Shell | null, ConnectionErrorCode>>
   /** Returns null if the address is connected to directly. */
-  open(to: { readonly host: string; readonly port: number }): Tunnel | null
+  open(to: Destination): Tunnel | null
   /** Through port-forward: the pod at an address, according to the cache. */
   podAt?(to: { readonly host: string; readonly port: number }): PodReference | null
   /** Through port-forward: the context and namespace, once `connectHost` has resolved them. */

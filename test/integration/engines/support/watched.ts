@@ -1,4 +1,5 @@
 /** A real engine attached to a real console, as a window sees it. */
+import { expect } from 'vitest'
 import type { Target } from '../../../../src/contract/engines'
 import type { ClusterView } from '../../../../src/contract/clusters'
 import { formatInEnglish } from '../../../../src/main/console/messages'
@@ -43,6 +44,8 @@ export async function watch(target: Target) {
     return { ...view, sentence: formatInEnglish(view.derivation.sentence) }
   }
   const alerts = async () => value(await client.call('health.list', { clusterId, resolvedSinceMs: 0, limit: 1_000 }))
+  const incidentsSince = async (fromMs: number) =>
+    value(await client.call('incidents.list', { clusterId, fromMs, toMs: null, limit: 100 }))
   /** Waits for a condition. If it never holds, the error tells what was seen last. */
   async function untilSeen(what: string, holds: (seen: Seen) => boolean | Promise<boolean>): Promise<Seen> {
     try {
@@ -68,6 +71,7 @@ export async function watch(target: Target) {
     clusterId,
     see,
     untilSeen,
+    incidentsSince,
     untilSaid: (sentence: RegExp) =>
       untilSeen(`the sentence ${sentence.source}`, (seen) => sentence.test(seen.sentence)),
     untilFiring: (code: string) =>
@@ -81,6 +85,13 @@ export async function watch(target: Target) {
         async ({ derivation }) =>
           derivation.state === 'quorate' && (await alerts()).every(({ phase }) => phase === 'resolved'),
       ),
+    /** Until all members take part and no incident is open. */
+    untilRecovered: () =>
+      untilSeen(
+        'the end of every incident',
+        async ({ derivation }) =>
+          derivation.state === 'quorate' && (await incidentsSince(0)).every(({ untilMs }) => untilMs !== null),
+      ),
     /** The codes of the alerts that have fired since then, each once and sorted. */
     firedSince: async (sinceMs: number) =>
       [
@@ -89,4 +100,12 @@ export async function watch(target: Target) {
         ),
       ].sort(),
   }
+}
+
+/** Waits until an alert reports a fault that began then, and expects it in the only incident. */
+export async function expectOneIncident(watched: Watched, sinceMs: number): Promise<void> {
+  await watched.untilSeen('an alert', async () => (await watched.firedSince(sinceMs)).length > 0)
+  const incidents = await watched.incidentsSince(sinceMs)
+  const causes = incidents.map((each) => `${each.cause} from ${each.sinceMs - sinceMs} ms: ${each.alertIds.join()}`)
+  expect.soft(causes, causes.join('\n')).toHaveLength(1)
 }

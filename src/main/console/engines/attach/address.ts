@@ -1,7 +1,7 @@
 /** The address format of all engines: `scheme://[user[:password]@]host[:port][,host[:port]…][/path][?name=value&…]`. */
 import { isIPv6 } from 'node:net'
 import type { TargetDraft } from '../../../../contract/attaching'
-import { addressOf, type EngineDescription, type TargetField } from '../../../../contract/engines'
+import { addressOf, isSocketFile, type EngineDescription, type TargetField } from '../../../../contract/engines'
 import { ADDRESS_SEPARATOR, fail, ok, splitAddresses, type Failure, type Result } from '../../../../core/base'
 import type { AddressParts, EngineSpec } from '../engine'
 
@@ -49,17 +49,21 @@ export function splitAt(text: string, separator: string): readonly [string, stri
 }
 
 export const withPort = (host: string, port: number | string): string =>
-  isIPv6(host) ? `[${host}]:${String(port)}` : /^(\[[^\]]*\]|[^:]*)$/.test(host) ? `${host}:${String(port)}` : host
+  isIPv6(host)
+    ? `[${host}]:${String(port)}`
+    : /^(\[[^\]]*\]|(?!\/)[^:]*)$/.test(host)
+      ? `${host}:${String(port)}`
+      : host
 
-export const exampleAddress = ({ id, defaultPort }: EngineDescription): string =>
-  `${id}://10.0.0.1:${String(defaultPort)}`
+export const exampleAddress = ({ id, defaultPort, defaultSocket }: EngineDescription): string =>
+  `${id}://${defaultSocket ?? `10.0.0.1:${String(defaultPort)}`}`
 
 /** Alias schemes take the same TLS suffix as the engine's own scheme. */
 export const isTlsScheme = ({ id, tls, otherSchemes = [] }: EngineSpec, scheme: string): boolean =>
   'scheme' in tls && [id, ...otherSchemes].some((plain) => scheme === tls.scheme.replace(id, plain))
 
 /** Splits a list into runs of hosts that share the rest of their address. Empty if the text has no scheme. */
-const splitIntoParts = (text: string) =>
+const splitIntoParts = (text: string, takesSockets: boolean) =>
   text
     .trim()
     .replace(TRAILING_SEPARATORS, '')
@@ -67,8 +71,9 @@ const splitIntoParts = (text: string) =>
     .map((each) => ADDRESS.exec(each))
     .flatMap((match, _index, [first]) => {
       const [, scheme = '', credentials = '', list = '', query = ''] = match ?? []
-      return (first ? list.split(BEFORE_HOST) : []).map((each) => {
-        const [hosts, path = ''] = splitAt(each, '/')
+      const items = takesSockets && list !== '' ? splitAddresses(list) : list.split(BEFORE_HOST)
+      return (first ? items : []).map((each) => {
+        const [hosts, path = ''] = takesSockets && isSocketFile(each) ? [each] : splitAt(each, '/')
         return {
           scheme: scheme.toLowerCase(),
           credentials,
@@ -81,7 +86,11 @@ const splitIntoParts = (text: string) =>
 
 /** Parses an address, or a list of them. Returns null if the text has no scheme. */
 export function parseAddress(text: string, engines: readonly EngineSpec[]): Address | null {
-  const parts = splitIntoParts(text)
+  const given = ADDRESS.exec(text.trim())?.[1]?.toLowerCase() ?? ''
+  const engine =
+    engines.find((each) => each.id === given || isTlsScheme(each, given) || each.otherSchemes?.includes(given)) ?? null
+  const parts = splitIntoParts(text, engine?.defaultSocket !== undefined)
+  const hosts = parts.flatMap((part) => part.hosts)
   if (parts.length === 0) return null
   const valuesOf = (field: (typeof SHARED_FIELDS)[number]): string[] => [
     ...new Set(parts.map((part) => part[field]).filter(Boolean)),
@@ -89,13 +98,11 @@ export function parseAddress(text: string, engines: readonly EngineSpec[]): Addr
   const [scheme = '', credentials = null, path = '', query = ''] = SHARED_FIELDS.map((field) => valuesOf(field)[0])
   const differing = SHARED_FIELDS.find((field) => valuesOf(field).length > 1)
   return {
-    engine:
-      engines.find((each) => each.id === scheme || isTlsScheme(each, scheme) || each.otherSchemes?.includes(scheme)) ??
-      null,
+    engine,
     scheme,
     credentials,
     path,
-    hosts: parts.flatMap(({ hosts }) => hosts),
+    hosts: hosts.length === 0 && engine?.defaultSocket !== undefined ? [engine.defaultSocket] : hosts,
     parameters: query
       .split('&')
       .filter(Boolean)
@@ -189,6 +196,7 @@ export function describeAddressFormats(engine: EngineSpec): string {
   const path = engine.options?.find(({ isPath }) => isPath)
   const others = (engine.options ?? []).filter((each) => each !== path).map(({ name }) => `?${name}=…`)
   return [
+    ...(engine.defaultSocket === undefined ? [] : [addressOf(engine, '/PATH/TO/SOCKET', false)]),
     addressOf(
       engine,
       `HOST[:${String(engine.defaultPort)}]${path === undefined ? '' : `[/${path.name.toUpperCase()}]`}`,

@@ -1,9 +1,10 @@
 /** The connection test: tries each step for each endpoint and reports how far it got. Changes nothing. */
-import type {
-  ConnectionTestReport,
-  ConnectionTestStep,
-  ConnectionErrorCode,
-  Target,
+import {
+  isSocketFile,
+  type ConnectionTestReport,
+  type ConnectionTestStep,
+  type ConnectionErrorCode,
+  type Target,
 } from '../../../../contract/engines'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '../../../../contract/fields'
 import { SSH_ERROR_CODES } from '../../../../contract/ssh-connection'
@@ -21,7 +22,7 @@ import { detectEngine } from './detect-engine'
 import { ENGINES } from '../driver-table'
 import { withTunnel } from '../connection/tunnel'
 import { testTransport, failedStep, membersStep } from '../connection/transport'
-import { otherEngineError } from '../connection/errors'
+import { noSocketFilesError, otherEngineError } from '../connection/errors'
 
 interface EndpointReport {
   readonly endpoint: string
@@ -50,6 +51,10 @@ async function otherEngineReport(
 }
 
 async function testEndpoint(engine: Engine, endpoint: string, access: ConnectionConfig): Promise<EndpointReport> {
+  if (isSocketFile(endpoint) && engine.defaultSocket === undefined) {
+    const connectionError = noSocketFilesError(engine)
+    return { endpoint, steps: [failedStep(endpoint, connectionError)], outcome: { ok: false, connectionError } }
+  }
   // Load the driver before the deadline starts: loading can take seconds on a busy machine, which is not the member's
   // fault.
   const driver = await engine.driver()

@@ -17,6 +17,8 @@ export interface HostSignature {
    * "listen".
    */
   readonly port: RegExp
+  /** Extracts a socket file from a command line. If that names none, the engine's default is tried. */
+  readonly socketFile?: RegExp
 }
 
 export interface EngineDiscovery {

@@ -3,8 +3,9 @@
  * port. Changes nothing on the host, and needs no root.
  */
 import { randomBytes } from 'node:crypto'
+import * as v from 'valibot'
 import type { DiscoveredEngine } from '../../../../contract/attaching'
-import type { ConnectionErrorCode } from '../../../../contract/engines'
+import { givenEndpointSchema, type ConnectionErrorCode } from '../../../../contract/engines'
 import { fail, ok, type Result } from '../../../../core/base'
 import { withTimeoutOr } from '../../time/with-timeout'
 import type { HostSignature } from './discovery'
@@ -12,6 +13,7 @@ import type { Engine } from '../engine'
 import { joinHostPort } from '../polling/membership'
 import type { Shell, Tunnels } from '../ports'
 import { detectEngine } from './detect-engine'
+import { splitEndpoint } from '../connection/transport'
 import { withTunnel } from '../connection/tunnel'
 import type { EngineParser } from './parse-input'
 
@@ -128,6 +130,8 @@ interface Candidate extends Pick<DiscoveredEngine, 'hasProcess' | 'file'> {
   readonly engine: Engine
   /** The addresses to try, likeliest first. */
   readonly places: readonly Pick<Listener, 'host' | 'port'>[]
+  /** Tried before the addresses. */
+  readonly socketFile?: string
 }
 
 const matchesGlob = (patterns: readonly string[], text: string): boolean =>
@@ -163,6 +167,8 @@ export function findCandidates(
         process.sockets.length > 0 ? process.sockets.includes(socket) : uid === process.uid,
       )
       const named = at(portsIn([process.command, ...process.files.map(({ text }) => text)]), own)
+      const socketFile = signature?.socketFile?.exec(process.command)?.[1] ?? engine.defaultSocket
+      if (socketFile !== undefined) return { engine, hasProcess: true, file: null, places: named, socketFile }
       // Peer ports are not contacted if the client port is known.
       const places =
         named.length > 0 ? named : at([...usualPorts, ...own.map(({ port }) => port).sort((a, b) => a - b)], own)
@@ -189,7 +195,7 @@ async function confirmCandidates(
 ): Promise<DiscoveredEngine[]> {
   const triedPorts = new Set<number>()
   const findings: DiscoveredEngine[] = []
-  for (const { places, hasProcess, file } of candidates) {
+  for (const { places, socketFile, hasProcess, file } of candidates) {
     let found: DiscoveredEngine = {
       engine: engine.id,
       endpoint: null,
@@ -198,12 +204,10 @@ async function confirmCandidates(
       hasProcess,
       file,
     }
-    for (const [at, { host, port }] of places
-      .filter((each) => !triedPorts.has(each.port))
-      .slice(0, PORTS_MAX)
-      .entries()) {
-      triedPorts.add(port)
-      const endpoint = joinHostPort(host, port)
+    const endpoints = places.flatMap(({ host, port }) => (triedPorts.has(port) ? [] : joinHostPort(host, port)))
+    if (v.is(givenEndpointSchema, socketFile)) endpoints.unshift(socketFile)
+    for (const [at, endpoint] of endpoints.slice(0, PORTS_MAX).entries()) {
+      triedPorts.add(splitEndpoint(endpoint).port)
       const detection = await withTunnel(tunnels, endpoint, (tunnel) =>
         detectEngine(endpoint, { tls: null, tunnel }, [engine]),
       )

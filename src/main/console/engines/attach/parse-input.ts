@@ -4,6 +4,7 @@
  */
 import { homedir } from 'node:os'
 import { MASK, type TargetDraft } from '../../../../contract/attaching'
+import { isSocketFile } from '../../../../contract/engines'
 import { fail, ok, splitAddresses, type Failure, type Result } from '../../../../core/base'
 import { draftFromParameters, isTlsScheme, addressParameters, parseAddress, withPort } from './address'
 import type { EngineDiscovery } from './discovery'
@@ -83,7 +84,7 @@ function extractSettings(
     parser: parserForScheme(address.text, parsers),
     settings: [['address', address] as const],
   })
-  const [, before, alone] = /^(\s*(?:jdbc:)?)([a-z][\w+.-]*:\/\/\S*)\s*$/i.exec(text) ?? []
+  const [, before, alone] = /^(\s*(?:jdbc:)?)((?!unix:)[a-z][\w+.-]*:\/\/\S*)\s*$/i.exec(text) ?? []
   if (alone !== undefined) return at(sourceTextAt(alone, before?.length))
   const commands = parseShellCommands(text)
   const strategies = [
@@ -170,7 +171,7 @@ function expandAddress(
   value: SourceText,
   parser: EngineParser | undefined,
 ): readonly [ParsedSetting, ...ParsedSetting[]] {
-  const address = parseAddress(value.text, [])
+  const address = parseAddress(value.text, parser ? [parser.engine] : [])
   if (address === null) return [['host', value]]
   const { scheme, hosts, credentials } = address
   const isOtherPort = parser?.applicationSchemes?.includes(scheme) === true
@@ -202,6 +203,7 @@ function endpointsOf(hosts: string, ports: readonly string[], engine: Engine | u
     .map((each) => each.trim())
     .filter(Boolean)
     .map((raw, index) => {
+      if (isSocketFile(raw) && engine?.defaultSocket !== undefined) return raw
       // A directory means a Unix socket on this machine.
       const host = raw.startsWith('/') ? LOOPBACK : raw
       const port = (ports[index] ?? ports[0]) || engine?.defaultPort

@@ -1,6 +1,7 @@
 /** An error in connecting to a member, with a hint on what to do next. Never contains a secret. */
 import {
   addressOf,
+  isSocketFile,
   type EngineDescription,
   type ConnectionTestStep,
   type ConnectionErrorCode,
@@ -18,6 +19,7 @@ export interface ConnectionError {
   readonly message: string
   readonly hint: string
   readonly lacksSecret?: true
+  readonly isUnpolled?: true
   /** The login failed because a password is missing, was rejected or could not be sent safely. */
   readonly needsPassword?: true
   /** For 'tunnel-down': the first hop of the route that does not respond. */
@@ -67,6 +69,8 @@ export const fromRouteBreak = ({ host, code, message, hint = TRY_SSH }: RouteFai
   unreachedHost: host,
 })
 
+const SOCKET_HINT = 'Check the path, that the member runs, and that the user may write to the file.'
+
 /** Converts the failure of a tunnel. */
 export function fromTunnelFailure(
   endpoint: string,
@@ -79,12 +83,41 @@ export function fromTunnelFailure(
     isRefused ? 'refused' : 'timeout',
     'tcp',
     `${endpoint} is unreachable from ${via}: ${message}`,
-    hint,
+    isSocketFile(endpoint) ? SOCKET_HINT : hint,
+  )
+}
+
+function fromSocketFileError(file: string, { code = '', message }: NodeJS.ErrnoException): ConnectionError {
+  if (code === 'EACCES' || code === 'EPERM')
+    return connectionError(
+      'no-rights',
+      'auth-failed',
+      'tcp',
+      `This user may not open ${file}.`,
+      'Add the user to the group that owns the file.',
+    )
+  // A server removes its socket file when it stops, and leaves it when it is killed.
+  if (code === 'ENOENT' || code === 'ECONNREFUSED')
+    return connectionError(
+      'unreachable',
+      'refused',
+      'tcp',
+      `${file} ${code === 'ENOENT' ? 'does not exist' : 'refuses connections'}.`,
+      'Check the path, and that the member runs.',
+    )
+  // The backlog of a hung server is full.
+  return connectionError(
+    'unreachable',
+    code === 'EAGAIN' ? 'timeout' : 'unknown',
+    'tcp',
+    `The connection to ${file} failed: ${code || message}.`,
+    SOCKET_HINT,
   )
 }
 
 /** Converts a socket or DNS error. */
 export function fromSocketError(endpoint: string, error: NodeJS.ErrnoException): ConnectionError {
+  if (isSocketFile(endpoint)) return fromSocketFileError(endpoint, error)
   const host = endpoint.replace(/:\d+$/, '')
   switch (error.code) {
     case 'ECONNREFUSED':
@@ -246,7 +279,9 @@ export const wrongEngineError = (
     'unknown',
     'status',
     `${endpoint} responds, but it is not ${name}: ${what}.`,
-    `Check host and port. Clients reach ${name} at port ${String(defaultPort)} unless it was changed.`,
+    isSocketFile(endpoint)
+      ? 'Check the path of the socket file.'
+      : `Check host and port. Clients reach ${name} at port ${String(defaultPort)} unless it was changed.`,
   )
 
 export const otherEngineError = (
@@ -261,6 +296,15 @@ export const otherEngineError = (
     'status',
     `${endpoint} responds, but it is not ${name}: it is ${other.name}.`,
     `Specify the port of ${name} (usually ${String(defaultPort)}), or use the address ${addressOf(other, endpoint, isSecure)}`,
+  )
+
+export const noSocketFilesError = ({ name }: EngineDescription): ConnectionError =>
+  connectionError(
+    'wrong-engine',
+    'unknown',
+    'tcp',
+    `${name} cannot be observed at a socket file.`,
+    'Specify host:port.',
   )
 
 export const authFailedError = (endpoint: string, auth: Target['auth']): ConnectionError => ({
@@ -342,6 +386,17 @@ export const missingSecretError = (what: string): ConnectionError => ({
     'Enter it again to resume observing.',
   ),
   lacksSecret: true,
+})
+
+export const notRelayedError = (name: string): ConnectionError => ({
+  ...connectionError(
+    'unreachable',
+    'unknown',
+    'dns',
+    `${name} is known only through other members, and none reports on it now.`,
+    'To poll it, add its address.',
+  ),
+  isUnpolled: true,
 })
 
 export const unknownEngineError = ({ engine = '' }: Pick<Target, 'engine'>): Failure<ConnectionErrorCode> => ({

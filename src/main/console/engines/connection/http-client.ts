@@ -4,6 +4,7 @@ import { Agent as HttpsAgent, request as httpsRequest } from 'node:https'
 import type { Socket } from 'node:net'
 import { TLSSocket, type DetailedPeerCertificate } from 'node:tls'
 import { gunzipSync } from 'node:zlib'
+import { isSocketFile } from '../../../../contract/engines'
 import type { ConnectionConfig } from '../engine'
 import { POLL_RESPONSE_BYTES_MAX, CHAIN_LENGTH_MAX } from '../limits'
 import { tlsOptionsOf } from './tls'
@@ -62,7 +63,7 @@ export class HttpClient {
   ) {
     this.#endpoint = endpoint
     this.#isSecure = tls !== null
-    this.#socketPath = tunnel?.file
+    this.#socketPath = tunnel?.file ?? (isSocketFile(endpoint) ? endpoint : undefined)
     this.#options = options
     this.#onClosed = onClosed
     this.#agent =

@@ -6,10 +6,11 @@ import { connect, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls'
 import type { ConnectionConfig } from '../engine'
+import type { Destination } from '../ports'
 import { certificateChainExpiryMs, HttpClient, type HttpClientOptions } from './http-client'
 import { POLL_RESPONSE_BYTES_MAX } from '../limits'
 import { tlsOptionsOf } from './tls'
-import { splitEndpoint } from './transport'
+import { destinationOf, splitEndpoint } from './transport'
 import { responseTooLargeError, DriverError } from './errors'
 
 export class MemberConnection {
@@ -42,8 +43,8 @@ export class MemberConnection {
   }
 
   /** The destination for a library that dials by itself. Pass its socket to `trackSocket`. */
-  get destination(): { readonly path: string } | { readonly host: string; readonly port: number } {
-    return this.access.tunnel === null ? { host: this.host, port: this.port } : { path: this.access.tunnel.file }
+  get destination(): Destination {
+    return this.access.tunnel === null ? destinationOf(this.endpoint) : { path: this.access.tunnel.file }
   }
 
   /** Opens a socket without TLS. It may still be connecting when it is returned. */
@@ -95,7 +96,7 @@ export class MemberConnection {
     const tunnel = other ? this.#register(other) : this.access.tunnel
     return this.#register(
       new HttpClient(
-        this.endpoint.replace(/\d+$/, String(port)),
+        port === this.port ? this.endpoint : this.endpoint.replace(/\d+$/, String(port)),
         { ...this.access, tls: isPlain ? null : this.access.tls, tunnel },
         options,
       ),

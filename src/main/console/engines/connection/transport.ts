@@ -7,12 +7,12 @@ import { connect, isIP } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { connect as connectTls } from 'node:tls'
 import { CONSOLE_MESSAGES, type ConsoleMessageKey } from '../../../../contract/console-messages'
-import type { ConnectionTestStep } from '../../../../contract/engines'
+import { isSocketFile, type ConnectionTestStep } from '../../../../contract/engines'
 import { renderMessage, type LocalizedMessage } from '../../../../core/observe'
 import type { ConnectionConfig, EngineSpec, Greeting } from '../engine'
 import { withTimeoutOr } from '../../time/with-timeout'
 import { tlsOptionsOf, type TlsMaterial } from './tls'
-import type { Tunnel } from '../ports'
+import type { Destination, Tunnel } from '../ports'
 import {
   fromSocketError,
   fromTlsError,
@@ -34,10 +34,15 @@ export interface TransportReport {
 const GREETING_TIMEOUT_MS = 1_500
 const GREETING_BYTES_MAX = 16 * 1024
 
+/** A socket file has the host `localhost`, which HTTP and TLS need, and port 0. */
 export function splitEndpoint(endpoint: string): { readonly host: string; readonly port: number } {
+  if (isSocketFile(endpoint)) return { host: 'localhost', port: 0 }
   const at = endpoint.lastIndexOf(':')
   return { host: endpoint.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(endpoint.slice(at + 1)) }
 }
+
+export const destinationOf = (endpoint: string): Destination =>
+  isSocketFile(endpoint) ? { path: endpoint } : splitEndpoint(endpoint)
 
 /** Returns the Latin-1 request that elicits the greeting. */
 export const greetingRequest = ({ greeting }: EngineSpec, host: string): string =>
@@ -127,7 +132,7 @@ const dialThrough =
 
 function dial(endpoint: string, address: string, port: number, timeoutMs: number): Promise<Outcome<Duplex>> {
   return new Promise((resolve) => {
-    const socket = connect({ host: address, port })
+    const socket = connect(isSocketFile(endpoint) ? { path: endpoint } : { host: address, port })
     const timer = setTimeout(() => {
       socket.destroy()
       resolve({ ok: false, connectionError: timeoutError(endpoint, 'tcp', timeoutMs) })
@@ -293,9 +298,10 @@ export async function testTransport(
     greeting,
   })
   // With a tunnel, the SSH host resolves the name.
-  const address = tunnel === null ? await resolveName(endpoint, host, timeoutMs) : { ok: true as const, value: host }
+  const resolves = tunnel === null && !isSocketFile(endpoint)
+  const address = resolves ? await resolveName(endpoint, host, timeoutMs) : { ok: true as const, value: host }
   if (!address.ok) return end(address.connectionError)
-  if (tunnel === null)
+  if (resolves)
     steps.push(
       passedStep(endpoint, 'dns', address.value === host ? 'passed.address' : 'passed.resolved', {
         host,
@@ -307,7 +313,11 @@ export async function testTransport(
   if (tunnel !== null && (socket.ok || socket.connectionError.step !== 'ssh'))
     steps.push(passedStep(endpoint, 'ssh', 'passed.ssh', { host: tunnel.via }))
   if (!socket.ok) return end(socket.connectionError)
-  steps.push(passedStep(endpoint, 'tcp', 'passed.tcp', { port: String(port) }))
+  steps.push(
+    isSocketFile(endpoint)
+      ? passedStep(endpoint, 'tcp', 'passed.socket')
+      : passedStep(endpoint, 'tcp', 'passed.tcp', { port: String(port) }),
+  )
   const stream = tls === null ? socket : await handshake(spec, endpoint, socket.value, host, tls, timeoutMs)
   if (!stream.ok) {
     socket.value.destroy()

@@ -3,7 +3,7 @@ import { sanitizePollResult } from '../polling/sanitize'
 import type { ConnectionConfig, PollResult, Engine, MemberClient } from '../engine'
 import type { RouteFailure, Tunnel, Tunnels } from '../ports'
 import { withPodAddresses } from './pod-addresses'
-import { splitEndpoint } from './transport'
+import { destinationOf } from './transport'
 import { fromRouteBreak, fromTunnelFailure } from './errors'
 
 /**
@@ -38,7 +38,7 @@ export function connectMember(
   access: Omit<ConnectionConfig, 'tunnel'>,
   tunnels: Tunnels | null,
 ): MemberClient {
-  const tunnel = tunnels?.open(splitEndpoint(endpoint)) ?? null
+  const tunnel = tunnels?.open(destinationOf(endpoint)) ?? null
   const member = engine
     .driver()
     .then((driver) => driver.connect(endpoint, { ...access, tunnel, ...(tunnels && { tunnels }) }))
@@ -68,7 +68,7 @@ export async function withTunnel<Value>(
 ): Promise<Value> {
   // Connecting to the SSH host has its own, longer timeouts. The tunnel reports the error if it fails.
   await tunnels?.connectHost()
-  const tunnel = tunnels?.open(splitEndpoint(endpoint)) ?? null
+  const tunnel = tunnels?.open(destinationOf(endpoint)) ?? null
   try {
     return await use(tunnel)
   } finally {

@@ -252,7 +252,7 @@ export function applyMembershipReport(
     engineClusterId: membership.engineClusterId ?? report.clusterId,
     // A member that advertises no address is polled at the hinted endpoint where it responded.
     members: membership.members.map((each) =>
-      each.id === report.memberId && each.addresses.length === 0 && !isGiven
+      each.id === report.memberId && each.addresses.length === 0 && !isGiven && report.endpoint !== ''
         ? { ...each, addresses: [report.endpoint] }
         : each,
     ),

@@ -8,7 +8,7 @@ import {
   type NodeObservation,
 } from '../../../../core/observation'
 import { discountingOwnLoad } from './console-load'
-import { isDialable } from './sanitize'
+import { isDialable, sanitizePollResult } from './sanitize'
 import type { ObservationIdentity, ConnectionConfig, MemberResponse, PollResult, Engine, MemberClient } from '../engine'
 import { DISCOVERY_ROUNDS_MAX, HINT_RETRY_MS, MEMBERS_MAX, POLL_TIMEOUT_MS } from '../limits'
 import {
@@ -31,8 +31,8 @@ import type { TlsMaterial } from '../connection/tls'
 import { pathOf, type PodReference, type Tunnels } from '../ports'
 import { namesPod, podAtEndpoint } from '../connection/pod-addresses'
 import { connectMember } from '../connection/tunnel'
-import { splitEndpoint } from '../connection/transport'
-import { untrustedHostError, connectionError, type ConnectionError } from '../connection/errors'
+import { destinationOf } from '../connection/transport'
+import { untrustedHostError, notRelayedError, connectionError, type ConnectionError } from '../connection/errors'
 import { extendAllowlist, isHostAllowed, tlsAuthenticatesMembers } from './password-allowlist'
 import { RegressionDetector } from './position-regression'
 import { QuickPolls } from './quick-polls'
@@ -70,7 +70,14 @@ export class ObservedCluster {
     string,
     Pick<
       MemberResponse,
-      'members' | 'hints' | 'pendingUpdate' | 'label' | 'repeatsMembers' | 'membersVersion' | 'canaryGroupId'
+      | 'members'
+      | 'hints'
+      | 'pendingUpdate'
+      | 'label'
+      | 'repeatsMembers'
+      | 'membersVersion'
+      | 'canaryGroupId'
+      | 'relayed'
     >
   >()
   /** By member: its last membership report, if that changed nothing. An identical report can be skipped. */
@@ -136,7 +143,7 @@ export class ObservedCluster {
       target: { options },
     } = this.#options
     return this.#mayReceivePassword(auth, endpoint)
-      ? { tls, auth, options, tunnel: tunnels?.open(splitEndpoint(endpoint)) ?? null, ...(tunnels && { tunnels }) }
+      ? { tls, auth, options, tunnel: tunnels?.open(destinationOf(endpoint)) ?? null, ...(tunnels && { tunnels }) }
       : null
   }
 
@@ -329,6 +336,8 @@ export class ObservedCluster {
 
   async #pollEndpoint(target: PollTarget, timeoutMs: number): Promise<PollResult> {
     if (target.endpoint === '') {
+      const relayed = await this.#relayedResultFor(target)
+      if (relayed !== undefined) return relayed
       const unclaimed = this.#roster.targets.flatMap(({ memberId, endpoint }) => (memberId === null ? [endpoint] : []))
       return {
         ok: false,
@@ -350,6 +359,21 @@ export class ObservedCluster {
       : { ok: false, connectionError: untrustedHostError(target.endpoint) }
   }
 
+  /** Waits for the polls of this round, until one of them reports on the member. Undefined if no member relays. */
+  async #relayedResultFor({ nodeId, name }: PollTarget): Promise<PollResult | undefined> {
+    const relayedBy = (reporterId: string) => this.#responseMetadata.get(reporterId)?.relayed
+    const results = this.#roster.targets
+      .filter((each) => relayedBy(each.nodeId) !== undefined && each.endpoint !== '')
+      .map(async (reporter) => {
+        const { reachability } = await this.#observe(reporter)
+        const result = reachability === 'ok' ? relayedBy(reporter.nodeId)?.get(nodeId) : undefined
+        if (result === undefined) throw new Error(`${reporter.name} does not report on it`)
+        return sanitizePollResult(reporter.endpoint, this.#options.engine, result)
+      })
+    if (results.length === 0) return undefined
+    return Promise.any(results).catch((): PollResult => ({ ok: false, connectionError: notRelayedError(name) }))
+  }
+
   #observationOf(target: PollTarget, outcome: PollResult): NodeObservation {
     const about: ObservationIdentity = {
       clusterId: this.#options.clusterId,
@@ -359,7 +383,7 @@ export class ObservedCluster {
       source: { endpoint: target.endpoint, path: pathOf(this.#options.target) },
     }
     if (!outcome.ok) {
-      const { message, hint, lacksSecret, unreachedHost } = outcome.connectionError
+      const { message, hint, lacksSecret, isUnpolled, unreachedHost } = outcome.connectionError
       const reachability =
         outcome.connectionError.reachability === 'refused' && this.#runsBehindClosedPort(target.nodeId)
           ? 'unknown'
@@ -369,6 +393,7 @@ export class ObservedCluster {
         ...unreachableObservation(about, reachability, `${message} ${hint}`),
         ...(clientAddress !== undefined && { clientAddress }),
         ...(lacksSecret && { lacksSecret }),
+        ...(isUnpolled && { isUnpolled }),
         ...(unreachedHost !== undefined && { unreachedHost }),
         ...(this.#membership.members.length === 0 && { isUnidentified: true }),
       }

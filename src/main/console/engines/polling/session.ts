@@ -3,6 +3,7 @@
  * reconnecting and error messages are shared by all engines.
  */
 import { isValiError } from 'valibot'
+import { isSocketFile } from '../../../../contract/engines'
 import { withTimeoutOr } from '../../time/with-timeout'
 import type {
   ConnectionConfig,
@@ -54,7 +55,8 @@ function toConnectionError(
   const error: NodeJS.ErrnoException = abortError ?? (thrown instanceof Error ? thrown : new Error(String(thrown)))
   if (error instanceof DriverError) return error.connectionError
   if (error.name === 'AbortError') return timeoutError(endpoint, 'status', POLL_TIMEOUT_MS)
-  if (SOCKET_ERROR_CODES.test(String(error.code))) return fromSocketError(endpoint, error)
+  if (SOCKET_ERROR_CODES.test(String(error.code)) || (error.syscall === 'connect' && isSocketFile(endpoint)))
+    return fromSocketError(endpoint, error)
   if (access.tls !== null && TLS_ERROR_CODES.test(String(error.code)))
     return fromTlsError(endpoint, error, access.tls.certificate !== null, spec)
   if (['ECONNRESET', 'EPIPE'].includes(String(error.code)))

@@ -6,6 +6,7 @@ import { VIA_SSH_TIMEOUT_MS } from '../../../../contract/attaching'
 import { Button, Dialog, Field, TextInput } from '../../ui'
 import { useConsole } from '../../composables/connection/console'
 import { useRequest } from '../../composables/connection/useRequest'
+import { isSocketFile } from '../../../../contract/engines'
 import { isEndpoint } from '../../composables/engines/endpoint'
 import FailureAdvice from './FailureAdvice.vue'
 
@@ -25,7 +26,7 @@ const { run, busy, failure } = useRequest((signal: AbortSignal, endpoint: string
 
 async function add(): Promise<void> {
   const endpoint = text.value.trim()
-  error.value = isEndpoint(endpoint) ? null : t('attach.errors.endpoint', { text: endpoint })
+  error.value = isEndpoint(endpoint) || isSocketFile(endpoint) ? null : t('attach.errors.endpoint', { text: endpoint })
   if (error.value === null && (await run(endpoint))?.ok) emit('close')
 }
 </script>

@@ -4,7 +4,12 @@ import { computed, onMounted, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { PASTED_CHARACTERS_MAX, VIA_SSH_TIMEOUT_MS } from '../../../../contract/attaching'
-import { addressOf, type ConnectionTestReport, type ConnectionTestStep } from '../../../../contract/engines'
+import {
+  addressOf,
+  localEndpointOf,
+  type ConnectionTestReport,
+  type ConnectionTestStep,
+} from '../../../../contract/engines'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '../../../../contract/fields'
 import { isSameName, type Failure, type Result } from '../../../../core/base'
 import { failureTextWithDetail, useClusters, useConsole, useFailureFormatter, useToasts } from '../../composables'
@@ -179,8 +184,8 @@ async function submit(): Promise<void> {
           :key="each.id"
           class="mono"
           size="s"
-          @press="pasted.paste(addressOf(each, `localhost:${each.defaultPort}`, false))"
-          >{{ addressOf(each, `localhost:${each.defaultPort}`, false) }}</Button
+          @press="pasted.paste(addressOf(each, localEndpointOf(each), false))"
+          >{{ addressOf(each, localEndpointOf(each), false) }}</Button
         >
       </section>
     </div>

@@ -71,7 +71,11 @@ function setViaHost(via: string): void {
       :hint="store ? t('attach.fromStore', { store }) : t('attach.endpointsHint')"
       :error="errorOf('endpoints')"
     >
-      <TextInput v-model="form.endpoints" mono :placeholder="`host:${engine?.defaultPort ?? 'port'}`" />
+      <TextInput
+        v-model="form.endpoints"
+        mono
+        :placeholder="engine?.defaultSocket ?? `host:${engine?.defaultPort ?? 'port'}`"
+      />
     </Field>
     <Field v-if="acceptsField('user')" :label="t('attach.user')" :error="errorOf('user')"
       ><TextInput v-model="form.user" :placeholder="engine?.defaultUser" :maxlength="256"

@@ -1,7 +1,7 @@
 /** The attach form, and its conversion to and from a target. Pure. */
 import { splitAddresses } from '../../../../core/base'
 import { targetOfDraft, type ParsedConnectionText } from '../../../../contract/attaching'
-import type { EngineDescription, Target, Verification } from '../../../../contract/engines'
+import { isSocketFile, type EngineDescription, type Target, type Verification } from '../../../../contract/engines'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '../../../../contract/fields'
 import { isEndpoint } from '../../composables/engines/endpoint'
 
@@ -88,11 +88,13 @@ export const endpointsOf = (text: string): readonly string[] => [...new Set(spli
 const withPort = (endpoint: string, port: number): string =>
   isEndpoint(`${endpoint}:${port}`) ? `${endpoint}:${port}` : endpoint
 
-function endpointError(text: string): FormError | undefined {
+function endpointError(text: string, engine: EngineDescription | undefined): FormError | undefined {
   const endpoints = endpointsOf(text)
   if (endpoints.length === 0) return { key: 'endpoints' }
   if (endpoints.length > ENDPOINTS_MAX) return { key: 'many' }
-  const invalid = endpoints.find((each) => !isEndpoint(withPort(each, 1)))
+  const invalid = endpoints.find(
+    (each) => !isEndpoint(withPort(each, 1)) && !(engine?.defaultSocket && isSocketFile(each)),
+  )
   // A full URL may contain a password, so it is not echoed.
   return invalid === undefined
     ? undefined
@@ -107,7 +109,7 @@ const hasPassword = (form: AttachForm): boolean => form.isPasswordHeld || form.p
 /** Validates the form; valid fields have no entry. `engine` is undefined until it is known. */
 export function errorsOf(form: AttachForm, engine: EngineDescription | undefined): FormErrors {
   const errors: FormErrors = {}
-  const endpoints = endpointError(form.endpoints)
+  const endpoints = endpointError(form.endpoints, engine)
   if (endpoints) errors.endpoints = endpoints
   if (form.security !== 'plain') {
     for (const field of ['ca', 'certificate', 'key'] as const) {
@@ -162,7 +164,7 @@ export function targetOf(form: AttachForm, engine: EngineDescription | undefined
  * than its loopback address.
  */
 export const defaultClusterName = (form: AttachForm): string =>
-  [form.engine, form.via.trim() || endpointsOf(form.endpoints)[0]?.replace(/:\d+$/, '')]
+  [form.engine, form.via.trim() || endpointsOf(form.endpoints)[0]?.replace(/:\d+$|^\/.*/, '')]
     .filter(Boolean)
     .join('-')
     .slice(0, CLUSTER_NAME_CHARACTERS_MAX)
