@@ -27,6 +27,7 @@ import quorumReplication from './scenarios/quorum-replication'
 import raft from './scenarios/raft'
 import readYourWrites from './scenarios/read-your-writes'
 import saga from './scenarios/saga'
+import serviceMesh from './scenarios/service-mesh'
 import stateMachineReplication from './scenarios/state-machine-replication'
 import strongConsistency from './scenarios/strong-consistency'
 import synchronous from './scenarios/synchronous'
@@ -65,6 +66,7 @@ export const SCENARIOS: readonly Scenario[] = [
   twoPhaseCommit,
   threePhaseCommit,
   saga,
+  serviceMesh,
   edgeComputing,
   quantum,
 ].sort((one, other) => one.number - other.number)

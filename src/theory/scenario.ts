@@ -2,6 +2,7 @@
 import type { Story } from '../sim'
 import type { Check } from './checks'
 import type { EdgeSetup } from './edge/site'
+import type { MeshSetup } from './mesh/traffic'
 import type { ProcessCheck, ProcessSide } from './processes/plan'
 import type { QuantumSetup } from './quantum/experiments'
 import type { ShardCheck, ShardStory } from './shards/types'
@@ -109,6 +110,12 @@ export interface QuantumRuns {
   readonly setup: Tunable<QuantumSetup>
 }
 
+export interface MeshRuns {
+  readonly kind: 'mesh'
+  readonly title: Text
+  readonly setup: Tunable<MeshSetup>
+}
+
 export interface EdgeRuns {
   readonly kind: 'edge'
   readonly title: Text
@@ -116,7 +123,13 @@ export interface EdgeRuns {
 }
 
 /** What runs. A new kind is a member here and a case in `trial.ts`. */
-export type Runs = (RealRuns & { readonly kind: 'processes' }) | SimulationRuns | ShardRuns | QuantumRuns | EdgeRuns
+export type Runs =
+  | (RealRuns & { readonly kind: 'processes' })
+  | SimulationRuns
+  | ShardRuns
+  | MeshRuns
+  | QuantumRuns
+  | EdgeRuns
 
 /** The widget that shows the point best, beside the drawing of the cluster. */
 export type Picture =
@@ -130,6 +143,7 @@ export type Picture =
   | 'ring'
   | 'commit'
   | 'saga'
+  | 'mesh'
   | 'quantum'
   | 'edge'
 

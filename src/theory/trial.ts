@@ -5,6 +5,8 @@ import { invariantsOf, judgeRun, type Check } from './checks'
 import { judgeEdge } from './edge/checks'
 import { runSite, type EdgeRecord, type EdgeSetup } from './edge/site'
 import type { Finding, Outcome } from './finding'
+import { judgeMesh } from './mesh/checks'
+import { runMesh, type MeshRecord, type MeshSetup } from './mesh/traffic'
 import type { RealSide } from './processes/record'
 import { judgeQuantum } from './quantum/checks'
 import { experiment, type QuantumRecord, type QuantumSetup } from './quantum/experiments'
@@ -19,6 +21,7 @@ export interface TrialSide {
   readonly title: Text
   /** What a run of that kind has recorded. */
   readonly shards?: ShardFilm
+  readonly mesh?: MeshRecord
   readonly quantum?: QuantumRecord
   readonly edge?: EdgeRecord
   /**
@@ -117,6 +120,10 @@ export function runTrial(scenario: Scenario, settings: Settings, seed: number): 
   switch (runs.kind) {
     case 'shards':
       return shardTrial(runs, settings, seed)
+    case 'mesh': {
+      const mesh = runMesh(tuned<MeshSetup>(runs.setup, settings), seed)
+      return alone(seed, { title: runs.title, mesh }, judgeMesh(mesh))
+    }
     case 'quantum': {
       const quantum = experiment(tuned<QuantumSetup>(runs.setup, settings), seed)
       return alone(seed, { title: runs.title, quantum }, judgeQuantum(quantum))

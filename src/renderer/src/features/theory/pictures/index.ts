@@ -5,6 +5,7 @@ import Delays from './Delays.vue'
 import Edge from './Edge.vue'
 import Epochs from './Epochs.vue'
 import Logs from './Logs.vue'
+import Mesh from './Mesh.vue'
 import Quantum from './Quantum.vue'
 import Ring from './Ring.vue'
 import Saga from './Saga.vue'
@@ -18,6 +19,7 @@ export const PICTURES: Partial<Record<Picture, Component>> = {
   edge: Edge,
   epochs: Epochs,
   logs: Logs,
+  mesh: Mesh,
   messages: MessageFlow,
   quantum: Quantum,
   ring: Ring,
