@@ -238,6 +238,19 @@ export const LAYERS = [
     ['src/contract', 'src/core', 'src/wire', 'src/main/listening', 'src/main/console/data-directory'],
     true,
   ),
+  row(
+    'src/main/console/discovery',
+    [
+      'src/contract',
+      'src/core',
+      'src/wire',
+      'src/main/listening',
+      'src/main/console/stored-secret',
+      'src/main/console/time',
+    ],
+    true,
+    ['dns-packet', 'valibot'],
+  ),
   // Engines say what their members export, and their way to read pages passes tunnels.
   row(
     'src/main/console/canary',

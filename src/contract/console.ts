@@ -8,6 +8,7 @@ import { clustersContract } from './clusters'
 import { configContract } from './config'
 import { conflictsContract } from './conflicts'
 import { dependenciesContract } from './dependencies'
+import { discoveryContract } from './discovery'
 import { enginesContract } from './engines'
 import { groupsContract } from './groups'
 import { healthContract } from './health'
@@ -49,6 +50,7 @@ export const consoleContract = {
   ...canaryContract,
   ...dependenciesContract,
   ...placementContract,
+  ...discoveryContract,
   ...operationSettingsContract,
   ...accessContract,
   ...auditContract,

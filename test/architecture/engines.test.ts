@@ -18,6 +18,9 @@ const MAY_NAME = /engines\/driver-table\.ts$|\.(test|fixture)\.ts$|\/bridge\/fak
 
 /** High availability is a client of one engine, whatever the clusters run. */
 const HIGH_AVAILABILITY = /^src\/main\/(config\/ha\.ts$|console\/ha\/)/
+/** Discovery publishes to one engine's catalog, whatever the clusters run. */
+const DISCOVERY =
+  /^src\/(contract|main\/(cli|config|console|serve\/api))\/discovery\b|features\/services\/|resolver[-/]messages\.ts$|access\/details\.ts$/
 
 const nameIn = (text: string): string | undefined => NAMES.exec(text.replace(COMMENTS, '').replace(FORMATS, ''))?.[0]
 const placeholders = (text: string): string[] =>
@@ -28,7 +31,11 @@ it('no file outside the folders of the engines names one', () => {
     ({ name }) => !MAY_NAME.test(name) && !ENGINES.some(({ id }) => name.startsWith(`${FOLDER}/${id}/`)),
   )
   const textOf = (name: string): string =>
-    HIGH_AVAILABILITY.test(name) ? read(name).replace(/etcd/gi, '') : read(name)
+    HIGH_AVAILABILITY.test(name)
+      ? read(name).replace(/etcd/gi, '')
+      : DISCOVERY.test(name)
+        ? read(name).replace(/consul/gi, '')
+        : read(name)
   expect(
     others.flatMap(({ name }) => (nameIn(textOf(name)) === undefined ? [] : [`${name}: ${nameIn(textOf(name))}`])),
   ).toEqual([])

@@ -2,6 +2,7 @@ import type { MessageKey } from '../../core/observe'
 import claims from './availability-messages'
 import domains from './domain-messages'
 import foresight from './foresight-messages'
+import resolver from './resolver-messages'
 import shards from './shard-messages'
 
 export default {
@@ -142,6 +143,7 @@ export default {
   ...claims,
   ...domains,
   ...foresight,
+  ...resolver,
   ...shards,
   'group.says': '组 {group}：{groupKey}',
   'refill.others': '其他成员报告各自所在的视图',

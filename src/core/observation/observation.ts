@@ -473,6 +473,10 @@ export interface NodeObservation {
   readonly isUnpolled?: true
   /** The host:port at which applications connect to this member. */
   readonly clientAddress?: string
+  /** The setting by which the operator keeps reads away from this replica, in the engine's spelling. */
+  readonly hiddenBy?: string
+  /** The member that holds the leader lock in the cluster's DCS, as this member last read it. */
+  readonly lockHolderId?: string
   /** Where it runs, according to its engine's tags or its scheduler's labels. */
   readonly location?: MemberLocation
   /**

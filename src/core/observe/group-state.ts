@@ -465,7 +465,7 @@ function replicatesTo(from: MemberState, to: MemberState, byId: GroupState['byId
 export const replicateMutually = (one: MemberState, other: MemberState, byId: GroupState['byId']): boolean =>
   replicatesTo(one, other, byId) && replicatesTo(other, one, byId)
 
-const isOtherSource = ({ id, group }: MemberState): boolean =>
+export const isOtherSource = ({ id, group }: MemberState): boolean =>
   group?.ineligible?.some(({ memberId, reason }) => memberId === id && reason === 'other-source') === true
 
 /**
@@ -480,31 +480,32 @@ const areCoPrimaries = (primary: MemberState, other: MemberState, byId: GroupSta
       group !== null && !isLeaderRole(group) && [primary, other].every(({ id }) => group.sources?.includes(id)),
   )
 
-/**
- * Returns the term of the member that reports being primary in the highest epoch, with its co-primaries and their
- * direct or cascading standbys.
- */
-function primaryTerm(voters: readonly MemberState[], byId: GroupState['byId']): LeaderTerm | null {
-  const follows = (member: MemberState | undefined, primary: MemberState, hops: number): boolean => {
+/** Returns `primary` with its co-primaries and their direct or cascading standbys, among `members`. */
+export function followersOf(
+  primary: MemberState,
+  members: readonly MemberState[],
+  byId: GroupState['byId'],
+): Set<string> {
+  const follows = (member: MemberState | undefined, hops: number): boolean => {
     const group = member?.group ?? null
     if (member === undefined || member === primary || group === null) return member === primary
     if (isLeaderRole(group)) return areCoPrimaries(primary, member, byId)
     if (group.isFedFromArchive) return true
     if (hops === 0 || group.leaderId === null) return false
     const source = isUnknown(group.leaderId)
-      ? voters.find((each) => each.group?.peers.some(({ id }) => id === member.id))
+      ? members.find((each) => each.group?.peers.some(({ id }) => id === member.id))
       : byId.get(group.leaderId)
-    return follows(source, primary, hops - 1)
+    return follows(source, hops - 1)
   }
+  return new Set(members.filter((member) => follows(member, members.length)).map(({ id }) => id))
+}
+
+/** Returns the term of the member that reports being primary in the highest epoch. */
+function primaryTerm(voters: readonly MemberState[], byId: GroupState['byId']): LeaderTerm | null {
   const terms = voters.flatMap((primary): LeaderTerm[] => {
     if (primary.group === null || !isLeaderRole(primary.group)) return []
     return [
-      {
-        leaderId: primary.id,
-        fence: primary.group.fence,
-        agreeing: new Set(voters.filter((member) => follows(member, primary, voters.length)).map(({ id }) => id)),
-        denied: false,
-      },
+      { leaderId: primary.id, fence: primary.group.fence, agreeing: followersOf(primary, voters, byId), denied: false },
     ]
   })
   const later = (one: LeaderTerm, other: LeaderTerm): number =>

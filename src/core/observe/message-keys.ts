@@ -11,6 +11,7 @@ import { AVAILABILITY_MESSAGE_PARAMETERS } from './availability-messages'
 import { DOMAIN_MESSAGE_PARAMETERS } from './domain-messages'
 import { FORESIGHT_MESSAGE_PARAMETERS } from './foresight-messages'
 import { GROUP_MESSAGE_PARAMETERS } from './group-messages'
+import { RESOLVER_MESSAGE_PARAMETERS } from './resolver/messages'
 import { SHARD_MESSAGE_PARAMETERS } from './shards/messages'
 
 const LEADER_AND_EPOCH = ['leader', 'fenceKey', 'fence'] as const
@@ -118,6 +119,7 @@ export const MESSAGE_PARAMETERS = {
   ...AVAILABILITY_MESSAGE_PARAMETERS,
   ...DOMAIN_MESSAGE_PARAMETERS,
   ...FORESIGHT_MESSAGE_PARAMETERS,
+  ...RESOLVER_MESSAGE_PARAMETERS,
   ...GROUP_MESSAGE_PARAMETERS,
   ...SHARD_MESSAGE_PARAMETERS,
   // Events recorded by earlier versions have this key.

@@ -5,6 +5,7 @@
 import { AVAILABILITY_MESSAGES_EN } from './availability-messages'
 import { DOMAIN_MESSAGES_EN } from './domain-messages'
 import { FORESIGHT_MESSAGES_EN } from './foresight-messages'
+import { RESOLVER_MESSAGES_EN } from './resolver/messages'
 import { GROUP_MESSAGES_EN } from './group-messages'
 import type { MessageKey } from './message-keys'
 import { SHARD_MESSAGES_EN } from './shards/messages'
@@ -137,6 +138,7 @@ export const ENGLISH_MESSAGES = {
   ...AVAILABILITY_MESSAGES_EN,
   ...DOMAIN_MESSAGES_EN,
   ...FORESIGHT_MESSAGES_EN,
+  ...RESOLVER_MESSAGES_EN,
   ...GROUP_MESSAGES_EN,
   ...SHARD_MESSAGES_EN,
   'group.says': 'Group {group}: {groupKey}',

@@ -1,4 +1,5 @@
 /** Options that the embedding process passes to the console service. */
+import type { HostPort } from '../../contract/discovery'
 import type { Log, SecretStore } from '../../contract/ports'
 import type { Config } from '../config'
 import type { ForkAgent } from './hosts'
@@ -48,6 +49,8 @@ export interface ConsoleOptions {
   readonly firstCluster: boolean
   /** The configuration file at the start. */
   readonly config?: Config
+  /** The listeners for DNS and HTTP checks that flags set. */
+  readonly discovery?: { readonly dns?: HostPort; readonly checks?: HostPort }
   /** Default: `full`. */
   readonly mode?: ConsoleMode
   /**

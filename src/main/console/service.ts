@@ -36,6 +36,7 @@ import { formatInEnglish } from './messages'
 import { impactHandlers, Placements, placementsSchema } from './placement'
 import { Dependencies, dependenciesSchema } from './dependencies'
 import { canFire, engineOf, Engines } from './engines'
+import { openDiscovery, type Discovery } from './discovery/handlers'
 import { Ha, haStateSchema } from './ha'
 import { groupHandlers } from './clusters/group-handlers'
 import { hostHandlers } from './hosts/handlers'
@@ -133,6 +134,7 @@ export class ConsoleService {
   private readonly canaries: Canaries
   private readonly dependencies: Dependencies
   private readonly placements: Placements
+  private readonly discovery: Discovery
   private readonly operationSettings: OperationSettingsStore
   private readonly operations: Operations
   private readonly approvals: Approvals
@@ -213,6 +215,7 @@ export class ConsoleService {
       list,
       () => {
         this.badge.listChanged()
+        this.discovery.namesChanged()
         this.lists.publish(this.registry.list())
       },
       detached,
@@ -242,6 +245,16 @@ export class ConsoleService {
       delayMs: () => this.sleep.delayMs(),
       thresholds: (clusterId) => this.thresholds(clusterId),
       onUpdate: (update) => this.onClusterUpdate(update),
+    })
+    this.discovery = openDiscovery({
+      options,
+      document: this.document,
+      registry: this.registry,
+      live: this.live,
+      recorder: this.recorder,
+      ha: this.ha,
+      notices: this.notices,
+      viaOf: (clusterId) => this.engines.targetOf(clusterId)?.via,
     })
     this.placements = new Placements({
       stored: this.document('placements.json', placementsSchema, []),
@@ -373,6 +386,7 @@ export class ConsoleService {
         { version: this.options.version },
       ),
     )
+    await this.discovery.start()
     this.pollMembers()
     this.resumed = runInBackground(this.options.log, 'the attached clusters', () => this.resumeAttachedClusters())
     // Other commands must not join a console that saves nothing.
@@ -461,6 +475,7 @@ export class ConsoleService {
     clearTimeout(this.pollTimer)
     // First, because a rollback needs the engines and the hosts.
     await this.operations.close()
+    await this.discovery.close()
     await this.ha.close()
     for (const part of [
       this.sleep,
@@ -660,6 +675,8 @@ export class ConsoleService {
 
   private onClusterUpdate(update: ClusterUpdate): void {
     if (!this.registry.get(update.moment.clusterId)) return
+    // First, so that traffic does not wait for the disk.
+    this.discovery.observe(update)
     this.activeRecorder?.onClusterUpdate(update)
     // A console opened for a single command sends no canary writes.
     if (!runsForCommand(this.options.mode)) this.canaries.observe(update)
@@ -678,6 +695,7 @@ export class ConsoleService {
 
   private forget(clusterId: string, keepsHistory = false): void {
     this.live.remove(clusterId)
+    this.discovery.forget(clusterId)
     this.placements.forget(clusterId, keepsHistory)
     if (keepsHistory) this.recorder.detach(clusterId)
     else this.recorder.forget(clusterId)
@@ -730,6 +748,7 @@ export class ConsoleService {
       ...this.canaries.handlers,
       ...this.dependencies.handlers,
       ...this.placements.handlers,
+      ...this.discovery.handlers,
       ...impactHandlers({
         clusters: registry,
         live,

@@ -14,6 +14,8 @@ const RECORDED = [
   'target.engine target.endpoints target.via target.auth.user target.dbAuth.user',
   // Managed clusters.
   'protocol nodes witnesses shards hosts action behaviour change kind options fault faultId settings',
+  // Services and their publication.
+  'address tags check.kind dns checks consul.node',
   // Tokens.
   'role clusters expiresAtMs',
   // Alerts and settings.

@@ -2,7 +2,7 @@
 import { deriveView, type groupsContract, type DerivationInput } from '../../../contract/groups'
 import { fail, ok, type Result } from '../../../core/base'
 import type { ClusterMoment } from '../../../core/observation'
-import { listGroups, INITIAL_DERIVATION_STATE, advanceDerivationState } from '../../../core/observe'
+import { listGroups, INITIAL_DERIVATION_STATE, advanceDerivationState, type Thresholds } from '../../../core/observe'
 import type { Handlers } from '../../../wire/handlers'
 import type { Live } from '../live'
 import type { Registry } from '../registry'
@@ -17,6 +17,25 @@ export interface GroupHandlersOptions {
   readonly past: (clusterId: string, atMs: number) => Result<ClusterMoment, 'unavailable'>
 }
 
+/** Returns a recorded moment with what its derivation needs. */
+export function pastDerivationInput(
+  past: GroupHandlersOptions['past'],
+  clusterId: string,
+  atMs: number,
+  thresholds: Thresholds,
+): Result<DerivationInput, 'unavailable'> {
+  const moment = past(clusterId, atMs)
+  if (!moment.ok) return moment
+  const before = moment.value.observations.some(({ reachability }) => reachability !== 'ok')
+    ? past(clusterId, Math.max(0, atMs - LOOKBACK_MS))
+    : null
+  const priorState = {
+    ...INITIAL_DERIVATION_STATE,
+    ranking: before?.ok ? advanceDerivationState(INITIAL_DERIVATION_STATE, before.value, thresholds).ranking : null,
+  }
+  return ok({ moment: moment.value, thresholds, prior: advanceDerivationState(priorState, moment.value, thresholds) })
+}
+
 export function groupHandlers({ registry, live, past }: GroupHandlersOptions): Handlers<typeof groupsContract> {
   /** The last past moment. A page requests the same one repeatedly: for its list, its drawer and its summary. */
   let cached: DerivationInput | null = null
@@ -26,23 +45,9 @@ export function groupHandlers({ registry, live, past }: GroupHandlersOptions): H
     const now = live.whole(clusterId)
     if (atMs === null) return ok(now)
     if (cached?.moment.clusterId === clusterId && cached.moment.atMs === atMs) return ok(cached)
-    const { thresholds } = now
-    const moment = past(clusterId, atMs)
-    if (!moment.ok) return moment
-    const before = moment.value.observations.some(({ reachability }) => reachability !== 'ok')
-      ? past(clusterId, Math.max(0, atMs - LOOKBACK_MS))
-      : null
-    const priorState = {
-      ...INITIAL_DERIVATION_STATE,
-      ranking: before?.ok ? advanceDerivationState(INITIAL_DERIVATION_STATE, before.value, thresholds).ranking : null,
-    }
-    return ok(
-      (cached = {
-        moment: moment.value,
-        thresholds,
-        prior: advanceDerivationState(priorState, moment.value, thresholds),
-      }),
-    )
+    const then = pastDerivationInput(past, clusterId, atMs, now.thresholds)
+    if (then.ok) cached = then.value
+    return then
   }
 
   return {

@@ -2,7 +2,7 @@
 import path from 'node:path'
 import type { ClusterInfo } from '../../../contract/clusters'
 import type { AlertState, healthContract } from '../../../contract/health'
-import type { historyContract, SeriesPoints, SeriesQuery } from '../../../contract/history'
+import type { EventFilter, historyContract, RecordedEvent, SeriesPoints, SeriesQuery } from '../../../contract/history'
 import { HOSTS_HISTORY_ID } from '../../../contract/hosts'
 import {
   affectedClusterIds,
@@ -295,6 +295,12 @@ export class Recorder {
   retainOnly(clusterIds: readonly string[]): void {
     this.health.retainOnly(clusterIds)
     this.incidents.retainOnly(clusterIds, this.dependencies.options.nowMs())
+  }
+
+  /** Returns the newest matching events, or none if history is unavailable. */
+  events(filter: EventFilter, limit: number): readonly RecordedEvent[] {
+    const found = this.history?.events(filter, null, limit)
+    return found?.ok === true ? found.value.events : []
   }
 
   /** Queries time series. Returns an empty list if history is unavailable. */

@@ -213,6 +213,7 @@ export function buildMemberResponse(identity: Identity, details: Details): Membe
     report: buildObservation({
       ...common,
       ...locationFromTags(own?.tags ?? {}),
+      ...(own?.hidden === true && { hiddenBy: 'hidden' }),
       groups: [group],
       peerStatus: peerStatusOf(status),
       readings: [...readings, ...ownReadings(details)],

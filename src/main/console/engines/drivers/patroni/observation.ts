@@ -173,6 +173,11 @@ function groupOf(result: ApiPollResult, ownId: string, members: readonly KnownMe
   }
 }
 
+function currentLockHolder(result: ApiPollResult): ReturnType<typeof lockHolderOf> {
+  const cluster = currentCluster(result)
+  return cluster === null || result.own.cluster_unlocked ? undefined : lockHolderOf(cluster)
+}
+
 /**
  * The DCS is Patroni's failure detector: the leader is alive while it holds the lock, and a member whose key has
  * expired is down.
@@ -180,7 +185,7 @@ function groupOf(result: ApiPollResult, ownId: string, members: readonly KnownMe
 function peerStatusOf(result: ApiPollResult, ownId: string): NonNullable<NodeObservation['peerStatus']> {
   const cluster = currentCluster(result)
   if (cluster === null) return {}
-  const lockHolder = result.own.cluster_unlocked ? undefined : lockHolderOf(cluster)
+  const lockHolder = currentLockHolder(result)
   return Object.fromEntries(
     result.known.flatMap(({ id, name }): [string, 'up' | 'down'][] => {
       if (id === ownId) return []
@@ -224,10 +229,7 @@ function readingsOf(result: ApiPollResult, { peers, writesRefused, writesInDoubt
 function extrasOf(result: ApiPollResult): NodeObservation['extras'] {
   const { own, settings } = result
   const cluster = currentCluster(result)
-  const [lockHolder, switchover] = [
-    cluster === null || own.cluster_unlocked ? undefined : lockHolderOf(cluster),
-    formatScheduledSwitchover(result),
-  ]
+  const [lockHolder, switchover] = [currentLockHolder(result), formatScheduledSwitchover(result)]
   return {
     scope: own.patroni.scope,
     ...(cluster !== null && { locked: !own.cluster_unlocked }),
@@ -253,7 +255,7 @@ export function buildMemberResponse(result: ApiPollResult): MemberResponse {
   const [self, listed] = [identifySelf(result), knownMembersOf(cluster)]
   const [ownId, clientAddress] = [self?.id ?? memberIdOf(endpoint), storedDatabaseAddress(self)]
   const members = self === undefined || listed.some(({ id }) => id === ownId) ? listed : [...listed, self]
-  const group = groupOf(result, ownId, [...members, ...known])
+  const [group, lockHolder] = [groupOf(result, ownId, [...members, ...known]), currentLockHolder(result)]
   return {
     clusterId: clusterIdOf(own),
     clusterName: own.patroni.scope,
@@ -269,6 +271,8 @@ export function buildMemberResponse(result: ApiPollResult): MemberResponse {
       metrics: metricsOf(result),
       peerStatus: peerStatusOf(result, ownId),
       ...(clientAddress && { clientAddress }),
+      ...(lockHolder && { lockHolderId: memberIdOf(lockHolder.name) }),
+      ...(own.tags.noloadbalance && { hiddenBy: 'noloadbalance' }),
       ...(result.isSwitchingOver && { isSwitchingOver: true }),
       vitals: {
         'clock-offset-ms': clockOffsetMs(result, dateMs, CLOCK_RESOLUTION_MS),

@@ -48,6 +48,7 @@ const tags = v.nullish(
     nofailover: tag,
     nosync: tag,
     nostream: tag,
+    noloadbalance: tag,
     failover_priority: integer(1),
     sync_priority: integer(1),
   }),
