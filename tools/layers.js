@@ -364,7 +364,7 @@ export const LAYERS = [
       'src/main/text-file',
     ],
     true,
-    ['commander', 'csv-parse', 'ws', 'valibot'],
+    ['commander', 'csv-parse', 'ws', 'valibot', 'yaml'],
   ),
   row('src/preload', ['src/contract'], false, ['electron']),
   row(`${R}/ui`, ['src/core/base'], false, ['vue', 'reka-ui', 'lucide-vue-next']),

@@ -9,6 +9,7 @@ import { configContract } from './config'
 import { conflictsContract } from './conflicts'
 import { dependenciesContract } from './dependencies'
 import { discoveryContract } from './discovery'
+import { drainGuardContract } from './drain-guard'
 import { enginesContract } from './engines'
 import { groupsContract } from './groups'
 import { healthContract } from './health'
@@ -51,6 +52,7 @@ export const consoleContract = {
   ...dependenciesContract,
   ...placementContract,
   ...discoveryContract,
+  ...drainGuardContract,
   ...operationSettingsContract,
   ...accessContract,
   ...auditContract,

@@ -27,7 +27,9 @@ it('docs/reference/openapi.json is up to date (run `npm run docs`)', async () =>
 
 /** Returns the error, or null if the program accepts the command. The shell splits it into arguments. */
 async function parseError(command: string): Promise<string | null> {
-  const [, ...argv] = execFileSync('sh', ['-c', `printf '%s\\n' ${command}`], { encoding: 'utf8' })
+  // The shell would run the rest of a pipeline or list.
+  const [first] = command.split(/ (?:\||\|\||&&) /)
+  const [, ...argv] = execFileSync('sh', ['-c', `printf '%s\\n' ${first}`], { encoding: 'utf8' })
     .trim()
     .split('\n')
   const program = await inertProgram(argv[0])

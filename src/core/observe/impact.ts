@@ -1,5 +1,5 @@
 /** Answers "what if these failure domains go down now?" for several clusters, which may depend on each other. */
-import { nameKey } from '../base'
+import { nameKey, present } from '../base'
 import { DOMAIN_LEVELS, type ClusterMoment, type DomainLevel, type MemberLocation } from '../observation'
 import { dependencyIn, hasFailsafe } from './dependency'
 import type { DerivationState } from './derivation-state'
@@ -258,6 +258,27 @@ export function impactOf(subjects: readonly ImpactSubject[], names: readonly str
       return { ...impactOn(all, cluster, outage), matched: names.filter((name) => keys.has(nameKey(name))) }
     })
     .sort((one, other) => IMPACT_OUTCOMES.indexOf(other.outcome) - IMPACT_OUTCOMES.indexOf(one.outcome))
+}
+
+export interface MemberLoss {
+  readonly outcome: ImpactOutcome
+  /** The members that are known to be down, and not merely unobserved. */
+  readonly failed: ReadonlySet<string>
+}
+
+/** Assesses the loss of single members, wherever they run. */
+export function lossOf(subject: ImpactSubject, gone: ReadonlySet<string>): MemberLoss {
+  const cluster = present(clustersOf([subject]).get(subject.moment.clusterId), 'the subject is a cluster')
+  const states = cluster.cohorts.flatMap(({ groupState: { memberStates, unobserved } }) =>
+    memberStates.map(({ id, answering, stale }) => ({ id, mayRun: answering || stale || unobserved.has(id) })),
+  )
+  const mayRun = new Set(
+    states.flatMap((each) => (each.mayRun || subject.derivation.state === 'behind' ? each.id : [])),
+  )
+  return {
+    outcome: OUTCOME_OF_EFFECT[ownEffect(cluster, gone)],
+    failed: new Set(states.flatMap(({ id }) => (mayRun.has(id) ? [] : id))),
+  }
 }
 
 /** Lists the domains of every cluster and its dependencies, largest level first, with the outcome of losing each. */

@@ -50,6 +50,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
         (await import('./data/data-command')).dataCommand(dataDirectory, environment, write.err, finish),
       token: async () => (await import('./token-command')).tokenCommand(dataDirectory, finish),
       config: async () => (await import('./config-command')).configCommand(dataDirectory, environment, finish),
+      k8s: async () => (await import('./k8s/command')).k8sCommand(dataDirectory, finish),
       audit: async () => (await import('./audit-command')).auditCommand(dataDirectory, finish),
       backup: async () => (await import('./archive-commands')).backupCommand(options, simulator.stop, finish),
       restore: async () => (await import('./archive-commands')).restoreCommand(dataDirectory, finish),

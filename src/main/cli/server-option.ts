@@ -19,6 +19,7 @@ const REMOTE_COMMANDS = [
   'audit',
   'token',
   'config',
+  'k8s',
 ]
 /** They refer to this machine's SSH set-up. */
 const LOCAL_OPTIONS = ['--ssh-config', '--accept-new', '--allow-commands', '--node-file']

@@ -1,6 +1,7 @@
 /** The schema of the configuration file. The check, the JSON Schema and the type follow from it. */
 import * as v from 'valibot'
 import { clustersSection } from './clusters'
+import { drainGuardSection } from './drain-guard'
 import { optional, type Source } from './fields'
 import { haSection } from './ha'
 import { oidcSection } from './oidc'
@@ -20,6 +21,10 @@ export const configSchema = (source: Source) =>
     oidc: optional(oidcSection(source), 'Sign-in by OpenID Connect.'),
     receivers: optional(receiversSection(source), 'Where alerts are sent.'),
     heartbeat: optional(heartbeatSection(source), 'An outside service that notices when Quorate stops.'),
+    drainGuard: optional(
+      drainGuardSection(source),
+      'A webhook that holds back Kubernetes evictions which stop writes.',
+    ),
     ha: optional(haSection(source), 'Several servers with this file, which elect one to notify and to run operations.'),
   })
 

@@ -33,7 +33,8 @@ import {
 } from './data-directory'
 import { waitForFirstPolls } from './clusters/status'
 import { formatInEnglish } from './messages'
-import { impactHandlers, Placements, placementsSchema } from './placement'
+import { DrainGuard } from './drain-guard'
+import { impactHandlers, impactSubjectOf, Placements, placementsSchema } from './placement'
 import { Dependencies, dependenciesSchema } from './dependencies'
 import { canFire, engineOf, Engines } from './engines'
 import { openDiscovery, type Discovery } from './discovery/handlers'
@@ -135,6 +136,7 @@ export class ConsoleService {
   private readonly dependencies: Dependencies
   private readonly placements: Placements
   private readonly discovery: Discovery
+  readonly drainGuard: DrainGuard
   private readonly operationSettings: OperationSettingsStore
   private readonly operations: Operations
   private readonly approvals: Approvals
@@ -330,6 +332,18 @@ export class ConsoleService {
     this.operations = this.openOperations()
     this.tokens = new Tokens(this.ha.openList('tokens', tokensSchema), nowMs)
     this.guard = this.openGuard()
+    this.drainGuard = new DrainGuard({
+      nowMs,
+      attached,
+      formatInEnglish,
+      loaded: () => this.resumed,
+      clusters: this.registry.list,
+      poll: (clusterId) => this.engines.observeAll(clusterId),
+      subjectOf: (id) => impactSubjectOf({ clusters: this.registry, live: this.live, placements: this.placements }, id),
+      shared: this.ha,
+      event: (event) => this.recorder.event(event),
+      audit: this.audit.record,
+    })
     this.metrics = new MetricsEndpoint({
       ...options,
       isDisabled: runsForCommand(options.mode),
@@ -423,6 +437,7 @@ export class ConsoleService {
     })
     this.publishStatus()
     void this.ha.declare(config.ha ?? null)
+    this.drainGuard.declare(config.drainGuard ?? null)
     this.tokens.declare(config.users ?? [])
     recorder.receivers.declare(config, config.ha ? this.ha : null)
     this.options.log.info(`The configuration in ${config.file} is in force.`)
@@ -431,6 +446,7 @@ export class ConsoleService {
   /** Sets the address of the page, without a token, for the links in notifications. */
   setAddress(url: string): void {
     this.recorder.receivers.setAddress(url)
+    this.drainGuard.setAddress(url)
   }
 
   /** The recorder, for events that this console only observes. Null in the console of a read-only command. */
@@ -749,6 +765,7 @@ export class ConsoleService {
       ...this.dependencies.handlers,
       ...this.placements.handlers,
       ...this.discovery.handlers,
+      ...this.drainGuard.handlers,
       ...impactHandlers({
         clusters: registry,
         live,

@@ -105,6 +105,7 @@ export async function runServe(options: ServeOptions): Promise<Result<HeadlessCo
     onChannel: (channel, caller) => console.connect(channel, caller),
     onApi: async (...request) =>
       (await import('./api')).serveApi(...request, (channel, caller) => console.connect(channel, caller)),
+    drainGuard: console.drainGuard,
     onMetrics: console.metrics.handleRequest,
   })
   if (!server.ok) {

@@ -3,11 +3,13 @@ import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http
 import type { Duplex } from 'node:stream'
 import type { Result } from '../../core/base'
 import { fail, ok } from '../../core/base'
+import { DRAIN_GUARD_PATH } from '../../contract/drain-guard'
 import { AUTH_PATH, formatAddress, LOOPBACK_SOCKET_PATH } from '../../contract/loopback'
 import { METRICS_PATH } from '../../contract/metrics'
 import type { Log } from '../../contract/ports'
 import type { Channel } from '../../wire/channel'
 import type { Caller } from '../../wire/handlers'
+import type { DrainGuard } from '../console/drain-guard'
 import { portOwner } from '../console/hosts'
 import { listen, type Certificate, type HttpListener, type RequestGuard } from '../listening'
 import { Authenticator, type AuthenticatorOptions } from './auth/authenticator'
@@ -43,6 +45,7 @@ export interface ServerOptions extends AuthenticatorOptions {
   readonly onMetrics: RequestListener
   /** Serves `/api/v1` to a caller with a valid bearer token. */
   readonly onApi?: ApiHandler
+  readonly drainGuard?: Pick<DrainGuard, 'contextOf' | 'review'>
   readonly isReady: () => boolean
 }
 
@@ -112,6 +115,8 @@ class Router {
         ? sendFailure(response, verdict.status, { code: 'forbidden', message: verdict.reason })
         : sendText(response, verdict.status, verdict.reason)
     if (isApi) return this.#api(request, response, path.slice(API_PATH.length), query)
+    if (path.startsWith(DRAIN_GUARD_PATH))
+      return this.#drainGuard(request, response, path.slice(DRAIN_GUARD_PATH.length))
     const baseUrl = baseUrlOf(endpoint, request)
     if (path.startsWith(`${AUTH_PATH}/`)) return serveAuth(this.auth, { request, response, path, query, baseUrl })
     if (!isRead) return sendText(response, 405, 'Only GET and HEAD are supported.', { Allow: 'GET, HEAD' })
@@ -134,6 +139,19 @@ class Router {
     const release = this.#listener.protect(request.socket)
     this.sockets.accept(request, socket, head, caller)
     if (socket.writableEnded) release()
+  }
+
+  /** A wrong key looks like a guard that is off. The API server may ignore the refusal, so it is logged here. */
+  async #drainGuard(request: IncomingMessage, response: ServerResponse, key: string): Promise<void> {
+    const { drainGuard } = this.#options
+    const context = drainGuard?.contextOf(key) ?? null
+    if (drainGuard === undefined || context === null) {
+      this.auth.countFailure(request, 'The drain guard is off, or its key is wrong. See: quorate k8s guard-manifest')
+      return sendText(response, 404, 'Not found.')
+    }
+    response.once('close', this.#listener.protect(request.socket))
+    const { serveDrainGuard } = await import('./drain-guard')
+    await serveDrainGuard(request, response, context, (eviction) => drainGuard.review(eviction))
   }
 
   async #api(request: IncomingMessage, response: ServerResponse, path: string, query: URLSearchParams): Promise<void> {

@@ -20,18 +20,23 @@ export interface ImpactPorts {
   readonly formatInEnglish: (message: LocalizedMessage) => string
 }
 
+export function impactSubjectOf(
+  { clusters, live, placements }: Pick<ImpactPorts, 'clusters' | 'live' | 'placements'>,
+  clusterId: string,
+): ImpactSubject {
+  const [whole, expected] = [live.whole(clusterId), placements.membersOf(clusterId)]
+  // A cluster whose directory is unreadable is paused too, but has no members.
+  const isPaused = clusters.get(clusterId)?.paused === true && expected.length > 0
+  return { ...whole, moment: { ...whole.moment, expected }, derivation: live.view(clusterId).derivation, isPaused }
+}
+
 export function impactHandlers(
   ports: ImpactPorts,
 ): Handlers<Pick<typeof placementContract, 'placement.domains' | 'placement.impact'>> {
-  const { clusters, live, placements } = ports
+  const { clusters } = ports
   const subjects = async (): Promise<ImpactSubject[]> => {
     await ports.polled()
-    return clusters.list().map(({ id, paused }) => {
-      const [whole, expected] = [live.whole(id), placements.membersOf(id)]
-      const { derivation } = live.view(id)
-      // A cluster whose directory is unreadable is paused too, but has no members.
-      return { ...whole, moment: { ...whole.moment, expected }, derivation, isPaused: paused && expected.length > 0 }
-    })
+    return clusters.list().map(({ id }) => impactSubjectOf(ports, id))
   }
   const offersSwitchover = async (clusterId: string, context: CallContext): Promise<boolean> => {
     const verbs = await ports.verbsOf({ clusterId }, context)

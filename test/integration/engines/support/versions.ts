@@ -1,6 +1,7 @@
 import { currentPrograms } from '../../../../scripts/setup/engines.mjs'
 
 type Package =
+  | 'kubernetes-client'
   | 'kubernetes-server'
   | 'mongodb'
   | 'postgresql'

@@ -85,6 +85,8 @@ export default {
       'operation-load-stopped': 'load stopped',
       'operation-probe': 'consistency test',
       'operation-ended': 'operation',
+      'eviction-granted': 'eviction allowed',
+      'eviction-refused': 'eviction held back',
       'groups-changed': 'groups',
       'slots-moved': 'migration',
       'console-started': 'console started',

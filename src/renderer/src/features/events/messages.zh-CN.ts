@@ -88,6 +88,8 @@ export default {
       'operation-load-stopped': '负载停止',
       'operation-probe': '一致性测试',
       'operation-ended': '操作',
+      'eviction-granted': '允许驱逐',
+      'eviction-refused': '暂缓驱逐',
       'groups-changed': '组',
       'slots-moved': '迁移',
       'console-started': '控制台启动',

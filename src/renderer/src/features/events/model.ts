@@ -119,6 +119,8 @@ export const KIND_GROUPS = {
     'operation-member-trusted',
     'operation-probe',
     'operation-ended',
+    'eviction-granted',
+    'eviction-refused',
     'console-started',
     'console-stopped',
     'console-gap',

@@ -1,0 +1,140 @@
+/** `quorate k8s guard-manifest`: prints what to apply for the drain guard. */
+import { Command, InvalidArgumentError, Option } from 'commander'
+import { stringify } from 'yaml'
+import type { DrainGuardSetup, GuardedContext } from '../../../contract/drain-guard'
+import { fail, ok, type Result } from '../../../core/base'
+import { parsePublicUrl } from '../../config/server'
+import { readTextFile } from '../../text-file'
+import { historyCommand, withHistory } from '../alerts/history-access'
+import { EXIT } from '../exit-codes'
+import { printed, type Finish } from '../outcome'
+import { rbacObjects, webhookObject, type Account, type Webhook } from './manifest'
+
+const PEM_BYTES_MAX = 256 * 1024
+const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
+const LABEL = /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/
+
+export interface ManifestFlags {
+  readonly only?: 'rbac' | 'webhook'
+  readonly namespace?: readonly string[]
+  readonly serviceAccount?: Account
+  readonly url?: string
+  readonly caFile?: string
+  readonly failurePolicy: Webhook['failurePolicy']
+}
+
+function addNamespace(name: string, earlier: readonly string[] = []): string[] {
+  if (!LABEL.test(name)) throw new InvalidArgumentError('A namespace has up to 63 lower-case letters, digits and -.')
+  return [...earlier, name]
+}
+
+function parseAccount(text: string): Account {
+  const [namespace = '', name = '', ...more] = text.split('/')
+  if (more.length > 0 || ![namespace, ...name.split('.')].every((each) => LABEL.test(each)))
+    throw new InvalidArgumentError('Give NAMESPACE/NAME, such as monitoring/quorate.')
+  return { namespace, name }
+}
+
+function parseUrl(text: string): string {
+  const url = parsePublicUrl(text)
+  if (url instanceof Error) throw new InvalidArgumentError(url.message)
+  return url
+}
+
+function chooseContext(contexts: readonly GuardedContext[], given: string | undefined): Result<GuardedContext> {
+  const [found, another] = contexts.filter(({ context }) => given === undefined || context === given)
+  if (found !== undefined && another === undefined) return ok(found)
+  const hint =
+    contexts.length > 0
+      ? `Name one of: ${contexts.map(({ context }) => context).join(', ')}.`
+      : 'Attach one with --via k8s://CONTEXT/NAMESPACE. For the rights that this needs: --only rbac --namespace NAMESPACE'
+  return found === undefined
+    ? fail(
+        'usage',
+        `No cluster is attached through ${given === undefined ? 'Kubernetes' : `the context ${given}`}.`,
+        hint,
+      )
+    : fail('usage', 'Clusters are attached through several contexts.', hint)
+}
+
+/** Takes only the certificates, so that a key in the same file is not published. */
+async function readAuthority(file: string): Promise<Result<string>> {
+  const text = await readTextFile(file, { bytesMax: PEM_BYTES_MAX })
+  if (!text.ok) return text
+  const certificates = text.value.match(CERTIFICATE)
+  return certificates === null
+    ? fail('usage', `${file} has no certificate in PEM format.`, "Name the file of the server's certificate authority.")
+    : ok(`${certificates.join('\n')}\n`)
+}
+
+async function webhookOf(guarded: GuardedContext, base: string | null, flags: ManifestFlags): Promise<Result<object>> {
+  if (guarded.path === null || base === null)
+    return fail(
+      'usage',
+      'The drain guard is off, or its server does not run.',
+      'Add the section drainGuard to the file of `quorate serve --config`, and ask that server. Or use --only rbac.',
+    )
+  if (!base.startsWith('https:'))
+    return fail('usage', `Kubernetes calls webhooks only over HTTPS, not at ${base}.`, 'Set server.tls, or give --url.')
+  const authority = flags.caFile === undefined ? ok(null) : await readAuthority(flags.caFile)
+  if (!authority.ok) return authority
+  const url = new URL(guarded.path, base).href
+  return ok(webhookObject({ ...guarded, url, authority: authority.value, failurePolicy: flags.failurePolicy }))
+}
+
+export async function manifestOf(
+  { contexts, serverUrl }: DrainGuardSetup,
+  context: string | undefined,
+  flags: ManifestFlags,
+): Promise<Result<object[]>> {
+  const { only, namespace: more = [] } = flags
+  const chosen = chooseContext(contexts, context)
+  // The rights are needed before the first cluster can be attached.
+  if (!chosen.ok && (only !== 'rbac' || more.length === 0)) return chosen
+  const namespaces = [...new Set([...(chosen.ok ? chosen.value.namespaces : []), ...more])].sort()
+  const account = flags.serviceAccount ?? { namespace: 'default', name: 'quorate' }
+  const rbac = only === 'webhook' ? [] : rbacObjects(account, namespaces)
+  if (only === 'rbac' || !chosen.ok) return ok(rbac)
+  const webhook = await webhookOf({ ...chosen.value, namespaces }, flags.url ?? serverUrl, flags)
+  return webhook.ok ? ok([...rbac, webhook.value]) : webhook
+}
+
+/** Kubernetes reads YAML 1.1, in which a namespace called `no` needs quotes. */
+export const formatManifest = (objects: readonly object[]): string =>
+  objects
+    .map((each) => stringify(each, { schema: 'yaml-1.1', aliasDuplicateObjects: false, lineWidth: 0 }))
+    .join('---\n')
+
+export const k8sCommand = (dataDirectory: string, finish: Finish): Command =>
+  new Command('k8s').description('set up the drain guard in Kubernetes').addCommand(
+    historyCommand('guard-manifest', "print the drain guard's RBAC and webhook configuration", dataDirectory)
+      .argument('[context]', 'the context through which the clusters are attached, if there are several')
+      .addOption(new Option('--only <part>', 'print one part').choices(['rbac', 'webhook']))
+      .option('--namespace <name>', 'a namespace besides those with attached clusters; repeatable', addNamespace)
+      .option('--service-account <namespace/name>', 'who gets the rights (default: default/quorate)', parseAccount)
+      .option('--url <url>', "the server's address, as the API server reaches it (default: server.url)", parseUrl)
+      .option('--ca-file <file>', "the authority of the server's certificate, unless it is a public one")
+      .addOption(
+        new Option('--failure-policy <policy>', 'whether evictions pass or wait while the guard cannot be reached')
+          .choices(['Ignore', 'Fail'])
+          .default('Ignore'),
+      )
+      .action(async (context: string | undefined, flags: ManifestFlags, command: Command) =>
+        finish(
+          await withHistory(command, async ({ client }) => {
+            const setup = await client.call('drainGuard.setup', {})
+            const items = setup.ok ? await manifestOf(setup.value, context, flags) : setup
+            return items.ok ? ok(printed(formatManifest(items.value), EXIT.ok, { items: items.value })) : items
+          }),
+        ),
+      )
+      .addHelpText(
+        'after',
+        `
+The webhook's address is a secret. Apply the manifest again when you attach a cluster in another namespace.
+
+Examples:
+  $ quorate k8s guard-manifest --only rbac --namespace shop | kubectl apply -f -
+  $ quorate k8s guard-manifest --ca-file ca.pem | kubectl apply -f -`,
+      ),
+  )
