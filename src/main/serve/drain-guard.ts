@@ -58,6 +58,6 @@ export async function serveDrainGuard(
   } catch (error) {
     if (!(error instanceof ApiError)) throw error
     const failure = { ...error.failure, hint: `Send an AdmissionReview of ${REVIEW.apiVersion}.` }
-    sendFailure(response, failure.code === 'body-too-large' ? 413 : 400, failure, { Connection: 'close' })
+    sendFailure(response, failure.code === 'body-too-large' ? 413 : 400, failure)
   }
 }

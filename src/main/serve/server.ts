@@ -144,6 +144,8 @@ class Router {
   /** A wrong key looks like a guard that is off. The API server may ignore the refusal, so it is logged here. */
   async #drainGuard(request: IncomingMessage, response: ServerResponse, key: string): Promise<void> {
     const { drainGuard } = this.#options
+    // A drain retries just as an idle connection times out, and a call that fails may let the eviction pass.
+    response.setHeader('Connection', 'close')
     const context = drainGuard?.contextOf(key) ?? null
     if (drainGuard === undefined || context === null) {
       this.auth.countFailure(request, 'The drain guard is off, or its key is wrong. See: quorate k8s guard-manifest')
