@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest'
+import { testWithFirewall } from '../../integration/engines/support/firewall'
 import { isInstalled, NAMES } from '../../integration/engines/support/hashicorp'
 import {
+  cutOffLeader,
   expectFound,
   expectValuesOfApi,
   failLeader,
@@ -9,22 +11,42 @@ import {
 } from '../../integration/engines/support/hashicorp-stories'
 import { restartAll, sameNames, setHostCommands } from '../../integration/engines/support/operations-restart'
 import { underWriter } from '../../integration/engines/support/operations-writer'
+import { PATIENCE_MS } from '../../integration/engines/support/servers'
+import { mayHaveHosts, startHosts } from '../../integration/support/ssh-hosts'
 
 describe.skipIf(!isInstalled('consul'))('Consul', () => {
-  test('shows the values of the API; the leader hangs, and the next one is killed and dropped', async () => {
-    const { cluster, console } = await watched('consul')
-    await expectFound(cluster)
-    await expectValuesOfApi(cluster, console)
-    expect((await console.see()).moment.observations.map(({ location }) => location?.zone).sort()).toEqual(
-      NAMES.map((name) => `zone-${name}`),
-    )
-    cluster.servers.resume(await failLeader(cluster, console, 'pause'))
-    await console.untilSaid(/3 of 3 voters agree/)
-    await console.untilWell()
+  testWithFirewall(
+    'shows the values of the API; the leader is cut off, the next hangs, the next is killed and dropped',
+    async (firewall) => {
+      const { cluster, console } = await watched('consul', firewall)
+      await expectFound(cluster)
+      await expectValuesOfApi(cluster, console)
+      expect((await console.see()).moment.observations.map(({ location }) => location?.zone).sort()).toEqual(
+        NAMES.map((name) => `zone-${name}`),
+      )
+      if (firewall) await cutOffLeader(cluster, console, firewall)
+      cluster.servers.resume(await failLeader(cluster, console, 'pause'))
+      await console.untilRecovered()
 
-    await failLeader(cluster, console, 'kill')
-    const { derivation, moment } = await console.untilSeen('two voters', (seen) => seen.derivation.margin.voters === 2)
-    expect([derivation.margin.canLose, moment.expected.length]).toEqual([0, 3])
+      await failLeader(cluster, console, 'kill')
+      const { derivation, moment } = await console.untilSeen(
+        'two voters',
+        (seen) => seen.derivation.margin.voters === 2,
+      )
+      expect([derivation.margin.canLose, moment.expected.length]).toEqual([0, 3])
+    },
+  )
+
+  test.skipIf(!mayHaveHosts())('one address that only the SSH host resolves leads to all servers', async () => {
+    const { cluster, quorate } = await operated('consul')
+    const hosts = startHosts(1, 0)
+    hosts.inside('host1', `echo '127.0.0.11 consul.test' > /tmp/hosts; mount --bind /tmp/hosts /etc/hosts`)
+    const address = `consul://${cluster.endpointOf('n1').replace(/.*:/, 'consul.test:')}`
+    const flags = ['--via', 'host1', '--ssh-config', hosts.config, '--token-file', quorate.file(cluster.tokens.monitor)]
+    await quorate.succeed('cluster', 'attach', address, 'remote', ...flags)
+    await expect
+      .poll(async () => (await quorate.cli('observe', 'remote')).stdout, { timeout: PATIENCE_MS })
+      .toMatch(/3 of 3 voters agree/)
   })
 
   test('a rolling restart loses no write', async () => {

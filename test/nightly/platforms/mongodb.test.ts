@@ -7,87 +7,90 @@ import { findCandidates, hostScanScript, parseScanOutput } from '../../../src/ma
 import { ENGINES } from '../../../src/main/console/engines/driver-table'
 import { MONGODB } from '../../../src/main/console/engines/drivers/mongodb/description'
 import { DISCOVERY } from '../../../src/main/console/engines/drivers/mongodb/discovery'
+import { testWithFirewall } from '../../integration/engines/support/firewall'
 import { hasMongodb, OPERATOR, ReplicaSet } from '../../integration/engines/support/mongodb'
 import { blockersOf, CLUSTER, OperatedConsole } from '../../integration/engines/support/operations'
 import { restartAll, sameNames, setHostCommands } from '../../integration/engines/support/operations-restart'
 import { underWriter } from '../../integration/engines/support/operations-writer'
 import { PATIENCE_MS } from '../../integration/engines/support/servers'
-import { watch, type Watched } from '../../integration/engines/support/watched'
+import { expectOneIncident, watch } from '../../integration/engines/support/watched'
 import { value } from '../../integration/support/console'
 import { until } from '../../integration/support/until'
 
-const incidentsSince = async ({ client, clusterId }: Watched, fromMs: number) =>
-  value(await client.call('incidents.list', { clusterId, fromMs, toMs: null, limit: 100 }))
-
 describe.skipIf(!hasMongodb())('MongoDB', { timeout: 3 * PATIENCE_MS }, () => {
-  test("values are the members' own; a paused and a killed primary are one incident each; a rollback is reported", async () => {
-    const set = await ReplicaSet.start()
-    const watched = await watch(set.target())
-    await watched.untilWell()
-    await watched.untilSeen('the values of replSetGetStatus and serverStatus', async ({ moment }) => {
-      const matches = set.names.map(async (name) => {
-        const [status, server] = await Promise.all([
-          set.ask(name, { replSetGetStatus: 1 }),
-          set.ask(name, { serverStatus: 1, oplog: 1 }),
-        ])
-        const seen = moment.observations.find((each) => each.name === name)
-        const [{ ts, t }, { earliestOptime, latestOptime }] = [status['optimes'].appliedOpTime, server['oplog']]
-        return expect
-          .objectContaining({
-            version: server['version'],
-            groups: [
-              expect.objectContaining({
-                role: status['myState'] === 1 ? 'leader' : 'follower',
-                fence: { kind: 'raft-term', value: BigInt(status['term']) },
-                leaderId: server['repl'].primary,
+  testWithFirewall(
+    "values are the members' own; a paused, a killed and a cut-off primary are one incident each; a rollback is reported",
+    async (firewall) => {
+      const set = await ReplicaSet.start({ firewall })
+      const watched = await watch(set.target())
+      await watched.untilWell()
+      await watched.untilSeen('the values of replSetGetStatus and serverStatus', async ({ moment }) => {
+        const matches = set.names.map(async (name) => {
+          const [status, server] = await Promise.all([
+            set.ask(name, { replSetGetStatus: 1 }),
+            set.ask(name, { serverStatus: 1, oplog: 1 }),
+          ])
+          const seen = moment.observations.find((each) => each.name === name)
+          const [{ ts, t }, { earliestOptime, latestOptime }] = [status['optimes'].appliedOpTime, server['oplog']]
+          return expect
+            .objectContaining({
+              version: server['version'],
+              groups: [
+                expect.objectContaining({
+                  role: status['myState'] === 1 ? 'leader' : 'follower',
+                  fence: { kind: 'raft-term', value: BigInt(status['term']) },
+                  leaderId: server['repl'].primary,
+                }),
+              ],
+              extras: expect.objectContaining({
+                appliedOpTime: `${ts.t}:${ts.i}, term ${t}`,
+                rbid: server['repl'].rbid,
               }),
-            ],
-            extras: expect.objectContaining({ appliedOpTime: `${ts.t}:${ts.i}, term ${t}`, rbid: server['repl'].rbid }),
-            metrics: expect.objectContaining({ 'mongodb.oplog-window': 1_000 * (latestOptime.t - earliestOptime.t) }),
-          })
-          .asymmetricMatch(seen)
+              metrics: expect.objectContaining({ 'mongodb.oplog-window': 1_000 * (latestOptime.t - earliestOptime.t) }),
+            })
+            .asymmetricMatch(seen)
+        })
+        return (await Promise.all(matches)).every(Boolean)
       })
-      return (await Promise.all(matches)).every(Boolean)
-    })
 
-    for (const [fault, said] of [
-      ['pause', 'is unreachable'],
-      ['kill', 'refuses connections'],
-    ] as const) {
+      for (const [fault, said] of [
+        ['pause', 'is unreachable'],
+        ['kill', 'refuses connections'],
+      ] as const) {
+        const [primary, sinceMs] = [await set.primary(), Date.now()]
+        await set.servers[fault](primary)
+        const { sentence } = await watched.untilSaid(
+          new RegExp(
+            `^Writes go on\\. (?!${primary})\\S+ leads.* ${primary} ${said}.*; losing one more stops writes\\.$`,
+          ),
+        )
+        expect(sentence).toContain(`${await set.primary(set.names.filter((name) => name !== primary))} leads`)
+        await watched.untilFiring('node-failed')
+        if (fault === 'pause') set.servers.resume(primary)
+        else set.servers.restart(primary)
+        await watched.untilRecovered()
+        await expectOneIncident(watched, sinceMs)
+      }
+
+      // The restart has raised a rollback ID too.
+      expect(await watched.firedSince(0)).not.toContain('mongodb.rollback')
+      if (firewall === undefined) return
       const [primary, sinceMs] = [await set.primary(), Date.now()]
-      await set.servers[fault](primary)
-      const { sentence } = await watched.untilSaid(
-        new RegExp(
-          `^Writes go on\\. (?!${primary})\\S+ leads.* ${primary} ${said}.*; losing one more stops writes\\.$`,
-        ),
+      firewall.cut(primary)
+      await set.ask(primary, { insert: 'doomed', documents: [{}], writeConcern: { w: 1, j: true } }, 'shop')
+      const successor = await set.primary(set.names.filter((name) => name !== primary))
+      const { derivation } = await watched.untilSaid(
+        new RegExp(`^Writes go on\\. ${successor} leads.* ${primary} .*losing one more stops writes\\.$`),
       )
-      expect(sentence).toContain(`${await set.primary(set.names.filter((name) => name !== primary))} leads`)
-      await watched.untilFiring('node-failed')
-      if (fault === 'pause') set.servers.resume(primary)
-      else set.servers.restart(primary)
-      await watched.untilSeen('its end', async ({ derivation }) => {
-        const incidents = await incidentsSince(watched, sinceMs)
-        return derivation.state === 'quorate' && incidents.every(({ untilMs }) => untilMs !== null)
-      })
-      const incidents = await incidentsSince(watched, sinceMs)
-      expect.soft(incidents.length, `${fault} at ${sinceMs}: ${JSON.stringify(incidents)}`).toBe(1)
-    }
-
-    // The restart has raised a rollback ID too.
-    expect(await watched.firedSince(0)).not.toContain('mongodb.rollback')
-    const primary = await set.primary()
-    const others = set.names.filter((name) => name !== primary)
-    await Promise.all(others.map((name) => set.servers.kill(name)))
-    await set.ask(primary, { insert: 'doomed', documents: [{}], writeConcern: { w: 1, j: true } }, 'shop')
-    await watched.untilSeen('no quorum', ({ derivation }) => derivation.state === 'no-quorum')
-    await set.servers.kill(primary)
-    for (const name of others) set.servers.restart(name)
-    await set.ask(await set.primary(others), { insert: 'kept', documents: [{}] }, 'shop')
-    set.servers.restart(primary)
-    await watched.untilFiring('mongodb.rollback')
-    const { issues } = (await watched.see()).derivation
-    expect(issues.filter(({ code }) => code === 'mongodb.rollback').map(({ nodeId }) => nodeId)).toEqual([primary])
-  })
+      expect(derivation.margin).toMatchObject({ answering: 3, agreeing: 2, canLose: 0 })
+      await expectOneIncident(watched, sinceMs)
+      await set.ask(successor, { insert: 'kept', documents: [{}] }, 'shop')
+      firewall.heal()
+      await watched.untilFiring('mongodb.rollback')
+      const { issues } = (await watched.see()).derivation
+      expect(issues.filter(({ code }) => code === 'mongodb.rollback').map(({ nodeId }) => nodeId)).toEqual([primary])
+    },
+  )
 
   test('an arbiter and a hidden, delayed member, over TLS; logins; what runs here', async () => {
     const delayed = { hidden: true, priority: 0, votes: 0, secondaryDelaySecs: 2 }
@@ -132,6 +135,8 @@ describe.skipIf(!hasMongodb())('MongoDB', { timeout: 3 * PATIENCE_MS }, () => {
 
     await set.servers.kill(primary === first ? second : first)
     await watched.untilFiring('mongodb.majority-writes')
+    await set.servers.kill(arbiter)
+    await watched.untilSeen('no quorum', ({ derivation }) => derivation.state === 'no-quorum')
   })
 
   test('switchover and restart lose no acknowledged write', async () => {

@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest'
+import { testWithFirewall } from '../../integration/engines/support/firewall'
 import { isInstalled, NAMES } from '../../integration/engines/support/hashicorp'
 import {
+  cutOffLeader,
   expectFound,
   expectValuesOfApi,
   failLeader,
@@ -13,15 +15,18 @@ import { restartAll, sameNames, setHostCommands } from '../../integration/engine
 import { underWriter } from '../../integration/engines/support/operations-writer'
 
 describe.skipIf(!isInstalled('nomad'))('Nomad', () => {
-  test('shows the values of the API; the leader hangs, and the next one is killed', async () => {
-    const { cluster, console } = await watched('nomad')
-    await expectFound(cluster)
-    await expectValuesOfApi(cluster, console)
-    cluster.servers.resume(await failLeader(cluster, console, 'pause'))
-    await console.untilSaid(/3 of 3 voters agree/)
-    await console.untilWell()
-    await failLeader(cluster, console, 'kill')
-  })
+  testWithFirewall(
+    'shows the values of the API; the leader is cut off, the next hangs, the next is killed',
+    async (firewall) => {
+      const { cluster, console } = await watched('nomad', firewall)
+      await expectFound(cluster)
+      await expectValuesOfApi(cluster, console)
+      if (firewall) await cutOffLeader(cluster, console, firewall)
+      cluster.servers.resume(await failLeader(cluster, console, 'pause'))
+      await console.untilRecovered()
+      await failLeader(cluster, console, 'kill')
+    },
+  )
 
   test('a switchover needs a management token; it and a rolling restart lose no write', async () => {
     const { cluster, quorate } = await operated('nomad')

@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest'
+import { testWithFirewall } from '../../integration/engines/support/firewall'
 import { isInstalled, NAMES } from '../../integration/engines/support/hashicorp'
 import {
+  cutOffLeader,
   expectFound,
   expectValuesOfApi,
   failLeader,
@@ -12,21 +14,25 @@ import { blockersOf } from '../../integration/engines/support/operations'
 import { underWriter } from '../../integration/engines/support/operations-writer'
 
 describe.skipIf(!isInstalled('vault'))('Vault', () => {
-  test('the leader hangs; then one member is sealed and one killed, which stops writes', async () => {
-    const { cluster, console } = await watched('vault')
-    await expectFound(cluster)
-    await expectValuesOfApi(cluster, console)
-    const hung = await failLeader(cluster, console, 'pause')
-    await cluster.servers.kill(hung)
-    cluster.servers.restart(hung)
-    await console.untilFiring('vault.sealed')
+  testWithFirewall(
+    'the leader is cut off, the next hangs; then one member is sealed and one killed, which stops writes',
+    async (firewall) => {
+      const { cluster, console } = await watched('vault', firewall)
+      await expectFound(cluster)
+      await expectValuesOfApi(cluster, console)
+      if (firewall) await cutOffLeader(cluster, console, firewall)
+      const hung = await failLeader(cluster, console, 'pause')
+      await cluster.servers.kill(hung)
+      cluster.servers.restart(hung)
+      await console.untilFiring('vault.sealed')
 
-    const leader = await cluster.leader()
-    await cluster.servers.kill(NAMES.find((name) => name !== hung && name !== leader) ?? '')
-    await console.untilSeen('no quorum', ({ derivation }) => derivation.state === 'no-quorum')
-    await cluster.unseal(hung)
-    await console.untilSaid(/^Writes go on\./)
-  })
+      const leader = await cluster.leader()
+      await cluster.servers.kill(NAMES.find((name) => name !== hung && name !== leader) ?? '')
+      await console.untilSeen('no quorum', ({ derivation }) => derivation.state === 'no-quorum')
+      await cluster.unseal(hung)
+      await console.untilSaid(/^Writes go on\./)
+    },
+  )
 
   test('a switchover needs the privilege to step down, and loses no write', async () => {
     const { cluster, quorate } = await operated('vault')

@@ -6,20 +6,23 @@ import { knownOr, type NodeObservation } from '../../../../src/core/observation'
 import { engineOf, ENGINES } from '../../../../src/main/console/engines'
 import { detectEngine } from '../../../../src/main/console/engines/attach/detect-engine'
 import { findCandidates, hostScanScript, parseScanOutput } from '../../../../src/main/console/engines/attach/host-scan'
-import { value } from '../../support/console'
+import type { Firewall } from './firewall'
 import { HashiCorpCluster, NAMES, type Product } from './hashicorp'
 import { CLUSTER, OperatedConsole } from './operations'
-import { watch, type Watched } from './watched'
+import { expectOneIncident, watch, type Watched } from './watched'
 
-async function start(product: Product): Promise<HashiCorpCluster> {
-  const cluster = await HashiCorpCluster.start(product)
+async function start(product: Product, firewall?: Firewall): Promise<HashiCorpCluster> {
+  const cluster = await HashiCorpCluster.start(product, firewall)
   onTestFinished(() => cluster.close())
   return cluster
 }
 
 /** Attaches one address, and waits until all three servers agree. */
-export async function watched(product: Product): Promise<{ cluster: HashiCorpCluster; console: Watched }> {
-  const cluster = await start(product)
+export async function watched(
+  product: Product,
+  firewall?: Firewall,
+): Promise<{ cluster: HashiCorpCluster; console: Watched }> {
+  const cluster = await start(product, firewall)
   const console = await watch(cluster.target())
   await console.untilSaid(/^Writes go on\..* 3 of 3 voters agree; can lose 1/)
   await console.untilWell()
@@ -90,14 +93,20 @@ export async function failLeader(
   const successor = await cluster.leader(NAMES.filter((name) => name !== leader))
   await console.untilSaid(new RegExp(`^Writes go on\\. ${successor} leads.* ${leader} .*losing one more stops writes`))
   await console.untilFiring('node-failed')
-  const incidents = value(
-    await console.client.call('incidents.list', {
-      clusterId: console.clusterId,
-      fromMs: sinceMs,
-      toMs: null,
-      limit: 10,
-    }),
-  )
-  expect(incidents).toHaveLength(1)
+  await expectOneIncident(console, sinceMs)
   return leader
+}
+
+/** The former leader still responds, and must not count. Returns once the cut is healed. */
+export async function cutOffLeader(cluster: HashiCorpCluster, console: Watched, firewall: Firewall): Promise<void> {
+  const [leader, sinceMs] = [await cluster.leader(), Date.now()]
+  firewall.cut(leader)
+  const successor = await cluster.leader(NAMES.filter((name) => name !== leader))
+  const { derivation } = await console.untilSaid(
+    new RegExp(`^Writes go on\\. ${successor} leads.* ${leader} .*losing one more stops writes`),
+  )
+  expect(derivation.margin).toMatchObject({ answering: 3, agreeing: 2, canLose: 0 })
+  await expectOneIncident(console, sinceMs)
+  firewall.heal()
+  await console.untilRecovered()
 }

@@ -8,6 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Target } from '../../../../src/contract/engines'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
+import type { Firewall } from './firewall'
 import type { Store } from './operations-writer'
 import { PATIENCE_MS, Servers } from './servers'
 import { programsOf } from './versions'
@@ -45,10 +46,11 @@ export class HashiCorpCluster {
   /** `root` may do everything, and `powerless` nothing. */
   readonly tokens = { root: '', monitor: '', operator: '', powerless: '' }
   readonly #ports: Readonly<Record<'http' | 'rpc' | 'gossip' | 'unused', number>>
+  readonly #firewall: Firewall | undefined
   #unsealKey = ''
 
-  static async start(product: Product): Promise<HashiCorpCluster> {
-    const cluster = new HashiCorpCluster(product, await freePorts(4))
+  static async start(product: Product, firewall?: Firewall): Promise<HashiCorpCluster> {
+    const cluster = new HashiCorpCluster(product, await freePorts(4), firewall)
     try {
       await {
         consul: () => cluster.#startConsul(),
@@ -63,7 +65,12 @@ export class HashiCorpCluster {
     return cluster
   }
 
-  private constructor(product: Product, [http = 0, rpc = 0, gossip = 0, unused = 0]: readonly number[]) {
+  private constructor(
+    product: Product,
+    [http = 0, rpc = 0, gossip = 0, unused = 0]: readonly number[],
+    firewall: Firewall | undefined,
+  ) {
+    this.#firewall = firewall
     this.product = product
     this.servers = new Servers(product)
     this.#ports = { http, rpc, gossip, unused }
@@ -154,7 +161,8 @@ export class HashiCorpCluster {
   #spawn(name: string, argv: readonly string[], configuration: object): void {
     const program = path.join(programsOf(this.product) ?? '', this.product)
     const file = this.servers.file(`${name}.json`, JSON.stringify(configuration))
-    this.servers.start(name, [program, ...argv, file], {
+    const command = [program, ...argv, file] as const
+    this.servers.start(name, this.#firewall?.wrap(name, command) ?? command, {
       CHECKPOINT_DISABLE: '1',
       DBUS_SESSION_BUS_ADDRESS: 'disabled:',
     })

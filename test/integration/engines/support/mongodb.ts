@@ -13,6 +13,7 @@ import { logIn } from '../../../../src/main/console/engines/drivers/mongodb/logi
 import { withTimeoutOr } from '../../../../src/main/console/time/with-timeout'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
+import type { Firewall } from './firewall'
 import { grantsOf } from './grants'
 import type { Store } from './operations-writer'
 import { PATIENCE_MS, Servers } from './servers'
@@ -58,6 +59,7 @@ interface Layout {
   /** Each member's settings in the configuration. The first becomes primary. */
   readonly members?: readonly Document[]
   readonly hasTls?: boolean
+  readonly firewall?: Firewall | undefined
 }
 
 export class ReplicaSet {
@@ -67,14 +69,14 @@ export class ReplicaSet {
   readonly #tls: Target['tls']
 
   /** It ends with the test. */
-  static async start({ members = [{}, {}, {}], hasTls = false }: Layout = {}): Promise<ReplicaSet> {
-    const set = new ReplicaSet(await freePorts(members.length), hasTls)
+  static async start({ members = [{}, {}, {}], hasTls = false, firewall }: Layout = {}): Promise<ReplicaSet> {
+    const set = new ReplicaSet(await freePorts(members.length), hasTls, firewall)
     onTestFinished(() => set.servers.close())
     await set.#initiate(members)
     return set
   }
 
-  private constructor(ports: readonly number[], hasTls: boolean) {
+  private constructor(ports: readonly number[], hasTls: boolean, firewall: Firewall | undefined) {
     const keyAndCertificate = hasTls ? selfSignedCertificate() : ''
     const ca = keyAndCertificate.slice(keyAndCertificate.indexOf('-----BEGIN CERTIFICATE'))
     const [pem, caFile] = [this.servers.file('server.pem', keyAndCertificate), this.servers.file('ca.pem', ca)]
@@ -82,15 +84,17 @@ export class ReplicaSet {
     const keyFile = this.servers.file('key', 'sharedSecretOfTheSet')
     this.#tls = hasTls ? { ca, certificate: null, key: null, serverName: 'localhost' } : null
     this.names = ports.map((port) => `127.0.0.1:${port}`)
-    for (const port of ports)
-      this.servers.start(`127.0.0.1:${port}`, [
+    for (const port of ports) {
+      const command = [
         path.join(present(programsOf('mongodb'), 'it is installed'), 'mongod'),
         ...`--replSet rs --bind_ip 127.0.0.1 --port ${port} --nounixsocket --keyFile ${keyFile}`.split(' '),
         ...`--dbpath ${this.servers.folder(String(port))} --wiredTigerCacheSizeGB 0.25 --oplogSize 64`.split(' '),
         '--setParameter=diagnosticDataCollectionEnabled=false',
         '--setParameter=shutdownTimeoutMillisForSignaledShutdown=100',
         ...(hasTls ? tls.split(' ') : []),
-      ])
+      ] as const
+      this.servers.start(`127.0.0.1:${port}`, firewall?.wrap(`127.0.0.1:${port}`, command) ?? command)
+    }
   }
 
   target(name = this.names[0] ?? ''): Target {
