@@ -17,6 +17,7 @@ import { createCluster, leaderOf, untilState, value } from './support/console'
 import { temporaryFolder } from './support/folders'
 import { freePorts } from './support/ports'
 import { run } from './support/quorate'
+import { quorate } from './support/quorate'
 import { until } from './support/until'
 
 const NAME = '订单 a/b%'
@@ -96,10 +97,12 @@ async function prepare(name: string): Promise<Subject> {
       ({ alertIds, untilMs }) => alertIds.length > 0 && untilMs === null,
     ),
   )
+  const impact = `zone/${clusterId}`
+  value(await local.call('placement.set', { clusterId, nodeId: 'n1', zone: impact }))
   const silence = { cluster: name, for: '1h', reason: 'patching', rule: 'replication-lag' }
   const { json } = await request(tokens.unlimited, 'POST', '/silences', silence)
   const [alerts = '', silences] = [incident.alertIds[0], json.silence?.id ?? '']
-  return { name, clusterId, ids: { incidents: incident.id, alerts, silences, plans: id, operations: id } }
+  return { name, clusterId, ids: { incidents: incident.id, alerts, silences, plans: id, operations: id, impact } }
 }
 
 beforeAll(async () => {
@@ -176,6 +179,15 @@ describe.each(ROUTES.map((route) => [route.method, route.path, route] as const))
   })
 })
 
+it('gives the impact as `quorate impact --server` does', async () => {
+  const zone = shown.ids['impact'] ?? ''
+  const argv = ['impact', zone, '--json', '--server', new URL(server.url).origin]
+  const { stdout } = await quorate(argv, '', false, { QUORATE_TOKEN: tokens.viewer }).ended
+  const { json } = await request(tokens.viewer, 'GET', `/impact/${encodeURIComponent(zone)}`)
+  expect(json).toMatchObject({ names: [zone], clusters: [{ name: NAME, outcome: 'stops-writes', lost: ['n1'] }] })
+  expect(JSON.parse(stdout)).toEqual(json)
+})
+
 it('shows no password of an attached cluster', async () => {
   const { status, text } = await request(tokens.unlimited, 'GET', '/clusters/hidden-cache')
   expect([status, text.includes(SECRET)]).toEqual([200, false])
@@ -184,6 +196,8 @@ it('shows no password of an attached cluster', async () => {
 it.each<[string, string, unknown, number]>([
   ['GET', '/nothing', undefined, 404],
   ['GET', '/clusters/%E4', undefined, 400],
+  ['GET', '/impact/nowhere', undefined, 404],
+  ['GET', '/impact/a,,b', undefined, 400],
   ['GET', '/plans/xyz', undefined, 404],
   ['GET', '/alerts?since=soon', undefined, 400],
   ['GET', '/alerts?clustr=a', undefined, 400],

@@ -1,9 +1,9 @@
 /** `quorate impact`: what happens to every cluster if failure domains go down. */
 import { Command } from 'commander'
-import type { ClusterInfo } from '../../contract/clusters'
-import { IMPACT_NAMES_MAX, type Impact } from '../../contract/placement'
+import { IMPACT_NAMES_MAX } from '../../contract/placement'
 import type { ImpactOutcome } from '../../core/observe'
 import type { ConsoleClient } from '../../wire/client'
+import { publicImpact, unmatchedNames, withSiteClusters, type ImpactRow } from '../public-json/impact'
 import { formatColumns } from './columns'
 import { EXIT, type ExitCode } from './exit-codes'
 import { dataOption, jsonOption } from './flags'
@@ -25,29 +25,14 @@ const LABELS: Readonly<Record<ImpactOutcome, string>> = {
   'stops-writes': 'stops writes',
 }
 
-type Row = Omit<Impact, 'sentence' | 'matched'>
-
-/** Only the console that observes a cluster can assess it. */
-const rowOfSiteCluster = ({ id, name, site }: ClusterInfo): Row => ({
-  clusterId: id,
-  clusterName: name,
-  outcome: 'unknown',
-  text: `The site ${site} observes it. Ask that server with --server.`,
-  lost: [],
-  unplaced: [],
-  groups: { count: 0, total: 0 },
-  leaderChanges: [],
-  operation: null,
-})
-
-function impactExitCode(impacts: readonly Row[]): ExitCode {
+function impactExitCode(impacts: readonly ImpactRow[]): ExitCode {
   if (impacts.some(({ outcome }) => outcome === 'stops-writes' || outcome === 'needs-promotion')) return EXIT.noQuorum
   return impacts.some(({ outcome, unplaced }) => outcome === 'unknown' || unplaced.length > 0) ? EXIT.atRisk : EXIT.ok
 }
 
 const quoted = (word: string): string => (/^[\w.:@/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)
 
-const commandsOf = ({ clusterName, operation, leaderChanges }: Row): string[] =>
+const commandsOf = ({ clusterName, operation, leaderChanges }: ImpactRow): string[] =>
   operation === null
     ? []
     : leaderChanges.map(({ group, to }) =>
@@ -55,21 +40,6 @@ const commandsOf = ({ clusterName, operation, leaderChanges }: Row): string[] =>
           .map(quoted)
           .join(' '),
       )
-
-const publicImpact = (impact: Row): object => {
-  const { clusterId: id, clusterName: name, text: sentence, outcome, lost, unplaced, groups, operation } = impact
-  return {
-    id,
-    name,
-    outcome,
-    sentence,
-    lost,
-    unplaced,
-    groups,
-    operation,
-    leaderChanges: impact.leaderChanges.map(({ group, from, to }) => ({ group, from, to })),
-  }
-}
 
 async function noSuchDomain(client: ConsoleClient, names: readonly string[]): Promise<Outcome> {
   const domains = await client.call('placement.domains', {}, CALL_OPTIONS)
@@ -87,12 +57,11 @@ async function noSuchDomain(client: ConsoleClient, names: readonly string[]): Pr
 async function showImpact(client: ConsoleClient, names: string[]): Promise<Outcome> {
   const assessed = await client.call('placement.impact', { names }, CALL_OPTIONS)
   if (!assessed.ok) return failed(assessed.error)
-  const unmatched = names.filter((name) => !assessed.value.some(({ matched }) => matched.includes(name)))
+  const unmatched = unmatchedNames(names, assessed.value)
   if (unmatched.length > 0) return noSuchDomain(client, unmatched)
   const status = await requestStatus(client)
   if (!status.ok) return failed(status.error)
-  const ofSites = status.value.clusters.flatMap(({ cluster }) => (cluster.site === undefined ? [] : [cluster]))
-  const impacts = [...assessed.value, ...ofSites.map(rowOfSiteCluster)]
+  const impacts = withSiteClusters(assessed.value, status.value.clusters)
   const commands = impacts.flatMap(commandsOf)
   const paragraphs = [
     formatColumns([

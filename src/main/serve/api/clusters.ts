@@ -4,6 +4,7 @@ import type { ClusterInfo } from '../../../contract/clusters'
 import { groupId } from '../../../contract/fields'
 import { lookUpCluster } from '../../../core/base'
 import { withStaleness } from '../../../core/observe'
+import { publicImpact, unmatchedNames, withSiteClusters } from '../../public-json/impact'
 import { publicObservation } from '../../public-json/observation'
 import { publicClusterStatus } from '../../public-json/status'
 import { OBSERVATION, RESOURCES } from './responses'
@@ -61,6 +62,27 @@ export const CLUSTER_ROUTES = [
         moment,
         withStaleness(derivation, Date.now(), thresholds),
       )
+    },
+  }),
+  route({
+    id: 'getImpact',
+    method: 'GET',
+    path: '/impact/{domains}',
+    summary: 'What happens to every cluster if these hosts or zones go down now, as `quorate impact`',
+    through: 'placement.impact',
+    response: { names: v.array(v.string()), clusters: v.array(RESOURCES.Impact) },
+    handle: async ({ call, parameter }) => {
+      const names = [...new Set(parameter.split(',').map((name) => name.trim()))]
+      const assessed = await call('placement.impact', { names })
+      const [unmatched] = unmatchedNames(names, assessed)
+      if (unmatched !== undefined)
+        throw new ApiError({
+          code: 'not-found',
+          message: `Name ${names.indexOf(unmatched) + 1} matches no host, rack, zone or region of a member.`,
+          hint: 'Check its spelling, or place the members with quorate cluster place.',
+        })
+      const { clusters } = await call('clusters.status', {})
+      return { names, clusters: withSiteClusters(assessed, clusters).map(publicImpact) }
     },
   }),
 ]

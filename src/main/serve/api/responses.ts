@@ -43,6 +43,16 @@ export const RESOURCES = {
     hasOpenIncident: v.boolean(),
     summary: v.looseObject({ ...summary, canLose: v.nullable(v.number()) }),
   }),
+  Impact: v.looseObject({
+    id: text,
+    name: text,
+    outcome: v.picklist(['unaffected', 'keeps-quorum', 'leader-change', 'unknown', 'needs-promotion', 'stops-writes']),
+    sentence: text,
+    lost: v.array(text),
+    unplaced: v.array(text),
+    leaderChanges: objects,
+    operation: optionalText,
+  }),
   Verb: v.looseObject({ id: text, title: text, description: text, risk: text, isOffered: v.boolean() }),
   Incident: v.looseObject({
     id: text,
