@@ -53,8 +53,9 @@ export const VERSION_HEADER = 'quorate-version'
 /** Checks whether a text can be sent as a bearer token. */
 export const isTokenText = (text: string): boolean => /^[!-~]{1,1024}$/.test(text)
 
-/** Returns the host of a URL, without the brackets of an IPv6 address. */
-export const hostOf = (url: { readonly hostname: string }): string => url.hostname.replace(/^\[(.*)\]$/, '$1')
+/** Returns the host of a URL in lower case, without the brackets of an IPv6 address. */
+export const hostOf = (url: { readonly hostname: string }): string =>
+  url.hostname.replace(/^\[(.*)\]$/, '$1').toLowerCase()
 
 export const isLoopbackHost = (host: string): boolean => /^(localhost|::1|127(\.\d{1,3}){3})$/.test(host)
 

@@ -57,7 +57,9 @@ export const memberIdFromName = (name: string): string =>
     : `${name.slice(0, NODE_ID_CHARACTERS_MAX - 9)}~${crc32(utf8Encode(name)).toString(16)}`
 
 export const canonicalEndpoint = (endpoint: string): string =>
-  endpoint.toLowerCase().replace(/^(localhost|\[::1\]):/, '127.0.0.1:')
+  endpoint.toLowerCase().replace(/^(localhost|\[::1\])(?=:|$)/, '127.0.0.1')
+/** The host of an endpoint, for comparisons. */
+export const canonicalHost = (endpoint: string): string => canonicalEndpoint(endpoint).replace(/:\d+$/, '')
 const sameAddress = (a: string, b: string): boolean => canonicalEndpoint(a) === canonicalEndpoint(b)
 
 export const joinHostPort = (host: string, port: number | string): string =>

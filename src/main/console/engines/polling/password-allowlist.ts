@@ -4,12 +4,10 @@
  * without a password. Pure.
  */
 import { isDialable } from './sanitize'
-import { canonicalEndpoint, type Membership } from './membership'
+import { canonicalHost, type Membership } from './membership'
 import type { TlsMaterial } from '../connection/tls'
 
 const HOSTS_MAX = 1_000
-
-const hostOf = (endpoint: string): string => canonicalEndpoint(endpoint).replace(/:\d+$/, '')
 
 /**
  * Anyone can get a certificate for their own name from the system CAs, so only the cluster's own CA authenticates a
@@ -19,7 +17,7 @@ export const tlsAuthenticatesMembers = (tls: TlsMaterial | null): boolean =>
   tls !== null && tls.ca !== null && tls.verify !== 'none'
 
 export const isHostAllowed = ({ given, vouched: allowed = [] }: Membership, endpoint: string): boolean =>
-  [...given.map(hostOf), ...allowed].includes(hostOf(endpoint))
+  [...given.map(canonicalHost), ...allowed].includes(canonicalHost(endpoint))
 
 /**
  * Adds the endpoints that the member at `reporter` confirms, if its own host is allowed. Returns the same object if
@@ -27,9 +25,11 @@ export const isHostAllowed = ({ given, vouched: allowed = [] }: Membership, endp
  */
 export function extendAllowlist(membership: Membership, reporter: string, endpoints: readonly string[]): Membership {
   const { vouched: allowed = [] } = membership
-  const known = new Set([...membership.given.map(hostOf), ...allowed])
-  const added = known.has(hostOf(reporter))
-    ? [...new Set(endpoints.filter(isDialable).map(hostOf))].slice(0, HOSTS_MAX / 2).filter((host) => !known.has(host))
+  const known = new Set([...membership.given.map(canonicalHost), ...allowed])
+  const added = known.has(canonicalHost(reporter))
+    ? [...new Set(endpoints.filter(isDialable).map(canonicalHost))]
+        .slice(0, HOSTS_MAX / 2)
+        .filter((host) => !known.has(host))
     : []
   return added.length === 0 ? membership : { ...membership, vouched: [...allowed, ...added].slice(-HOSTS_MAX) }
 }

@@ -1,10 +1,11 @@
 /** Delivers a page by SMTP. */
 import { Socket } from 'node:net'
 import { unescape } from 'node:querystring'
+import { hostOf } from '../../../../contract/loopback'
 import { codeOf, notDelivered, refused, unreachable, type Delivery, type DeliveryFailure } from './delivery'
 import type { Endpoint } from './endpoint'
 import { plainText, type Page } from './page'
-import { hostOf, isLoopback } from './proxy'
+import { isLoopback } from './proxy'
 
 /**
  * `smtps://` begins with TLS, and `smtp://` uses STARTTLS if it is offered. A login or an authority requires it, except

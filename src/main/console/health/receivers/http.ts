@@ -3,8 +3,9 @@ import http, { type IncomingMessage, type OutgoingHttpHeaders } from 'node:http'
 import https, { type RequestOptions } from 'node:https'
 import { unescape } from 'node:querystring'
 import { checkServerIdentity } from 'node:tls'
+import { hostOf } from '../../../../contract/loopback'
 import { notDelivered, refused, unreachable, type Delivery, type DeliveryFailure } from './delivery'
-import { hostOf, proxyFor } from './proxy'
+import { proxyFor } from './proxy'
 
 export interface HttpRequest {
   readonly url: URL

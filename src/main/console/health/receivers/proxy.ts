@@ -1,8 +1,6 @@
 /** Chooses the proxy for a URL from HTTPS_PROXY, HTTP_PROXY and NO_PROXY, in either case. */
 import { BlockList, isIP } from 'node:net'
-import { isLoopbackHost } from '../../../../contract/loopback'
-
-export const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '').toLowerCase()
+import { hostOf, isLoopbackHost } from '../../../../contract/loopback'
 
 export const isLoopback = (url: URL): boolean => isLoopbackHost(hostOf(url))
 

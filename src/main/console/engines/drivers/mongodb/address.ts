@@ -1,5 +1,6 @@
 /** Translates the options of a MongoDB connection string, whose names ignore case, to Quorate's parameters. Pure. */
 import type { AddressParts, ConnectionConfig } from '../../engine'
+import { canonicalHost } from '../../polling/membership'
 
 export const SRV_SCHEME = 'mongodb+srv'
 
@@ -12,11 +13,9 @@ const NAMES: ReadonlyMap<string, readonly string[]> = new Map([
 ])
 const TLS_OPTIONS = /^(tls|ssl|tlsInsecure|tlsAllowInvalid(Certificates|Hostnames))$/i
 
-const hostOf = (endpoint: string): string => endpoint.replace(/:\d+$/, '').toLowerCase()
-
 /** True if the endpoint stands for the DNS name of a `mongodb+srv://` address. */
 export const isSeedName = (endpoint: string, options: ConnectionConfig['options']): boolean =>
-  hostOf(endpoint) === options?.['srv']?.toLowerCase()
+  canonicalHost(endpoint) === options?.['srv']?.toLowerCase()
 
 export function translateParameters({ scheme, hosts, parameters }: AddressParts): AddressParts['parameters'] {
   const valueOf = (names: RegExp): string | undefined =>
@@ -31,7 +30,7 @@ export function translateParameters({ scheme, hosts, parameters }: AddressParts)
         ? 'verify-ca'
         : 'true'
   return [
-    ...(isSrv ? [['srv', hostOf(hosts[0] ?? '')] as const] : []),
+    ...(isSrv ? [['srv', canonicalHost(hosts[0] ?? '')] as const] : []),
     ...parameters
       .filter(([name]) => !TLS_OPTIONS.test(name))
       .flatMap(([name, value]) => (NAMES.get(name.toLowerCase()) ?? [name]).map((each) => [each, value] as const)),

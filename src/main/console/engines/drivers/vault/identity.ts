@@ -1,6 +1,6 @@
 /** Decides which member responds at an endpoint. Only the active node reports who it is. Pure. */
 import { splitEndpoint } from '../../connection/transport'
-import { canonicalEndpoint, findMemberByAddress, type KnownMember } from '../../polling/membership'
+import { canonicalEndpoint, canonicalHost, findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { isLocated, RAFT_ADDRESS } from '../hashicorp/raft'
 import type { Leader } from './responses'
 
@@ -9,7 +9,6 @@ export const API_ADDRESS = 'api'
 export const CLUSTER_ID = 'cluster'
 
 export const raftAddressOf = ({ notes }: KnownMember): string => notes?.[RAFT_ADDRESS] ?? ''
-const hostOf = (endpoint: string): string => splitEndpoint(canonicalEndpoint(endpoint)).host
 
 export const namedLeader = (members: readonly KnownMember[], leader: Leader | null): KnownMember | undefined =>
   leader?.leader_cluster_address
@@ -17,7 +16,7 @@ export const namedLeader = (members: readonly KnownMember[], leader: Leader | nu
     : undefined
 
 export const membersAtHost = (members: readonly KnownMember[], endpoint: string): KnownMember[] =>
-  members.filter((each) => hostOf(raftAddressOf(each)) === hostOf(endpoint))
+  members.filter((each) => canonicalHost(raftAddressOf(each)) === canonicalHost(endpoint))
 
 /** `members` is the freshest list, and `leader` is null for a sealed member. Returns undefined rather than a guess. */
 export function identify(
