@@ -1,7 +1,7 @@
 import { isUnknown } from '../observation'
 import { leaderText, membersText } from './matrix'
 import type { GroupState } from './group-state'
-import { epochLabel, epochKey, isJoining, isOrderedEpoch, nameOf } from './group-state'
+import { epochLabel, epochKey, isJoining, isOrderedEpoch, isSuspended, nameOf } from './group-state'
 import type { Disagreement } from './types'
 
 type ReportersByValue = Map<string, string[]>
@@ -36,7 +36,7 @@ export function disagreementsOf(groupState: GroupState): Disagreement[] {
   const epochsByKind = new Map<string, ReportersByValue>()
   // An excluded member is the last to learn of it.
   for (const { id, group } of groupState.orderedMembership?.members ??
-    groupState.memberStates.filter((member) => !isJoining(member))) {
+    groupState.memberStates.filter((member) => !isJoining(member) && !isSuspended(member))) {
     if (group === null) continue
     const reportedLeader = leaderText(groupState, group)
     // Co-primaries and their standbys name different sources, but still agree.

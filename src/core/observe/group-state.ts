@@ -155,6 +155,10 @@ export const hasUnreachableSource = ({ leaderId }: GroupObservation): boolean =>
 export const isJoining = (member: MemberState | undefined): boolean =>
   member?.voter === false && member.group?.shard !== undefined
 
+/** True for a member that has no role and says why, such as a sealed one. It is neither isolated nor in dissent. */
+export const isSuspended = (member: MemberState | undefined): boolean =>
+  member?.group?.writesRefused !== undefined && member.group.leaderId === null && isUnknown(member.group.role)
+
 /** Returns all members except those that only vote on membership. */
 export const dataMembers = ({ memberStates, orderedMembership }: GroupState): readonly MemberState[] =>
   orderedMembership === null

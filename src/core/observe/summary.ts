@@ -26,7 +26,7 @@ import {
   quorumShortfallMessage,
   writersMessage,
 } from './leaderless'
-import { nameOf, type GroupState, type MemberState } from './group-state'
+import { isSuspended, nameOf, type GroupState, type MemberState } from './group-state'
 import type { HealthIssue, IssueCode, QuorumState, AttentionLevel, QuorumMargin, LocalizedMessage } from './types'
 import { viewMarginMessages, viewOutageDiagnosis } from './membership-view-messages'
 import { canaryMessages, writesInDoubtRule, isReadOnly, possiblyHungMembers, refusingRule } from './writes'
@@ -264,6 +264,12 @@ export function criticalDomainMessages(
   ]
 }
 
+const suspensionMessages = ({ issues, groupState: { byId } }: SummaryInput): LocalizedMessage[] =>
+  issues.flatMap(({ code, nodeId, sentence }) => {
+    const member = byId.get(nodeId ?? '')
+    return isSuspended(member) && member?.group?.writesRefused === code ? [sentence] : []
+  })
+
 function problemMessages(input: SummaryInput): LocalizedMessage[] {
   const { groupState, margin, limit } = input
   if (isUnrecorded(groupState)) return [membersMessage('margin.unrecorded', unreachableMembers(groupState))]
@@ -285,7 +291,7 @@ function problemMessages(input: SummaryInput): LocalizedMessage[] {
     typeof groupState.rule === 'string' &&
     (groupState.view?.unasked ?? 0) === 0
   return [
-    ...(showsIssue ? [issue.sentence] : []),
+    ...new Set([...(showsIssue ? [issue.sentence] : []), ...suspensionMessages(input)]),
     ...partitionMessages(input, failure),
     ...marginMessages(isCombined ? { ...input, limit: { canLose: margin.canLose, messages } } : input, failure),
     ...ineligibleMessages(groupState),

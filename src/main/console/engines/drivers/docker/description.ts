@@ -1,8 +1,7 @@
 import type { EngineSpec } from '../../engine'
 import { defineBrokerMetrics } from '../../polling/broker-metrics'
 import { RULES } from './rules'
-
-export const DEFAULT_SOCKET = '/var/run/docker.sock'
+import { DEFAULT_SOCKET } from './socket'
 
 export const DOCKER: EngineSpec = {
   id: 'docker',
@@ -33,7 +32,7 @@ export const DOCKER: EngineSpec = {
         'docker.reachable-managers',
         'count',
         'lowest',
-        ['Reachable managers', 'The managers that the leader reaches, itself included: Reachability of /nodes.'],
+        ['Managers up', 'The managers that the leader reaches, itself included: Reachability of /nodes.'],
         ['可达的管理节点', '领导者能联系到的管理节点数（含自身）：/nodes 的 Reachability。'],
       ],
       [
@@ -47,7 +46,7 @@ export const DOCKER: EngineSpec = {
         'docker.containers',
         'count',
         'sum',
-        ['Running containers', 'The containers that run on a manager: ContainersRunning of /info.'],
+        ['Containers', 'The containers that run on a manager: ContainersRunning of /info.'],
         ['运行中的容器', '管理节点上正在运行的容器数：/info 的 ContainersRunning。'],
       ],
       [

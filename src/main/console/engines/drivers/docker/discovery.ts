@@ -7,7 +7,7 @@ import {
   type CliTool,
   type ParsedSetting,
 } from '../../attach/shell-parser'
-import { DEFAULT_SOCKET } from './description'
+import { DEFAULT_SOCKET } from './socket'
 
 const TOOL: CliTool = {
   programs: ['docker'],

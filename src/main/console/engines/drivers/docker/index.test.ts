@@ -178,6 +178,15 @@ test('a locked manager does not count, and an empty cluster id is no other clust
   expect(codes).toContain('docker.locked')
 })
 
+test('a locked manager is named in the summary, and does not pass for an isolated one', async () => {
+  const swarm = await mockSwarm(NAMES)
+  await swarm.observe()
+  swarm.replies['/nodes'] = (name) => (name === 'm2' ? LOCKED : nodes('m1', ['m2']))
+  const { text, codes } = await swarm.observe()
+  expect(text).toMatch(/^Writes go on\. m1 leads\. m2 is locked.*losing one more stops writes/)
+  expect(codes).not.toContain('members-disagree')
+})
+
 test.each<[RegExp, object, Reply]>([
   [/is not part of a swarm/, { NodeID: '', LocalNodeState: 'inactive', RemoteManagers: null }, [503, {}]],
   [/is a worker.* such as the one on 127.0.0.11\./, { NodeID: 'w', ControlAvailable: false }, [503, {}]],

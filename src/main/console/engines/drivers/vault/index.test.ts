@@ -66,7 +66,9 @@ test('a standby leads to all members, and its term stays unknown', async () => {
 test('a sealed member does not count, and with a dead one there is no quorum', async () => {
   const { change, observe, kill, trusted } = await start()
   change(['n3'], { isSealed: true })
-  const { issues, margin } = await observe()
+  const { issues, margin, text, codes } = await observe()
+  expect(text).toMatch(/^Writes go on\..* n3 is sealed/)
+  expect(codes).not.toContain('members-disagree')
   expect(margin).toMatchObject({ voters: 3, answering: 3, agreeing: 2, canLose: 0 })
   expect(issues).toContainEqual(expect.objectContaining({ code: 'vault.sealed', nodeId: 'n3', severity: 'warning' }))
   expect(trusted).not.toContain('n3')
