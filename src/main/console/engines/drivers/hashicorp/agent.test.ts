@@ -108,6 +108,7 @@ describe.each(['consul', 'nomad'])('%s', (engine) => {
 
   test.each([
     [null, /requires a token.*--token-file/],
+    ['“quoted”', /not ASCII\. Copy it again/],
     ['expired', /does not accept the token/],
     ['powerless', /lacks the privilege agent:read.*policy = "read"/],
   ])('the token %s is explained', async (token, reason) => {

@@ -13,6 +13,9 @@ const ERROR_CHARACTERS_MAX = 160
 /** How the engines reject a token that is unknown or expired, as opposed to one that lacks a privilege. */
 const BAD_TOKEN = /ACL (token )?not found|token expired|invalid token/i
 
+const rejected = (message: string, hint: string): DriverError =>
+  new DriverError(connectionError('auth-failed', 'auth-failed', 'auth', message, hint))
+
 export const parseBody = <Schema extends v.GenericSchema>(
   schema: Schema,
   { text }: HttpResponse,
@@ -34,6 +37,8 @@ export class Api {
   readonly #spec: Product
   readonly #endpoint: string
   readonly #token: string
+  /** No header can carry the token. */
+  readonly #isMalformed: boolean
   readonly #anonymous: HttpClient
   readonly #authorized: HttpClient
 
@@ -41,6 +46,7 @@ export class Api {
     this.#spec = spec
     this.#endpoint = connection.endpoint
     this.#token = token.trim()
+    this.#isMalformed = !/^[!-~]*$/.test(this.#token)
     this.#anonymous = connection.httpClient()
     this.#authorized =
       this.#token === '' ? this.#anonymous : connection.httpClient({ headers: { [`x-${spec.id}-token`]: this.#token } })
@@ -51,6 +57,13 @@ export class Api {
   }
 
   get(path: string): Promise<HttpResponse> {
+    if (this.#isMalformed)
+      return Promise.reject(
+        rejected(
+          `The token for ${this.#endpoint} has a space, or a character that is not ASCII.`,
+          'Copy it again, without quotes or a name.',
+        ),
+      )
     return this.#authorized.get(`/v1/${path}`, ABANDON_AFTER_MS)
   }
 
@@ -77,8 +90,6 @@ export class Api {
   expectOk(response: HttpResponse, privilege: string, grant: string): HttpResponse {
     if (response.status === 200) return response
     const [endpoint, { tokenVariable = '' }] = [this.#endpoint, this.#spec]
-    const rejected = (message: string, hint: string): DriverError =>
-      new DriverError(connectionError('auth-failed', 'auth-failed', 'auth', message, hint))
     if (BAD_TOKEN.test(response.text))
       throw rejected(
         `${endpoint} does not accept the token.`,
