@@ -224,11 +224,12 @@ function lagLines(
     const distance = isUnknown(lag.entries)
       ? formatSize(lag.bytes)
       : `${lag.entries.toString()} ${lag.entries === 1n ? 'entry' : 'entries'}`
+    const onlyTime = isUnknown(lag.seconds) ? 'lag unknown' : `${formatDuration(lag.seconds * 1_000)} behind`
     const time =
       isUnknown(lag.entries) && lag.bytes !== 0n && !isUnknown(lag.seconds) && lag.seconds > 0
         ? ` and ${formatDuration(lag.seconds * 1_000)}`
         : ''
-    return `  ${lag.name}: ${distance === UNKNOWN ? 'lag unknown' : `${distance}${time} behind`} (${lag.stage}, reported by ${nameOf(lag.by)})${lag.sync === undefined ? '' : `; ${SYNC_DESCRIPTIONS[lag.sync]}`}`
+    return `  ${lag.name}: ${distance === UNKNOWN ? onlyTime : `${distance}${time} behind`} (${lag.stage}, reported by ${nameOf(lag.by)})${lag.sync === undefined ? '' : `; ${SYNC_DESCRIPTIONS[lag.sync]}`}`
   })
 }
 

@@ -60,6 +60,9 @@ td {
   text-align: left;
   overflow-wrap: anywhere;
 }
+thead th {
+  white-space: nowrap;
+}
 tbody > tr > * {
   border-top: 1px solid var(--line);
 }

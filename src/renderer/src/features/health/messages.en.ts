@@ -73,6 +73,7 @@ export default {
     idle: 'idle',
     together: 'total',
     highest: 'max: {name}',
+    lowest: 'min: {name}',
     noPoints: 'No data in this time range.',
     noHistory: 'Could not load the history.',
   },

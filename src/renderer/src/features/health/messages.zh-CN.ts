@@ -76,6 +76,7 @@ export default {
     idle: '空闲',
     together: '合计',
     highest: '最高：{name}',
+    lowest: '最低：{name}',
     noPoints: '这段时间没有记录。',
     noHistory: '无法读取历史记录。',
   },

@@ -33,13 +33,18 @@ const nameStyle = computed(() => {
   const px = namesWidthPx(shown.value.map(({ name }) => name))
   return px > 48 ? { width: `${Math.min(px, hasFlush.value ? 80 : px) + 36}px` } : {}
 })
+/** In the first unit that the engine reports. */
+function distanceOf({ entries, bytes, seconds }: ClusterDerivation['lag'][number]) {
+  if (!isUnknown(entries)) return entries
+  if (!isUnknown(bytes)) return format.value.bytes(bytes)
+  return isUnknown(seconds) ? entries : format.value.duration(seconds * 1_000)
+}
 const rows = computed(() =>
   shown.value.map((node) => {
     const observation = props.observations.find(({ nodeId }) => nodeId === node.id)
     const flushMs = observation ? memberMetricOf(observation, 'flush-p99-ms') : unknown('not-measured')
     const lag = props.derivation.lag.find(({ nodeId }) => nodeId === node.id)
-    const distance =
-      lag && isUnknown(lag.entries) && !isUnknown(lag.bytes) ? format.value.bytes(lag.bytes) : lag?.entries
+    const distance = lag && distanceOf(lag)
     const behind = observation?.reachability === 'ok' ? distance : unknown('unreachable')
     return { ...node, behind, flush: isUnknown(flushMs) ? flushMs : format.value.number(flushMs, 1) }
   }),

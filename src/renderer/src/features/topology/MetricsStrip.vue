@@ -76,7 +76,9 @@ function currentValueOf(row: MetricRow): { readonly figure: string | null; reado
   const aggregationNote =
     row.whole === 'sum'
       ? t('health.together')
-      : t('health.highest', { name: cells.find(({ value }) => value === whole)?.name ?? '' })
+      : t(row.whole === 'lowest' ? 'health.lowest' : 'health.highest', {
+          name: cells.find(({ value }) => value === whole)?.name ?? '',
+        })
   return {
     figure: textOf(row, whole),
     note: row === DATABASE_ROW && forecast.value ? forecastText.value : aggregationNote,

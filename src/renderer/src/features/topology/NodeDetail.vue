@@ -100,7 +100,12 @@ const extras = computed(() => [
         </p>
         <p class="mono faint">
           <template v-if="host !== null">{{ host }} · </template>{{ node.endpoint }}
-          <CopyButton bare :text="node.endpoint" :label="t('member.copy', { what: t('topology.columns.endpoint') })" />
+          <CopyButton
+            v-if="node.endpoint !== ''"
+            bare
+            :text="node.endpoint"
+            :label="t('member.copy', { what: t('topology.columns.endpoint') })"
+          />
         </p>
         <p v-if="observation?.clientAddress" class="faint">
           {{ t('clientAddress.title') }} <span class="mono">{{ observation.clientAddress }}</span>
@@ -111,8 +116,14 @@ const extras = computed(() => [
           />
         </p>
         <p v-if="observation" class="faint">
-          {{ t(`topology.paths.${observation.source.path}`) }} ·
-          <StaleBadge v-if="node.stale" :at-ms="observation.atMs" :now-ms="viewMs" /><AgeText
+          {{
+            t(
+              node.endpoint === '' && observation.source.endpoint === ''
+                ? 'topology.notPolled'
+                : `topology.paths.${observation.source.path}`,
+            )
+          }}
+          · <StaleBadge v-if="node.stale" :at-ms="observation.atMs" :now-ms="viewMs" /><AgeText
             v-else
             :at-ms="observation.atMs"
             :now-ms="viewMs"

@@ -51,6 +51,7 @@ export default {
       damaged: 'data damaged',
       unknown: 'unknown',
     },
+    notPolled: 'not polled: it has no address',
     paths: {
       process: 'polled through its process',
       direct: 'polled directly',
