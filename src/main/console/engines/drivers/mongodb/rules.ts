@@ -1,6 +1,7 @@
 /** What the shared rules do not cover: write concern, rollbacks and the oplog. */
 import type { EngineRule } from '../../../../../contract/engines'
 
+const COMMUNITY = 'Awesome Prometheus alerts, MongoDB'
 const LAYOUT = { severity: 'info', limit: null, pendingForMs: 60_000, isLayout: true, source: 'Quorate' } as const
 
 export const RULES: readonly EngineRule[] = [
@@ -98,7 +99,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: { value: 10_000, unit: 'ms' },
     pendingForMs: 60_000,
-    source: 'Quorate',
+    source: COMMUNITY,
     translations: {
       en: {
         title: 'Replication lag',
@@ -119,7 +120,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: { value: 86_400_000, unit: 'ms', isLower: true },
     pendingForMs: 300_000,
-    source: 'Quorate',
+    source: "MongoDB, operations checklist; the limit is Quorate's",
     translations: {
       en: {
         title: 'Short oplog window',
@@ -140,7 +141,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     limit: { value: 0.75, unit: 'share' },
     pendingForMs: 30_000,
-    source: 'Quorate',
+    source: `${COMMUNITY}, which fires at 100 %`,
     translations: {
       en: {
         title: 'A member is falling off the oplog',
@@ -161,7 +162,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: { value: 0.8, unit: 'share' },
     pendingForMs: 120_000,
-    source: 'Quorate',
+    source: COMMUNITY,
     translations: {
       en: {
         title: 'Many connections',
