@@ -148,6 +148,17 @@ export default defineConfig({
           sequence: { groupOrder: 5 },
         },
       },
+      {
+        extends: true,
+        test: {
+          name: 'routing',
+          ...PATIENT,
+          include: ['bench/routing/*.test.ts'],
+          testTimeout: 3_600_000,
+          maxWorkers: 1,
+          sequence: { groupOrder: 6 },
+        },
+      },
       // Real clusters share two cores with what they are asked.
       {
         extends: true,

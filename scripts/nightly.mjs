@@ -68,6 +68,7 @@ const PARTS = {
     env: {},
     before: () => ensureCurrentEngines().then(ensureContainerRuntimes),
   },
+  routing: { argv: vitest('--project=nightly', 'test/nightly/routing'), env: {} },
   service: { argv: vitest('--project=nightly', 'test/nightly/service'), env: {} },
   shards: { argv: vitest('--project=nightly', 'test/nightly/shards'), env: {} },
   crashes: { argv: vitest('test/integration/crash.test.ts'), env: { CRASHES: '500' } },

@@ -282,6 +282,21 @@ export const LAYERS = [
     true,
     ['valibot'],
   ),
+  // It runs HAProxy here and on SSH hosts, and takes part in operations.
+  row(
+    'src/main/console/routes',
+    [
+      'src/contract',
+      'src/core',
+      'src/wire',
+      'src/main/ssh',
+      'src/main/console/operations',
+      'src/main/console/operation-settings/shell',
+      'src/main/console/time',
+    ],
+    true,
+    ['valibot'],
+  ),
   // A client of other consoles.
   row(
     'src/main/console/sites',

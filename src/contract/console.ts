@@ -24,6 +24,7 @@ import { consistencyTestContract } from './consistency-test'
 import { placementContract } from './placement'
 import { prometheusContract } from './prometheus'
 import { receiversContract } from './receivers'
+import { routesContract } from './routes'
 import { managedContract } from './managed'
 import { shardsContract } from './shards'
 import { theoryContract } from './theory'
@@ -48,6 +49,7 @@ export const consoleContract = {
   ...consistencyTestContract,
   ...enginesContract,
   ...attachingContract,
+  ...routesContract,
   ...canaryContract,
   ...dependenciesContract,
   ...placementContract,

@@ -33,7 +33,14 @@ export interface HaStatus {
 /** The condition of a plan that must be waived while etcd is unreachable. */
 export const HA_CONDITION = 'ha-election'
 
-export type SharedListName = 'acknowledgements' | 'approvals' | 'notifications' | 'services' | 'silences' | 'tokens'
+export type SharedListName =
+  | 'acknowledgements'
+  | 'approvals'
+  | 'notifications'
+  | 'routes'
+  | 'services'
+  | 'silences'
+  | 'tokens'
 
 /**
  * A stored list that all servers share, entry by entry. A removal always takes effect, and a change of an entry that

@@ -143,7 +143,10 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true })
 })
 
-describe.each(ROUTES.map((route) => [route.method, route.path, route] as const))('%s %s', (method, pattern, route) => {
+/** Those of traffic need HAProxy, and are in routes.test.ts. */
+const WALKED = ROUTES.filter(({ path: pattern }) => !pattern.startsWith('/routes'))
+
+describe.each(WALKED.map((route) => [route.method, route.path, route] as const))('%s %s', (method, pattern, route) => {
   it('needs a token', async () => {
     expect(await send(null, route, shown)).toMatchObject({ status: 401, json: { error: { code: 'unauthorized' } } })
   })

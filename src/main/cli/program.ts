@@ -48,6 +48,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       cluster: async () => (await import('./cluster-command')).clusterCommand(options, finish),
       data: async () =>
         (await import('./data/data-command')).dataCommand(dataDirectory, environment, write.err, finish),
+      route: async () => (await import('./route-command')).routeCommand(dataDirectory, finish),
       token: async () => (await import('./token-command')).tokenCommand(dataDirectory, finish),
       config: async () => (await import('./config-command')).configCommand(dataDirectory, environment, finish),
       k8s: async () => (await import('./k8s/command')).k8sCommand(dataDirectory, finish),

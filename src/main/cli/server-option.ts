@@ -16,6 +16,7 @@ const REMOTE_COMMANDS = [
   'approve',
   'operations',
   'cluster',
+  'route',
   'audit',
   'token',
   'config',

@@ -57,6 +57,8 @@ import { createPromptBroker, type PromptBroker } from './hosts/prompts'
 import { createRegistry, declaredSchema, detachedSchema, registrySchema, type Registry } from './registry'
 import { ownsSites, siteDialer, Sites, storedSitesSchema, withSites, WITHOUT_SITES } from './sites'
 import { summaryHandlers } from './clusters/summaries'
+import type { Routes } from './routes'
+import { declareRoutes, openRoutes } from './routes-service'
 import { ManagedService } from './managed-service'
 import {
   createNotices,
@@ -136,6 +138,7 @@ export class ConsoleService {
   private readonly dependencies: Dependencies
   private readonly placements: Placements
   private readonly discovery: Discovery
+  private readonly routes: Routes
   readonly drainGuard: DrainGuard
   private readonly operationSettings: OperationSettingsStore
   private readonly operations: Operations
@@ -328,6 +331,18 @@ export class ConsoleService {
           ? this.notices.withdraw('audit-failed')
           : this.notices.raise('audit-failed', 'warning', 'notice.audit-failed', { reason }),
     })
+    this.routes = openRoutes({
+      options,
+      directory,
+      document: this.document,
+      ha: this.ha,
+      registry: this.registry,
+      engines: this.engines,
+      hosts: this.hosts,
+      discovery: this.discovery,
+      managed: this.managed.clusters,
+      record: (event) => this.activeRecorder?.event(event),
+    })
     this.approvals = new Approvals(this.ha.openList('approvals', approvalsSchema), nowMs)
     this.operations = this.openOperations()
     this.tokens = new Tokens(this.ha.openList('tokens', tokensSchema), nowMs)
@@ -407,6 +422,7 @@ export class ConsoleService {
     if (!this.directory.isReadOnly) await runInBackground(this.options.log, 'commands', () => this.listenForCommands())
     removeStaleTunnels()
     if (!runsForCommand(this.options.mode)) this.sites.start()
+    if (!runsForCommand(this.options.mode)) void this.resumed.then(() => this.routes.start())
     if (!runsForCommand(this.options.mode))
       void runInBackground(this.options.log, 'the interrupted operations', () => this.warnOfInterruptedOperations())
     void runInBackground(this.options.log, 'the clusters that ran', () =>
@@ -438,6 +454,7 @@ export class ConsoleService {
     this.publishStatus()
     void this.ha.declare(config.ha ?? null)
     this.drainGuard.declare(config.drainGuard ?? null)
+    declareRoutes(config, this.routes, this.registry)
     this.tokens.declare(config.users ?? [])
     recorder.receivers.declare(config, config.ha ? this.ha : null)
     this.options.log.info(`The configuration in ${config.file} is in force.`)
@@ -491,6 +508,7 @@ export class ConsoleService {
     clearTimeout(this.pollTimer)
     // First, because a rollback needs the engines and the hosts.
     await this.operations.close()
+    await this.routes.close()
     await this.discovery.close()
     await this.ha.close()
     for (const part of [
@@ -600,6 +618,7 @@ export class ConsoleService {
       settings: (clusterId) => settings.settings(clusterId),
       logins: (clusterId) => settings.logins(clusterId),
       shell: (...args) => settings.shell(...args),
+      participants: () => [this.routes.participant],
       requireApproval: (plan) => this.approvals.requireFor(plan),
       audit: this.audit.record,
     })
@@ -761,6 +780,7 @@ export class ConsoleService {
       ...this.theory.handlers,
       ...hostHandlers({ prompts: this.prompts, traces: this.connectionTraces, used: this.usedHosts }),
       ...engines.handlers,
+      ...this.routes.handlers,
       ...this.canaries.handlers,
       ...this.dependencies.handlers,
       ...this.placements.handlers,
@@ -787,6 +807,7 @@ export class ConsoleService {
         document: this.document,
         settings: settings.get(),
         receivers: recorder.receivers.handlers['receivers.list']().value,
+        routes: this.routes.stored(),
       })),
       ...recorder.handlers,
       'health.rules': (scope) => {

@@ -9,7 +9,8 @@ import { isObject } from './details'
 
 /** The paths of password files count only if a terminal sends them. The keys of `zones` are host names. */
 const IGNORED = /\.(passwordFiles?|zones)(\.|$)/
-const LOCAL = /(^|\.)(sshConfig|kubeconfig|allowCommands|file|[a-z]+File|command|service)(\.|$)/
+/** A `service` with fields holds host commands. As a text, it is the name of a registered service. */
+const LOCAL = /(^|\.)(sshConfig|kubeconfig|allowCommands|file|[a-z]+File|command|service(?=\.))(\.|$)/
 /** PEM text, or else a path. */
 const PEM = /(^|\.)(ca|tls\.certificate|tls\.key)$/
 /** host:port, or else a socket file, which is on the server unless it is reached through another host. */

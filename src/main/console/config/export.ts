@@ -3,11 +3,13 @@ import path from 'node:path'
 import * as v from 'valibot'
 import type { ExportedConfig } from '../../../contract/config'
 import type { Receiver } from '../../../contract/receivers'
+import type { Route } from '../../../contract/routes'
 import { SETTINGS_DEFAULTS, type Settings } from '../../../contract/system'
 import { formatExactly, UNIT_MS } from '../../../core/base'
 import type { Config } from '../../config'
 import { isMapping } from '../../config/keys'
 import { exportReceivers } from '../../config/receivers'
+import { exportRoute } from '../../config/routes'
 import { compact, relativeFilesIn, Variables, withAbsolutePaths, writeConfig, type Mapping } from '../../config/write'
 import { canariesSchema } from '../canary'
 import type { OpenDocument } from '../data-directory'
@@ -28,6 +30,7 @@ export interface ExportSources {
   readonly document: OpenDocument
   readonly settings: Settings
   readonly receivers: readonly Receiver[]
+  readonly routes: readonly Route[]
 }
 
 const mappingsIn = (list: unknown): Mapping[] => (Array.isArray(list) ? list.filter(isMapping) : [])
@@ -87,6 +90,13 @@ function storedReceivers({ registry, receivers }: ExportSources): ReturnType<typ
   )
 }
 
+/** Leaves out the routes of a cluster that the file does not declare. */
+const storedRoutes = ({ registry, routes }: ExportSources): object[] =>
+  routes.flatMap((route) => {
+    const cluster = registry.list().find(({ id, isManaged }) => id === route.clusterId && !isManaged)
+    return route.clusterId !== null && cluster === undefined ? [] : exportRoute(route, cluster?.name ?? null)
+  })
+
 export function exportConfig(sources: ExportSources): ExportedConfig {
   const { config, document, settings } = sources
   const variables = new Variables()
@@ -109,6 +119,7 @@ export function exportConfig(sources: ExportSources): ExportedConfig {
       ...mappingsIn(receivers).map((each) => withoutSecretUrl(each, String(each['name']), variables)),
       ...(stored.receivers ?? []),
     ],
+    routes: [...mappingsIn(written['routes']), ...storedRoutes(sources)],
     heartbeat: isMapping(heartbeat) ? withoutSecretUrl(heartbeat, 'heartbeat', variables) : stored.heartbeat,
   }
   const missing = { variables: [...variables.names], files: relativeFilesIn(stored) }

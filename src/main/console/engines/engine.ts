@@ -4,6 +4,7 @@
  * shared by all engines and implemented outside the drivers.
  */
 import type { EngineDescription, ConnectionTestStep, Target } from '../../../contract/engines'
+import type { RoleCheck } from '../../../contract/routes'
 import type { NodeObservation } from '../../../core/observation'
 import type { Logins } from '../operations/ports'
 import type { RestartHook } from '../operations/restart'
@@ -139,6 +140,8 @@ export interface EngineSpec extends EngineDescription {
   loadDiscovery?(): Promise<{ readonly DISCOVERY: EngineDiscovery }>
   /** Loads the engine's verbs. Default: only the generic restart. */
   loadOperations?(): Promise<{ readonly OPERATIONS: EngineOperations }>
+  /** How a route's proxy checks that a member is still the primary. Null if it cannot with this login or TLS. */
+  roleCheck?(access: ConnectionConfig): RoleCheck | null
   /** Members are polled at a management port, which may be closed while they still serve clients. */
   readonly isSidePort?: true
   /** In `scheme://value@host` the value is a password or a token, not the user. */

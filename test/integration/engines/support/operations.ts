@@ -68,7 +68,7 @@ export class OperatedConsole {
   /** The console ends with the test. */
   static async start(setup: Setup): Promise<OperatedConsole> {
     const operated = new OperatedConsole(setup)
-    onTestFinished(() => operated.#stop())
+    onTestFinished(() => operated.stop())
     await operated.restart()
     await operated.#configure()
     return operated
@@ -81,7 +81,7 @@ export class OperatedConsole {
   /** Starts a new console on the same data directory. */
   async restart(): Promise<void> {
     const { env } = this.#setup
-    await this.#stop()
+    await this.stop()
     const { told, child } = (this.#console = quorate(
       ['serve', '--no-sandbox-cluster', '--data', this.dataDirectory],
       null,
@@ -194,8 +194,8 @@ export class OperatedConsole {
     return [`--${prefix}user`, login.user, ...password]
   }
 
-  async #stop(): Promise<void> {
-    this.#console?.child.kill('SIGTERM')
+  async stop(signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {
+    this.#console?.child.kill(signal)
     await this.#console?.ended
   }
 }

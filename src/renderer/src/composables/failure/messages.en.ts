@@ -119,6 +119,15 @@ export default {
       text: 'Prometheus returned an unexpected response.',
       hint: 'Check the URL and the label selector.',
     },
+    'no-haproxy': { text: 'HAProxy is not installed.', hint: 'Install the package haproxy, 2.6 or newer.' },
+    'host-unreachable': { text: 'The SSH host cannot be reached.', hint: 'Check it on the Hosts page.' },
+    'member-unreachable': {
+      text: 'The proxy cannot reach a member.',
+      hint: 'Run it on a host that reaches all of them.',
+    },
+    'proxy-failed': { text: 'HAProxy failed.', hint: 'Check its version, its port and its folder.' },
+    'route-exists': { text: 'A route with this name already exists.', hint: 'Choose another name.' },
+    standby: { text: 'This server is not the active one.', hint: 'Use the active server.' },
     'port-in-use': { text: 'A required port is in use.', hint: 'Stop the process that uses it, and try again.' },
     'no-space': { text: 'The disk is full.', hint: 'Free some space and try again.' },
     'wrong-folder': {

@@ -95,6 +95,7 @@ export const KIND_GROUPS = {
   links: ['link-down', 'link-up'],
   quorum: ['quorum-lost', 'quorum-regained', 'disagreement', 'agreement', 'misbehaviour', 'data-lost'],
   shards: ['groups-changed', 'slots-moved'],
+  routes: ['route-moved', 'route-emptied', 'route-failed', 'route-restarted', 'route-repaired'],
   alarms: [
     'alarm-raised',
     'alarm-cleared',

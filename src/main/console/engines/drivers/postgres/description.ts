@@ -1,6 +1,7 @@
 import type { EngineSpec } from '../../engine'
 import { DEFAULTS, ENGINE, SSL_REQUEST } from './constants'
 import { METRICS } from './metrics'
+import { roleCheck } from './role-check'
 
 export const CANARY_TABLE = 'public.quorate_canary'
 
@@ -31,6 +32,7 @@ export const POSTGRES: EngineSpec = {
     'quorum-at-risk',
     'clock-offset',
   ],
+  roleCheck,
   loadDiscovery: () => import('./discovery'),
   loadOperations: () => import('./operations'),
 }

@@ -1,6 +1,7 @@
 import type { EngineSpec } from '../../engine'
 import { CANARY, DEFAULT_USER } from './constants'
 import { METRICS } from './metrics'
+import { roleCheck } from './role-check'
 import { RULES } from './rules'
 
 export const REDIS: EngineSpec = {
@@ -42,6 +43,7 @@ export const REDIS: EngineSpec = {
     'leader-changes',
     'clock-offset',
   ],
+  roleCheck,
   loadDiscovery: () => import('./discovery'),
   loadOperations: () => import('./operations'),
 }

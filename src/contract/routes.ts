@@ -1,0 +1,184 @@
+/** Routes: ports of HAProxy that lead to the members of a cluster, or the instances of a service, that qualify. */
+import * as v from 'valibot'
+import type { Failure } from '../core/base'
+import { SERVICE_ROLES, type LocalizedMessage } from '../core/observe'
+import { call, visibleEntries, visibleItem } from './define'
+import { LISTEN_RULE, parseLagLimit, parseListenAddress, serviceName, serviceTag } from './discovery'
+import { clusterId, groupId, timeMs } from './fields'
+import { formatAddress } from './loopback'
+
+export const ROUTE_LIMITS = {
+  routesMax: 100,
+  tagsMax: 8,
+  /** Includes the connection to an SSH host. */
+  changeTimeoutMs: 90_000,
+} as const
+
+export const ROUTE_NAME_RULE = 'A route name has up to 40 lower-case letters, digits or dashes, such as orders-primary.'
+export const routeName = v.pipe(v.string(), v.regex(/^[a-z\d](?:[a-z\d-]{0,38}[a-z\d])?$/, ROUTE_NAME_RULE))
+export const isRouteName = (text: string): boolean => v.is(routeName, text)
+
+/** Returns `IP:PORT`, or null if the text is no such address. A port alone is on loopback. */
+export function parseListen(text: string): string | null {
+  const parsed = parseListenAddress(text.trim())
+  return parsed.ok ? formatAddress(parsed.value.host, parsed.value.port) : null
+}
+
+const listenAddress = v.pipe(
+  v.string(),
+  v.maxLength(64, LISTEN_RULE),
+  v.check((text) => parseListen(text) !== null, LISTEN_RULE),
+  v.transform((text) => parseListen(text) ?? text),
+)
+
+const shortText = (charactersMax: number) =>
+  v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(charactersMax), v.regex(/^\P{Cc}*$/u))
+
+const SPLIT_RULE = 'Give each tag a whole percentage, at most 100 in all.'
+/** The percentage of connections for each tag. Instances with none of the tags get the rest. */
+const splitSchema = v.pipe(
+  v.record(serviceTag, v.pipe(v.number(), v.integer(SPLIT_RULE), v.minValue(0, SPLIT_RULE))),
+  v.maxEntries(ROUTE_LIMITS.tagsMax),
+  v.check((split) => Object.values(split).reduce((sum, each) => sum + each, 0) <= 100, SPLIT_RULE),
+)
+
+/** Parses `v2=5, v3=10%`. Null if it is no valid split. */
+export function parseSplit(text: string): Record<string, number> | null {
+  const shares = text.split(',').map((part) => /^(.+?)\s*=\s*(\d+)\s*%?$/.exec(part.trim()) ?? [])
+  const parsed = v.safeParse(
+    splitSchema,
+    Object.fromEntries(shares.map(([, tag = '', percent]) => [tag, Number(percent)])),
+  )
+  return parsed.success && Object.keys(parsed.output).length === shares.length ? parsed.output : null
+}
+
+export const routeFields = {
+  /** A route leads to either a cluster or a service. */
+  clusterId: v.nullable(clusterId),
+  service: v.exactOptional(serviceName),
+  to: v.picklist(SERVICE_ROLES),
+  group: v.exactOptional(groupId),
+  maxLag: v.exactOptional(
+    v.pipe(
+      shortText(64),
+      v.check((text) => parseLagLimit(text).ok, 'Give it with a unit: 5s, 16MB or 1000entries.'),
+    ),
+  ),
+  /** Uses the primary while no replica qualifies. */
+  fallback: v.exactOptional(v.boolean()),
+  split: v.exactOptional(splitSchema),
+  listen: listenAddress,
+  /** Balances HTTP requests instead of TCP connections. */
+  http: v.exactOptional(v.boolean()),
+  /** False: HAProxy does not check the members itself. */
+  check: v.exactOptional(v.boolean()),
+  /** The SSH host of the proxy. Default: the console's machine. */
+  host: v.exactOptional(shortText(255)),
+  sshConfig: v.exactOptional(shortText(1_024)),
+}
+
+export const routeSchema = v.object({ name: routeName, ...routeFields })
+export type Route = Readonly<v.InferOutput<typeof routeSchema>>
+
+/** Returns why the fields do not fit together, or null. */
+export function whyInconsistent(
+  route: Partial<Record<Exclude<keyof Route, 'name'>, unknown>>,
+  isService: boolean,
+): string | null {
+  if (isService && ((route.to ?? 'any') !== 'any' || route.group !== undefined))
+    return 'A service has no roles or groups: its route leads to any healthy instance.'
+  if (!isService && route.split !== undefined) return 'Only the traffic of a service can be split by tag.'
+  if (route.to !== 'replica' && route.fallback === true) return 'Only a route to replicas has a fallback.'
+  if ((isService || (route.to ?? 'primary') === 'primary') && route.maxLag !== undefined)
+    return 'Only a route to replicas or to any member has a lag limit.'
+  return route.sshConfig !== undefined && route.host === undefined ? 'An SSH configuration needs a host.' : null
+}
+
+/**
+ * How a proxy asks a member whether it is still the primary. All texts are Latin-1 bytes. A reply that is complete and
+ * not `deposed` passes, so an error such as a refused login takes nobody out.
+ */
+export interface RoleCheck {
+  readonly send: string
+  /** The reply is complete once it contains one of these. */
+  readonly complete: readonly string[]
+  readonly deposed: readonly string[]
+  /** Sent before the connection is closed. */
+  readonly farewell?: string
+  /** It goes to the endpoint that the console polls, instead of the client address. */
+  readonly isAtEndpoint?: true
+  readonly hasTls?: boolean
+  readonly intervalMs: number
+}
+
+export const ROUTE_ERRORS = [
+  'no-haproxy',
+  'port-in-use',
+  'host-unreachable',
+  'member-unreachable',
+  'proxy-failed',
+] as const
+export type RouteErrorCode = (typeof ROUTE_ERRORS)[number]
+
+/**
+ * - `holding`: new connections wait for a planned switchover.
+ * - `empty`: the proxy runs, and has nobody to connect to.
+ * - `stopped`: the proxy does not run, and this console does not start it.
+ * - `unknown`: the proxy could not be asked, or has not been yet.
+ */
+export const ROUTE_STATES = ['serving', 'holding', 'empty', 'failed', 'stopped', 'unknown'] as const
+export type RouteState = (typeof ROUTE_STATES)[number]
+
+/** The counters begin when the proxy starts or reloads. */
+export interface Traffic {
+  readonly connections: number
+  readonly connectionsTotal: number
+  readonly errors: number
+  /** The mean time to connect or, with HTTP, to respond, over the last 1,024. Null before the first. */
+  readonly latencyMs: number | null
+}
+
+export interface RouteTarget {
+  readonly name: string
+  readonly address: string
+  /** Of new connections, from 0 to 1. */
+  readonly share: number
+  /** Why the proxy does not use a member that qualifies; otherwise null. */
+  readonly problem: string | null
+  /** Null if the proxy does not have it. */
+  readonly traffic: Traffic | null
+}
+
+export interface RouteStatus extends Route {
+  readonly isDeclared: boolean
+  readonly state: RouteState
+  readonly problem: Failure<RouteErrorCode> | null
+  /** Why it points where it does. */
+  readonly reasons: readonly LocalizedMessage[]
+  /** The console cannot see the cluster, so the last answer stands. */
+  readonly isStale: boolean
+  readonly targets: readonly RouteTarget[]
+  readonly traffic: Traffic | null
+  /** HAProxy's master process, and its configuration file, on the proxy's host. */
+  readonly proxy: { readonly pid: number; readonly file: string } | null
+}
+
+/** Where the resolver led a route at a past moment. The shares follow from the readings of then. */
+export type PastRoute = Pick<RouteStatus, 'clusterId' | 'reasons' | 'isStale' | 'targets'>
+
+export const routesContract = {
+  'routes.past': call<PastRoute>('read', { scope: visibleItem })(v.object({ name: routeName, atMs: timeMs }), []),
+  'routes.list': call<readonly RouteStatus[]>('read', { scope: visibleEntries })(v.object({}), []),
+  /** Without a name, it is named after what it leads to. Nothing is stored if the proxy does not start. */
+  'routes.add': call<RouteStatus>('admin', { scope: 'console' })(
+    v.object({ name: v.exactOptional(routeName), ...routeFields }),
+    [...ROUTE_ERRORS, 'route-exists', 'standby'],
+    ROUTE_LIMITS.changeTimeoutMs,
+  ),
+  /** Stops its proxy, which closes its connections. If the host is unreachable, that happens once it is reached. */
+  'routes.remove': call<{ readonly isStopped: boolean }>('admin', { scope: 'console' })(
+    v.object({ name: routeName }),
+    ['standby'],
+    ROUTE_LIMITS.changeTimeoutMs,
+  ),
+} as const

@@ -1,0 +1,159 @@
+/** Composes the routes domain: it gives routes the resolver's answers, the engines' role checks, and their hosts. */
+import type { ConsoleMessageKey } from '../../contract/console-messages'
+import { parseLagLimit, type Query } from '../../contract/discovery'
+import type { Route } from '../../contract/routes'
+import { fail, isSameName, ok } from '../../core/base'
+import { DEFAULT_LAG_LIMIT, LAG_UNITS, type Answer, type Endpoint } from '../../core/observe'
+import type { Config } from '../config'
+import { consoleEvent, type NewEvent } from './clusters'
+import type { DataDirectory, OpenDocument } from './data-directory'
+import type { Discovery } from './discovery'
+import type { AttachedCluster, Engines } from './engines'
+import type { Ha } from './ha'
+import type { Hosts } from './hosts'
+import type { ManagedClusters } from './managed'
+import { isReadOnly, runsForCommand, type ConsoleOptions } from './options'
+import type { Registry } from './registry'
+import {
+  LOCAL_HOST,
+  proxiesSchema,
+  Routes,
+  sshHost,
+  storedRoutesSchema,
+  type Check,
+  type Place,
+  type ProxyHost,
+  type Resolution,
+  type RoutesPorts,
+} from './routes'
+
+export interface RoutesDomains extends Pick<RoutesPorts, 'extend'> {
+  readonly options: ConsoleOptions
+  readonly directory: DataDirectory
+  readonly document: OpenDocument
+  readonly ha: Ha
+  readonly registry: Registry
+  readonly engines: Engines
+  readonly hosts: Hosts
+  readonly discovery: Discovery
+  readonly managed: ManagedClusters
+  readonly record: (event: NewEvent) => void
+}
+
+const NOTHING_KNOWN: Resolution = {
+  destinations: null,
+  reasons: [{ key: 'resolve.none.unknown', parameters: {} }],
+  isStale: true,
+}
+
+function queryOf({ clusterId, service = '', to, group, maxLag }: Route): Query {
+  if (clusterId === null) return { service }
+  const limit = maxLag === undefined ? null : parseLagLimit(maxLag)
+  return { clusterId, role: to, ...(group !== undefined && { group }), ...(limit?.ok && { maxLag: limit.value }) }
+}
+
+function lagShareOf({ lag }: Endpoint, query: Query): number {
+  const limit = ('maxLag' in query ? query.maxLag : undefined) ?? DEFAULT_LAG_LIMIT
+  return Math.max(0, ...LAG_UNITS.map((unit) => (lag[unit] ?? 0) / (limit[unit] ?? Infinity) || 0))
+}
+
+function resolutionOf(answer: Answer, route: Route, { engines, managed }: RoutesDomains): Resolution {
+  const { endpoints, reason, isStale } = answer
+  const [clusterId, query] = [route.clusterId ?? '', queryOf(route)]
+  const attached = engines.attached(clusterId)
+  const originOf = (id: string): Place => {
+    const member = managed.cluster(clusterId)?.file.nodes.find(({ nodeId }) => nodeId === id)
+    const { name = answer.via, config = attached?.target.sshConfig } = member?.host ?? {}
+    return name === null ? {} : { host: name, ...(config !== undefined && { sshConfig: config }) }
+  }
+  const destinations = endpoints.map((each) => {
+    const { id, name, address, tags, latencyMs } = each
+    const endpoint = attached?.observed.expected.find((member) => member.id === id)?.endpoint ?? address
+    const measured = { lagShare: lagShareOf(each, query), ...(latencyMs !== null && { latencyMs }) }
+    return { id, name, address, tags, endpoint, origin: originOf(id), ...measured }
+  })
+  return { destinations: isStale && endpoints.length === 0 ? null : destinations, reasons: [reason], isStale }
+}
+
+function primaryCheckOf({ engine, observed, target }: AttachedCluster): Check | null {
+  const access = engine.roleCheck && observed.connectionConfigFor(target.endpoints[0] ?? '')
+  access?.tunnel?.close()
+  // A proxy has no client certificate.
+  return access && (target.tls?.certificate ?? null) === null ? (engine.roleCheck?.(access) ?? null) : null
+}
+
+function checker(engines: Engines): RoutesPorts['checkOf'] {
+  // A cluster gets a new `observed` with each new login.
+  const primaryChecks = new WeakMap<AttachedCluster['observed'], Check | null>()
+  return ({ clusterId, to }) => {
+    const attached = engines.attached(clusterId ?? '')
+    if (attached === null) return 'connect'
+    const { engine, observed } = attached
+    if (!primaryChecks.has(observed)) primaryChecks.set(observed, primaryCheckOf(attached))
+    // A server that speaks first may count a connection without a handshake as an error, and then block the host.
+    const otherwise = 'send' in engine.greeting && engine.greeting.send === '' ? 'none' : 'connect'
+    return (to === 'primary' ? primaryChecks.get(observed) : null) ?? otherwise
+  }
+}
+
+function hostFinder(hosts: Hosts): RoutesPorts['hostAt'] {
+  const known = new Map<string, ProxyHost>()
+  return ({ host, sshConfig = null }) => {
+    if (host === undefined) return LOCAL_HOST
+    const key = JSON.stringify([host, sshConfig])
+    const found = known.get(key) ?? sshHost(host, () => hosts.network(sshConfig))
+    known.set(key, found)
+    return found
+  }
+}
+
+export function openRoutes(domains: RoutesDomains): Routes {
+  const { options, directory, ha, registry, discovery, extend } = domains
+  const routes = new Routes({
+    stored: ha.openList('routes', storedRoutesSchema),
+    proxies: domains.document('proxies.json', proxiesSchema, []),
+    directory: directory.file('routes'),
+    hasPeers: () => ha.role() !== null,
+    hostAt: hostFinder(domains.hosts),
+    checkOf: checker(domains.engines),
+    ...(extend && { extend }),
+    authority: () => {
+      if (isReadOnly(options.mode) || directory.isReadOnly || (ha.role() ?? 'active') !== 'active') return 'watch'
+      return runsForCommand(options.mode) ? 'change' : 'run'
+    },
+    resolve: (route, atMs) => {
+      const answer = atMs === undefined ? discovery.resolve(queryOf(route)) : discovery.resolveAt(queryOf(route), atMs)
+      if (answer.ok) return resolutionOf(answer.value, route, domains)
+      // A service without instances has none. A cluster that is no longer observed may still run.
+      return route.clusterId === null ? { ...NOTHING_KNOWN, destinations: [], isStale: false } : NOTHING_KNOWN
+    },
+    subscribe: (route, listener) => discovery.subscribe(queryOf(route), listener),
+    validate: async (route, context) => {
+      const answer = await discovery.handlers['discovery.resolve'](queryOf(route), context)
+      if (answer.ok) return ok(route.service ?? registry.get(route.clusterId ?? '')?.name ?? '')
+      const { code, message, hint } = answer.error
+      return fail(code === 'not-found' ? code : 'invalid-input', message, hint)
+    },
+    onEvent: ({ name, clusterId }, kind, detail) => {
+      const severity = kind === 'moved' ? 'info' : 'warning'
+      const key: ConsoleMessageKey = `event.route-${kind}`
+      domains.record(
+        consoleEvent(`route-${kind}`, key, { atMs: options.nowMs(), clusterId, severity }, { name, detail }),
+      )
+    },
+  })
+  ha.onChange(routes.refresh)
+  return routes
+}
+
+/** A route whose cluster is not attached waits for it. */
+export function declareRoutes({ file, routes: declared = [] }: Config, routes: Routes, registry: Registry): void {
+  const idOf = (name: string): string => registry.list().find((each) => isSameName(each.name, name))?.id ?? name
+  routes.declare(file, () =>
+    declared.map(({ cluster, ...route }) =>
+      cluster === undefined
+        ? { ...route, clusterId: null, to: 'any' }
+        : { to: 'primary', ...route, clusterId: idOf(cluster) },
+    ),
+  )
+}

@@ -1,0 +1,121 @@
+/** What routes add to operations: new connections wait while writes pause, and a member is drained before a restart. */
+import type { Route } from '../../../contract/routes'
+import type { AddedStep, Participant, ParticipantContext, PlannedOperation } from '../operations'
+import { memberName, OperationError, text } from '../operations/verb'
+import { waitUntil } from '../time/wait'
+import { withRole, type Resolution } from './ports'
+import type { Reconciler } from './reconciler'
+
+/** Connections that were just accepted get this long to finish. Pooled ones never do, and write meanwhile. */
+const SETTLE_MS = 1_000
+const DRAIN_MS = 10_000
+const NEW_PRIMARY_MS = 15_000
+const STEP_TIMEOUT_MS = 30_000
+
+export interface ParticipantPorts {
+  readonly reconcilersOf: (clusterId: string) => readonly Reconciler[]
+  readonly resolve: (route: Route) => Resolution
+  readonly setDraining: (clusterId: string, memberId: string, isDraining: boolean) => void
+}
+
+/** A pause of writes concerns the routes that lead to the primary. */
+const isHeld = ({ route }: Reconciler): boolean => route.to === 'primary'
+
+function stepsOf({ cluster, pausesWrites, restartedIds }: PlannedOperation, all: readonly Reconciler[]): AddedStep[] {
+  const namesOf = (some: readonly Reconciler[]): string =>
+    some
+      .map(({ route }) => route.name)
+      .sort()
+      .join(', ')
+  const [held, names] = [namesOf(all.filter(isHeld)), namesOf(all)]
+  const step = { command: '', timeoutMs: STEP_TIMEOUT_MS, isRequired: false }
+  const holding: AddedStep[] = [
+    {
+      ...step,
+      id: 'hold',
+      at: 'before-pause',
+      title: text(`Hold new connections to ${held}`, `暂缓 ${held} 的新连接`),
+    },
+    {
+      ...step,
+      id: 'release',
+      at: 'after-pause',
+      title: text(`Release the connections to ${held}`, `放行 ${held} 的连接`),
+    },
+  ]
+  const draining = (memberId: string): AddedStep[] => {
+    const name = memberName(cluster, memberId)
+    const drain = text(`Drain ${name} in ${names}`, `在 ${names} 中排空 ${name}`)
+    const restore = text(`Return ${name} to ${names}`, `将 ${name} 放回 ${names}`)
+    return [
+      { ...step, id: 'drain', at: 'before-restart', memberId, title: drain },
+      { ...step, id: 'restore', at: 'after-restart', memberId, title: restore },
+    ]
+  }
+  return [...(pausesWrites && held !== '' ? holding : []), ...(names === '' ? [] : restartedIds.flatMap(draining))]
+}
+
+async function hold(reconciler: Reconciler, { signal }: ParticipantContext): Promise<void> {
+  await reconciler.sync()
+  if (reconciler.state === null) return
+  await reconciler.hold()
+  const isIdle = async (): Promise<boolean> => {
+    await reconciler.sync()
+    return reconciler.status().traffic?.connections === 0
+  }
+  await waitUntil(isIdle, { timeoutMs: SETTLE_MS, intervalMs: 20, signal })
+}
+
+/** Waits until the proxy leads to the new primary, or after a rollback to the former one. */
+async function release(reconciler: Reconciler, context: ParticipantContext, ports: ParticipantPorts): Promise<void> {
+  const isReady = async (): Promise<boolean> => {
+    await context.observe()
+    await reconciler.sync()
+    return reconciler.state?.limit !== 0 || (!ports.resolve(reconciler.route).isStale && reconciler.isConfirmed)
+  }
+  await waitUntil(isReady, { timeoutMs: NEW_PRIMARY_MS, intervalMs: 50, signal: context.signal }).finally(() =>
+    reconciler.release(),
+  )
+}
+
+async function drain(
+  reconciler: Reconciler,
+  memberId: string,
+  signal: AbortSignal,
+  ports: ParticipantPorts,
+): Promise<void> {
+  const member = ports.resolve(withRole(reconciler.route, 'any')).destinations?.find(({ id }) => id === memberId)
+  const isDrained = async (): Promise<boolean> => {
+    await reconciler.sync()
+    return member === undefined || (await reconciler.connectionsTo(member)) === 0
+  }
+  await waitUntil(isDrained, { timeoutMs: DRAIN_MS, intervalMs: 100, signal })
+}
+
+async function run(
+  { id, memberId = '' }: AddedStep,
+  context: ParticipantContext,
+  ports: ParticipantPorts,
+): Promise<void> {
+  const { clusterId } = context.plan
+  const isPause = id === 'hold' || id === 'release'
+  const reconcilers = ports.reconcilersOf(clusterId).filter((each) => !isPause || isHeld(each))
+  if (!isPause) ports.setDraining(clusterId, memberId, id === 'drain')
+  await Promise.all(
+    reconcilers.map((each) => {
+      if (isPause) return id === 'hold' ? hold(each, context) : release(each, context, ports)
+      return id === 'drain' ? drain(each, memberId, context.signal, ports) : each.sync()
+    }),
+  )
+  for (const { name, problem } of reconcilers.map((each) => each.status()))
+    if (problem !== null)
+      throw new OperationError({
+        message: text(`Route ${name}: ${problem.message}`, `路由 ${name}：${problem.message}`),
+      })
+}
+
+export const routesParticipant = (ports: ParticipantPorts): Participant => ({
+  name: 'routes',
+  steps: (operation) => stepsOf(operation, ports.reconcilersOf(operation.cluster.info.id)),
+  run: (step, context) => run(step, context, ports),
+})

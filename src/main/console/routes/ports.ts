@@ -1,0 +1,62 @@
+/** What routes need of the rest of the console. */
+import type { Duplex } from 'node:stream'
+import type { Route, RouteErrorCode } from '../../../contract/routes'
+import type { Failure } from '../../../core/base'
+import type { LocalizedMessage } from '../../../core/observe'
+
+/** A member or an instance that qualifies. */
+export interface Destination {
+  readonly id: string
+  readonly name: string
+  /** The `host:port` for clients. */
+  readonly address: string
+  /** The `host:port` that the console polls. */
+  readonly endpoint?: string
+  /** The SSH host on which its loopback addresses are meant. Default: the console's machine. */
+  readonly origin?: Place
+  readonly latencyMs?: number
+  /** Its lag, as a part of the route's limit. */
+  readonly lagShare?: number
+  readonly tags?: readonly string[]
+}
+
+export interface Resolution {
+  /** Null while the console has no evidence. A proxy then goes on as it is. */
+  readonly destinations: readonly Destination[] | null
+  readonly reasons: readonly LocalizedMessage[]
+  readonly isStale: boolean
+}
+
+/** The same cluster and group in another role, with the default lag limit. */
+export const withRole = ({ maxLag: _maxLag, ...route }: Route, to: Route['to']): Route => ({ ...route, to })
+
+/** An SSH host, or without one the console's machine. */
+export type Place = Pick<Route, 'host' | 'sshConfig'>
+
+export type Socket = { readonly host: string; readonly port: number } | { readonly path: string }
+
+/** The machine of a proxy. Each call throws a RouteError if the machine cannot be reached. */
+export interface ProxyHost {
+  /** For messages. */
+  readonly name: string
+  /** Runs a POSIX shell script, which may hold secrets. */
+  run(script: string): Promise<{ readonly exitCode: number; readonly output: string }>
+  /** Resolves to the reason if the connection fails. */
+  dial(to: Socket): Promise<Duplex | string>
+  /** Returns the IP addresses of a name there. */
+  lookUp(name: string): Promise<readonly string[]>
+}
+
+export class RouteError extends Error {
+  readonly failure: Failure<RouteErrorCode>
+
+  constructor(code: RouteErrorCode, message: string, hint: string) {
+    super(message)
+    this.failure = { code, message, hint }
+  }
+}
+
+export const failureOf = (error: unknown): Failure<RouteErrorCode> =>
+  error instanceof RouteError
+    ? error.failure
+    : { code: 'proxy-failed', message: error instanceof Error ? error.message : String(error) }

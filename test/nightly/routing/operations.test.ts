@@ -1,0 +1,126 @@
+/** Routes during planned changes, and during a failover without a console. */
+import { setTimeout as delay } from 'node:timers/promises'
+import { describe, expect, test } from 'vitest'
+import type { OperatedConsole } from '../../integration/engines/support/operations'
+import { sameNames, setHostCommands } from '../../integration/engines/support/operations-restart'
+import { underWriter, type Store } from '../../integration/engines/support/operations-writer'
+import { patroniInstalled } from '../../integration/engines/support/patroni'
+import { operatedPatroni } from '../../integration/engines/support/patroni-operated'
+import { operatedPostgres, postgresInstalled } from '../../integration/engines/support/postgres-operated'
+import { operatedReplication, operatedSentinel } from '../../integration/engines/support/redis-operated'
+import { ADMIN_PASSWORD, redisInstalled } from '../../integration/engines/support/redis-servers'
+import { ask, redisStore } from '../../integration/engines/support/redis-store'
+import { PATIENCE_MS } from '../../integration/engines/support/servers'
+import { dial, haproxyInstalled, routeOf, untilRoute, usedAddresses } from '../../integration/support/proxies'
+import { until } from '../../integration/support/until'
+import { addRoute, clientOf, postgresStore, underNewConnections, writeOnce } from './clients'
+
+async function expectSeamless(quorate: OperatedConsole, store: Store, ...verb: readonly string[]): Promise<void> {
+  const pooled = await underWriter(store, async () => {
+    const report = await underNewConnections(store, async () => {
+      const { steps } = await quorate.perform(...verb)
+      expect(steps.filter(({ id }) => id.startsWith('routes.')).map(({ status }) => status)).toSatisfy(
+        (all: string[]) => all.length >= 2 && all.every((status) => status === 'done'),
+      )
+    })
+    console.info(`${verb.join(' ')}: ${report.opened} connections were opened.`)
+    expect(report).toMatchObject({ failed: [], lost: [] })
+  })
+  expect(pooled.lost).toBe(0)
+}
+
+/** `stepDown` resolves once the deposed member accepts connections again, as a standby. */
+async function expectTakenOut(listen: string, store: Store, stepDown: () => Promise<unknown>): Promise<void> {
+  await writeOnce(store, 'before')
+  await stepDown()
+  // A connection that reached the member would stay open.
+  for (let count = 0; count < 20; count++) {
+    const socket = dial(listen).resume()
+    await until('the proxy to close the connection', 20_000, () => socket.closed)
+    await expect(writeOnce(store, 'after')).rejects.toThrow(/terminated unexpectedly|ECONNRESET/)
+  }
+}
+
+describe.skipIf(!haproxyInstalled())('through a route', () => {
+  test.skipIf(!patroniInstalled())(
+    'Patroni: a switchover fails no connection, and a deposed member gets none',
+    async () => {
+      const { cluster, quorate, leader, second } = await operatedPatroni()
+      const { listen } = await addRoute(quorate, 'primary')
+      const store = postgresStore(listen)
+      await expectSeamless(quorate, store, 'switchover', '--to', second)
+
+      await quorate.readyPlan('switchover', '--to', leader)
+      await quorate.stop('SIGKILL')
+      await expectTakenOut(listen, store, async () => {
+        await cluster.patronictl('switchover', '--candidate', leader, '--force')
+        const isStandby = async () => (await cluster.sql(second, 'select pg_is_in_recovery()').catch(() => '')) === 't'
+        await until('the deposed member to return as a standby', PATIENCE_MS, isStandby)
+      })
+      await quorate.restart()
+      await untilRoute(
+        await clientOf(quorate),
+        'primary',
+        (route) => usedAddresses(route)[0] === cluster.databaseOf(leader),
+      )
+      await writeOnce(store, 'adopted')
+    },
+  )
+
+  test.skipIf(!postgresInstalled())('PostgreSQL: a switchover fails no connection', async () => {
+    const { db, quorate } = await operatedPostgres()
+    const { listen } = await addRoute(quorate, 'primary')
+    await db.sql('p1', 'create table if not exists keys (key text)')
+    await expectSeamless(quorate, postgresStore(listen), 'switchover')
+  })
+
+  describe.skipIf(!redisInstalled())('Redis', () => {
+    test('with Sentinel: a switchover fails no connection', async () => {
+      const { quorate } = await operatedSentinel()
+      const { listen } = await addRoute(quorate, 'primary')
+      await expectSeamless(
+        quorate,
+        redisStore(async () => listen, ADMIN_PASSWORD),
+        'switchover',
+      )
+    })
+
+    test('a rolling restart drains each member first', async () => {
+      const { redis, names, quorate } = await operatedReplication()
+      await setHostCommands(quorate, redis, sameNames(names))
+      const [writes, reads] = [await addRoute(quorate, 'primary'), await addRoute(quorate, 'replica', '--fallback')]
+      // A read that takes 300 ms, so that one is always in flight when a member stops.
+      const slowReads: Store = {
+        connect: async () => ({
+          write: () => ask(reads.listen, ADMIN_PASSWORD, 'xread', 'block', '300', 'streams', 'none', '$'),
+          close: () => undefined,
+        }),
+        readAll: async () => [],
+      }
+      const { failed } = await underNewConnections(slowReads, () =>
+        expectSeamless(
+          quorate,
+          redisStore(async () => writes.listen, ADMIN_PASSWORD),
+          'restart',
+          '--all',
+        ),
+      )
+      expect(failed).toEqual([])
+    })
+
+    test('a hold ends by itself if the console is killed', async () => {
+      const { quorate } = await operatedReplication()
+      const { listen } = await addRoute(quorate, 'primary')
+      const plan = await quorate.readyPlan('switchover')
+      await quorate.applyAndKill(plan, {
+        phase: 'after',
+        stepId: plan.steps.find(({ id }) => id.includes('.hold.'))?.id ?? '',
+      })
+      const pong = ask(listen, ADMIN_PASSWORD, 'ping')
+      expect(await Promise.race([pong, delay(2_000, 'held')])).toBe('held')
+      expect(await pong).toBe('PONG')
+      await quorate.restart()
+      expect((await routeOf(await clientOf(quorate), 'primary')).state).toBe('serving')
+    })
+  })
+})
