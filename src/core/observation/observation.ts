@@ -318,6 +318,8 @@ export interface GroupObservation {
    */
   readonly followsUnnamed?: true
   readonly members: Measured<readonly ReportedMember[]>
+  /** The engine removes failed members from `members`, so an expected member that is missing there is a fault. */
+  readonly expelsMembers?: true
   readonly log: LogObservation
   readonly peers: readonly PeerObservation[]
   readonly refill?: RebuildStep

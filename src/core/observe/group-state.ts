@@ -85,7 +85,7 @@ export interface GroupState {
   readonly memberStates: readonly MemberState[]
   readonly byId: ReadonlyMap<string, MemberState>
   readonly voters: readonly MemberState[]
-  /** The members whose loss degrades the cluster: the voters and, with an ordered membership, also those outside it. */
+  /** The members whose loss degrades the cluster: the voters and, where failed members are excluded, also those. */
   readonly counted: readonly MemberState[]
   readonly rule: QuorumRule
   /** The ordered membership; null if the group has no route. */
@@ -693,7 +693,8 @@ function computeGroupState(
   const quorum = commits && spareAmong(voterSets, leaderTerm.agreeing) >= 0
   const configurationMoment = configurationGroupMoment(moment)
   const configurationGroup = configurationMoment && groupStateOf(configurationMoment, nowMs, thresholds)
-  const counted = orderedMembership === null ? voters : memberStates.filter(({ voter, expected }) => voter || expected)
+  const expels = orderedMembership !== null || voters.some(({ group }) => group?.expelsMembers)
+  const counted = expels ? memberStates.filter(({ voter, expected }) => voter || expected) : voters
   const unobserved = unobservedAmong({ memberStates, rule, leaderTerm, quorum }, statuses)
   return {
     ...context,

@@ -77,11 +77,11 @@ function isFullyHealthy(groupState: GroupState): boolean {
   if ([...ineligibleMembers(groupState).values()].some(isFault)) return false
   if (agreeingVoters(groupState).size < voters.length || (typeof rule === 'object' && partition?.isCertain === true))
     return false
+  if (orderedMembership === null) return counted.length === voters.length
   return (
-    orderedMembership === null ||
-    (orderedMembership.outside.length === 0 &&
-      counted.every(({ answering }) => answering) &&
-      (configurationGroup === null || isFullyHealthy(configurationGroup)))
+    orderedMembership.outside.length === 0 &&
+    counted.every(({ answering }) => answering) &&
+    (configurationGroup === null || isFullyHealthy(configurationGroup))
   )
 }
 

@@ -12,7 +12,15 @@ import {
   type ClusterDerivation,
   type ClusterState,
 } from '../../core/observe'
-import { type Engine, engineOf, loadTls, ObservedCluster, runConnectionTest, type Tunnels } from '../console/engines'
+import {
+  type Engine,
+  engineOf,
+  loadTls,
+  ObservedCluster,
+  runConnectionTest,
+  withActualEngine,
+  type Tunnels,
+} from '../console/engines'
 import { engineLimits } from '../console/health'
 import { acquireConsole, noConsoleFailure } from './console-connection'
 import { EXIT, type ExitCode } from './exit-codes'
@@ -47,9 +55,10 @@ function observeAddress(
   options: ObserveOptions,
   handler: ObservationHandler,
 ): Promise<Outcome> {
-  return withTunnels(address.target, options, options.dataDirectory, (tunnels) =>
-    observeMembers(address, options, tunnels, handler),
-  )
+  return withTunnels(address.target, options, options.dataDirectory, async (tunnels) => {
+    const target = await withActualEngine(address.target, tunnels, Date.now(), options.timeoutMs)
+    return observeMembers({ ...address, target }, options, tunnels, handler)
+  })
 }
 
 async function observeMembers(

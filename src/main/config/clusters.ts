@@ -8,6 +8,7 @@ import { domainName } from '../../contract/placement'
 import { LABEL_SELECTOR, PROMETHEUS_URL, prometheusSourceSchema } from '../../contract/prometheus'
 import { nameKey } from '../../core/base'
 import { isEngineRule } from '../../core/observe'
+import { engineOf } from '../console/engines/driver-table'
 import { CLUSTERS_MAX } from '../console/engines/limits'
 import { addressIn, connectionKeys, connectionMistakes, pemFile, targetOf } from './connection'
 import {
@@ -125,8 +126,9 @@ function* clusterMistakes(entries: Entries): Iterable<KeyMistake> {
   if (canary && engine.canaryTarget === undefined) yield ['canary', `${engine.name} has no canary.`]
   if ('prometheus' in entries && !engine.exported)
     yield ['prometheus', `${engine.name} exports no metrics that Quorate supports.`]
+  const known = [...engine.rules, ...((engine.fork && engineOf({ engine: engine.fork })?.rules) || [])]
   for (const code of Object.keys(isMapping(rules) ? rules : {}))
-    if (isEngineRule(code) && !engine.rules.some((rule) => rule.code === code))
+    if (isEngineRule(code) && !known.some((rule) => rule.code === code))
       yield [['rules', code], `${engine.name} has no such rule.`]
 }
 

@@ -93,7 +93,16 @@ test.each([
   ['ETCDCTL_ENDPOINTS=http://a:1, http://b:2', { engine: 'etcd', endpoints: ['a:1', 'b:2'] }],
   ['psql –h db4 −p 5433\n–U\u00a0“ann b”', { engine: 'postgres', endpoints: ['db4:5433'], user: 'ann b' }],
   ['etcdctl –endpoints=‘a:1’ —user ann', { engine: 'etcd', endpoints: ['a:1'], user: 'ann' }],
-  ['mysql –protocol=tcp –hdb4', { engine: 'mariadb', endpoints: ['db4:3306'] }],
+  [
+    'mysql -h db4 --get-server-public-key',
+    { engine: 'mysql', endpoints: ['db4:3306'], options: { 'public-key': 'true' } },
+  ],
+  [
+    'jdbc:mysql://db4,db5:3307/shop?allowPublicKeyRetrieval=true',
+    { engine: 'mysql', endpoints: ['db4:3306', 'db5:3307'], options: { 'public-key': 'true' } },
+  ],
+  ['[client-mariadb]\nhost = db4', { engine: 'mariadb', endpoints: ['db4:3306'] }],
+  ['mysql –protocol=tcp –hdb4', { engine: 'mysql', endpoints: ['db4:3306'] }],
   ['psql.exe -h ^\r\n db4 -p `\n 1', { engine: 'postgres', endpoints: ['db4:1'] }],
   ['psql -h a\npsql -h a -c x\npsql -h b', { engine: 'postgres', endpoints: ['a:5432'], ignored: ['line 3'] }],
   ['redis-cli --cluster check a:7000', { engine: 'redis', endpoints: ['127.0.0.1:6379'], ignored: ['a:7000'] }],
@@ -130,7 +139,7 @@ test.each([
   [
     'mysql -h db4 -P 3307 -uroot -pword shop',
     'mysql -h db4 -P 3307 -uroot -p* shop',
-    { engine: 'mariadb', endpoints: ['db4:3307'], user: 'root', password: 'word' },
+    { engine: 'mysql', endpoints: ['db4:3307'], user: 'root', password: 'word' },
   ],
   ['me:word@db4:1', 'me:*@db4:1', { endpoints: ['db4:1'], user: 'me', password: 'word' }],
   [
@@ -182,7 +191,7 @@ test.each([
   [
     '[client]\nhost = a # main\npassword = "w #d"\n[mysqldump]\nuser=b\npassword = other',
     '[client]\nhost = a # main\npassword = "*"\n[mysqldump]\nuser=b\npassword = *',
-    { engine: 'mariadb', endpoints: ['a:3306'], password: 'w #d' },
+    { engine: 'mysql', endpoints: ['a:3306'], password: 'w #d' },
   ],
   ['some-tool --password=word\npassword: two words', 'some-tool --password=*\npassword: *', {}],
   [

@@ -6,6 +6,7 @@ import { DOCKER } from './drivers/docker/description'
 import { ETCD } from './drivers/etcd/description'
 import { MARIADB } from './drivers/mariadb/description'
 import { MONGODB } from './drivers/mongodb/description'
+import { MYSQL } from './drivers/mysql/description'
 import { NATS } from './drivers/nats/description'
 import { NOMAD } from './drivers/nomad/description'
 import { PATRONI } from './drivers/patroni/description'
@@ -22,6 +23,7 @@ export const ENGINES: readonly [Engine, ...Engine[]] = [
   { ...RABBITMQ, driver: () => import('./drivers/rabbitmq') },
   { ...PATRONI, driver: () => import('./drivers/patroni') },
   { ...ZOOKEEPER, driver: () => import('./drivers/zookeeper') },
+  { ...MYSQL, driver: () => import('./drivers/mysql') },
   { ...MARIADB, driver: () => import('./drivers/mariadb') },
   { ...MONGODB, driver: () => import('./drivers/mongodb') },
   { ...NATS, driver: () => import('./drivers/nats') },

@@ -130,6 +130,11 @@ export interface EngineSpec extends EngineDescription {
   readonly greeting: ({ readonly path: string } | { readonly send: string }) & { readonly pattern: RegExp }
   /** Alias schemes for `id://`. */
   readonly otherSchemes?: readonly string[]
+  /**
+   * The id of a fork that speaks the same protocol, and that users also name by this engine's scheme and tools. The
+   * driver reports it as `otherEngine`.
+   */
+  readonly fork?: string
   /** Engine-specific aliases for address parameters. Each maps to one of the `fields` or `options`. */
   readonly synonyms?: Readonly<Record<string, string>>
   /** Replaces the parameters of an address, if `synonyms` cannot express what they or its scheme mean. */

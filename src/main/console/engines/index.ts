@@ -10,8 +10,10 @@ import type { NodeObservation } from '../../../core/observation'
 import type { CallContext, Handlers } from '../../../wire/handlers'
 import type { OperableCluster } from '../operations/ports'
 import { runStaggered } from '../time/staggered'
+import { withTimeoutOr } from '../time/with-timeout'
 import { Attachment } from './attach/attachment'
-import { planDeclarations, type DeclaredList, type DeclaredTarget } from './attach/declared'
+import { withActualEngine } from './attach/actual-engine'
+import { planDeclarations, withKnownEngines, type DeclaredList, type DeclaredTarget } from './attach/declared'
 import { attachingHandlers } from './attach/handlers'
 import { findPreviousClusterId, identityOf, isSameCluster, type DetachedList } from './attach/cluster-identity'
 import type { Engine } from './engine'
@@ -33,6 +35,7 @@ import { engineOf, KNOWN_ENGINES } from './driver-table'
 import { missingSecretError, unknownEngineError } from './connection/errors'
 
 export { draftFromAddress, exampleAddress, describeAddressFormats, parseAddress, type Address } from './attach/address'
+export { withActualEngine } from './attach/actual-engine'
 export { detectEngineAtHost, findEnginesOnHost } from './attach/handlers'
 export type { CanaryConnection, Engine } from './engine'
 export { canFire } from './applicable-rules'
@@ -46,6 +49,8 @@ export { engineOf, ENGINES, KNOWN_ENGINES } from './driver-table'
 const STORED_CLUSTERS_MAX = 200
 /** The first polls are spread by this much per cluster, since each opens connections. */
 const FIRST_POLL_SLOT_MS = 10
+/** How long a new declared cluster may delay the others, while its engine is told from a fork. */
+const DETECTION_TIMEOUT_MS = 3_000
 type Attempt<Value> = Result<Value, ConnectionErrorCode>
 
 const failed = <Code extends string>(failure: Failure<Code>) => fail(failure.code, failure.message, failure.hint)
@@ -98,13 +103,14 @@ export class Engines {
     'engines.probe': async ({ target: given, held }) => {
       const target = await this.#pendingSecrets.withPassword(given, held)
       if (!target.ok) return target
-      const tested = await this.#testTarget(target.value)
+      const actual = await this.#withActualEngine(target.value)
+      const tested = await this.#testTarget(actual)
       return tested.ok
         ? ok(
             await withAllMembers(
               tested.value.report,
               tested.value.engine,
-              target.value,
+              actual,
               this.#ports.nowMs,
               tunnelsTo(given, this.#ports),
             ),
@@ -114,8 +120,8 @@ export class Engines {
     // Serialized, so that two concurrent attachments of one cluster cannot both pass the duplicate check.
     'engines.attach': ({ name, target, held, passwordFiles }, context) => {
       const attached = this.#attaching.then(() =>
-        this.#pendingSecrets.consume(target, held, (withPassword) =>
-          this.#attach(name, withPassword, allowedFiles(passwordFiles, context)),
+        this.#pendingSecrets.consume(target, held, async (withPassword) =>
+          this.#attach(name, await this.#withActualEngine(withPassword), allowedFiles(passwordFiles, context)),
         ),
       )
       this.#attaching = attached.then(
@@ -216,7 +222,7 @@ export class Engines {
   }
 
   /**
-   * Prepares to observe exactly these declared clusters, without contacting any. `commit` then switches to them at
+   * Prepares to observe exactly these declared clusters, without polling any. `commit` then switches to them at
    * once. A cluster whose connection settings are unchanged keeps its connections. `ids` is by `nameKey`.
    */
   async prepareDeclared(
@@ -224,7 +230,10 @@ export class Engines {
     targets: readonly DeclaredTarget[],
   ): Promise<{ readonly ids: ReadonlyMap<string, string>; readonly commit: () => void }> {
     const { clusters, nowMs, onAttached, onDetached, onExpected } = this.#ports
-    const planned = planDeclarations(file, targets, clusters, nowMs())
+    const resolved = await withKnownEngines(targets, clusters, (target) =>
+      withTimeoutOr(this.#withActualEngine(target), DETECTION_TIMEOUT_MS, target),
+    )
+    const planned = planDeclarations(file, resolved, clusters, nowMs())
     const connections = new Map(
       planned.map(({ info, declared }) => [info.id, [declared.target, declared.certificates]]),
     )
@@ -340,6 +349,10 @@ export class Engines {
   #add(attached: Attachment): void {
     this.#attached.set(attached.info.id, attached)
     this.#ports.onExpected(attached.info.id, attached.observed.expected)
+  }
+
+  #withActualEngine(target: Target): Promise<Target> {
+    return withActualEngine(target, tunnelsTo(target, this.#ports), this.#ports.nowMs())
   }
 
   async #testTarget(target: Target): Promise<Attempt<TestedTarget>> {

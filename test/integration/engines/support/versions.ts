@@ -4,6 +4,7 @@ type Package =
   | 'kubernetes-client'
   | 'kubernetes-server'
   | 'mongodb'
+  | 'mysql-server'
   | 'postgresql'
   | 'redis-server'
   | 'valkey-server'

@@ -66,7 +66,13 @@ async function testEndpoint(engine: Engine, endpoint: string, access: Connection
   const mismatch = (connectionError === null ? greeting.kind !== 'expected' : connectionError.step === 'tls')
     ? await otherEngineReport(engine, endpoint, access, steps)
     : null
-  if (mismatch !== null) return mismatch
+  if (mismatch !== null) {
+    // A proxy may greet as an engine, and lead to its fork.
+    const greetsAs = ENGINES.find(({ id }) => id === mismatch.steps.at(-1)?.instead?.engine)
+    if (greetsAs?.fork !== engine.id) return mismatch
+    const behind = await driver.testConnection(endpoint, access, { kind: 'expected' }, deadlineMs)
+    return behind.outcome.ok ? { endpoint, steps: [...steps, ...behind.steps], outcome: behind.outcome } : mismatch
+  }
   if (connectionError !== null) return { endpoint, steps, outcome: { ok: false, connectionError } }
   const driverResult = await driver.testConnection(endpoint, access, greeting, deadlineMs)
   return { endpoint, steps: [...steps, ...driverResult.steps], outcome: driverResult.outcome }

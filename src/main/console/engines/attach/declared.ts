@@ -9,6 +9,7 @@ import type { StoredSecret } from '../../stored-secret'
 import { engineOf } from '../driver-table'
 import type { Engine } from '../engine'
 import { canonicalEndpoint, newMembership, type Membership } from '../polling/membership'
+import { asFork } from './actual-engine'
 import { identityOf } from './cluster-identity'
 import { recordSchema, secretsOf, withoutSecrets, type EngineRecord } from './stored-record'
 
@@ -71,6 +72,29 @@ function recordOf(target: Target, membership: Membership, file: string): EngineR
     ...(dbPassword !== null && { dbPassword: held(dbPassword) }),
     membership,
   }
+}
+
+/**
+ * Decides between an engine and its fork by what the cluster was before. `detect` contacts it, and is called only while
+ * no member has ever responded.
+ */
+export function withKnownEngines(
+  clusters: readonly DeclaredTarget[],
+  list: DeclaredList,
+  detect: (target: Target) => Promise<Target>,
+): Promise<DeclaredTarget[]> {
+  const { stored, declared } = list.known()
+  const known = byKey([...stored, ...declared])
+  return Promise.all(
+    clusters.map(async (cluster) => {
+      const { name, target } = cluster
+      const { id = '', fork } = engineOf(target) ?? {}
+      const wasSeenAs = (kind: string): boolean =>
+        Boolean(knownMembership(known.get(keyOf(kind, name))?.record, target)?.members.length)
+      if (fork === undefined || wasSeenAs(id)) return cluster
+      return { ...cluster, target: wasSeenAs(fork) ? asFork(target, fork) : await detect(target) }
+    }),
+  )
 }
 
 /** A stored cluster with the same name, engine and a common address is taken over, with its id and so its history. */

@@ -7,13 +7,7 @@ import type { EngineSpec } from '../engine'
 import { MemberConnection } from '../connection/member-connection'
 import type { TlsMaterial } from '../connection/tls'
 import type { Tunnel } from '../ports'
-import {
-  classifyGreeting,
-  parseMysqlGreeting,
-  greetingRequest,
-  splitEndpoint,
-  unsupportedServerError,
-} from '../connection/transport'
+import { classifyGreeting, greetingRequest, splitEndpoint } from '../connection/transport'
 import { fromSocketError, fromTunnelFailure, timeoutError, type ConnectionError } from '../connection/errors'
 
 /** How long to wait for a server to speak first. A slower one is still detected in the next round. */
@@ -26,15 +20,13 @@ export interface EngineDetection {
   /** Null if the response matches none of the engines. */
   readonly engine: EngineSpec | null
   readonly isSecure: boolean
-  /** The connection error, or the error for a known but unsupported server; otherwise null. */
+  /** Null if a connection was made. */
   readonly connectionError: ConnectionError | null
 }
 
 /** The result of one connection. */
 interface GreetingResult {
   engine: EngineSpec | null
-  /** The name and version, if the greeting came from MySQL. */
-  mysql: string | null
   kind: ReturnType<typeof classifyGreeting>['kind']
   isConnected: boolean
   speaksTls: boolean
@@ -53,14 +45,7 @@ function exchangeGreeting(
   candidate: EngineSpec | null,
   engines: readonly EngineSpec[],
 ): Promise<GreetingResult> {
-  const result: GreetingResult = {
-    engine: null,
-    mysql: null,
-    kind: 'silent',
-    isConnected: false,
-    speaksTls: false,
-    error: null,
-  }
+  const result: GreetingResult = { engine: null, kind: 'silent', isConnected: false, speaksTls: false, error: null }
   const candidates = engines.filter((each) => candidate === null || each === candidate || speaksFirst(each))
   const plain = connection.openPlainSocket().once('connect', () => {
     result.isConnected = true
@@ -76,11 +61,9 @@ function exchangeGreeting(
   socket.on('data', (part: Buffer) => {
     bytes = Buffer.concat([bytes, part])
     result.engine = candidates.find((each) => classifyGreeting(bytes, each).kind === 'expected') ?? null
-    result.mysql = parseMysqlGreeting(bytes)
     result.kind = candidate === null ? 'other' : classifyGreeting(bytes, candidate).kind
     if (
       result.engine !== null ||
-      result.mysql !== null ||
       result.kind === 'expects-tls' ||
       (result.kind === 'http' && candidate !== null && !speaksHttp(candidate))
     )
@@ -121,8 +104,7 @@ async function greetInRounds(
       tls === null
         ? all.every(({ isConnected, error }) => !isConnected && error !== null) || tunnel?.failure
         : all.every(({ speaksTls, error }) => !speaksTls && (error !== null || round[0] !== null))
-    if (isFutile || all.some(({ engine, mysql, kind }) => engine !== null || mysql !== null || kind === 'expects-tls'))
-      break
+    if (isFutile || all.some(({ engine, kind }) => engine !== null || kind === 'expects-tls')) break
   }
   return all
 }
@@ -149,9 +131,6 @@ export async function detectEngine(
     const engine = result.find((each) => each.engine !== null)?.engine ?? null
     if (engine !== null || result.some(({ speaksTls }) => speaksTls))
       return { engine, isSecure: tlsAttempt !== null, connectionError: null }
-    const mysql = result.find((each) => each.mysql !== null)?.mysql ?? null
-    if (mysql !== null)
-      return { engine: null, isSecure: false, connectionError: unsupportedServerError(endpoint, mysql) }
     if (tunnel?.failure)
       return { engine: null, isSecure: false, connectionError: fromTunnelFailure(endpoint, tunnel.via, tunnel.failure) }
   }

@@ -45,8 +45,7 @@ export async function detectEngineAtHost(
     results.find(({ engine }) => engine !== null) ?? results.find(({ connectionError }) => connectionError === null)
   if (found !== undefined)
     return ok({ engine: found.engine?.id ?? null, endpoint: found.endpoint, isSecure: found.isSecure })
-  const connectionError = (results.find((each) => each.connectionError?.code === 'wrong-engine') ?? results[0])
-    ?.connectionError
+  const connectionError = results[0]?.connectionError
   return connectionError && (hasPort || connectionError.step !== 'tcp')
     ? fail(connectionError.code, connectionError.message, connectionError.hint)
     : fail(

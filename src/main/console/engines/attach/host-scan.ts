@@ -275,5 +275,14 @@ export async function scanHost(
     ),
   )
   const rankOf = ({ endpoint, hasProcess }: DiscoveredEngine): number => (endpoint === null ? (hasProcess ? 1 : 2) : 0)
-  return ok(findings.flat().sort((one, other) => rankOf(one) - rankOf(other)))
+  const all = findings.flat().sort((one, other) => rankOf(one) - rankOf(other))
+  // An engine and its fork have the same programs and files, so only the better finding explains them.
+  const areRelated = (one: string, other: string): boolean =>
+    parsers.some(({ engine: { id, fork } }) => (id === one && fork === other) || (id === other && fork === one))
+  return ok(
+    all.filter(
+      ({ engine, endpoint }, at) =>
+        endpoint !== null || !all.slice(0, at).some((each) => areRelated(each.engine, engine)),
+    ),
+  )
 }

@@ -24,6 +24,8 @@ export interface ConnectionError {
   readonly needsPassword?: true
   /** For 'tunnel-down': the first hop of the route that does not respond. */
   readonly unreachedHost?: string
+  /** For 'wrong-engine': the id of the engine that runs there, if the driver can tell. */
+  readonly otherEngine?: string
 }
 
 export const connectionError = (

@@ -20,7 +20,6 @@ import {
   tlsRequiredError,
   timeoutError,
   tlsNotSupportedError,
-  connectionError,
   wrongEngineError,
   type ConnectionError,
 } from './errors'
@@ -50,29 +49,6 @@ export const greetingRequest = ({ greeting }: EngineSpec, host: string): string 
     ? `GET ${greeting.path} HTTP/1.1\r\nHost: ${host.includes(':') ? `[${host}]` : host}\r\nConnection: close\r\n\r\n`
     : greeting.send
 
-/**
- * Returns a name such as "MySQL 9.6.0" if this is the first packet of MySQL or of a fork such as Percona Server;
- * otherwise null. Protocol 10 and the version are followed by 13 bytes and the capabilities, whose lowest bit is
- * CLIENT_MYSQL. Other servers of this protocol clear that bit, or start their version with 5.5.5.
- */
-export function parseMysqlGreeting(bytes: Buffer): string | null {
-  const [, version, flags = '\0'] =
-    /^.{3}\0\n(?!5\.5\.5-)(\d{1,3}\.\d{1,3}\.\d{1,3})[ -~]*\0.{13}(.)/s.exec(bytes.toString('latin1')) ?? []
-  return version === undefined || flags.charCodeAt(0) % 2 === 0 ? null : `MySQL ${version}`
-}
-
-export const unsupportedServerError = (endpoint: string, server: string): ConnectionError =>
-  connectionError(
-    'wrong-engine',
-    'unknown',
-    'status',
-    `${endpoint} runs ${server}, which is not supported.`,
-    'Specify the address of a supported engine.',
-  )
-
-const isMysql = (greeting: Greeting): greeting is { readonly kind: 'other'; readonly what: `MySQL ${string}` } =>
-  greeting.kind === 'other' && greeting.what.startsWith('MySQL ')
-
 export function classifyGreeting(bytes: Buffer, { greeting }: EngineSpec): Greeting {
   if (bytes.length === 0) return { kind: 'silent' }
   // A TLS alert record: content type 21, then the version, 3.x.
@@ -88,10 +64,7 @@ export function classifyGreeting(bytes: Buffer, { greeting }: EngineSpec): Greet
       what: `an HTTP server (${server === undefined ? '' : `${server}, `}status ${line[1] ?? ''}${'path' in greeting ? ` for ${greeting.path}` : ''})`,
     }
   }
-  return {
-    kind: 'other',
-    what: parseMysqlGreeting(bytes) ?? `it sent ${JSON.stringify(text.slice(0, 40).replace(/[^\x20-\x7e]/g, '.'))}`,
-  }
+  return { kind: 'other', what: `it sent ${JSON.stringify(text.slice(0, 40).replace(/[^\x20-\x7e]/g, '.'))}` }
 }
 
 type Outcome<Value> =
@@ -208,7 +181,7 @@ function greet(
       bytes += part.length
       parts.push(part)
       const greeting = classifyGreeting(Buffer.concat(parts), spec)
-      if (bytes > GREETING_BYTES_MAX || greeting.kind === 'expected' || isMysql(greeting)) done()
+      if (bytes > GREETING_BYTES_MAX || greeting.kind === 'expected') done()
     })
     socket.on('end', done)
     socket.on('close', done)
@@ -330,9 +303,6 @@ export async function testTransport(
   const greeting = await greet(spec, endpoint, stream.value, host, tls)
   socket.value.destroy()
   if (!greeting.ok) return end(greeting.connectionError)
-  // A proxy may greet as MySQL, so a driver of that protocol still runs.
-  if (isMysql(greeting.value) && spec.otherSchemes?.includes('mysql') !== true)
-    return end(unsupportedServerError(endpoint, greeting.value.what), greeting.value)
   const silent = tls === null && greeting.value.kind === 'silent'
   const expectsTls = greeting.value.kind === 'expects-tls' || (silent && (await speaksTls(dialled, timeoutMs)))
   // An engine that normally upgrades from plaintext may also have a TLS-only port.
@@ -351,7 +321,6 @@ export function diagnoseFailure(
   failed: ConnectionError,
 ): ConnectionError {
   if (connectionError !== null) return connectionError
-  if (isMysql(greeting)) return unsupportedServerError(endpoint, greeting.what)
   if (greeting.kind === 'http' || greeting.kind === 'other') return wrongEngineError(endpoint, spec, greeting.what)
   if (greeting.kind === 'silent' && failed.code === 'unreachable' && failed.reachability === 'unknown') {
     return wrongEngineError(endpoint, spec, `it accepts connections but does not respond as ${spec.name} would`)

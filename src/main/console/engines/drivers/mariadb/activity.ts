@@ -3,7 +3,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { createRates } from '../../polling/rates'
-import type { GaleraStatus, ServerStatus, ReplicationSource } from './responses'
+import type { EngineId } from './dialect'
+import type { CommonStatus, GaleraStatus, CommonSource } from './responses'
 import type { Metrics } from './server'
 
 /** Commits count as blocked once they have waited this long without any progress. */
@@ -29,13 +30,18 @@ export class ActivityTracker {
   }
 
   /** `ownQueries` is the number of queries that this session has sent. */
-  rates(server: ServerStatus, galera: GaleraStatus | null, ownQueries: number): Metrics {
+  rates(
+    server: CommonStatus & { readonly binlog_bytes_written?: number },
+    galera: GaleraStatus | null,
+    ownQueries: number,
+    engineId: EngineId = 'mariadb',
+  ): Metrics {
     const rates = this.#rates(
       {
-        'mariadb.queries': server.questions - ownQueries,
-        'mariadb.slow-queries': server.slow_queries,
-        'mariadb.binlog-rate': server.binlog_bytes_written,
-        'mariadb.rows-changed': server.handler_write + server.handler_update + server.handler_delete,
+        [`${engineId}.queries`]: server.questions - ownQueries,
+        [`${engineId}.slow-queries`]: server.slow_queries,
+        ...(server.binlog_bytes_written !== undefined && { 'mariadb.binlog-rate': server.binlog_bytes_written }),
+        [`${engineId}.rows-changed`]: server.handler_write + server.handler_update + server.handler_delete,
         // `wsrep_flow_control_paused` is an average since startup, which hides a recent pause.
         ...(galera && {
           'mariadb.flow-control': Number(galera.wsrep_flow_control_paused_ns) / 1e9,
@@ -71,7 +77,7 @@ export class ActivityTracker {
    * Returns the status of each channel's source. An IO thread reports Yes for `slave_net_timeout` after its source
    * stops responding, so that alone proves nothing.
    */
-  sourceStatus(sources: readonly ReplicationSource[]): ReadonlyMap<string, 'up' | 'down'> {
+  sourceStatus(sources: readonly CommonSource[]): ReadonlyMap<string, 'up' | 'down'> {
     const [nowMs, before] = [this.#now(), this.#received]
     const status = new Map<string, 'up' | 'down'>()
     this.#received = new Map()

@@ -4,6 +4,7 @@ import type { CanaryConnection, Driver } from '../../engine'
 import { MemberConnection } from '../../connection/member-connection'
 import { variableRowsSchema } from './responses'
 import { Client, type MysqlError } from './connection'
+import type { Dialect } from './dialect'
 import { CANARY_TABLE } from './spec'
 
 /**
@@ -21,36 +22,35 @@ const ERROR_CHARACTERS_MAX = 300
 const READ_ONLY = `SHOW GLOBAL VARIABLES WHERE Variable_name IN ('read_only', 'tx_read_only', 'transaction_read_only') AND Value <> 'OFF'`
 const WRITE = `INSERT INTO ${CANARY_TABLE} (id, written_at) VALUES (1, UTC_TIMESTAMP(6)) ON DUPLICATE KEY UPDATE written_at = UTC_TIMESTAMP(6)`
 
-export const openCanary: NonNullable<Driver['openCanary']> = async (
-  { endpoint },
-  access,
-): Promise<CanaryConnection> => {
-  const connection = new MemberConnection(endpoint, access)
-  const client = new Client(connection)
-  const close = (): void => {
-    client.close()
-    connection.close()
-  }
-  try {
-    await client.logIn()
-    await client.query('SET SESSION autocommit = 1')
-    await client.query('SET SESSION TRANSACTION READ WRITE')
-  } catch (error) {
-    close()
-    throw error
-  }
-  const write = async (): Promise<string | null> => {
-    connection.resetByteCount()
+export const canaryOf =
+  (dialect: Dialect): NonNullable<Driver['openCanary']> =>
+  async ({ endpoint }, access): Promise<CanaryConnection> => {
+    const connection = new MemberConnection(endpoint, access)
+    const client = new Client(connection, dialect)
+    const close = (): void => {
+      client.close()
+      connection.close()
+    }
     try {
-      const [setting] = v.parse(variableRowsSchema, await client.query(READ_ONLY))
-      if (setting !== undefined) return `${setting.Variable_name} is ON`
-      await client.query(WRITE)
-      return null
+      await client.logIn()
+      await client.query('SET SESSION autocommit = 1')
+      await client.query('SET SESSION TRANSACTION READ WRITE')
     } catch (error) {
-      const { errno = 0, message } = error as MysqlError
-      if (WRITE_REJECTION_ERRNOS.includes(errno)) return message.slice(0, ERROR_CHARACTERS_MAX)
+      close()
       throw error
     }
+    const write = async (): Promise<string | null> => {
+      connection.resetByteCount()
+      try {
+        const [setting] = v.parse(variableRowsSchema, await client.query(READ_ONLY))
+        if (setting !== undefined) return `${setting.Variable_name} is ON`
+        await client.query(WRITE)
+        return null
+      } catch (error) {
+        const { errno = 0, message } = error as MysqlError
+        if (WRITE_REJECTION_ERRNOS.includes(errno)) return message.slice(0, ERROR_CHARACTERS_MAX)
+        throw error
+      }
+    }
+    return { write, close }
   }
-  return { write, close }
-}

@@ -2,8 +2,8 @@
 import type { Socket } from 'node:net'
 import { createConnection, type Connection } from 'mysql2'
 import { addressOf } from '../../../../../contract/engines'
+import type { ConnectionConfig } from '../../engine'
 import type { MemberConnection } from '../../connection/member-connection'
-import { parseMysqlGreeting, unsupportedServerError } from '../../connection/transport'
 import {
   fromTlsError,
   tlsRequiredError,
@@ -13,7 +13,7 @@ import {
   authFailedError,
   type ConnectionError,
 } from '../../connection/errors'
-import { SPEC } from './spec'
+import { identifyServer, MARIADB_DIALECT, otherServerError, type Dialect, type ServerIdentity } from './dialect'
 
 /** The fields that mysql2 adds to an error. */
 export type MysqlError = Error & {
@@ -23,19 +23,20 @@ export type MysqlError = Error & {
   readonly sqlState?: string | undefined
 }
 
-const authError = (message: string, hint: string): ConnectionError =>
+export const authError = (message: string, hint: string): ConnectionError =>
   connectionError('auth-failed', 'auth-failed', 'auth', message, hint)
 
 /** Returns null if the error is not a rejection by the server. */
 function classifyServerError(
   { endpoint, access }: MemberConnection,
   { code, errno }: MysqlError,
+  { spec, identified, flushHosts }: Dialect,
 ): ConnectionError | null {
-  if (code === 'HANDSHAKE_NO_SSL_SUPPORT') return tlsNotSupportedError(endpoint, SPEC)
+  if (code === 'HANDSHAKE_NO_SSL_SUPPORT') return tlsNotSupportedError(endpoint, spec)
   if (code === 'AUTH_SWITCH_PLUGIN_ERROR' || code === 'MYSQL_CLEAR_PASSWORD_NOT_ENABLED' || errno === 1251) {
     return authError(
       `${endpoint} requires an authentication method that Quorate does not support.`,
-      'Specify a user that is IDENTIFIED VIA mysql_native_password.',
+      `Specify a user that is ${identified}.`,
     )
   }
   switch (errno) {
@@ -44,26 +45,28 @@ function classifyServerError(
       const failure = authFailedError(endpoint, access.auth)
       // The server returns the same error to a user that requires TLS.
       return access.tls === null && access.auth !== null
-        ? { ...failure, hint: `${failure.hint} If the user requires TLS, attach ${addressOf(SPEC, endpoint, true)}.` }
+        ? { ...failure, hint: `${failure.hint} If the user requires TLS, attach ${addressOf(spec, endpoint, true)}.` }
         : failure
     }
     case 3159:
-      return tlsRequiredError(endpoint, SPEC)
+      return tlsRequiredError(endpoint, spec)
     case 1129:
       return authError(
         `${endpoint} has blocked this host after too many broken connections.`,
-        'Run FLUSH HOSTS there. Then look for port checks from this host, or raise max_connect_errors.',
+        `Run ${flushHosts} there. Then look for port checks from this host, or raise max_connect_errors.`,
       )
     case 1130:
       return authError(
         `${endpoint} has no user that may connect from this host.`,
         'Create the monitoring user for this host.',
       )
+    case 3955:
     case 4150:
       return authError(
         `${endpoint} has blocked the user after too many wrong passwords.`,
         'Run FLUSH PRIVILEGES there, and check the password.',
       )
+    case 3118:
     case 4151:
       return authError(`The user is locked at ${endpoint}.`, 'Run ALTER USER … ACCOUNT UNLOCK there.')
     case 1820:
@@ -79,6 +82,14 @@ function classifyServerError(
         'auth',
         `${endpoint} runs, and has no free connection.`,
         'Log in as an administrator, and end idle sessions or raise max_connections.',
+      )
+    case 3032:
+      return connectionError(
+        'unreachable',
+        'unknown',
+        'auth',
+        `${endpoint} runs with offline_mode, and accepts only administrators.`,
+        'Read its error log. To end that, run SET GLOBAL offline_mode = OFF there.',
       )
     case 1203:
     case 1226:
@@ -102,13 +113,12 @@ export const ignoreErrnos = (errnos: readonly number[], result: Promise<unknown>
     throw error
   })
 
-/** These plugins would send the password itself to any server that responds. */
-const rejectingPlugin = () => () => Promise.reject(new Error('refused'))
-const PLUGINS = {
-  mysql_clear_password: rejectingPlugin,
-  sha256_password: rejectingPlugin,
-  caching_sha2_password: rejectingPlugin,
-}
+/** Resolves to null on any server error. For queries that only add evidence. */
+export const ignoreServerError = (result: Promise<unknown>): Promise<unknown> =>
+  result.catch((error: unknown) => {
+    if ((error as MysqlError).sqlState === undefined) throw error
+    return null
+  })
 
 /** Limit per login or query. mysql2 buffers every row, and prints a warning for each out-of-order packet. */
 const PACKETS_MAX = 500
@@ -125,19 +135,20 @@ export class Client {
   /** The number of queries sent. */
   queryCount = 0
   readonly #transport: MemberConnection
+  readonly #dialect: Dialect
   readonly #connection: Connection
   /** The error that broke the connection; null while it is open. */
   #failure: Error | null = null
   #reject: (error: Error) => void = () => undefined
   #packets = 0
-  /** The name and version, if the handshake identified the server as MySQL. */
-  #mysqlVersion: string | null = null
+  #server: ServerIdentity | null = null
 
-  constructor(transport: MemberConnection) {
+  constructor(transport: MemberConnection, dialect = MARIADB_DIALECT) {
+    this.#dialect = dialect
     this.#transport = transport
     const { user = '', password = '' } = transport.access.auth ?? {}
     const stream = transport.openPlainSocket().prependOnceListener('data', (first: Buffer) => {
-      this.#mysqlVersion = parseMysqlGreeting(first)
+      this.#server = identifyServer(first)
     })
     this.#connection = createConnection({
       stream,
@@ -145,7 +156,7 @@ export class Client {
       password,
       connectTimeout: 0,
       flags: ['-LOCAL_FILES'],
-      authPlugins: PLUGINS,
+      ...dialect.authOptions(transport),
       disableEval: true,
       typeCast: (field) => field.string('utf8'),
       connectAttributes: { program_name: 'quorate' },
@@ -159,16 +170,15 @@ export class Client {
   }
 
   /**
-   * Any login failure at a MySQL server is reported as unsupported. A successful login may lead through a proxy to
-   * MariaDB.
+   * Any login failure at a server of the other engine is reported as that. A successful login may lead through a proxy
+   * to the right one.
    */
   logIn(): Promise<unknown> {
     return this.#wait((done) => {
       this.#connection.connect(done)
     }).catch((error: unknown) => {
-      throw this.#mysqlVersion === null
-        ? error
-        : new DriverError(unsupportedServerError(this.#transport.endpoint, this.#mysqlVersion))
+      const server = this.#server
+      throw server === null || server.id === this.#dialect.spec.id ? error : otherServerError(this.#transport, server)
     })
   }
 
@@ -203,7 +213,8 @@ export class Client {
   }
 
   #translateError(error: MysqlError): Error {
-    const classified = classifyServerError(this.#transport, error)
+    if (error instanceof DriverError) return error
+    const classified = classifyServerError(this.#transport, error, this.#dialect)
     if (classified !== null) return new DriverError(classified)
     return error.code === 'PROTOCOL_CONNECTION_LOST' ? Object.assign(error, { code: 'ECONNRESET' }) : error
   }
@@ -242,10 +253,43 @@ export class Client {
         .on('error', (error: MysqlError) => {
           this.#fail(
             /CERT|SSL|TLS|UNABLE_TO_/.test(String(error.code))
-              ? new DriverError(fromTlsError(transport.endpoint, error, transport.tlsOptions?.cert !== undefined, SPEC))
+              ? new DriverError(
+                  fromTlsError(transport.endpoint, error, transport.tlsOptions?.cert !== undefined, this.#dialect.spec),
+                )
               : error,
           )
         })
     }
   }
+}
+
+/** A server blocks a host after 100 consecutive failed handshakes, so each rejection doubles the backoff. */
+const LOGIN_BACKOFF_MS = { first: 500, max: 10 * 60_000 }
+
+/** By member. An entry outlives the member's sessions, and is dropped when the user provides new credentials. */
+const loginRejections = new WeakMap<
+  ConnectionConfig,
+  { readonly error: DriverError; readonly waitMs: number; readonly atMs: number }
+>()
+
+/** Logs in for polling. Repeats a recent rejection without asking the server. */
+export async function openClient(connection: MemberConnection, dialect?: Dialect): Promise<Client> {
+  const { access } = connection
+  const last = loginRejections.get(access)
+  if (last !== undefined && performance.now() - last.atMs < last.waitMs) throw last.error
+  const client = new Client(connection, dialect)
+  await client.logIn().catch((error: unknown) => {
+    const isRefused =
+      error instanceof DriverError &&
+      (error.connectionError.reachability === 'auth-failed' || error.connectionError.code === 'wrong-engine')
+    if (isRefused)
+      loginRejections.set(access, {
+        error,
+        waitMs: Math.min(LOGIN_BACKOFF_MS.max, last === undefined ? LOGIN_BACKOFF_MS.first : 2 * last.waitMs),
+        atMs: performance.now(),
+      })
+    throw error
+  })
+  loginRejections.delete(access)
+  return client
 }

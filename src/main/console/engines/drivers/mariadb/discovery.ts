@@ -19,7 +19,9 @@ function readFile(text: string): ParsedSetting[] | null {
   let [isClient, hasClient] = [false, false]
   for (const [group, option, ...values] of matchGroups(sourceTextAt(text), OPTION_LINE)) {
     const name = option?.text.replaceAll('_', '-') ?? ''
-    const value = values.find((each) => each.text !== '') ?? syntheticText(name === 'ssl' ? 'true' : '')
+    const value =
+      values.find((each) => each.text !== '') ??
+      syntheticText(['ssl', 'get-server-public-key'].includes(name) ? 'true' : '')
     if (group?.text) isClient = CLIENT_GROUPS.includes(group.text.toLowerCase())
     else if (isClient) settings.push([Object.hasOwn(OPTIONS, name) ? (OPTIONS[name] ?? name) : name, value])
     else if (name === 'password') settings.push(['secret', value])
@@ -28,7 +30,7 @@ function readFile(text: string): ParsedSetting[] | null {
   return hasClient ? settings : null
 }
 
-export const DISCOVERY: EngineDiscovery = {
+export const DISCOVERY = {
   traces: {
     programs: ['mariadbd', 'mysqld'],
     files: ['/etc/mysql/mariadb.conf.d/*server.cnf', '/etc/my.cnf.d/*server.cnf', '/etc/my.cnf'],
@@ -36,7 +38,7 @@ export const DISCOVERY: EngineDiscovery = {
   },
   readFile,
   tool: {
-    programs: ['mariadb', 'mysql'],
+    programs: ['mariadb'],
     flags: {
       '-h': 'host',
       '--host': 'host',
@@ -55,4 +57,4 @@ export const DISCOVERY: EngineDiscovery = {
     switches: { '--ssl': 'tls', '--ssl-verify-server-cert': 'tls' },
     variables: { MYSQL_HOST: 'host', MYSQL_TCP_PORT: 'port', MYSQL_PWD: 'password' },
   },
-}
+} satisfies EngineDiscovery

@@ -216,7 +216,7 @@ export function buildGaleraResponse(
       peerStatus: peerStatusOf(group, galera, [own, ...others], context.known),
       readings: readings.filter((each) => each !== false),
       vitals: { 'proposals-pending': galera.wsrep_local_send_queue },
-      metrics: { ...lagMetric(sources), 'mariadb.receive-queue': Number(galera.wsrep_local_recv_queue) },
+      metrics: { ...lagMetric(sources, context), 'mariadb.receive-queue': Number(galera.wsrep_local_recv_queue) },
       extras: {
         wsrep_provider_version: galera.wsrep_provider_version,
         wsrep_cluster_status: galera.wsrep_cluster_status,

@@ -2,15 +2,15 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as v from 'valibot'
-import type { ConnectionConfig, MemberResponse } from '../../engine'
+import type { MemberResponse } from '../../engine'
 import type { MemberConnection } from '../../connection/member-connection'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { createRefreshSchedule } from '../../polling/background-fetch'
 import { timed } from '../../polling/observation-builders'
 import { createSessionDriver, type Session } from '../../polling/session'
-import { unsupportedServerError } from '../../connection/transport'
 import { missingPrivilegeError, versionTooOldError, connectionError, DriverError } from '../../connection/errors'
 import { ActivityTracker } from './activity'
+import { canaryOf } from './canary'
 import {
   clockSchema,
   commitLockTestSql,
@@ -27,36 +27,20 @@ import {
   type ServerStatus,
   type ReplicationSource,
 } from './responses'
-import { Client, ignoreErrnos, type MysqlError } from './connection'
+import { ignoreErrnos, ignoreServerError, openClient, type Client } from './connection'
+import { MARIADB_DIALECT, otherServerError } from './dialect'
 import { MARIADB } from './description'
 import { buildGaleraResponse } from './galera'
 import { buildReplicationResponse } from './replication'
 import { versionOf, type PollContext } from './server'
 import { sharedReportsFor, upstreamOf, type ServerReport, type ServerReports } from './topology'
 
-export { openCanary } from './canary'
-
 const MIN_VERSION = '10.5'
 const [ACCESS_DENIED, UNKNOWN_VARIABLE, LOCK_TIMEOUT] = [1227, 1193, 1205]
-/** A server blocks a host after 100 consecutive failed handshakes, so each rejection doubles the backoff. */
-const LOGIN_BACKOFF_MS = { first: 500, max: 10 * 60_000 }
 /** Backups hold the commit lock briefly. It is reported only if it is still held after this time. */
 const LOCK_RECHECK_MS = 250
 
-/** By member. An entry outlives the member's sessions, and is dropped when the user provides new credentials. */
-const loginRejections = new WeakMap<
-  ConnectionConfig,
-  { readonly error: DriverError; readonly waitMs: number; readonly atMs: number }
->()
-
-/** Resolves to null on any server error. For queries that only add evidence. */
-const ignoreServerError = (result: Promise<unknown>): Promise<unknown> =>
-  result.catch((error: unknown) => {
-    if ((error as MysqlError).sqlState === undefined) throw error
-    return null
-  })
-
-type BasePollContext = Pick<PollContext, 'endpoint' | 'known' | 'clock' | 'certificateEndsAtMs' | 'rates'>
+type BasePollContext = Pick<PollContext, 'engineId' | 'endpoint' | 'known' | 'clock' | 'certificateEndsAtMs' | 'rates'>
 
 class MariadbSession implements Session {
   readonly #connection: MemberConnection
@@ -82,7 +66,8 @@ class MariadbSession implements Session {
     const values = await this.#readVariables(client)
     const galera = 'wsrep_last_committed' in values ? v.parse(galeraSchema, values) : null
     const server = v.parse(replicationSchema, values)
-    const baseContext = {
+    const baseContext: BasePollContext = {
+      engineId: 'mariadb',
       endpoint,
       known,
       clock,
@@ -217,23 +202,7 @@ class MariadbSession implements Session {
   }
 
   async #logIn(): Promise<Client> {
-    const { access } = this.#connection
-    const last = loginRejections.get(access)
-    if (last !== undefined && performance.now() - last.atMs < last.waitMs) throw last.error
-    const client = new Client(this.#connection)
-    await client.logIn().catch((error: unknown) => {
-      const isRefused =
-        error instanceof DriverError &&
-        (error.connectionError.reachability === 'auth-failed' || error.connectionError.code === 'wrong-engine')
-      if (isRefused)
-        loginRejections.set(access, {
-          error,
-          waitMs: Math.min(LOGIN_BACKOFF_MS.max, last === undefined ? LOGIN_BACKOFF_MS.first : 2 * last.waitMs),
-          atMs: performance.now(),
-        })
-      throw error
-    })
-    loginRejections.delete(access)
+    const client = await openClient(this.#connection)
     this.#client = client
     // Otherwise a Galera node would first catch up, or reject queries outside the primary component.
     await ignoreErrnos([UNKNOWN_VARIABLE], client.query('SET SESSION wsrep_sync_wait = 0'))
@@ -251,7 +220,7 @@ class MariadbSession implements Session {
     const { endpoint } = this.#connection
     const version = versionOf(values['version'] ?? '').slice(0, 40)
     if (!('gtid_current_pos' in values) && values['version']?.includes('MariaDB') !== true)
-      throw new DriverError(unsupportedServerError(endpoint, `MySQL ${version}`))
+      throw otherServerError(this.#connection, { id: 'mysql', version })
     if (version.localeCompare(MIN_VERSION, 'en', { numeric: true }) < 0)
       throw new DriverError(versionTooOldError(endpoint, MARIADB, version, MIN_VERSION))
     if (values['wsrep_cluster_status'] === 'Primary' && !('wsrep_last_committed' in values)) {
@@ -270,3 +239,4 @@ class MariadbSession implements Session {
 }
 
 export const { connect, testConnection } = createSessionDriver(MARIADB, (connection) => new MariadbSession(connection))
+export const openCanary = canaryOf(MARIADB_DIALECT)

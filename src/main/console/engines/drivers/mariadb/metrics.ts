@@ -3,7 +3,7 @@ import type { EngineMetric } from '../../../../../contract/engines'
 
 type ChartText = readonly [title: string, help: string]
 
-const localized = ([title, help]: ChartText, zh: ChartText): EngineMetric['translations'] => ({
+export const localized = ([title, help]: ChartText, zh: ChartText): EngineMetric['translations'] => ({
   en: { title, help },
   'zh-CN': { title: zh[0], help: zh[1] },
 })

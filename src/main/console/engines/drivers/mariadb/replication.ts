@@ -27,13 +27,13 @@ import { galeraWriteRejection, writeEvidenceOf } from './write-availability'
 /**
  * A semi-synchronous timeout of this length means that the primary must never fall back to asynchronous replication.
  */
-const INDEFINITE_WAIT_MS = 3_600_000
+export const INDEFINITE_WAIT_MS = 3_600_000
 /**
  * The default of `rpl_semi_sync_master_timeout`. A timeout up to this long is reported only while a commit is waiting.
  */
-const SHORT_WAIT_MS = 10_000
+export const SHORT_WAIT_MS = 10_000
 /** Another server's report counts as current for this long. */
-const REPORT_TTL_MS = 10_000
+export const REPORT_TTL_MS = 10_000
 
 /** Returns the channel that determines the replication topology. */
 const mainChannel = (sources: readonly ReplicationSource[]): ReplicationSource | undefined =>
@@ -322,7 +322,7 @@ export function buildReplicationResponse(
       ],
       version: versionOf(server.version),
       readings: readings.filter((each) => each !== false),
-      metrics: lagMetric(sources),
+      metrics: lagMetric(sources, context),
       peerStatus: Object.fromEntries(
         sources.flatMap((source) => {
           const [id, status] = [sourceIdOf(source, context), context.sourceStatus.get(source.Connection_name)]

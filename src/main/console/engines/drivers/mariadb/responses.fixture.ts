@@ -146,6 +146,7 @@ export const DISCONNECTED = {
 }
 
 export const pollContextAt = (n: number, idOf: (n: number) => string, knownCount = 3): PollContext => ({
+  engineId: 'mariadb',
   endpoint: `db${n}:3306`,
   clock: { value: NOW / 1_000, requestedAtMs: NOW, rttMs: 1 },
   certificateEndsAtMs: Infinity,

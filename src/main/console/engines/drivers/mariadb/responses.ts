@@ -31,20 +31,18 @@ const error = v.pipe(
       .replace(/[.\s]+$/, ''),
   ),
 )
-export const FIELDS = { text, name, digits, count, flag }
+export const FIELDS = { text, name, digits, count, flag, error }
 export const rows = <Row extends v.GenericSchema>(row: Row) => v.pipe(v.array(row), v.maxLength(ROWS_MAX))
 
-/** System and status variables, with names in lower case. */
-const SERVER = {
+/** The system and status variables that MySQL has too, with names in lower case. */
+export const COMMON = {
   version: name,
   hostname: name,
   port: count,
   max_connections: count,
   threads_connected: count,
   threads_running: count,
-  slaves_connected: count,
   read_only: flag,
-  gtid_slave_pos: text,
   // From 11.1, `transaction_read_only` replaces `tx_read_only`. A server may run without InnoDB.
   tx_read_only: v.optional(flag),
   transaction_read_only: v.optional(flag),
@@ -55,9 +53,11 @@ const SERVER = {
   handler_write: count,
   handler_update: count,
   handler_delete: count,
-  binlog_bytes_written: count,
   innodb_row_lock_current_waits: v.optional(count),
 }
+export type CommonStatus = v.InferOutput<v.ObjectSchema<typeof COMMON, undefined>>
+
+const SERVER = { ...COMMON, slaves_connected: count, gtid_slave_pos: text, binlog_bytes_written: count }
 export const serverSchema = v.object(SERVER)
 export type ServerStatus = v.InferOutput<typeof serverSchema>
 
@@ -152,6 +152,8 @@ export const sourceSchema = v.object({
 })
 export const sourcesSchema = rows(sourceSchema)
 export type ReplicationSource = v.InferOutput<typeof sourcesSchema>[number]
+/** The part of a channel that MySQL has too. */
+export type CommonSource = Omit<ReplicationSource, 'Using_Gtid' | 'Gtid_IO_Pos'>
 export const waitsSchema = rows(v.object({ state: name }))
 export const optionsSchema = v.strictTuple([v.object({ options: v.nullable(v.string()) })])
 export const replicasSchema = rows(v.object({ Server_id: digits, Host: name, Port: count }))

@@ -3,12 +3,15 @@ import type { EngineMetricName, Reading, MemberMetrics } from '../../../../../co
 import type { MemberResponse } from '../../engine'
 import type { KnownMember } from '../../polling/membership'
 import { clockOffsetMs, buildObservation, type Timed } from '../../polling/observation-builders'
-import type { ServerStatus } from './responses'
+import type { EngineId } from './dialect'
+import type { CommonStatus } from './responses'
 
 export type Metrics = Readonly<Record<EngineMetricName, number>>
 
 /** The context of one poll of one server. */
 export interface PollContext {
+  /** The prefix of rules and metrics. */
+  readonly engineId: EngineId
   /** The endpoint that is polled. */
   readonly endpoint: string
   readonly known: readonly KnownMember[]
@@ -45,14 +48,15 @@ type ModeSpecificFields = Pick<
 const CONNECTION_USAGE_MIN = 0.25
 
 export function buildServerObservation(
-  server: ServerStatus,
-  { endpoint, clock, certificateEndsAtMs, rates }: PollContext,
+  server: CommonStatus,
+  { engineId, endpoint, clock, certificateEndsAtMs, rates }: PollContext,
   { peerStatus, ...fields }: ModeSpecificFields,
 ): MemberResponse['report'] {
   const connectionUsage = Math.round((100 * server.threads_connected) / Math.max(1, server.max_connections)) / 100
   const lockWaits = server.innodb_row_lock_current_waits
   const reportsUsage =
-    connectionUsage >= CONNECTION_USAGE_MIN && !fields.readings.some(({ rule }) => rule === 'mariadb.no-connections')
+    connectionUsage >= CONNECTION_USAGE_MIN &&
+    !fields.readings.some(({ rule }) => rule === `${engineId}.no-connections`)
   return buildObservation({
     clientAddress: endpoint,
     ...fields,
@@ -60,7 +64,7 @@ export function buildServerObservation(
     ...(Object.keys(peerStatus).length > 0 && { peerStatus }),
     readings: [
       ...fields.readings,
-      ...(reportsUsage ? [{ rule: 'mariadb.connections', value: connectionUsage } as const] : []),
+      ...(reportsUsage ? [{ rule: `${engineId}.connections`, value: connectionUsage } as const] : []),
     ],
     vitals: {
       ...fields.vitals,
@@ -70,9 +74,9 @@ export function buildServerObservation(
     metrics: {
       ...rates,
       ...fields.metrics,
-      'mariadb.connections': connectionUsage,
-      'mariadb.threads-running': server.threads_running,
-      ...(lockWaits !== undefined && { 'mariadb.row-lock-waits': lockWaits }),
+      [`${engineId}.connections`]: connectionUsage,
+      [`${engineId}.threads-running`]: server.threads_running,
+      ...(lockWaits !== undefined && { [`${engineId}.row-lock-waits`]: lockWaits }),
     },
   })
 }

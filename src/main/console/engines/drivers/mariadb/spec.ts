@@ -8,7 +8,6 @@ export const CANARY_TABLE = 'quorate.canary'
 export const SPEC: EngineSpec = {
   id: 'mariadb',
   name: 'MariaDB',
-  otherSchemes: ['mysql'],
   defaultPort: 3306,
   fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
   // The values of MySQL's clients, then those of MariaDB's Connector/J.
@@ -38,7 +37,7 @@ export const SPEC: EngineSpec = {
   },
   // The first packet holds protocol 10 and a version, or error 1040, 1129 or 1130, with which a server rejects a
   // client.
-  greeting: { send: '', pattern: /^.{4}(\n\d[ -~]*MariaDB|\xff[\cPij]\cD)/s },
+  greeting: { send: '', pattern: /^.{4}(\n\d[ -~]*MariaDB|\xff[\cPij]\cD(?!.*(MySQL server|'mysqladmin)))/s },
   startsPlain: true,
   forgetsMembers: true,
   rules: RULES,

@@ -21,11 +21,18 @@ export interface ServerReport {
 export type ServerReports = Map<string, ServerReport>
 
 /** All sessions of a cluster receive the same member list instance until it changes. */
-const shared = new WeakMap<readonly KnownMember[], ServerReports>()
+const shared = new WeakMap<readonly KnownMember[], Map<string, unknown>>()
+
+/** The part of a report that describes the topology. */
+type Placement = Pick<ServerReport, 'sourceIds' | 'isPrimary'>
 
 /** `previous` is what the last call returned to this session. */
-export function sharedReportsFor(known: readonly KnownMember[], previous: ServerReports): ServerReports {
-  const reports = shared.get(known) ?? new Map<string, ServerReport>()
+export function sharedReportsFor<Report>(
+  known: readonly KnownMember[],
+  previous: Map<string, Report>,
+): Map<string, Report> {
+  // The sessions of one cluster are all of one engine, so they store the same type.
+  const reports = (shared.get(known) ?? new Map()) as Map<string, Report>
   shared.set(known, reports)
   for (const { id } of reports === previous ? [] : known) {
     const report = reports.get(id) ?? previous.get(id)
@@ -41,7 +48,7 @@ export function sharedReportsFor(known: readonly KnownMember[], previous: Server
 export function multiSourceReplicaOf(
   id: string,
   known: readonly KnownMember[],
-  reports: ServerReports,
+  reports: ReadonlyMap<string, Placement>,
 ): string | undefined {
   const stored = known.find((each) => each.id === id)?.notes?.['multiSourceReplica']
   return known.find((member) => {
@@ -56,8 +63,8 @@ export function multiSourceReplicaOf(
  */
 export function upstreamOf(
   sourceIds: readonly string[],
-  reports: ServerReports,
-  shouldTraverse: (report: ServerReport) => boolean = () => true,
+  reports: ReadonlyMap<string, Placement>,
+  shouldTraverse: (report: Placement) => boolean = () => true,
 ): string[] {
   const found = new Set(sourceIds)
   for (const id of found) {

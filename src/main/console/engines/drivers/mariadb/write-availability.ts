@@ -1,6 +1,6 @@
 /** Determines why a primary or a Galera node rejects or blocks writes. Pure. */
 import type { GroupObservation, Reading } from '../../../../../core/observation'
-import { DISK_FULL_STATE, type GaleraStatus, type ServerStatus } from './responses'
+import { DISK_FULL_STATE, type GaleraStatus, type CommonStatus } from './responses'
 import type { PollContext } from './server'
 
 /** InnoDB accepts writes up to this level of `innodb_force_recovery`. */
@@ -15,7 +15,7 @@ export interface WriteEvidence {
 export function innodbReadOnlyOption({
   innodb_force_recovery: level = 0,
   innodb_read_only,
-}: Pick<ServerStatus, 'innodb_force_recovery' | 'innodb_read_only'>): string | null {
+}: Pick<CommonStatus, 'innodb_force_recovery' | 'innodb_read_only'>): string | null {
   if (level > RECOVERY_WRITABLE_MAX) return `innodb_force_recovery=${level}`
   return innodb_read_only === true ? 'innodb_read_only=ON' : null
 }
@@ -29,19 +29,19 @@ export function galeraWriteRejection({
   return wsrep_ready ? null : { rule: 'mariadb.not-ready', detail: state }
 }
 
-function writeRejectionOf(server: ServerStatus, { isCommitLocked }: PollContext): Reading | null {
+function writeRejectionOf(server: CommonStatus, { engineId, isCommitLocked }: PollContext): Reading | null {
   const option = innodbReadOnlyOption(server)
-  if (option !== null) return { rule: 'mariadb.innodb-read-only', detail: option }
-  if (server.read_only) return { rule: 'mariadb.read-only' }
+  if (option !== null) return { rule: `${engineId}.innodb-read-only`, detail: option }
+  if (server.read_only) return { rule: `${engineId}.read-only` }
   const variable = (['transaction_read_only', 'tx_read_only'] as const).find((each) => server[each])
-  if (variable !== undefined) return { rule: 'mariadb.read-only-transactions', detail: variable }
+  if (variable !== undefined) return { rule: `${engineId}.read-only-transactions`, detail: variable }
   return isCommitLocked ? { rule: 'mariadb.commit-lock' } : null
 }
 
-function suspectedBlockOf(server: ServerStatus, { waitState }: PollContext): Reading | null {
+function suspectedBlockOf(server: CommonStatus, { engineId, waitState }: PollContext): Reading | null {
   if (waitState === DISK_FULL_STATE) return { rule: 'mariadb.disk-full' }
-  if (waitState !== null) return { rule: 'mariadb.commits-wait', detail: waitState }
-  return server.threads_connected >= server.max_connections ? { rule: 'mariadb.no-connections' } : null
+  if (waitState !== null) return { rule: `${engineId}.commits-wait`, detail: waitState }
+  return server.threads_connected >= server.max_connections ? { rule: `${engineId}.no-connections` } : null
 }
 
 /**
@@ -49,7 +49,7 @@ function suspectedBlockOf(server: ServerStatus, { waitState }: PollContext): Rea
  * rejection by replication or by Galera.
  */
 export function writeEvidenceOf(
-  server: ServerStatus,
+  server: CommonStatus,
   context: PollContext,
   modeRejection: Reading | null,
 ): WriteEvidence {

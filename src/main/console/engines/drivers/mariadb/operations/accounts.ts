@@ -25,6 +25,10 @@ const LEFT_SUPER: Readonly<Record<string, string>> = {
   'REPLICATION SLAVE ADMIN': '11.0',
   'REPLICATION MASTER ADMIN': '11.0',
   'CONNECTION ADMIN': '11.0',
+  // MySQL's, all of which it still includes.
+  ...Object.fromEntries(
+    ['SYSTEM_VARIABLES', 'REPLICATION_SLAVE', 'CONNECTION', 'GROUP_REPLICATION'].map((each) => [`${each}_ADMIN`, '99']),
+  ),
 }
 
 const isBefore = (version: string, other: string): boolean =>
@@ -36,7 +40,7 @@ export function missingPrivileges(version: string, grants: readonly string[], ne
   const on = (level: string): string[] =>
     grants.flatMap((grant) => {
       const [, list = '', object] = /^GRANT ([A-Z_, ]+) ON (\S+) TO /.exec(grant) ?? []
-      return object === level ? list.split(', ') : []
+      return object === level ? list.split(/, ?/) : []
     })
   const global = on('*.*')
   if (global.includes('ALL PRIVILEGES')) return []

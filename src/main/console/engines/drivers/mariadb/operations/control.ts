@@ -7,13 +7,14 @@ import { DriverError } from '../../../connection/errors'
 import { MemberConnection } from '../../../connection/member-connection'
 import type { ConnectionConfig, ControlConfig } from '../../../engine'
 import { Client, ignoreErrnos, type MysqlError } from '../connection'
+import { MARIADB_DIALECT, type Dialect } from '../dialect'
 import { FIELDS } from '../responses'
 
 export type MariadbContext = Context<MariadbControl>
 
-export const ERRNO = { noSuchThread: 1094, lockTimeout: 1205, tableDenied: 1142, denied: 1227 } as const
+export const ERRNO = { noSuchThread: 1094, notOwner: 1095, lockTimeout: 1205, tableDenied: 1142, denied: 1227 } as const
 /** The statement was killed, or the server shuts down, so it may have had its effect. */
-const INTERRUPTED = [1053, 1317, 1927]
+const INTERRUPTED = [1053, 1317, 1927, 3169]
 /** A named lock, held by the one session that may change the server. */
 const OPERATION_LOCK = 'quorate-operation'
 
@@ -34,11 +35,13 @@ const queryValue = async (client: Client, expression: string): Promise<string | 
 /** Connects on demand, and again after the connection broke. Requests take turns. */
 class Link {
   readonly #transport: MemberConnection
+  readonly #dialect: Dialect
   #session: OpenSession | null = null
   #queue: Promise<unknown> = Promise.resolve()
   #isClosed = false
 
-  constructor(endpoint: string, access: ConnectionConfig) {
+  constructor(endpoint: string, access: ConnectionConfig, dialect: Dialect) {
+    this.#dialect = dialect
     this.#transport = new MemberConnection(endpoint, access)
   }
 
@@ -60,10 +63,10 @@ class Link {
   }
 
   async #logIn(): Promise<OpenSession> {
-    const client = new Client(this.#transport)
+    const client = new Client(this.#transport, this.#dialect)
     await client.logIn()
     // `quote` relies on backslash escapes.
-    await client.query("SET SESSION sql_mode = '', autocommit = 1, max_statement_time = 0")
+    await client.query(`SET SESSION sql_mode = '', autocommit = 1, ${this.#dialect.statementTimeout} = 0`)
     await client.query('SET SESSION TRANSACTION READ WRITE')
     const id = v.parse(FIELDS.digits, await queryValue(client, 'CONNECTION_ID()'))
     return { client, id, ownsServer: false, holdsReadLock: false }
@@ -78,13 +81,13 @@ export class MariadbControl {
   readonly #commands: Link
   readonly #reads: Link
 
-  constructor(endpoint: string, access: ControlConfig) {
+  constructor(endpoint: string, access: ControlConfig, dialect = MARIADB_DIALECT) {
     this.endpoint = endpoint
     this.user = access.auth?.user ?? ''
     this.monitoringUser = access.monitoringAuth?.user ?? ''
     this.replication = access.replication
-    this.#commands = new Link(endpoint, access)
-    this.#reads = new Link(endpoint, { ...access, auth: access.monitoringAuth })
+    this.#commands = new Link(endpoint, access, dialect)
+    this.#reads = new Link(endpoint, { ...access, auth: access.monitoringAuth }, dialect)
   }
 
   /** Reads with the monitoring login, and never waits behind a command. */
@@ -135,8 +138,8 @@ export class MariadbControl {
     )
   }
 
-  async kill(context: MariadbContext, sessionId: string): Promise<void> {
-    await this.#change(context, true, ({ client }) => killSession(client, sessionId))
+  async kill(context: MariadbContext, sessionId: string, sparedErrnos: readonly number[] = []): Promise<void> {
+    await this.#change(context, true, ({ client }) => ignoreErrnos(sparedErrnos, killSession(client, sessionId)))
   }
 
   close(): void {

@@ -9,16 +9,16 @@ import { whyDiverged, type MariadbStep, type Takeover } from './takeover'
 import type { Explanation } from '../../../../../../contract/plans'
 
 /** While writes are paused, a member that hangs gets no longer. */
-const GLANCE_MS = 300
+export const GLANCE_MS = 300
 const DEMOTE_TIMEOUT_MS = 15_000
 const DISCONNECT = { timeoutMs: 2_000, intervalMs: 5 }
 /** Only the pause budget limits these steps. */
 export const WHILE_PAUSED_MS = 600_000
 
 /** The server gives up by itself, also if the console is gone: other writes queue behind a lock request. */
-const limitLockWait = (context: MariadbContext): string =>
+export const limitLockWait = (context: MariadbContext): string =>
   `SET SESSION lock_wait_timeout = ${Math.max(1, Math.ceil(context.pauseLeftMs() / 1_000))}`
-const LONG_WRITE = text(
+export const LONG_WRITE = text(
   'Look for a long write or LOCK TABLES in SHOW PROCESSLIST, and plan again once it has ended.',
   '请在 SHOW PROCESSLIST 中查找耗时的写入或 LOCK TABLES，待其结束后重新生成计划。',
 )

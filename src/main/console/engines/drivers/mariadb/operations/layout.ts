@@ -7,7 +7,15 @@ import { splitEndpoint } from '../../../connection/transport'
 import { isIoRunning } from '../channels'
 import { REPLICATION_FILTERS, resolveReportedEndpoint, serverDisplayName } from '../responses'
 import { innodbReadOnlyOption } from '../write-availability'
-import { countMissing, receivedBy, type Channel, type Member, type Replica, type Server, type State } from './state'
+import {
+  countMissing,
+  receivedBy,
+  type CommonChannel,
+  type Member,
+  type Replica,
+  type Server,
+  type State,
+} from './state'
 
 export interface Address {
   readonly host: string
@@ -62,7 +70,7 @@ export function whyNoPromotion(cluster: ClusterSnapshot): Explanation | null {
 }
 
 /** Master_Server_Id is that of the last server reached: 0 after a restart, and stale after CHANGE MASTER. */
-function leadsTo(channel: Channel, from: Member, to: Member, members: readonly Member[]): boolean {
+export function leadsTo(channel: CommonChannel, from: Member, to: Member, members: readonly Member[]): boolean {
   const { Master_Host: host, Master_Port: port, Master_Server_Id: id } = channel
   if (isIoRunning(channel)) return id === to.id
   const address = resolveReportedEndpoint(host, port, splitEndpoint(from.endpoint).host)
@@ -109,7 +117,17 @@ const isLoopback = (host: string): boolean => host === 'localhost' || host === '
  * Returns where other servers reach a replica. The console's own address of it may be a forwarded port. `seenAs` is its
  * host as the primary lists it.
  */
-export function addressOf({ endpoint, server, channel }: Replica, seenAs = ''): Address {
+export function addressOf(
+  {
+    endpoint,
+    server,
+    channel,
+  }: Member & {
+    readonly server: Pick<Server['server'], 'report_host' | 'report_port' | 'hostname' | 'port'>
+    readonly channel: CommonChannel
+  },
+  seenAs = '',
+): Address {
   if (server.report_host) return { host: server.report_host, port: server.report_port || server.port }
   const attached = splitEndpoint(endpoint)
   return isLoopback(attached.host) && !isLoopback(channel.Master_Host)

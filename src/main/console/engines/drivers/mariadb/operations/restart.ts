@@ -46,7 +46,7 @@ export const restartHook: RestartHook<MariadbControl> = (cluster, memberId, isFo
   }
 }
 
-const mayAcceptWrites = (name: string): ReturnType<typeof text> =>
+export const mayAcceptWrites = (name: string): ReturnType<typeof text> =>
   text(
     `Unless its option file has read_only, ${name} accepts writes when it starts. They would reach no other server.`,
     `除非其配置文件中有 read_only，${name} 启动时会接受写入，而这些写入不会到达其他服务器。`,

@@ -4,7 +4,15 @@ import { OperationError, text } from '../../../../operations/verb'
 import { withTimeoutOr } from '../../../../time/with-timeout'
 import { latestPerDomain, parseGtids, parseGtidsOrEmpty, sequenceIn, type Gtid } from '../gtid'
 import { containsGtid } from '../promotion'
-import { FIELDS, QUERIES, replicationSchema, rows, sourceSchema, variableRowsSchema } from '../responses'
+import {
+  FIELDS,
+  QUERIES,
+  replicationSchema,
+  rows,
+  sourceSchema,
+  variableRowsSchema,
+  type CommonSource,
+} from '../responses'
 import type { MariadbContext, MariadbControl } from './control'
 import { isUnknown } from '../../../../../../core/observation'
 
@@ -59,6 +67,9 @@ const channelSchema = v.object({
 })
 export type Channel = v.InferOutput<typeof channelSchema>
 
+/** The part of a channel that MySQL has too. */
+export type CommonChannel = CommonSource & Pick<Channel, 'Master_Log_File'>
+
 export interface Member {
   readonly id: string
   readonly name: string
@@ -85,10 +96,14 @@ export async function readState(context: MariadbContext, member: Member): Promis
   const variables = v.parse(variableRowsSchema, await connection.read(SETTINGS))
   const server = v.parse(settingsSchema, Object.fromEntries(variables.map((row) => [row.Variable_name, row.Value])))
   if (server.server_id === member.id) return { server, sources }
-  throw new OperationError({
+  throw wrongServerError(member, server.server_id)
+}
+
+export function wrongServerError(member: Member, id: string): OperationError {
+  return new OperationError({
     message: text(
-      `${member.endpoint} leads to server ${server.server_id}, not to ${member.name}.`,
-      `${member.endpoint} 指向的是服务器 ${server.server_id}，而不是 ${member.name}。`,
+      `${member.endpoint} leads to server ${id}, not to ${member.name}.`,
+      `${member.endpoint} 指向的是服务器 ${id}，而不是 ${member.name}。`,
     ),
     advice: text(
       'Attach each server by its own address, not through a proxy.',
@@ -97,40 +112,46 @@ export async function readState(context: MariadbContext, member: Member): Promis
   })
 }
 
-/** Resolves to null if the member does not respond in time. */
-export const stateOrNull = (
-  context: MariadbContext,
-  member: Member,
-  timeoutMs = RESPONSE_TIMEOUT_MS,
-): Promise<State | null> =>
-  withTimeoutOr(
-    readState(context, member).catch((error: unknown) => {
-      // A response that cannot be parsed is no silence.
-      if (error instanceof OperationError || error instanceof v.ValiError) throw error
-      return null
-    }),
-    timeoutMs,
-    null,
-  )
+/** Returns the ways of reading that tolerate a member that does not respond. */
+export function tolerantReaders<Read>(read: (context: MariadbContext, member: Member) => Promise<Read>) {
+  /** Resolves to null if the member does not respond in time. */
+  const stateOrNull = (
+    context: MariadbContext,
+    member: Member,
+    timeoutMs = RESPONSE_TIMEOUT_MS,
+  ): Promise<Read | null> =>
+    withTimeoutOr(
+      read(context, member).catch((error: unknown) => {
+        // A response that cannot be parsed is no silence.
+        if (error instanceof OperationError || error instanceof v.ValiError) throw error
+        return null
+      }),
+      timeoutMs,
+      null,
+    )
 
-/** Throws an OperationError if the member does not respond in time. */
-export async function stateOrFail(context: MariadbContext, member: Member): Promise<State> {
-  const state = await stateOrNull(context, member)
-  if (state !== null) return state
-  throw new OperationError({
-    message: text(`${member.name} does not respond.`, `${member.name} 没有响应。`),
-    advice: text('Check that it runs and can be reached, and try again.', '请确认它正在运行且可以连接，然后重试。'),
-  })
-}
+  /** Throws an OperationError if the member does not respond in time. */
+  async function stateOrFail(context: MariadbContext, member: Member): Promise<Read> {
+    const state = await stateOrNull(context, member)
+    if (state !== null) return state
+    throw new OperationError({
+      message: text(`${member.name} does not respond.`, `${member.name} 没有响应。`),
+      advice: text('Check that it runs and can be reached, and try again.', '请确认它正在运行且可以连接，然后重试。'),
+    })
+  }
 
-/** Returns those that respond. */
-export async function readServers(context: MariadbContext, members: readonly Member[]): Promise<Server[]> {
-  const states = await Promise.all(members.map((member) => stateOrNull(context, member)))
-  return members.flatMap((member, i) => {
-    const state = states[i]
-    return state ? [{ ...member, ...state }] : []
-  })
+  /** Returns those that respond. */
+  async function readServers(context: MariadbContext, members: readonly Member[]): Promise<(Member & Read)[]> {
+    const states = await Promise.all(members.map((member) => stateOrNull(context, member)))
+    return members.flatMap((member, i) => {
+      const state = states[i]
+      return state ? [{ ...member, ...state }] : []
+    })
+  }
+
+  return { stateOrNull, stateOrFail, readServers }
 }
+export const { stateOrNull, stateOrFail, readServers } = tolerantReaders(readState)
 
 /** Returns the first column of each row. */
 export const queryColumn = async (control: MariadbControl, sql: string): Promise<string[]> =>

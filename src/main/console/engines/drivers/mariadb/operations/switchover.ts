@@ -3,7 +3,7 @@
  * privileged users while the candidate applies the last write.
  */
 import type { Refusal } from '../../../../../../contract/operations'
-import type { Explanation } from '../../../../../../contract/plans'
+import type { Explanation, VerbDescription } from '../../../../../../contract/plans'
 import { memberName, OperationError, text } from '../../../../operations/verb'
 import type { ClusterSnapshot, Condition, Procedure, Verb, VerbRequest } from '../../../../operations/verb'
 import { retry } from '../../../../time/wait'
@@ -50,7 +50,7 @@ import {
 } from './takeover'
 import type { MariadbStep } from './takeover'
 
-const CATCH_UP = { timeoutMs: 2_000, intervalMs: 20 }
+export const CATCH_UP = { timeoutMs: 2_000, intervalMs: 20 }
 const LONG_WRITE_SECONDS = 2
 const PAUSE_EXPECTED_MS = 500
 
@@ -128,9 +128,9 @@ const readPosition = async (context: MariadbContext, primary: Member): Promise<s
 const countBehind = async (context: MariadbContext, candidate: Member, position: string): Promise<number> =>
   countMissing(appliedBy(await readState(context, candidate)), positionOf(position))
 
-const readyText = ({ name }: Pick<Member, 'name'>): Condition<MariadbControl>['text'] =>
+export const readyText = ({ name }: Pick<Member, 'name'>): Condition<MariadbControl>['text'] =>
   text(`${name} replicates, has caught up, and may be promoted`, `${name} 正在复制、已追平，且可以被提升`)
-const LAGS = text(
+export const LAGS = text(
   'Wait until it has caught up, or choose another replica with --to.',
   '请等待其追平，或用 --to 选择其他副本。',
 )
@@ -174,12 +174,18 @@ const candidateReady = ({ primary, candidate }: Roles): Condition<MariadbControl
   },
 })
 
-const primaryReady = (primary: Server): Condition<MariadbControl> => ({
+export const primaryReady = (
+  primary: Member,
+  read: (
+    context: MariadbContext,
+    member: Member,
+  ) => Promise<{ readonly server: { readonly read_only: boolean } }> = stateOrFail,
+): Condition<MariadbControl> => ({
   code: 'primary-ready',
   text: text(`${primary.name} is writable, and runs no long write`, `${primary.name} 可写，且没有耗时的写入`),
   async check(context) {
     const { name } = primary
-    if ((await stateOrFail(context, primary)).server.read_only)
+    if ((await read(context, primary)).server.read_only)
       return {
         message: text(`${name} is read-only.`, `${name} 为只读。`),
         advice: text(
@@ -297,7 +303,7 @@ function procedureOf(
 }
 
 /** The steps depend on the candidate's settings, so a plan for one that did not respond has none. */
-const silentCandidate = (name: string): Condition<MariadbControl> => ({
+export const silentCandidate = (name: string): Condition<MariadbControl> => ({
   code: 'candidate-ready',
   text: readyText({ name }),
   check() {
@@ -311,12 +317,16 @@ const silentCandidate = (name: string): Condition<MariadbControl> => ({
   },
 })
 
-export const SWITCHOVER: Verb<MariadbControl, Facts> = {
+export const DESCRIPTION = {
   id: 'switchover',
   title: text('Switch over', '主备切换'),
   description: text('Makes a replica the primary, without losing a write.', '让一个副本成为主节点，且不丢失任何写入。'),
   risk: 'pauses-writes',
   inputs: { to: 'optional', maxPauseMs: 'optional' },
+} as const satisfies VerbDescription
+
+export const SWITCHOVER: Verb<MariadbControl, Facts> = {
+  ...DESCRIPTION,
   whyNot: whyNoPromotion,
   async inspect(context, cluster, request) {
     const members = membersOf(cluster)

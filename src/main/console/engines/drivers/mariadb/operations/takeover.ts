@@ -7,7 +7,7 @@ import { formatGtids } from '../gtid'
 import { quote, type MariadbContext, type MariadbControl } from './control'
 import type { Address } from './layout'
 import { channelOf, errantGtids, namesOf, readState, stateOrNull } from './state'
-import type { Channel, Member, Replica, Server, State } from './state'
+import type { Channel, CommonChannel, Member, Replica, Server, State } from './state'
 
 export type MariadbStep = Step<MariadbControl>
 export type Settings = Readonly<Record<string, string | boolean>>
@@ -48,14 +48,18 @@ export const sourceOptions = ({ host, port }: Address, like: Channel): string[] 
 ]
 
 /** The IO thread runs before its source has accepted the position; the log file is known only afterwards. */
-export const follows = (channel: Channel | undefined, source: Member): boolean =>
+export const follows = (channel: CommonChannel | undefined, source: Member): boolean =>
   channel !== undefined &&
   isReplicating(channel) &&
   channel.Master_Server_Id === source.id &&
   channel.Master_Log_File !== ''
 
 /** For `isDone`. Throws the channel's error, which the runner reports if the step times out. */
-export function isFollowing(channel: Channel | undefined, { candidate, address }: Takeover, isSent: boolean): boolean {
+export function isFollowing(
+  channel: CommonChannel | undefined,
+  { candidate, address }: { readonly candidate: Member; readonly address: Address },
+  isSent: boolean,
+): boolean {
   if (follows(channel, candidate)) return true
   const isRepointed = channel?.Master_Host === address.host && channel.Master_Port === address.port
   const error = channel?.Last_IO_Error || channel?.Last_SQL_Error
@@ -214,12 +218,15 @@ export async function whyDiverged(
   }
 }
 
-export const bystandersRespond = (bystanders: readonly Member[]): Condition<MariadbControl> => ({
+export const bystandersRespond = (
+  bystanders: readonly Member[],
+  read: (context: MariadbContext, member: Member) => Promise<unknown> = stateOrNull,
+): Condition<MariadbControl> => ({
   code: BYSTANDERS,
   text: text('The other members respond', '其他成员均有响应'),
   canWaive: true,
   async check(context) {
-    const states = await Promise.all(bystanders.map((each) => stateOrNull(context, each)))
+    const states = await Promise.all(bystanders.map((each) => read(context, each)))
     const silent = namesOf(bystanders.filter((_, i) => states[i] === null))
     if (silent === '') return null
     throw new OperationError({

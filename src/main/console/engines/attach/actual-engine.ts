@@ -1,0 +1,39 @@
+/** Decides between an engine and its fork, which users name by the same scheme. */
+import type { Target } from '../../../../contract/engines'
+import { loadTls } from '../connection/tls'
+import { withTunnel } from '../connection/tunnel'
+import { engineOf } from '../driver-table'
+import type { MemberClient } from '../engine'
+import { CONNECTION_TEST_TIMEOUT_MS } from '../limits'
+import type { Tunnels } from '../ports'
+
+/** The options are those of the engine that the address named. */
+export const asFork = ({ options: _options, ...target }: Target, fork: string): Target => ({ ...target, engine: fork })
+
+/** Returns the target of the fork if the first member to respond runs that. Contacts nobody if there is no fork. */
+export async function withActualEngine(
+  target: Target,
+  tunnels: Tunnels | null,
+  nowMs: number,
+  timeoutMs = CONNECTION_TEST_TIMEOUT_MS,
+): Promise<Target> {
+  const engine = engineOf(target)
+  const fork = engine?.fork
+  if (engine === null || fork === undefined) return target
+  const [tls, driver] = await Promise.all([loadTls(target.tls, nowMs), engine.driver()])
+  if (!tls.ok) return target
+  const members: MemberClient[] = []
+  const verdicts = target.endpoints.map((endpoint) =>
+    withTunnel(tunnels, endpoint, async (tunnel) => {
+      const member = driver.connect(endpoint, { tls: tls.value, auth: target.auth, options: target.options, tunnel })
+      members.push(member)
+      const outcome = await member.poll(timeoutMs, []).finally(() => member.close())
+      if (outcome.ok) return target
+      if (outcome.connectionError.otherEngine === fork) return asFork(target, fork)
+      throw new Error(outcome.connectionError.message)
+    }),
+  )
+  const actual = await Promise.any(verdicts).catch(() => target)
+  for (const member of members) member.close()
+  return actual
+}

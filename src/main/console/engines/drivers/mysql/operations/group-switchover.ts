@@ -1,0 +1,146 @@
+/** Plans the change of a group's primary, which the group carries out itself. */
+import * as v from 'valibot'
+import type { Refusal } from '../../../../../../contract/operations'
+import type { Explanation } from '../../../../../../contract/plans'
+import { leaderOf } from '../../../../../../core/observe'
+import { memberName, text, type ClusterSnapshot, type Procedure } from '../../../../operations/verb'
+import { retry } from '../../../../time/wait'
+import { permitted } from '../../mariadb/operations/accounts'
+import { quote } from '../../mariadb/operations/control'
+import { membersOf, noCandidate } from '../../mariadb/operations/layout'
+import type { Member } from '../../mariadb/operations/state'
+import { CATCH_UP, LAGS } from '../../mariadb/operations/switchover'
+import { REPLAN } from '../../mariadb/operations/takeover'
+import { isOnlinePrimary } from '../group'
+import { countOf, subtract } from '../gtid'
+import { groupSchema, QUERIES, type GroupRow } from '../responses'
+import type { MysqlContext, MysqlControl } from './control'
+import { executedBy, queryOn, readState } from './state'
+
+export const GROUP_PRIVILEGES = ['GROUP_REPLICATION_ADMIN']
+const PAUSE_EXPECTED_MS = 1_500
+/** What the election itself takes of the pause. */
+const ELECTION_SECONDS = 2
+const TRANSACTION_SECONDS_MAX = 10
+
+export const readGroup = async (context: MysqlContext, member: Member): Promise<GroupRow[]> =>
+  v.parse(groupSchema, await queryOn(context, member)(QUERIES.group))
+
+async function whyNotReady(context: MysqlContext, primary: Member, candidate: Member): Promise<Explanation | null> {
+  const rows = await readGroup(context, candidate)
+  const unready = rows.find(({ MEMBER_STATE }) => MEMBER_STATE !== 'ONLINE')
+  if (unready !== undefined) {
+    const what = `${unready.MEMBER_HOST}:${unready.MEMBER_PORT}`
+    return {
+      message: text(
+        `${what} is ${unready.MEMBER_STATE}, and a group changes its primary only while all members are ONLINE.`,
+        `${what} 的状态为 ${unready.MEMBER_STATE}，而组只有在所有成员均为 ONLINE 时才能更换主节点。`,
+      ),
+      advice: text('Wait until it is ONLINE or expelled.', '请等待其变为 ONLINE 或被驱逐。'),
+    }
+  }
+  if (rows.find(isOnlinePrimary)?.MEMBER_ID !== primary.id)
+    return {
+      message: text(`${primary.name} is no longer the primary.`, `${primary.name} 已不再是主节点。`),
+      advice: REPLAN,
+    }
+  const target = await executedBy(context, primary)
+  const countBehind = async () => countOf(subtract(target, await executedBy(context, candidate)))
+  const behind = await retry(countBehind, (count) => count > 0n, CATCH_UP)
+  if (behind === 0n) return null
+  return {
+    message: text(
+      `${candidate.name} lags: it lacks ${behind} of the transactions.`,
+      `${candidate.name} 落后 ${behind} 个事务。`,
+    ),
+    advice: LAGS,
+  }
+}
+
+export function planGroupSwitchover(
+  cluster: ClusterSnapshot,
+  to: string | undefined,
+): Procedure<MysqlControl> | Refusal {
+  const observationOf = (id: string) => cluster.moment.observations.find(({ nodeId }) => nodeId === id)
+  const queueOf = ({ id }: Member): number => observationOf(id)?.metrics?.['mysql.applier-queue'] ?? Infinity
+  const online = membersOf(cluster).filter(({ id }) => observationOf(id)?.extras['member_state'] === 'ONLINE')
+  const primary = online.find(({ id }) => id === leaderOf(cluster.derivation))
+  if (primary === undefined)
+    return noCandidate(
+      text('There is no primary that responds.', '没有可响应的主节点。'),
+      text('Wait for the election, or bring a majority of the members back.', '请等待选举完成，或恢复多数成员。'),
+    )
+  const candidate = online
+    .toSorted((a, b) => queueOf(a) - queueOf(b))
+    .find(({ id }) => id !== primary.id && id === (to ?? id))
+  if (candidate === undefined) {
+    const name = memberName(cluster, to ?? '')
+    return noCandidate(
+      to === undefined
+        ? text('No secondary is ONLINE.', '没有状态为 ONLINE 的从节点。')
+        : to === primary.id
+          ? text(`${name} is already the primary.`, `${name} 已经是主节点。`)
+          : text(`${name} is not ONLINE.`, `${name} 的状态不是 ONLINE。`),
+      text('It takes a responding secondary that is ONLINE.', '需要一个有响应且状态为 ONLINE 的从节点。'),
+    )
+  }
+  const [{ id, name }, { canLose }] = [candidate, cluster.derivation.margin]
+  const statement = (seconds: number | string): string =>
+    `SELECT group_replication_set_as_primary(${quote(id)}, ${seconds})`
+  return {
+    summary: text(
+      `${name} becomes the primary, and ${primary.name} a secondary.`,
+      `${name} 将成为主节点，${primary.name} 将成为从节点。`,
+    ),
+    candidate: {
+      memberId: id,
+      why: to === undefined ? text('It has the fewest transactions to apply.', '它待应用的事务最少。') : null,
+    },
+    tolerates: { during: canLose, after: canLose },
+    pause: { expectedMs: PAUSE_EXPECTED_MS },
+    undo: text(`Switch over to ${primary.name} again.`, `再切换回 ${primary.name} 即可。`),
+    warnings: [
+      text(
+        'Transactions that outlast the pause are disconnected. Once started, the change cannot be stopped, whatever --max-pause says.',
+        '超过暂停时长的事务会被断开。更换一旦开始，无论 --max-pause 如何设置都无法中止。',
+      ),
+    ],
+    conditions: [
+      {
+        code: 'candidate-ready',
+        text: text(`All members are ONLINE, and ${name} has caught up`, `所有成员均为 ONLINE，且 ${name} 已追平`),
+        check: (context) => whyNotReady(context, primary, candidate),
+      },
+      permitted([[candidate, GROUP_PRIVILEGES]]),
+    ],
+    steps: [
+      {
+        id: 'set-primary',
+        memberId: id,
+        title: text(`Make ${name} the primary`, `让 ${name} 成为主节点`),
+        command: statement('<seconds>'),
+        pausesWrites: true,
+        resumesWrites: true,
+        isPointOfNoReturn: true,
+        timeoutMs: 120_000,
+        advice: text('Check which member is primary now, and read its log.', '请确认当前的主节点，并查看其日志。'),
+        send(context) {
+          const seconds = Math.floor(context.pauseLeftMs() / 1_000) - ELECTION_SECONDS
+          return context.control(id).change(context, statement(Math.max(1, Math.min(TRANSACTION_SECONDS_MAX, seconds))))
+        },
+        isDone: async (context) =>
+          (await readGroup(context, candidate)).find(isOnlinePrimary)?.MEMBER_ID === id &&
+          !(await readState(context, candidate)).server.read_only,
+      },
+      {
+        id: 'settle',
+        memberId: null,
+        title: text(`Wait until the others follow ${name}`, `等待其他成员跟随 ${name}`),
+        command: '',
+        isSafePoint: true,
+        isDone: async (context) => leaderOf((await context.observe()).derivation) === id,
+      },
+    ],
+    guard: async (context, step) => (step.id === 'set-primary' ? whyNotReady(context, primary, candidate) : null),
+  }
+}

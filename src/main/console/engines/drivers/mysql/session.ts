@@ -1,0 +1,140 @@
+/** Polls a server, and detects whether it is a member of a group. */
+import * as v from 'valibot'
+import { DriverError, missingPrivilegeError, versionTooOldError } from '../../connection/errors'
+import type { MemberConnection } from '../../connection/member-connection'
+import type { MemberResponse } from '../../engine'
+import type { KnownMember } from '../../polling/membership'
+import { timed } from '../../polling/observation-builders'
+import { createRates } from '../../polling/rates'
+import type { Session } from '../../polling/session'
+import { ActivityTracker } from '../mariadb/activity'
+import { openClient, type Client as OpenClient } from '../mariadb/connection'
+import { otherServerError } from '../mariadb/dialect'
+import { versionOf, type PollContext } from '../mariadb/server'
+import { sharedReportsFor } from '../mariadb/topology'
+import { DIALECT } from './dialect'
+import { buildGroupResponse, isInView } from './group'
+import { countOf } from './gtid'
+import { buildReplicationResponse, OUTSIDE_GROUPS } from './replication'
+import { readChannels, readExecuted, readOptional, type Query } from './reads'
+import { clockSchema, groupSchema, QUERIES, replicasSchema, serverSchema, threadsSchema, valuesOf } from './responses'
+import type { ServerStatus, Status } from './responses'
+import type { ServerReports } from './server'
+import { SPEC } from './spec'
+
+const MIN_VERSION = '8.0.29'
+const THREAD_COLUMNS = 'PROCESSLIST_COMMAND, PROCESSLIST_HOST, PROCESSLIST_STATE, PROCESSLIST_TIME'
+
+type Client = Pick<OpenClient, 'query' | 'queryCount' | 'close'>
+
+export class MysqlSession implements Session {
+  readonly #connection: MemberConnection
+  readonly #open: () => Promise<Client>
+  readonly #activity = new ActivityTracker()
+  readonly #groupRates = createRates<'mysql.conflicts'>()
+  #client: Client | null = null
+  #reports: ServerReports = new Map()
+  #transactions: bigint | null = null
+  /** What the last response was derived from, of the other servers' reports. */
+  #basis = ''
+
+  constructor(connection: MemberConnection, open = (): Promise<Client> => openClient(connection, DIALECT)) {
+    this.#open = open
+    this.#connection = connection
+  }
+
+  async read(known: readonly KnownMember[]): Promise<MemberResponse> {
+    this.#reports = sharedReportsFor(known, this.#reports)
+    const client = (this.#client ??= await this.#open())
+    const clock = await timed(async () => v.parse(clockSchema, await client.query(QUERIES.clock))[0].seconds)
+    const server = await this.#readServer(client)
+    const query: Query = (sql) => client.query(sql)
+    const executed = await readExecuted(query)
+    const channels =
+      (await readChannels(query)) ?? this.#lacks('the privilege REPLICATION CLIENT', 'REPLICATION CLIENT ON *.*')
+    const status: Status = { server, executed, channels }
+    const group = server.group_replication_group_name === '' ? null : await this.#readGroup(query)
+    const threads = await readOptional(query, threadsSchema, QUERIES.threads)
+    const isIdle = (this.#transactions ?? countOf(executed)) === countOf(executed)
+    this.#transactions = countOf(executed)
+    const { isStalled, pendingUpdate } = this.#activity.checkStall(
+      server.rpl_semi_sync_source_wait_sessions > 0,
+      server.rpl_semi_sync_source_yes_tx,
+    )
+    const own = group?.find(({ MEMBER_ID }) => MEMBER_ID === server.server_uuid)
+    const context: PollContext = {
+      engineId: 'mysql',
+      endpoint: this.#connection.endpoint,
+      known,
+      clock,
+      certificateEndsAtMs: this.#connection.certificateExpiresAtMs,
+      rates: {
+        ...this.#activity.rates(server, null, client.queryCount, 'mysql'),
+        ...(typeof own?.conflicts === 'number' && this.#groupRates({ 'mysql.conflicts': own.conflicts })),
+      },
+      isStalled,
+      isCommitLocked: false,
+      waitState: (isIdle && threads?.find(({ state }) => state !== null)?.state) || null,
+      sourceStatus: this.#activity.sourceStatus(channels),
+    }
+    const replicaHosts = threads?.flatMap(({ host }) => host ?? []) ?? []
+    const isInGroup = own !== undefined && isInView(own)
+    // A server may be configured for a group that it never joins.
+    const isReplication =
+      group === null ||
+      known.some(({ notes }) => notes?.[OUTSIDE_GROUPS] !== undefined) ||
+      (known.length === 0 && !isInGroup && channels.length + replicaHosts.length > 0)
+    const replicas = isReplication ? await readOptional(query, replicasSchema, QUERIES.replicas) : null
+    // A primary would pass for a single server.
+    if (isReplication && threads === null && replicas === null && channels.length === 0)
+      this.#lacks('a privilege to see replicas', `SELECT (${THREAD_COLUMNS}) ON performance_schema.threads`)
+    const response = isReplication
+      ? buildReplicationResponse({ ...status, replicas, replicaHosts, isInGroup }, context, this.#reports)
+      : buildGroupResponse(status, group, context, this.#reports)
+    const repoll = pendingUpdate ?? (this.#hasNewBasis(known) && Promise.resolve())
+    return { ...response, ...(repoll && { pendingUpdate: repoll }) }
+  }
+
+  close(): void {
+    this.#client?.close()
+  }
+
+  /**
+   * Servers respond in any order, and each is evaluated against the others' reports. A one-shot check therefore polls
+   * again until these have settled.
+   */
+  #hasNewBasis(known: readonly KnownMember[]): boolean {
+    const before = this.#basis
+    this.#basis = known
+      .map(({ id }) => this.#reports.get(id))
+      .map((each) => each && [each.isPrimary, each.sourceIds, each.gap?.reason, each.view?.number].join())
+      .join(' ')
+    return known.length > 1 && this.#basis !== before
+  }
+
+  async #readServer(client: Client): Promise<ServerStatus> {
+    const values = valuesOf(await client.query(QUERIES.variables), await client.query(QUERIES.counters))
+    const version = versionOf(values['version'] ?? '').slice(0, 40)
+    if (values['version']?.includes('MariaDB')) throw otherServerError(this.#connection, { id: 'mariadb', version })
+    if (version.localeCompare(MIN_VERSION, 'en', { numeric: true }) < 0)
+      throw new DriverError(versionTooOldError(this.#connection.endpoint, SPEC, version, MIN_VERSION))
+    return v.parse(serverSchema, values)
+  }
+
+  async #readGroup(query: Query) {
+    return (
+      (await readOptional(query, groupSchema, QUERIES.group)) ??
+      this.#lacks(
+        'SELECT on the tables of Group Replication',
+        'SELECT ON performance_schema.replication_group_members',
+        'SELECT ON performance_schema.replication_group_member_stats',
+      )
+    )
+  }
+
+  #lacks(privilege: string, ...grants: readonly string[]): never {
+    const { endpoint, access } = this.#connection
+    const statements = grants.map((grant) => `GRANT ${grant} TO '${access.auth?.user ?? ''}';`)
+    throw new DriverError(missingPrivilegeError(endpoint, privilege, statements.join(' ')))
+  }
+}
