@@ -25,6 +25,7 @@ import { placementContract } from './placement'
 import { prometheusContract } from './prometheus'
 import { receiversContract } from './receivers'
 import { routesContract } from './routes'
+import { meshContract } from './mesh'
 import { managedContract } from './managed'
 import { shardsContract } from './shards'
 import { theoryContract } from './theory'
@@ -50,6 +51,7 @@ export const consoleContract = {
   ...enginesContract,
   ...attachingContract,
   ...routesContract,
+  ...meshContract,
   ...canaryContract,
   ...dependenciesContract,
   ...placementContract,

@@ -36,6 +36,8 @@ export const HA_CONDITION = 'ha-election'
 export type SharedListName =
   | 'acknowledgements'
   | 'approvals'
+  | 'mesh-authorities'
+  | 'mesh-rules'
   | 'notifications'
   | 'routes'
   | 'services'

@@ -75,6 +75,10 @@ export const routeFields = {
   /** The SSH host of the proxy. Default: the console's machine. */
   host: v.exactOptional(shortText(255)),
   sshConfig: v.exactOptional(shortText(1_024)),
+  /** Its identity in the mesh, whose callers alone it accepts. */
+  serveAs: v.exactOptional(serviceName),
+  /** Its identity in the mesh. It leads to the routes that serve as `service`. */
+  callAs: v.exactOptional(serviceName),
 }
 
 export const routeSchema = v.object({ name: routeName, ...routeFields })
@@ -85,6 +89,10 @@ export function whyInconsistent(
   route: Partial<Record<Exclude<keyof Route, 'name'>, unknown>>,
   isService: boolean,
 ): string | null {
+  if (route.callAs !== undefined && (route.serveAs !== undefined || route.split !== undefined || !isService))
+    return 'A route that calls through the mesh leads to an identity, and neither serves as one nor splits traffic.'
+  if (route.serveAs !== undefined && /^(0\.0\.0\.0|\[[0:]+\]):/.test(String(route.listen)))
+    return 'A route that serves in the mesh listens on one IP address, at which its callers reach it.'
   if (isService && ((route.to ?? 'any') !== 'any' || route.group !== undefined))
     return 'A service has no roles or groups: its route leads to any healthy instance.'
   if (!isService && route.split !== undefined) return 'Only the traffic of a service can be split by tag.'

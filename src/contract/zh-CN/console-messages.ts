@@ -28,6 +28,8 @@ export default {
   'event.route-failed': '路由 {name} 的代理出错。{detail}',
   'event.route-restarted': '路由 {name} 的代理未在运行，已重新启动。',
   'event.route-repaired': '路由 {name} 的配置曾被改动，已重新写入：{detail}',
+  'event.mesh-denied': '路由 {name} 拒绝了 {from} 对 {to} 的调用。连接数：{count}。',
+  'event.mesh-would-deny': '在路由 {name} 上，审计规则将会拒绝 {from} 对 {to} 的调用。连接数：{count}。',
   'event.load-started': '已开始施加负载：{clients} 个客户端。',
   'event.load-stopped': '负载已停止。',
   'event.probe-started': '已开始一致性测试，检验 {level}，持续 {seconds} 秒。',

@@ -22,12 +22,15 @@ import { acquireConsole, noConsoleFailure } from './console-connection'
 import { EXIT } from './exit-codes'
 import { findCluster } from './find-cluster'
 import { dataOption, jsonOption } from './flags'
+import { meshCommands, parseIdentity } from './mesh-commands'
 import { failed, printed, type Finish, type Outcome } from './outcome'
 import { acceptNewOption, allowCommandsOption, sshOptions, type SshFlags } from './ssh-options'
 import { withTunnels } from './tunnels'
 
 interface AddFlags
-  extends SshFlags, Pick<Route, 'listen' | 'group' | 'maxLag' | 'fallback' | 'split' | 'http' | 'host'> {
+  extends
+    SshFlags,
+    Pick<Route, 'listen' | 'group' | 'maxLag' | 'fallback' | 'split' | 'http' | 'host' | 'serveAs' | 'callAs'> {
   readonly data: string
   readonly name?: string
   readonly to?: Route['to']
@@ -79,7 +82,7 @@ function warningsOf({ name, state, problem, targets, reasons }: RouteStatus): st
 
 async function add(target: string, flags: AddFlags): Promise<Outcome> {
   const { data, check, to, acceptNew, allowCommands, listen, name, host } = flags
-  const { group, maxLag, fallback, split, http } = flags
+  const { group, maxLag, fallback, split, http, serveAs, callAs } = flags
   const given = Object.entries({
     name,
     group,
@@ -88,6 +91,8 @@ async function add(target: string, flags: AddFlags): Promise<Outcome> {
     split,
     http,
     host,
+    serveAs,
+    callAs,
     sshConfig: sshOptions(flags).sshConfig,
   })
   const fields = {
@@ -101,14 +106,15 @@ async function add(target: string, flags: AddFlags): Promise<Outcome> {
     const [cluster, service] = [findCluster(listed.value, target), v.safeParse(serviceName, target)]
     const names = await client.call('discovery.names', {})
     const isService = names.ok && names.value.some((each) => each.clusterId === null && each.label === service.output)
-    if (!cluster.ok && !isService)
+    if (!cluster.ok && !isService && callAs === undefined)
       return {
         ok: false,
         error: { ...cluster.error, message: cluster.error.message.replace('cluster', 'cluster or service') },
       }
-    const subject = cluster.ok
-      ? { clusterId: cluster.value.id, to: to ?? 'primary' }
-      : { clusterId: null, service: target, to: to ?? 'any' }
+    const subject =
+      cluster.ok && callAs === undefined
+        ? { clusterId: cluster.value.id, to: to ?? 'primary' }
+        : { clusterId: null, service: target, to: to ?? 'any' }
     const added = await client.call('routes.add', { ...fields, ...subject }, SLOW)
     if (!added.ok) return added
     const route = added.value
@@ -127,11 +133,12 @@ const list: Work = async (client, nameOf) => {
   if (!listed.ok) return listed
   const rows = listed.value.map((route) => {
     const { name, service, clusterId, group, to, state, traffic } = route
+    const subject = service ?? `${to} of ${nameOf(clusterId) ?? ''}${group === undefined ? '' : `/${group}`}`
     const latencyMs = traffic?.latencyMs ?? null
     return [
       name,
-      placeOf(route),
-      service ?? `${to} of ${nameOf(clusterId) ?? ''}${group === undefined ? '' : `/${group}`}`,
+      route.serveAs === undefined ? placeOf(route) : `${placeOf(route)} as ${route.serveAs}`,
+      route.callAs === undefined ? subject : `${subject}, as ${route.callAs}`,
       state === 'serving' && route.isStale ? 'serving (stale)' : state,
       targetsOf(route) || '-',
       String(traffic?.connections ?? '-'),
@@ -203,7 +210,7 @@ function parseShares(text: string, before: Route['split'] = {}): Route['split'] 
 export function routeCommand(dataDirectory: string, finish: Finish): Command {
   const command = (name: string, description: string): Command =>
     new Command(name).description(description).addOption(jsonOption()).addOption(dataOption(dataDirectory))
-  return new Command('route')
+  const route = new Command('route')
     .description('give applications a port that always leads to the right member, through HAProxy')
     .addCommand(
       command('add', 'start a proxy for a cluster or a registered service')
@@ -221,6 +228,8 @@ export function routeCommand(dataDirectory: string, finish: Finish): Command {
         )
         .option('--http', 'balance HTTP requests instead of TCP connections')
         .option('--no-check', 'do not let HAProxy check the members itself')
+        .option('--serve-as <identity>', 'accept only callers of the mesh, by mutual TLS', parseIdentity)
+        .option('--call-as <identity>', 'call through the mesh; the target is the identity to call', parseIdentity)
         .option('--host <host>', "run the proxy on this SSH host instead of the console's machine")
         .option('--ssh-config <file>', 'use this SSH configuration instead of yours, like `ssh -F`')
         .addOption(acceptNewOption())
@@ -233,7 +242,9 @@ The proxy goes on when the console stops. \`quorate route remove\` stops it.
 Examples:
   $ quorate route add orders --to primary --listen 127.0.0.1:6432
   $ quorate route add orders --to replica --listen 6433 --max-lag 5s --fallback
-  $ quorate route add web --listen 0.0.0.0:8080 --http --split v2=5 --host edge1`,
+  $ quorate route add web --listen 0.0.0.0:8080 --http --split v2=5 --host edge1
+  $ quorate route add web --serve-as web --listen 10.0.0.5:9443 --host web1
+  $ quorate route add web --call-as shop --listen 8080 --host shop1`,
         )
         .action(async (target: string, flags: AddFlags) => finish(await add(target, flags))),
     )
@@ -249,4 +260,7 @@ Examples:
           finish(await withConsole(data, false, remove(text))),
         ),
     )
+  for (const each of meshCommands(command, async (...request) => finish(await withConsole(...request))))
+    route.addCommand(each)
+  return route
 }

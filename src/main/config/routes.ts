@@ -34,6 +34,8 @@ const route = (source: Source) =>
       check: optional(v.boolean(), 'Whether HAProxy checks the members itself. Default: true.'),
       host: optional(routeFields.host.wrapped, "The SSH host of the proxy. Default: the server's machine."),
       sshConfig: optional(filePath(source), "An SSH configuration other than the user's own."),
+      serveAs: optional(routeFields.serveAs.wrapped, 'Accepts only callers of the mesh, under this identity.'),
+      callAs: optional(routeFields.callAs.wrapped, 'Calls the identity `service` through the mesh, under this one.'),
     }),
     requireOneOf('cluster', 'service'),
     checkKeys((entries) => {

@@ -6,6 +6,7 @@ import { optional, type Source } from './fields'
 import { haSection } from './ha'
 import { oidcSection } from './oidc'
 import { heartbeatSection, receiversSection } from './receivers'
+import { meshSection } from './mesh'
 import { routesSection } from './routes'
 import { rulesSection } from './rules'
 import { serverSection } from './server'
@@ -27,6 +28,7 @@ export const configSchema = (source: Source) =>
       'A webhook that holds back Kubernetes evictions which stop writes.',
     ),
     routes: optional(routesSection(source), 'Ports of HAProxy that lead to the right member.'),
+    mesh: optional(meshSection, 'The rules of the service mesh.'),
     ha: optional(haSection(source), 'Several servers with this file, which elect one to notify and to run operations.'),
   })
 

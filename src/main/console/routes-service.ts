@@ -15,7 +15,13 @@ import type { ManagedClusters } from './managed'
 import { isReadOnly, runsForCommand, type ConsoleOptions } from './options'
 import type { Registry } from './registry'
 import {
+  declaredMeshRulesSchema,
   LOCAL_HOST,
+  Mesh,
+  meshAuthoritiesSchema,
+  meshKeysSchema,
+  NO_MESH_KEYS,
+  storedMeshRulesSchema,
   proxiesSchema,
   Routes,
   sshHost,
@@ -27,7 +33,7 @@ import {
   type RoutesPorts,
 } from './routes'
 
-export interface RoutesDomains extends Pick<RoutesPorts, 'extend'> {
+export interface RoutesDomains {
   readonly options: ConsoleOptions
   readonly directory: DataDirectory
   readonly document: OpenDocument
@@ -107,21 +113,51 @@ function hostFinder(hosts: Hosts): RoutesPorts['hostAt'] {
   }
 }
 
-export function openRoutes(domains: RoutesDomains): Routes {
-  const { options, directory, ha, registry, discovery, extend } = domains
-  const routes = new Routes({
+function openMesh(
+  { options, document, ha, record }: RoutesDomains,
+  routes: () => Routes,
+  authority: RoutesPorts['authority'],
+): Mesh {
+  return new Mesh({
+    rules: ha.openList('mesh-rules', storedMeshRulesSchema),
+    authorities: ha.openList('mesh-authorities', meshAuthoritiesSchema),
+    keys: document('mesh-keys.json', meshKeysSchema, NO_MESH_KEYS),
+    declared: document('mesh-declared.json', declaredMeshRulesSchema, { file: '', rules: [] }),
+    nowMs: options.nowMs,
+    authority,
+    routes: () => routes().list(),
+    reconcilerOf: ({ name }) => routes().reconcilerOf(name),
+    onDenials: ({ name, clusterId }, { kind, ...denials }) =>
+      record(
+        consoleEvent(
+          `mesh-${kind}`,
+          `event.mesh-${kind}`,
+          { atMs: options.nowMs(), clusterId, severity: 'warning' },
+          { name, ...denials },
+        ),
+      ),
+  })
+}
+
+export function openRoutes(domains: RoutesDomains): [Routes, Mesh] {
+  const { options, directory, ha, registry, discovery } = domains
+  const authority: RoutesPorts['authority'] = () => {
+    if (isReadOnly(options.mode) || directory.isReadOnly || (ha.role() ?? 'active') !== 'active') return 'watch'
+    return runsForCommand(options.mode) ? 'change' : 'run'
+  }
+  const mesh = openMesh(domains, () => routes, authority)
+  if (options.config === undefined && !runsForCommand(options.mode)) mesh.declare('', [])
+  const routes: Routes = new Routes({
     stored: ha.openList('routes', storedRoutesSchema),
     proxies: domains.document('proxies.json', proxiesSchema, []),
     directory: directory.file('routes'),
     hasPeers: () => ha.role() !== null,
     hostAt: hostFinder(domains.hosts),
     checkOf: checker(domains.engines),
-    ...(extend && { extend }),
-    authority: () => {
-      if (isReadOnly(options.mode) || directory.isReadOnly || (ha.role() ?? 'active') !== 'active') return 'watch'
-      return runsForCommand(options.mode) ? 'change' : 'run'
-    },
+    extend: mesh.extend,
+    authority,
     resolve: (route, atMs) => {
+      if (route.callAs !== undefined) return { destinations: mesh.upstreamsOf(route), reasons: [], isStale: false }
       const answer = atMs === undefined ? discovery.resolve(queryOf(route)) : discovery.resolveAt(queryOf(route), atMs)
       if (answer.ok) return resolutionOf(answer.value, route, domains)
       // A service without instances has none. A cluster that is no longer observed may still run.
@@ -129,6 +165,7 @@ export function openRoutes(domains: RoutesDomains): Routes {
     },
     subscribe: (route, listener) => discovery.subscribe(queryOf(route), listener),
     validate: async (route, context) => {
+      if (route.callAs !== undefined) return mesh.validate(route)
       const answer = await discovery.handlers['discovery.resolve'](queryOf(route), context)
       if (answer.ok) return ok(route.service ?? registry.get(route.clusterId ?? '')?.name ?? '')
       const { code, message, hint } = answer.error
@@ -143,7 +180,7 @@ export function openRoutes(domains: RoutesDomains): Routes {
     },
   })
   ha.onChange(routes.refresh)
-  return routes
+  return [routes, mesh]
 }
 
 /** A route whose cluster is not attached waits for it. */

@@ -57,7 +57,7 @@ import { createPromptBroker, type PromptBroker } from './hosts/prompts'
 import { createRegistry, declaredSchema, detachedSchema, registrySchema, type Registry } from './registry'
 import { ownsSites, siteDialer, Sites, storedSitesSchema, withSites, WITHOUT_SITES } from './sites'
 import { summaryHandlers } from './clusters/summaries'
-import type { Routes } from './routes'
+import type { Mesh, Routes } from './routes'
 import { declareRoutes, openRoutes } from './routes-service'
 import { ManagedService } from './managed-service'
 import {
@@ -139,6 +139,7 @@ export class ConsoleService {
   private readonly placements: Placements
   private readonly discovery: Discovery
   private readonly routes: Routes
+  private readonly mesh: Mesh
   readonly drainGuard: DrainGuard
   private readonly operationSettings: OperationSettingsStore
   private readonly operations: Operations
@@ -331,7 +332,7 @@ export class ConsoleService {
           ? this.notices.withdraw('audit-failed')
           : this.notices.raise('audit-failed', 'warning', 'notice.audit-failed', { reason }),
     })
-    this.routes = openRoutes({
+    ;[this.routes, this.mesh] = openRoutes({
       options,
       directory,
       document: this.document,
@@ -454,6 +455,7 @@ export class ConsoleService {
     this.publishStatus()
     void this.ha.declare(config.ha ?? null)
     this.drainGuard.declare(config.drainGuard ?? null)
+    this.mesh.declare(config.file, config.mesh?.rules ?? [])
     declareRoutes(config, this.routes, this.registry)
     this.tokens.declare(config.users ?? [])
     recorder.receivers.declare(config, config.ha ? this.ha : null)
@@ -508,6 +510,7 @@ export class ConsoleService {
     clearTimeout(this.pollTimer)
     // First, because a rollback needs the engines and the hosts.
     await this.operations.close()
+    this.mesh.close()
     await this.routes.close()
     await this.discovery.close()
     await this.ha.close()
@@ -781,6 +784,7 @@ export class ConsoleService {
       ...hostHandlers({ prompts: this.prompts, traces: this.connectionTraces, used: this.usedHosts }),
       ...engines.handlers,
       ...this.routes.handlers,
+      ...this.mesh.handlers,
       ...this.canaries.handlers,
       ...this.dependencies.handlers,
       ...this.placements.handlers,
@@ -808,6 +812,7 @@ export class ConsoleService {
         settings: settings.get(),
         receivers: recorder.receivers.handlers['receivers.list']().value,
         routes: this.routes.stored(),
+        meshRules: this.mesh.rules(),
       })),
       ...recorder.handlers,
       'health.rules': (scope) => {

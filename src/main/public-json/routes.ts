@@ -17,6 +17,8 @@ export const publicRoute = (route: RouteStatus, nameOf: NameOf) => ({
   http: route.http ?? false,
   check: route.check ?? true,
   host: route.host ?? null,
+  serveAs: route.serveAs ?? null,
+  callAs: route.callAs ?? null,
   isDeclared: route.isDeclared,
   state: route.state,
   error: route.problem && { ...route.problem, hint: route.problem.hint ?? null },

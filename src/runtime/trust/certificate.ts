@@ -22,7 +22,8 @@ const TAG = {
   extensions: 0xa3,
 } as const
 /**
- * Valid always: a clock that is wrong, or a year without use, locks nobody out. The end is RFC 5280's word for "none".
+ * By default valid always: a clock that is wrong, or a year without use, locks nobody out. The end is RFC 5280's word
+ * for "none".
  */
 const VALID_FROM = '700101000000Z'
 const VALID_TO = '99991231235959Z'
@@ -42,6 +43,12 @@ const nameOf = (commonName: string): Buffer =>
 const ALGORITHM = der(TAG.sequence, der(TAG.oid, OID_ECDSA_WITH_SHA256))
 const bits = (content: Uint8Array): Buffer => der(TAG.bits, Uint8Array.of(0), content)
 
+/** Years before 2050 have two digits (RFC 5280, 4.1.2.5). */
+function timeOf(atMs: number): Buffer {
+  const digits = new Date(atMs).toISOString().replace(/[-:T]|\.\d+/g, '')
+  return digits < '2050' ? text(TAG.utcTime, digits.slice(2)) : text(TAG.time, digits)
+}
+
 export interface CertificateRequest {
   readonly subject: string
   readonly issuer: string
@@ -49,10 +56,19 @@ export interface CertificateRequest {
   readonly issuerKey: KeyObject
   /** It may sign certificates itself. */
   readonly isAuthority: boolean
+  /** Default: never. */
+  readonly expiresAtMs?: number
 }
 
 /** The certificate in PEM. */
-export function issueCertificate({ subject, issuer, publicKey, issuerKey, isAuthority }: CertificateRequest): string {
+export function issueCertificate({
+  subject,
+  issuer,
+  publicKey,
+  issuerKey,
+  isAuthority,
+  expiresAtMs,
+}: CertificateRequest): string {
   const serial = randomBytes(SERIAL_BYTES)
   // Positive, and of full length.
   serial[0] = 0x40 | ((serial[0] as number) & 0x3f)
@@ -63,7 +79,11 @@ export function issueCertificate({ subject, issuer, publicKey, issuerKey, isAuth
     der(TAG.integer, serial),
     ALGORITHM,
     nameOf(issuer),
-    der(TAG.sequence, text(TAG.utcTime, VALID_FROM), text(TAG.time, VALID_TO)),
+    der(
+      TAG.sequence,
+      text(TAG.utcTime, VALID_FROM),
+      expiresAtMs === undefined ? text(TAG.time, VALID_TO) : timeOf(expiresAtMs),
+    ),
     nameOf(subject),
     publicKey.export({ type: 'spki', format: 'der' }),
     der(

@@ -1,3 +1,4 @@
+export { issueCertificate, newKeyPair } from './certificate'
 export { dialMember, type Dialled } from './dial'
 export { Entrance, type Admitted } from './entrance'
 export {

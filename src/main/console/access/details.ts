@@ -16,6 +16,8 @@ const RECORDED = [
   'protocol nodes witnesses shards hosts action behaviour change kind options fault faultId settings',
   // Services and their publication.
   'address tags check.kind dns checks consul.node',
+  // The mesh.
+  'serveAs callAs from audit',
   // Tokens.
   'role clusters expiresAtMs',
   // Alerts and settings.

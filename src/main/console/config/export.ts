@@ -22,6 +22,7 @@ import type { Placements } from '../placement'
 import { sourcesSchema } from '../prometheus'
 import type { Registry } from '../registry'
 import { exportCluster, exportRules, type StoredCluster } from './export-cluster'
+import type { MeshRule } from '../../../core/mesh'
 
 export interface ExportSources {
   readonly config: Config | undefined
@@ -31,6 +32,8 @@ export interface ExportSources {
   readonly settings: Settings
   readonly receivers: readonly Receiver[]
   readonly routes: readonly Route[]
+  /** Declared and stored. */
+  readonly meshRules: readonly MeshRule[]
 }
 
 const mappingsIn = (list: unknown): Mapping[] => (Array.isArray(list) ? list.filter(isMapping) : [])
@@ -120,6 +123,7 @@ export function exportConfig(sources: ExportSources): ExportedConfig {
       ...(stored.receivers ?? []),
     ],
     routes: [...mappingsIn(written['routes']), ...storedRoutes(sources)],
+    mesh: sources.meshRules.length > 0 ? { rules: sources.meshRules } : undefined,
     heartbeat: isMapping(heartbeat) ? withoutSecretUrl(heartbeat, 'heartbeat', variables) : stored.heartbeat,
   }
   const missing = { variables: [...variables.names], files: relativeFilesIn(stored) }

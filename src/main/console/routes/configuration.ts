@@ -14,6 +14,8 @@ export interface RouteExtension {
   readonly bind?: string
   /** Lines of the frontend. */
   readonly frontend?: readonly string[]
+  /** Lines of every backend. */
+  readonly backend?: readonly string[]
   /** Options of every server. */
   readonly server?: string
   readonly sections?: readonly string[]
@@ -150,6 +152,7 @@ function render(settings: ProxySettings, servers: readonly Server[], description
     ]),
     ...backends.map(({ name }) =>
       section(`backend ${name}`, [
+        ...(extension.backend ?? []),
         ...checkRules(check),
         ...servers.flatMap((each) =>
           each.backend === name ? `server ${serverName(each)} ${serverOptions(each, settings)}` : [],

@@ -25,6 +25,14 @@ import { Reconciler, type ReconcilerPorts } from './reconciler'
 
 export type { Check, RouteExtension } from './configuration'
 export { LOCAL_HOST, sshHost } from './hosts'
+export {
+  declaredMeshRulesSchema,
+  Mesh,
+  meshAuthoritiesSchema,
+  meshKeysSchema,
+  NO_MESH_KEYS,
+  storedMeshRulesSchema,
+} from './mesh'
 export type { Destination, Place, ProxyHost, Resolution } from './ports'
 
 const HOME_FOLDER = '.quorate/routes'
@@ -156,12 +164,8 @@ export class Routes {
       this.#timer = setTimeout(this.refresh, TICK_MS).unref()
   }
 
-  /** Sends a command of the runtime API to each worker of a route, and returns the responses. Empty if none runs. */
-  async command(name: string, command: string): Promise<string[]> {
-    const { haproxy, state } = this.#reconcilers().find(({ route }) => route.name === name) ?? {}
-    if (!haproxy || !state) return []
-    const pids = new Set([state.workerPid, ...state.formerSessions.map(({ pid }) => pid)])
-    return Promise.all([...pids].map((pid) => haproxy.send([`@!${pid} ${command}`])))
+  reconcilerOf(name: string): Reconciler | undefined {
+    return this.#reconcilers().find(({ route }) => route.name === name)
   }
 
   /** The proxies go on. */

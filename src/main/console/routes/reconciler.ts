@@ -10,7 +10,7 @@ import { assign, type Assignment } from './balancing'
 import { configurationOf, skeletonOf, type Check, type ProxySettings, type RouteExtension } from './configuration'
 import { Haproxy } from './haproxy'
 import { failureOf, RouteError, withRole, type Destination, type Place, type ProxyHost, type Resolution } from './ports'
-import { holdCommands, isSameServer, leadsTo, serverCommands, type ProxyState } from './runtime'
+import { holdCommands, isSameServer, leadsTo, serverCommands, serversInUse, type ProxyState } from './runtime'
 import { statusOf, type Placement } from './status'
 
 /** New connections wait at most this long. */
@@ -54,6 +54,7 @@ export class Reconciler {
   #workerPid: number | null = null
   #written = { text: '', servers: '', atMs: -Infinity }
   #startedAtMs = -Infinity
+  #wantedSkeleton: string | null = null
   #reportedTargets: string | null = null
   #holdsUntilMs = 0
   #current: Promise<void> = Promise.resolve()
@@ -93,6 +94,11 @@ export class Reconciler {
 
   get state(): ProxyState | null {
     return this.#state ?? null
+  }
+
+  /** Whether the last pass left the proxy with the wanted configuration, apart from its servers. */
+  get isUpToDate(): boolean {
+    return this.#problem === null && this.#state?.skeleton === this.#wantedSkeleton
   }
 
   /** Whether each server has passed its check since it entered. */
@@ -167,6 +173,7 @@ export class Reconciler {
     this.#state = inspected
     const extension = this.#ports.extend?.(route) ?? {}
     const settings = { route, check: this.#check(extension), extension, dropsRoot: isRoot }
+    this.#wantedSkeleton = skeletonOf(settings)
     const isKnown = await this.#place(settings)
     const authority = this.#ports.authority()
     if (authority === 'watch' || (inspected === null && authority === 'change')) {
@@ -177,8 +184,10 @@ export class Reconciler {
     }
     if (inspected === null && this.#problem && performance.now() - this.#startedAtMs < START_RETRY_MS) return
     const state = inspected ?? (await this.#start(settings))
-    // Without evidence, the servers and the file stay as they are.
+    // Without evidence, the servers stay as they are. The mesh's rules and certificates need none.
     if (isKnown) await this.#converge(state, settings)
+    else if (extension.files && state.skeleton !== this.#wantedSkeleton && !this.#isHolding)
+      await this.#reloadWithSameServers(state, settings)
     else await this.#send(holdCommands(state, this.#isHolding))
     this.#problem = null
   }
@@ -213,6 +222,13 @@ export class Reconciler {
       await this.#send(commandsFor(reloaded))
     }
     this.#reportTargets()
+  }
+
+  async #reloadWithSameServers(state: ProxyState, settings: ProxySettings): Promise<void> {
+    await this.haproxy.write(configurationOf(settings, serversInUse(state)), settings.extension.files)
+    this.#written = { text: '', servers: '', atMs: -Infinity }
+    this.#state = await this.haproxy.reload(state)
+    this.#workerPid = this.#state.workerPid
   }
 
   /** Returns the state after the commands. */

@@ -114,6 +114,15 @@ export const parseSessions = (text: string, pid: number): FormerSession[] =>
 export const isSameServer = (state: ServerState, server: Server): boolean =>
   state.backend === server.backend && state.name === serverName(server)
 
+/** Returns the servers that get new connections, as the configuration would name them. */
+export const serversInUse = ({ servers }: ProxyState): Server[] =>
+  servers.flatMap(({ backend, name, address, weight, isDisabled }) => {
+    const [, ip, port] = /_(.+):(\d+)$/.exec(name) ?? []
+    return isDisabled || weight === 0
+      ? []
+      : { backend, address, weight, ...(ip && { check: { ip, port: Number(port) } }) }
+  })
+
 /** A session has only its server's name, which begins with the address. */
 export const leadsTo = (name: string, address: string): boolean =>
   `${name}_`.startsWith(`${address.replace(/[[\]]/g, '')}_`)

@@ -10,7 +10,7 @@ import { siteOfInput, toSite } from './ids'
 import { noSuchSite, type OpenSite, type Sites } from './sites'
 
 /** These concern this console, even where they name a cluster. */
-const NEVER_FORWARDED = /^(sites|receivers|routes|tokens|hosts|system|theory)\./
+const NEVER_FORWARDED = /^(sites|receivers|routes|mesh|tokens|hosts|system|theory)\./
 /** A report from a site is opened as a local file, where it must run nothing and load nothing. */
 const INERT_PAGE = `<!doctype html><meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; img-src data:; form-action 'none'">`
 

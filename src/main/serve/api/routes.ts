@@ -5,8 +5,15 @@ import { ALERT_ROUTES } from './alerts'
 import { CLUSTER_ROUTES } from './clusters'
 import { OPERATION_ROUTES } from './operations'
 import type { Route } from './route'
+import { MESH_ROUTES } from './mesh'
 import { TRAFFIC_ROUTES } from './traffic'
 
-export const ROUTES: readonly Route[] = [...CLUSTER_ROUTES, ...ALERT_ROUTES, ...OPERATION_ROUTES, ...TRAFFIC_ROUTES]
+export const ROUTES: readonly Route[] = [
+  ...CLUSTER_ROUTES,
+  ...ALERT_ROUTES,
+  ...OPERATION_ROUTES,
+  ...TRAFFIC_ROUTES,
+  ...MESH_ROUTES,
+]
 
 export const accessOfRoute = ({ through }: Route): Access => consoleContract[through].access

@@ -87,6 +87,8 @@ export default {
       'operation-probe': 'consistency test',
       'operation-ended': 'operation',
       'route-moved': 'route moved',
+      'mesh-denied': 'call denied',
+      'mesh-would-deny': 'call would be denied',
       'route-emptied': 'route without target',
       'route-failed': 'proxy failed',
       'route-restarted': 'proxy restarted',

@@ -90,6 +90,8 @@ export default {
       'operation-probe': '一致性测试',
       'operation-ended': '操作',
       'route-moved': '路由已切换',
+      'mesh-denied': '调用被拒绝',
+      'mesh-would-deny': '调用将被拒绝',
       'route-emptied': '路由没有目标',
       'route-failed': '代理出错',
       'route-restarted': '代理已重启',

@@ -95,7 +95,15 @@ export const KIND_GROUPS = {
   links: ['link-down', 'link-up'],
   quorum: ['quorum-lost', 'quorum-regained', 'disagreement', 'agreement', 'misbehaviour', 'data-lost'],
   shards: ['groups-changed', 'slots-moved'],
-  routes: ['route-moved', 'route-emptied', 'route-failed', 'route-restarted', 'route-repaired'],
+  routes: [
+    'route-moved',
+    'route-emptied',
+    'route-failed',
+    'route-restarted',
+    'route-repaired',
+    'mesh-denied',
+    'mesh-would-deny',
+  ],
   alarms: [
     'alarm-raised',
     'alarm-cleared',

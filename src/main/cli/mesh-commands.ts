@@ -1,0 +1,140 @@
+/** The subcommands of `quorate route` for the mesh. */
+import { InvalidArgumentError, type Command } from 'commander'
+import { LABEL_RULE } from '../../contract/discovery'
+import { isIdentity, isRuleEnd, RULE_END_RULE, type MeshStatus, type RuleChange } from '../../contract/mesh'
+import { ROUTE_LIMITS } from '../../contract/routes'
+import { ok, type Result } from '../../core/base'
+import type { ConsoleClient } from '../../wire/client'
+import { localTime } from './alerts/history-access'
+import { formatColumns } from './columns'
+import { EXIT } from './exit-codes'
+import { printed, type Outcome } from './outcome'
+
+type Work = (client: ConsoleClient) => Promise<Result<Outcome>>
+interface Flags {
+  readonly data: string
+  readonly audit?: boolean
+}
+
+const SLOW = { timeoutMs: ROUTE_LIMITS.changeTimeoutMs }
+const RULES_HELP = `
+The most specific rule decides; without one, every identity of the mesh may call. Quote * for the shell.
+
+Examples:
+  $ quorate route deny '*' web --audit
+  $ quorate route allow shop web
+  $ quorate route deny '*' web`
+
+export function parseIdentity(text: string): string {
+  if (isIdentity(text)) return text.toLowerCase()
+  throw new InvalidArgumentError(LABEL_RULE)
+}
+
+function parseEnd(text: string): string {
+  if (isRuleEnd(text)) return text.toLowerCase()
+  throw new InvalidArgumentError(RULE_END_RULE)
+}
+
+function describe({ identities, rules, calls }: MeshStatus): string {
+  const table = (heading: string[], rows: string[][]): string[] =>
+    rows.length === 0 ? [] : [formatColumns([heading, ...rows]).trimEnd()]
+  const tables = [
+    ...table(
+      ['FROM', 'TO', 'VERDICT', 'OPEN', 'ACCEPTED', 'DENIED', 'WOULD DENY'],
+      calls.map(({ from, to, verdict, connections: counts }) => [
+        from,
+        to,
+        verdict,
+        ...[counts?.open, counts?.accepted, counts?.denied, counts?.wouldDeny].map((each) => String(each ?? '-')),
+      ]),
+    ),
+    ...table(
+      ['RULE', 'FROM', 'TO', 'MODE'],
+      rules.map(({ action, from, to, audit, isDeclared }) => [
+        action,
+        from,
+        to,
+        `${audit ? 'audit' : 'enforced'}${isDeclared ? ', declared' : ''}`,
+      ]),
+    ),
+    ...table(
+      ['IDENTITY', 'ROUTES', 'CERTIFICATE EXPIRES'],
+      identities.map(({ name, routes, expiresAtMs }) => [
+        name,
+        routes.join(', '),
+        expiresAtMs === null ? '-' : localTime(expiresAtMs),
+      ]),
+    ),
+  ]
+  return (
+    tables.join('\n\n') ||
+    'The mesh is empty. Add routes with --serve-as and --call-as; see `quorate route add --help`.'
+  )
+}
+
+/** Warns of a name that no route has, which may be misspelt. */
+async function changed(
+  client: ConsoleClient,
+  result: Result<RuleChange>,
+  text: string,
+  json: object,
+  names: string[],
+): ReturnType<Work> {
+  if (!result.ok) return result
+  const { pendingRoutes } = result.value
+  const status = await client.call('mesh.status', {})
+  const unknown = names.filter(
+    (each) => each !== '*' && status.ok && !status.value.identities.some(({ name }) => name === each),
+  )
+  const warnings = [
+    ...pendingRoutes.map((each) => `The proxy of ${each} does not enforce it yet. See: quorate route list`),
+    ...unknown.map((each) => `No route has the identity ${each} yet.`),
+  ]
+  return ok({
+    ...printed(text, EXIT.ok, { ...json, pendingRoutes }),
+    stderr: warnings.map((each) => `! ${each}\n`).join(''),
+  })
+}
+
+export function meshCommands(
+  command: (name: string, description: string) => Command,
+  run: (data: string, isReadOnly: boolean, work: Work) => Promise<void>,
+): Command[] {
+  const ruleCommand = (name: string, description: string, audit: string): Command =>
+    command(name, description)
+      .argument('<from>', 'the identity of the caller, or *', parseEnd)
+      .argument('<to>', 'the identity of the callee, or *', parseEnd)
+      .option('--audit', audit)
+  const setRule = (action: 'allow' | 'deny', description: string, auditHelp: string): Command =>
+    ruleCommand(action, description, auditHelp)
+      .addHelpText('after', RULES_HELP)
+      .action((from: string, to: string, { data, audit = false }: Flags) =>
+        run(data, false, async (client) => {
+          const rule = { from, to, action, audit }
+          const text = `Set the ${audit ? 'audit ' : ''}rule: ${action} ${from} to call ${to}.${audit ? ' It is not enforced.' : ''}`
+          return changed(client, await client.call('mesh.setRule', rule, SLOW), text, { rule }, [from, to])
+        }),
+      )
+  return [
+    setRule('allow', 'let an identity of the mesh call another', 'only exempt it from audit rules'),
+    setRule(
+      'deny',
+      'refuse the calls of an identity to another, and close its connections',
+      'only record what it would deny',
+    ),
+    ruleCommand('forget', 'remove a rule of the mesh', 'remove the audit rule instead of the enforced one').action(
+      (from: string, to: string, { data, audit = false }: Flags) =>
+        run(data, false, async (client) => {
+          const removed = { from, to, audit }
+          const text = `Removed the ${audit ? 'audit ' : ''}rule from ${from} to ${to}.`
+          return changed(client, await client.call('mesh.removeRule', removed, SLOW), text, { removed }, [])
+        }),
+    ),
+    command('mesh', 'show who calls whom, the rules and the identities').action(({ data }: Flags) =>
+      run(data, true, async (client) => {
+        const status = await client.call('mesh.status', {})
+        return status.ok ? ok(printed(describe(status.value), EXIT.ok, status.value)) : status
+      }),
+    ),
+  ]
+}
