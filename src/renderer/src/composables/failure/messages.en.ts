@@ -128,6 +128,10 @@ export default {
     'proxy-failed': { text: 'HAProxy failed.', hint: 'Check its version, its port and its folder.' },
     'route-exists': { text: 'A route with this name already exists.', hint: 'Choose another name.' },
     standby: { text: 'This server is not the active one.', hint: 'Use the active server.' },
+    'post-quantum-unavailable': {
+      text: 'This runtime has no post-quantum key exchange.',
+      hint: 'Run Quorate on a current Node.js 24, or leave the setting off.',
+    },
     'port-in-use': { text: 'A required port is in use.', hint: 'Stop the process that uses it, and try again.' },
     'no-space': { text: 'The disk is full.', hint: 'Free some space and try again.' },
     'wrong-folder': {

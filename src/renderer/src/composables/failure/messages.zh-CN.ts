@@ -67,6 +67,10 @@ export default {
     'proxy-failed': { text: 'HAProxy 出错。', hint: '请检查它的版本、端口和目录。' },
     'route-exists': { text: '已有同名的路由。', hint: '请换一个名称。' },
     standby: { text: '此服务器不是活动服务器。', hint: '请使用活动服务器。' },
+    'post-quantum-unavailable': {
+      text: '当前运行时不支持后量子密钥交换。',
+      hint: '请在较新的 Node.js 24 上运行 Quorate，或保持此设置关闭。',
+    },
     'port-in-use': { text: '所需的端口已被占用。', hint: '请结束占用端口的程序，或释放端口后重试。' },
     'no-space': { text: '磁盘空间已用尽。', hint: '请释放一些空间后重试。' },
     'wrong-folder': { text: '数据目录不属于这个节点。', hint: '请放回原来的目录，或删除该集群后重新创建。' },
