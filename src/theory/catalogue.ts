@@ -27,6 +27,7 @@ import quorumReplication from './scenarios/quorum-replication'
 import raft from './scenarios/raft'
 import readYourWrites from './scenarios/read-your-writes'
 import saga from './scenarios/saga'
+import serviceDiscovery from './scenarios/service-discovery'
 import serviceMesh from './scenarios/service-mesh'
 import stateMachineReplication from './scenarios/state-machine-replication'
 import strongConsistency from './scenarios/strong-consistency'
@@ -66,6 +67,7 @@ export const SCENARIOS: readonly Scenario[] = [
   twoPhaseCommit,
   threePhaseCommit,
   saga,
+  serviceDiscovery,
   serviceMesh,
   edgeComputing,
   quantum,

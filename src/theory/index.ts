@@ -5,7 +5,7 @@ export { fileOf, isLink, linkOf, readFile, readLink, SHARED_CHARACTERS_MAX, type
 export { judgeRecords } from './processes/judge'
 export { canRunOnProcesses, needsProcesses, procedureOf, stepsOnProcesses } from './processes/offer'
 export type { Ask, Awaited, ClusterShape, ProcessSide, ProcessStep } from './processes/plan'
-export type { Deed, Look, RealOperation, RealSide, RunRecord, Sight } from './processes/record'
+export type { Deed, Look, Lookup, RealOperation, RealSide, RunRecord, Sight } from './processes/record'
 export { isIn } from './processes/states'
 export { SHORT_PATIENCE_MS, stagesOf } from './processes/words'
 export {

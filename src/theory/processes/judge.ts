@@ -9,6 +9,7 @@ import { outcomeOfSides, type Trial } from '../trial'
 import { issuesNamed, oneEventEach, recomputed } from './console'
 import { ledger, measuredAsSet, unknownNotZero } from './links'
 import { fiveSets, life, noFailedWrite, quorumKept, validated } from './members'
+import { namesFollow } from './names'
 import type { Procedure, ProcessCheck } from './plan'
 import type { Sheeted } from './reading'
 import { altered, type Look, type RunRecord } from './record'
@@ -17,6 +18,7 @@ const LABELS = {
   'five-sets': labels('equal sets', '集合相同', 'sets differ', '集合不同'),
   validated: labels('bad members refused', '无效节点被拒绝', 'bad member not refused', '无效节点未被拒绝'),
   life: labels('every state explained', '每个状态都有来由', 'state not explained', '状态没有来由'),
+  'names-follow': labels('names follow', '名称跟随成员', 'a name is wrong', '名称指向有误'),
   'measured-as-set': labels('measured as set', '测量值符合设定', 'measured otherwise', '测量值不符合设定'),
   'unknown-not-zero': labels('unknown stays unknown', '未知就是未知', 'invented figure', '编造的数值'),
   ledger: labels('ledger balances', '账目相符', 'ledger does not balance', '账目不符'),
@@ -72,6 +74,8 @@ export function judgeRecord(check: ProcessCheck, record: RunRecord, side = 0): F
       return own(check.name, validated(record))
     case 'life':
       return own(check.name, life(record))
+    case 'names-follow':
+      return own(check.name, namesFollow(record))
     case 'measured-as-set':
       return own(check.name, measuredAsSet(record, look(check.look)))
     case 'unknown-not-zero':

@@ -82,6 +82,8 @@ export type ProcessStep =
   | { readonly do: 'offer'; readonly flaw: 'id' | 'address' | 'port' }
   /** Alerts of these rules end as soon as their cause does. */
   | { readonly do: 'rules'; readonly codes: readonly string[]; readonly isOff?: true; readonly limit?: number }
+  /** A client looks up the names of the cluster. `isPinned`: it keeps the first answer that it got. */
+  | { readonly do: 'resolve'; readonly isPinned?: boolean }
   | Ask
   | Alter
 
@@ -90,7 +92,7 @@ export type ProcessCheck =
   | { readonly name: 'five-sets'; readonly look: string; readonly slowFromMs: number }
   | { readonly name: 'measured-as-set' | 'unknown-not-zero' | 'ledger' | 'recomputed'; readonly look: string }
   | { readonly name: 'issues-named'; readonly withinMs: number }
-  | { readonly name: 'validated' | 'life' | 'one-event-each' | 'no-failed-write' | 'quorum-kept' }
+  | { readonly name: 'validated' | 'life' | 'names-follow' | 'one-event-each' | 'no-failed-write' | 'quorum-kept' }
   /** The checkers of simulated runs that need only the history. */
   | { readonly name: 'linearizable'; readonly mayBeSilent?: true }
   | { readonly name: 'available' | 'partitioned' | 'converged' | 'causal' | 'read-your-writes' }

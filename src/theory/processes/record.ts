@@ -61,6 +61,15 @@ export interface Noted {
   readonly key: string
 }
 
+/** The members that a client was given for each role. */
+export interface Lookup {
+  readonly atMs: number
+  readonly primary: readonly string[]
+  readonly replica: readonly string[]
+  /** The members whose processes were not running. */
+  readonly dead: readonly string[]
+}
+
 export interface RealOperation extends Operation {
   /** The member that answered, or else the one that was asked. Its times count from the start of the run, in ms. */
   readonly node: string
@@ -73,6 +82,7 @@ export interface RunRecord {
   readonly last: Sight
   readonly looks: readonly Look[]
   readonly deeds: readonly Deed[]
+  readonly lookups?: readonly Lookup[]
   /** Oldest first. */
   readonly events: readonly Noted[]
   /** The supervisor's list, after each of its changes. */

@@ -117,6 +117,10 @@ export function stepInWords(step: ProcessStep): Text {
         ? text('Let alerts end as soon as their cause does', '让告警随原因消失而立即结束')
         : text(`Set the limit of ${codes} to ${percent(step.limit)}`, `把 ${codes} 的阈值设为 ${percent(step.limit)}`)
     }
+    case 'resolve':
+      return step.isPinned
+        ? text('Ann uses the addresses that she got first', 'Ann 使用最初得到的地址')
+        : text('Ann looks up the primary and the replicas', 'Ann 查询主节点和副本')
     case 'ask':
       return askInWords(step)
     case 'alter':

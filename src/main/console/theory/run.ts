@@ -10,6 +10,7 @@ import {
   type Verdict,
   type Deed,
   type Look,
+  type Lookup,
   type ProcessSide,
   type ProcessStep,
   type Sight,
@@ -95,6 +96,7 @@ class SideRun {
   private readonly checks: Look[] = []
   /** PIDs of the processes suspended without the console's knowledge, by member ID. */
   private readonly frozen = new Map<string, number>()
+  private readonly lookups: Lookup[] = []
   private addedNodeId = ''
   private writing: Promise<void> | null = null
   private isOver = false
@@ -137,6 +139,7 @@ class SideRun {
         last: bench.sight(),
         looks: checks,
         deeds,
+        lookups: this.lookups,
         events,
         lists: [...bench.lists],
         operations: clients.operations(),
@@ -202,6 +205,8 @@ class SideRun {
         return this.injectFault({ kind: 'partition', groups: step.groups.map((group) => [...group]) })
       case 'rules':
         return this.setRules(step)
+      case 'resolve':
+        return this.resolve(step)
       case 'ask':
         return this.clients.runRequestStep(step)
       case 'write-on':
@@ -217,6 +222,18 @@ class SideRun {
     const states = until.map((state) => ('node' in state ? { ...state, node: this.idOf(state.node) } : state))
     const { sight, afterMs } = await this.bench.waitForStates(states, rounds, this.first, new Set(this.frozen.keys()))
     this.checks.push({ ...sight, name, until, afterMs })
+  }
+
+  private async resolve({ isPinned }: StepOf<'resolve'>): Promise<void> {
+    const { bench } = this
+    const idsOf = async (role: 'primary' | 'replica'): Promise<string[]> =>
+      (await bench.call('discovery.resolve', { clusterId: bench.clusterId, role }))?.endpoints.map(({ id }) => id) ?? []
+    const { primary, replica } = (isPinned ? this.lookups[0] : undefined) ?? {
+      primary: await idsOf('primary'),
+      replica: await idsOf('replica'),
+    }
+    const dead = bench.state.nodes.flatMap(({ nodeId, state }) => (state === 'running' ? [] : [nodeId]))
+    this.lookups.push({ atMs: Date.now(), primary, replica, dead })
   }
 
   /** Injects a fault. Waits for a partition to take effect, because clients rely on it from the next step on. */
