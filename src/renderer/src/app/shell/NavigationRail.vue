@@ -15,6 +15,7 @@ import {
   Search,
   Server,
   Settings,
+  Waypoints,
 } from 'lucide-vue-next'
 import { useAccess, useClusters, useHeight, useRanking } from '../../composables'
 import { DropdownMenu } from '../../ui'
@@ -71,6 +72,7 @@ const add = (id: string): void => void router.push(id === 'site' ? '/settings/si
   <nav class="rail" :class="{ expanded: rail.isExpanded }" :aria-label="t('shell.rail.label')">
     <RailEntry to="/" :icon="LayoutList" :text="t('shell.rail.overview')" :is-current="isAt('overview')" />
     <RailEntry to="/hosts" :icon="Server" :text="t('shell.rail.hosts')" :is-current="isAt('hosts')" />
+    <RailEntry to="/services" :icon="Waypoints" :text="t('services.title')" :is-current="isAt('services')" />
     <hr class="rule" />
     <ol
       ref="marks"

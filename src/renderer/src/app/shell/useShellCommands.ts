@@ -122,6 +122,7 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
       })),
       { id: 'go.overview', text: t('shell.rail.overview'), group: goTo, keys: 'G', run: () => go('overview') },
       { id: 'go.hosts', text: t('shell.rail.hosts'), group: goTo, run: () => go('hosts') },
+      { id: 'go.services', text: t('services.title'), group: goTo, run: () => go('services') },
       { id: 'go.settings', text: t('shell.rail.settings'), group: goTo, keys: 'Mod+,', run: () => go('settings') },
       ...(access.canAll('admin')
         ? [

@@ -52,6 +52,12 @@ export default {
       hint: 'A majority of its hosts is required. Check the others and try again.',
     },
     'name-mismatch': { text: 'The name does not match the cluster name.', hint: 'Enter the full name of the cluster.' },
+    'group-needed': { text: 'The cluster has several groups.', hint: 'Name one of them.' },
+    'no-ttl': { text: 'The instance takes no heartbeats.', hint: 'Register it again with a TTL.' },
+    'publisher-failed': {
+      text: 'The names cannot be published there.',
+      hint: 'Check the address. Nothing was changed.',
+    },
     'too-many': { text: 'The limit has been reached.', hint: 'Remove what is no longer needed first.' },
 
     unreachable: {

@@ -30,6 +30,9 @@ export default {
     'not-delivered': { text: '消息未能送达。', hint: '请检查接收器，然后重新测试。' },
     'too-few-hosts': { text: '可达的主机太少，无法纳管该集群。', hint: '需要超过半数的主机。请检查其余主机后重试。' },
     'name-mismatch': { text: '输入的名称与集群名称不一致。', hint: '请完整输入集群的名称。' },
+    'group-needed': { text: '该集群有多个复制组。', hint: '请指定其中一个。' },
+    'no-ttl': { text: '该实例不接受心跳。', hint: '请使用 TTL 重新注册。' },
+    'publisher-failed': { text: '无法在该地址发布名称。', hint: '请检查地址。设置没有改变。' },
     'too-many': { text: '数量已达上限。', hint: '请先移除不再需要的项。' },
 
     unreachable: { text: '无法连接到该端点。', hint: '请检查地址、端口、防火墙，以及成员是否在运行。' },

@@ -79,6 +79,7 @@ export default {
       'operation-cluster-created': 'created',
       'operation-cluster-detached': 'detached',
       switchover: 'switchover',
+      'name-moved': 'name moved',
       'operation-cluster-attached': 'attached',
       'operation-cluster-started': 'started',
       'operation-cluster-stopped': 'stopped',

@@ -82,6 +82,7 @@ export default {
       'operation-cluster-created': '创建',
       'operation-cluster-detached': '断开接入',
       switchover: '计划内切换',
+      'name-moved': '名称指向变更',
       'operation-cluster-attached': '接入',
       'operation-cluster-started': '启动',
       'operation-cluster-stopped': '停止',

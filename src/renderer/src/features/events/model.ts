@@ -90,6 +90,7 @@ export const KIND_GROUPS = {
     'epoch-changed',
     'role-changed',
     'switchover',
+    'name-moved',
   ],
   members: ['node-down', 'node-up', 'node-ended', 'member-added', 'member-removed', 'version-changed'],
   links: ['link-down', 'link-up'],

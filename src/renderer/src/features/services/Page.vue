@@ -1,0 +1,183 @@
+<script setup lang="ts">
+/** Where each name points and why, now or at the time bar's moment. */
+import { computed, ref, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { Plus } from 'lucide-vue-next'
+import { PUBLISHERS, type DiscoveryName } from '../../../../contract/discovery'
+import { fail } from '../../../../core/base'
+import { useAccess, useConsole, useFailureFormatter, useTime, useToasts } from '../../composables'
+import { Badge, Button, ConfirmDialog, EmptyState, FailureNotice, LoadingState, Panel, TextInput } from '../../ui'
+import MovesPanel from './MovesPanel.vue'
+import NameGroup from './NameGroup.vue'
+import { addressOf } from './publishing'
+import PublishingDialog from './PublishingDialog.vue'
+import RegisterDialog from './RegisterDialog.vue'
+import { useTimedQuery } from './useTimedQuery'
+
+/** Each name that is shown is queried every second. */
+const PAGE_SIZE = 20
+
+const { t } = useI18n()
+const [client, access, time, toasts, formatFailure] = [
+  useConsole(),
+  useAccess(),
+  useTime(),
+  useToasts(),
+  useFailureFormatter(),
+]
+const { result: names, refresh } = useTimedQuery((at, signal) => client.call('discovery.names', at, { signal }))
+const seesConsole = computed(() => access.isLoaded && access.canAll('read') && time.isLive)
+const canChange = computed(() => seesConsole.value && access.canAll('admin'))
+const { result: publishing, refresh: refreshStatus } = useTimedQuery(
+  async (_at, signal) => (seesConsole.value ? client.call('discovery.status', {}, { signal }) : fail('forbidden', '')),
+  () => seesConsole.value,
+)
+const status = computed(() => (publishing.value?.ok ? publishing.value.value : null))
+
+const filter = ref('')
+const text = computed(() => filter.value.trim().toLowerCase())
+const matching = computed(() =>
+  (names.value?.ok ? names.value.value : [])
+    .filter(({ label, name }) => `${label} ${name.toLowerCase()}`.includes(text.value))
+    .toSorted(
+      (one, other) =>
+        Number(one.clusterId === null) - Number(other.clusterId === null) || one.name.localeCompare(other.name),
+    ),
+)
+const shownMax = ref(PAGE_SIZE)
+
+const dialog = ref<'register' | 'publishing' | null>(null)
+function closeDialog(): void {
+  dialog.value = null
+  void Promise.all([refresh(), refreshStatus()])
+}
+
+const removed = shallowRef<{ readonly name: string; readonly address: string } | null>(null)
+const askToDeregister = ({ label }: DiscoveryName, address: string): void =>
+  void (removed.value = { name: label, address })
+async function deregister(instance: { readonly name: string; readonly address: string }): Promise<void> {
+  removed.value = null
+  const result = await client.call('services.deregister', instance)
+  if (!result.ok) toasts.fail(t('services.deregister.action'), result.error)
+  await refresh()
+}
+</script>
+
+<template>
+  <div class="page">
+    <header class="head">
+      <h1>{{ t('services.title') }}</h1>
+      <TextInput
+        v-model="filter"
+        class="filter"
+        type="search"
+        :maxlength="200"
+        :label="t('services.filter')"
+        :placeholder="t('services.filter')"
+        @keydown.esc="filter = ''"
+      />
+      <template v-if="canChange">
+        <Button :disabled="status === null" @press="dialog = 'publishing'">{{ t('services.publishing.open') }}</Button>
+        <Button variant="primary" @press="dialog = 'register'">
+          <template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('services.register.title') }}
+        </Button>
+      </template>
+    </header>
+    <dl v-if="status" class="publishers">
+      <div v-for="each of PUBLISHERS" :key="each">
+        <dt class="faint">{{ t(`services.publishers.${each}`) }}</dt>
+        <dd :class="{ mono: status[each] }">{{ addressOf(status, each) ?? t('services.off') }}</dd>
+        <dd v-if="status.errors[each]">
+          <Badge tone="lost" :title="status.errors[each]">{{ t('services.failing') }}</Badge>
+        </dd>
+      </div>
+    </dl>
+    <LoadingState v-if="names === null" />
+    <FailureNotice v-else-if="!names.ok" :words="formatFailure(names.error)" />
+    <EmptyState v-else-if="names.value.length === 0" :title="t('services.none')" :text="t('services.noneHint')" />
+    <EmptyState v-else-if="matching.length === 0" :title="t('services.noMatch')" />
+    <Panel v-else flush :heading="t('services.names')" :note="t('services.advice')">
+      <table>
+        <thead>
+          <tr>
+            <th v-for="column of ['name', 'target', 'why']" :key="column" scope="col" :class="column">
+              {{ t(`services.columns.${column}`) }}
+            </th>
+          </tr>
+        </thead>
+        <NameGroup
+          v-for="each of matching.slice(0, shownMax)"
+          :key="each.label"
+          :subject="each"
+          :can-deregister="canChange && each.clusterId === null"
+          @deregister="askToDeregister(each, $event)"
+        />
+      </table>
+      <Button v-if="matching.length > shownMax" class="more" variant="quiet" @press="shownMax += PAGE_SIZE">
+        {{ t('services.showMore', { n: matching.length - shownMax }) }}
+      </Button>
+    </Panel>
+    <MovesPanel :text="text" />
+    <RegisterDialog v-if="dialog === 'register'" @close="closeDialog" />
+    <PublishingDialog v-if="dialog === 'publishing' && status" :status="status" @close="closeDialog" />
+    <ConfirmDialog
+      v-if="removed"
+      :open="true"
+      :title="t('services.deregister.title', removed)"
+      :description="t('services.deregister.text')"
+      :confirm="t('services.deregister.action')"
+      @confirm="removed && deregister(removed)"
+      @cancel="removed = null"
+    />
+  </div>
+</template>
+
+<style scoped>
+.page {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-3);
+  min-height: 100%;
+  padding: var(--space-4);
+}
+.head,
+.publishers,
+.publishers > div {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2);
+}
+h1 {
+  flex: 1;
+}
+.filter {
+  width: 220px;
+}
+.publishers {
+  column-gap: var(--space-4);
+}
+.publishers,
+dd {
+  margin: 0;
+}
+table {
+  width: 100%;
+  margin-bottom: var(--space-2);
+  table-layout: fixed;
+}
+th {
+  height: 30px;
+  padding: 0 var(--space-3);
+  text-align: left;
+}
+.name {
+  width: 30%;
+}
+.target {
+  width: 24%;
+}
+.more {
+  margin: var(--space-2);
+}
+</style>

@@ -1,0 +1,7 @@
+import type { FeaturePages } from '../../composables'
+
+export default {
+  routes: [
+    { path: '/services', name: 'services', component: () => import('./Page.vue'), meta: { title: 'services.title' } },
+  ],
+} satisfies FeaturePages
