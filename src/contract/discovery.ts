@@ -7,6 +7,8 @@ import { clusterId, groupId, PORT_MAX, timeMs } from './fields'
 import { formatAddress } from './loopback'
 
 export const DNS_ZONE = 'quorate'
+/** The kind of the event that records where a name points from now on. */
+export const MOVE_EVENT = 'name-moved'
 export const INSTANCES_MAX = 2_000
 export const SERVICE_INSTANCES_MAX = 256
 

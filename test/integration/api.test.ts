@@ -143,8 +143,8 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true })
 })
 
-/** Those of traffic need HAProxy, and are in routes.test.ts. */
-const WALKED = ROUTES.filter(({ path: pattern }) => !pattern.startsWith('/routes'))
+/** Those of traffic are in routes.test.ts, and those of services in engines/discovery.test.ts. */
+const WALKED = ROUTES.filter(({ path: pattern }) => !/^\/(routes|services|discovery)\b/.test(pattern))
 
 describe.each(WALKED.map((route) => [route.method, route.path, route] as const))('%s %s', (method, pattern, route) => {
   it('needs a token', async () => {

@@ -21,7 +21,7 @@ export default {
   'resolve.several-groups': '该集群有多个复制组，每个组有各自的主节点。',
   'resolve.qualify': '{count} 个成员符合条件。',
   'resolve.member.follows': '跟随 {leader}。',
-  'resolve.member.follows.unmeasured': '跟随 {leader}。复制延迟未知。',
+  'resolve.member.unmeasured': '跟随 {leader}。复制延迟未知。',
   'resolve.member.serves': '提供读写服务。',
   'resolve.member.responds': '有响应。',
   'resolve.member.orphaned': '提供读服务。主节点响应之前，复制延迟未知。',

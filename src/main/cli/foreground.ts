@@ -38,7 +38,7 @@ async function readConfig(file: string): Promise<Result<Config, 'invalid-config'
 }
 
 export async function serveInForeground(request: ServeRequest, terminal: Terminal): Promise<Outcome> {
-  const { dataDirectory, flags, firstCluster, configFile, logFormat } = request
+  const { dataDirectory, flags, discovery, firstCluster, configFile, logFormat } = request
   // A reload that is requested during the start follows it.
   let isReloadDue = false
   let reload = (): void => void (isReloadDue = true)
@@ -50,6 +50,7 @@ export async function serveInForeground(request: ServeRequest, terminal: Termina
   const started = await runServe({
     dataDirectory,
     flags,
+    discovery,
     firstCluster,
     ...(config && { config: config.value }),
     version: terminal.version,

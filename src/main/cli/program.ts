@@ -37,6 +37,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       incidents: async () => (await import('./alerts/list-commands')).incidentsCommand(dataDirectory, finish),
       events: async () => (await import('./alerts/list-commands')).eventsCommand(dataDirectory, finish),
       anomalies: async () => (await import('./anomalies/command')).anomaliesCommand(finish),
+      resolve: async () => (await import('./discovery/resolve-command')).resolveCommand(dataDirectory, watcher, finish),
       site: async () => (await import('./site-command')).siteCommand(dataDirectory, finish),
       serve: async () => (await import('./serve-command')).serveCommand(options, finish),
     },
@@ -49,6 +50,8 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       data: async () =>
         (await import('./data/data-command')).dataCommand(dataDirectory, environment, write.err, finish),
       route: async () => (await import('./route-command')).routeCommand(dataDirectory, finish),
+      service: async () => (await import('./discovery/service-command')).serviceCommand(dataDirectory, finish),
+      discovery: async () => (await import('./discovery/discovery-command')).discoveryCommand(dataDirectory, finish),
       token: async () => (await import('./token-command')).tokenCommand(dataDirectory, finish),
       config: async () => (await import('./config-command')).configCommand(dataDirectory, environment, finish),
       k8s: async () => (await import('./k8s/command')).k8sCommand(dataDirectory, finish),

@@ -1,5 +1,7 @@
 /** `quorate serve` */
 import { Command, Option } from 'commander'
+import { parseListenAddress } from '../../contract/discovery'
+import type { ConsoleOptions } from '../console/options'
 import { LOG_FORMATS, type LogFormat } from '../serve/log'
 import type { EndpointFlags } from '../serve/settings'
 import { dataOption } from './flags'
@@ -10,6 +12,7 @@ import { parseInteger } from './parse-values'
 export interface ServeRequest {
   readonly dataDirectory: string
   readonly flags: EndpointFlags
+  readonly discovery?: ConsoleOptions['discovery']
   readonly firstCluster: boolean
   readonly configFile?: string | undefined
   /** Without one, only warnings and errors are printed. */
@@ -18,6 +21,8 @@ export interface ServeRequest {
 
 interface Flags extends Omit<EndpointFlags, 'port'> {
   readonly port?: string
+  readonly dnsPort?: string
+  readonly checkPort?: string
   readonly sandboxCluster: boolean
   readonly data: string
   readonly config?: string
@@ -41,6 +46,8 @@ export function serveCommand({ dataDirectory, serve }: ServeCommandOptions, fini
     .option('--url <url>', 'the address that people open, with its sub-path')
     .option('--behind-proxy', 'a reverse proxy terminates TLS; needs --url')
     .option('--trusted-proxy <network...>', 'trust X-Forwarded-For from these addresses (default: loopback)')
+    .option('--dns-port <port>', 'serve the DNS zone quorate on this port of 127.0.0.1, or on IP:PORT')
+    .option('--check-port <port>', 'serve 200-or-503 checks for load balancers there')
     .addOption(
       new Option('--log-format <format>', 'log every event in this format (default with --config: json)').choices(
         LOG_FORMATS,
@@ -48,13 +55,17 @@ export function serveCommand({ dataDirectory, serve }: ServeCommandOptions, fini
     )
     .option('--no-sandbox-cluster', 'do not start the sandbox on the first run')
     .addOption(dataOption(dataDirectory))
-    .action(async ({ data, sandboxCluster, config, logFormat, ...flags }: Flags) => {
+    .action(async ({ data, sandboxCluster, config, logFormat, dnsPort, checkPort, ...flags }: Flags) => {
       const port = flags.port === undefined ? undefined : parseInteger(flags.port, 0, 65_535, 'port')
       if (port?.ok === false) return finish(failed(port.error))
+      const [dns, checks] = [dnsPort, checkPort].map((each) => (each === undefined ? null : parseListenAddress(each)))
+      if (dns?.ok === false) return finish(failed(dns.error))
+      if (checks?.ok === false) return finish(failed(checks.error))
       finish(
         await serve({
           dataDirectory: data,
           flags: { ...flags, port: port?.value },
+          discovery: { ...(dns && { dns: dns.value }), ...(checks && { checks: checks.value }) },
           firstCluster: sandboxCluster,
           configFile: config,
           logFormat: logFormat ?? (config === undefined ? undefined : 'json'),

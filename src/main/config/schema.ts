@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import { clustersSection } from './clusters'
 import { drainGuardSection } from './drain-guard'
+import { discoverySection, servicesSection } from './discovery'
 import { optional, type Source } from './fields'
 import { haSection } from './ha'
 import { oidcSection } from './oidc'
@@ -19,6 +20,11 @@ export const configSchema = (source: Source) =>
     settings: optional(settingsSection, 'Polling, history and language.'),
     clusters: optional(clustersSection(source), 'The clusters to observe.'),
     rules: optional(rulesSection, 'Changes to the alert rules for all clusters, by code.'),
+    services: optional(servicesSection, 'Your own services, whose healthy instances resolve like members.'),
+    discovery: optional(
+      discoverySection(source),
+      'Publishes where each name points: by DNS, HTTP checks or a catalog.',
+    ),
     users: optional(usersSection(source), 'People and programs that sign in with a token.'),
     oidc: optional(oidcSection(source), 'Sign-in by OpenID Connect.'),
     receivers: optional(receiversSection(source), 'Where alerts are sent.'),

@@ -137,7 +137,7 @@ export class ConsoleService {
   private readonly canaries: Canaries
   private readonly dependencies: Dependencies
   private readonly placements: Placements
-  private readonly discovery: Discovery
+  readonly discovery: Discovery
   private readonly routes: Routes
   private readonly mesh: Mesh
   readonly drainGuard: DrainGuard
@@ -455,6 +455,7 @@ export class ConsoleService {
     this.publishStatus()
     void this.ha.declare(config.ha ?? null)
     this.drainGuard.declare(config.drainGuard ?? null)
+    this.discovery.declare(config.file, config.discovery ?? {}, config.services ?? [])
     this.mesh.declare(config.file, config.mesh?.rules ?? [])
     declareRoutes(config, this.routes, this.registry)
     this.tokens.declare(config.users ?? [])

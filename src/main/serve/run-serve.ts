@@ -8,7 +8,7 @@ import { childProcesses } from '../console/hosts'
 import { formatAddress, hostOf, isLoopbackHost, TOKEN_PARAMETER } from '../../contract/loopback'
 import { METRICS_PATH } from '../../contract/metrics'
 import { MEMORY_ONLY_SECRET_STORE, type Log } from '../../contract/ports'
-import { createConsole, type ConsoleService } from '../console/service'
+import { createConsole, type ConsoleOptions, type ConsoleService } from '../console/service'
 import { newToken } from '../listening'
 import { findBuildPaths, type BuildPaths } from './build-paths'
 import { isExposed, publicUrlOf, type Endpoint } from './endpoint'
@@ -20,6 +20,7 @@ export interface ServeOptions {
   readonly dataDirectory: string
   readonly version: string
   readonly flags: EndpointFlags
+  readonly discovery?: ConsoleOptions['discovery']
   /** On a fresh data directory a local cluster is created and started. */
   readonly firstCluster: boolean
   readonly log: Log
@@ -73,6 +74,7 @@ export async function runServe(options: ServeOptions): Promise<Result<HeadlessCo
     version,
     firstCluster: firstCluster && !options.config,
     ...(options.config && { config: options.config }),
+    ...(options.discovery && { discovery: options.discovery }),
     log,
     nativeBinding,
     transport: 'loopback',
@@ -88,6 +90,15 @@ export async function runServe(options: ServeOptions): Promise<Result<HeadlessCo
   if (unmet) {
     await console.stop()
     return fail('usage', unmet.message, unmet.hint)
+  }
+  // A port that a flag or the file asks for is as essential as the server's own.
+  const { errors, declared } = console.discovery.publishers.status()
+  const [unopened] = (['dns', 'checks'] as const).flatMap((each) =>
+    declared.includes(each) ? (errors[each] ?? []) : [],
+  )
+  if (unopened !== undefined) {
+    await console.stop()
+    return fail('listen-failed', unopened, 'Stop the process that has it, or choose another address.')
   }
   let isStopping = false
   const server = await startServer({

@@ -120,7 +120,7 @@ export function memberJudge(evidence: Evidence, verdict: PrimaryVerdict): (membe
     if (disqualified !== null) return disqualified
     if (hasPrimary || isLeaderless(groupState)) {
       if (!followers.has(member.id) || !hasPrimary) return excluded('detached')
-      const key = LAG_UNITS.some((unit) => lag[unit] !== null) ? 'follows' : 'follows.unmeasured'
+      const key = LAG_UNITS.some((unit) => lag[unit] !== null) ? 'follows' : 'unmeasured'
       const reason = message(`resolve.member.${key}`, { leader: formatNames(primaries) })
       return { roles: REPLICA, reason, lag, isStale: false }
     }

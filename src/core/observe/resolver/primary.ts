@@ -23,6 +23,8 @@ export interface PrimaryVerdict {
   readonly primaries: readonly MemberState[]
   readonly reason: LocalizedMessage
   readonly isStale: boolean
+  /** The epoch in which the watchers named it. The primary itself may learn that later. */
+  readonly epoch?: bigint | null
 }
 
 export interface Evidence {
@@ -130,13 +132,18 @@ function best<Item>(items: readonly Item[], score: (item: Item) => bigint | numb
 }
 
 /** A quorum of watchers authorizes each epoch, so the latest one counts, even if only one watcher reports it yet. */
-function namedByWatchers({ groupState, watchers, previous }: Evidence): MemberState | undefined {
+function namedByWatchers({
+  groupState,
+  watchers,
+  previous,
+}: Evidence): { readonly member: MemberState; readonly epoch: bigint | null } | undefined {
   const reporting = watchers?.memberStates.filter(({ group }) => typeof group?.leaderId === 'string') ?? []
   const latest = best(reporting, (each) => epochOf(each) ?? -1n)
   const [watcher] = best(latest, (one) => latest.filter((each) => each.group?.leaderId === one.group?.leaderId).length)
   if (watcher === undefined || (watchers?.quorum !== true && isLater(lastEpoch(previous), epochOf(watcher))))
     return undefined
-  return groupState.byId.get(knownOr(watcher.group?.leaderId ?? null, null) ?? '')
+  const member = groupState.byId.get(knownOr(watcher.group?.leaderId ?? null, null) ?? '')
+  return member && { member, epoch: epochOf(watcher) }
 }
 
 /** Members read the lock at different times. A promoted member has taken it in a later epoch than its predecessor. */
@@ -177,9 +184,10 @@ function strongestOf(claimants: readonly MemberState[], { groupState, previous }
 }
 
 /** True for a claimant that may lack the writes of a successor which cannot contradict it now. */
-function isDeposed(member: MemberState, { groupState, previous }: Evidence): boolean {
+function isDeposed(member: MemberState, { groupState, watchers, previous }: Evidence): boolean {
   const { memberStates, byId } = groupState
-  if (member.id === previous?.last?.id || followerCount(member, groupState) > 0) return false
+  // Where watchers decide, a replica that still follows it is merely cut off with it.
+  if (member.id === previous?.last?.id || (watchers === null && followerCount(member, groupState) > 0)) return false
   if (memberStates.some((other) => isLater(epochOf(other), epochOf(member)))) return true
   return (
     previous?.deposedIds.includes(member.id) === true &&
@@ -202,13 +210,14 @@ function promotedPrimary(evidence: Evidence): PrimaryVerdict {
   const { memberStates, byId, reportedDown } = groupState
   const claimants = memberStates.filter((each) => claimsToLead(each) && !isOtherSource(each))
   const [watched, locked] = [namedByWatchers(evidence), lockHolder(groupState)]
-  const [named, why] = watched ? [watched, 'watchers'] : [locked, 'lock']
-  if (named !== undefined && claimsToLead(named)) return chosen(named, why)
+  const [named, why] = watched ? [watched.member, 'watchers'] : [locked, 'lock']
+  const confirmed = (member: MemberState): PrimaryVerdict => ({ ...chosen(member, why), epoch: watched?.epoch ?? null })
+  if (named !== undefined && claimsToLead(named)) return confirmed(named)
   if (named !== undefined && isSilent(named) && !reportedDown.has(named.id)) {
     // The last reading of the lock may be older than a promotion.
     const isSuccessor = (each: MemberState): boolean =>
       previous?.last?.id === named.id ? isLater(epochOf(each), lastEpoch(previous)) : each.id === previous?.last?.id
-    if (named === watched || !claimants.some(isSuccessor)) return chosen(named, why)
+    if (watched !== undefined || !claimants.some(isSuccessor)) return confirmed(named)
   }
   // A silent member with followers may be a cascading standby, unless no other member can be their primary.
   const unseen = named === undefined ? followedUnseen(groupState) : undefined

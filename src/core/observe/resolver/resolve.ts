@@ -42,7 +42,7 @@ function resolveGroup(evidence: Evidence, input: ResolverInput): Resolution {
   const { primaries, reason, isStale } = verdict
   const [primary] = primaries
   const before = previous?.last ?? null
-  const epoch = primary && epochOf(primary)?.toString()
+  const epoch = primary && (verdict.epoch ?? epochOf(primary))?.toString()
   const last = primary ? { id: primary.id, epoch: epoch ?? (before?.id === primary.id ? before.epoch : null) } : before
   const isDeposed = (member: MemberState): boolean => {
     if (primaries.includes(member) || member.id === last?.id) return false
@@ -68,7 +68,7 @@ function resolveMembership(groupState: GroupState, input: ResolverInput, previou
       ? { ...serving, reason: message('resolve.member.stands'), isStale: true }
       : excluded('unobserved')
   })
-  const isStale = groupState.memberStates.every(isSilent)
+  const isStale = groupState.memberStates.every((each) => !each.answering && isSilent(each))
   return { members, reason: message('resolve.several-groups'), isStale, last: null, deposedIds: [] }
 }
 

@@ -7,6 +7,7 @@ import type { Route } from '../../../contract/routes'
 import { SETTINGS_DEFAULTS, type Settings } from '../../../contract/system'
 import { formatExactly, UNIT_MS } from '../../../core/base'
 import type { Config } from '../../config'
+import { exportPublishing, exportServices } from '../../config/discovery'
 import { isMapping } from '../../config/keys'
 import { exportReceivers } from '../../config/receivers'
 import { exportRoute } from '../../config/routes'
@@ -14,6 +15,7 @@ import { compact, relativeFilesIn, Variables, withAbsolutePaths, writeConfig, ty
 import { canariesSchema } from '../canary'
 import type { OpenDocument } from '../data-directory'
 import { dependenciesSchema } from '../dependencies'
+import { NOTHING_PUBLISHED, storedInstancesSchema, storedPublishingSchema } from '../discovery'
 import { engineOf } from '../engines'
 import { recordSchema } from '../engines/attach/stored-record'
 import { entrySchema } from '../health/rule-registry'
@@ -100,6 +102,20 @@ const storedRoutes = ({ registry, routes }: ExportSources): object[] =>
     return route.clusterId !== null && cluster === undefined ? [] : exportRoute(route, cluster?.name ?? null)
   })
 
+function discoverySections({ document, config }: ExportSources, written: Mapping, variables: Variables): Mapping {
+  const stored = document('discovery.json', storedPublishingSchema, NOTHING_PUBLISHED).get()
+  const isDeclared = (name: string): boolean => config?.services?.some((each) => each.name === name) === true
+  const instances = document('services.json', storedInstancesSchema, []).get()
+  const declared = isMapping(written['discovery']) ? written['discovery'] : {}
+  return {
+    services: [
+      ...mappingsIn(written['services']),
+      ...exportServices(instances.filter(({ name }) => !isDeclared(name))),
+    ],
+    discovery: { ...exportPublishing(stored, Object.keys(declared), variables), ...declared },
+  }
+}
+
 export function exportConfig(sources: ExportSources): ExportedConfig {
   const { config, document, settings } = sources
   const variables = new Variables()
@@ -118,6 +134,7 @@ export function exportConfig(sources: ExportSources): ExportedConfig {
       ...exportRules(storedRules.filter(({ clusterId }) => clusterId === null)),
       ...(isMapping(rules) && rules),
     },
+    ...discoverySections(sources, written, variables),
     receivers: [
       ...mappingsIn(receivers).map((each) => withoutSecretUrl(each, String(each['name']), variables)),
       ...(stored.receivers ?? []),

@@ -5,26 +5,25 @@ import { resolveCluster, type Resolution, type ResolverInput } from '../../../co
 
 export type Past = (clusterId: string, atMs: number) => Result<DerivationInput, 'not-found' | 'unavailable'>
 
-const LOOKBACK_MS_MAX = 14 * UNIT_MS.d
+const LOOKBACK_MS_MAX = 30 * UNIT_MS.d
 const PRECISION_MS = 500
 
 const hasPrimary = ({ isStale, last }: Resolution): boolean => !isStale && last !== null
 const seesAll = ({ isStale, members }: Resolution): boolean =>
   !isStale && members.every(({ reason }) => reason.key !== 'resolve.member.unobserved')
 
+type Sample = Resolution | 'undecided' | 'unrecorded'
+
 /** Searches backwards in growing steps, then bisects. It reads about 30 moments at most. */
-function lastBefore(atMs: number, resolveAt: (atMs: number) => Resolution | null): Resolution | null {
-  let [found, foundAtMs, missedAtMs]: [Resolution | null, number, number] = [null, atMs, atMs]
-  for (let backMs = PRECISION_MS; found === null; backMs *= 4) {
-    if (backMs > LOOKBACK_MS_MAX || backMs > atMs) return null
-    ;[missedAtMs, foundAtMs] = [foundAtMs, atMs - backMs]
-    found = resolveAt(foundAtMs)
-  }
-  while (missedAtMs - foundAtMs > PRECISION_MS) {
-    const middleMs = Math.floor((missedAtMs + foundAtMs) / 2)
-    const middle = resolveAt(middleMs)
-    if (middle === null) missedAtMs = middleMs
-    else [found, foundAtMs] = [middle, middleMs]
+function lastBefore(atMs: number, sampleAt: (atMs: number) => Sample): Resolution | null {
+  let [found, earlierMs, undecidedMs]: [Resolution | null, number | null, number] = [null, null, atMs]
+  for (let backMs = PRECISION_MS; earlierMs === null || undecidedMs - earlierMs > PRECISION_MS; backMs *= 4) {
+    if (earlierMs === null && backMs > LOOKBACK_MS_MAX) return null
+    const nextMs: number = earlierMs === null ? Math.max(0, atMs - backMs) : Math.floor((earlierMs + undecidedMs) / 2)
+    const sample = sampleAt(nextMs)
+    if (sample === 'undecided') undecidedMs = nextMs
+    else earlierMs = nextMs
+    if (typeof sample === 'object') found = sample
   }
   return found
 }
@@ -39,10 +38,10 @@ export function recall(input: ResolverInput, group: string | null, past: Past): 
     const then = past(input.moment.clusterId, atMs)
     // The recording ends some time before a restart, so each moment counts as of its last observation.
     const observedAtMs = then.ok ? Math.max(0, ...then.value.moment.observations.map((each) => each.atMs)) : 0
-    if (!then.ok || observedAtMs === 0) return null
+    if (!then.ok || observedAtMs === 0) return 'unrecorded'
     const moment = { ...then.value.moment, atMs: observedAtMs }
     const resolution = resolveCluster({ ...input, ...then.value, moment }, group, null)
-    return resolution !== null && isDecisive(resolution) ? resolution : null
+    return resolution !== null && isDecisive(resolution) ? resolution : 'undecided'
   })
   return previous === null ? alone : resolveCluster(input, group, previous)
 }

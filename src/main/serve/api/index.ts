@@ -21,6 +21,7 @@ const OPENAPI = { method: 'GET', path: '/openapi.json' } as const
 const STATUS_BY_CODE: Readonly<Record<string, number>> = {
   'invalid-input': 400,
   'bad-argument': 400,
+  'group-needed': 400,
   unauthorized: 401,
   forbidden: 403,
   'not-found': 404,
@@ -100,7 +101,8 @@ export async function serveApi(
       return send(response, 200, openApiDocument(new URL('api/v1', context.baseUrl).href))
     }
     route = found
-    send(response, route.status ?? 200, { version: JSON_VERSION, ...(await run(route, request, context, connect)) })
+    const result = await run(route, request, context, connect)
+    send(response, route.status ?? 200, route.list ? result : { version: JSON_VERSION, ...result })
   } catch (error) {
     if (!(error instanceof ApiError)) throw error
     const { failure, more } = rootCause(error, route, context.caller)

@@ -25,8 +25,8 @@ function jsonSchemaOf(schema: v.GenericSchema): JsonSchema {
 
 const asJson = (schema: object): object => ({ content: { 'application/json': { schema } } })
 
-export const responseSchemaOf = ({ response }: Route): v.GenericSchema =>
-  v.looseObject({ version: v.literal(JSON_VERSION), ...response })
+export const responseSchemaOf = ({ response, list }: Route): v.GenericSchema =>
+  list ? v.array(list) : v.looseObject({ version: v.literal(JSON_VERSION), ...response })
 
 function operationOf(route: Route): object {
   const { id, path, summary, query = {}, body, status = 200 } = route

@@ -48,6 +48,8 @@ export interface Route<
   readonly status?: 201 | 202
   /** The fields of a success, besides `version`. */
   readonly response: v.ObjectEntries
+  /** For a format that another program defines: a success is a bare list of these, without `version`. */
+  readonly list?: v.GenericSchema
   handle(input: RouteInput<Parsed<Query>, Parsed<Body>>): Promise<object>
 }
 

@@ -3,6 +3,7 @@ import type { Access } from '../../../contract/define'
 import { consoleContract } from '../../../contract/console'
 import { ALERT_ROUTES } from './alerts'
 import { CLUSTER_ROUTES } from './clusters'
+import { DISCOVERY_ROUTES } from './discovery'
 import { OPERATION_ROUTES } from './operations'
 import type { Route } from './route'
 import { MESH_ROUTES } from './mesh'
@@ -12,6 +13,7 @@ export const ROUTES: readonly Route[] = [
   ...CLUSTER_ROUTES,
   ...ALERT_ROUTES,
   ...OPERATION_ROUTES,
+  ...DISCOVERY_ROUTES,
   ...TRAFFIC_ROUTES,
   ...MESH_ROUTES,
 ]

@@ -1,0 +1,324 @@
+import { describe, expect, it } from 'vitest'
+import { unknown, type Epoch, type GroupObservation, type NodeObservation, type Reachability } from '../../observation'
+import { advanceDerivationState } from '../advance-state'
+import { expectedMembers, leader, momentOf, NOW, peer, responding, unreachable } from '../cluster.fixture'
+import { INITIAL_DERIVATION_STATE } from '../derivation-state'
+import { renderMessage } from '../messages'
+import { DEFAULT_THRESHOLDS } from '../thresholds'
+import { answerOf } from './answer'
+import { needsGroup, resolveCluster } from './resolve'
+import type { LagLimit, Resolution, ServiceRole } from './types'
+
+/** As an attached member: reached over the network, and with a client port that is not the polled one. */
+const attached = (observation: NodeObservation): NodeObservation => ({
+  ...observation,
+  source: { ...observation.source, path: 'direct' },
+  clientAddress: `${observation.nodeId}:5432`,
+})
+const away = (id: string, how: Exclude<Reachability, 'ok'> = 'timeout') => unreachable(id, how)
+const changed = (
+  observation: NodeObservation,
+  group: Partial<GroupObservation>,
+  more: Partial<NodeObservation> = {},
+) => ({ ...observation, ...more, groups: observation.groups.map((each) => ({ ...each, ...group })) })
+
+/** Resolves the moments in order, and returns the last result. */
+function after(moments: readonly (readonly NodeObservation[])[], group: string | null = null) {
+  let [prior, resolution]: [typeof INITIAL_DERIVATION_STATE, Resolution | null] = [INITIAL_DERIVATION_STATE, null]
+  let isGrouped = false
+  for (const observations of moments) {
+    const moment = momentOf(observations.map(attached), expectedMembers(observations.map(({ nodeId }) => nodeId)))
+    prior = advanceDerivationState(prior, moment, DEFAULT_THRESHOLDS)
+    const input = { moment, prior, thresholds: DEFAULT_THRESHOLDS, isManaged: false }
+    resolution = resolveCluster(input, group, resolution)
+    isGrouped = needsGroup(input)
+  }
+  const answer = (role: ServiceRole, maxLag?: LagLimit) => answerOf(resolution as Resolution, role, maxLag)
+  const ids = (role: ServiceRole, maxLag?: LagLimit): string => {
+    const { endpoints, isStale } = answer(role, maxLag)
+    return [...endpoints.map(({ id }) => id), ...(isStale ? ['stale'] : [])].join(' ')
+  }
+  return { resolution, answer, ids, isGrouped }
+}
+const primaryAfter = (...moments: NodeObservation[][]): string => after(moments).ids('primary')
+
+describe('with elections', () => {
+  const healthy = [responding('n1'), leader('n2'), responding('n3')]
+  const leaderless = (id: string) => responding(id, { leader: null, role: 'candidate' })
+
+  it('gives client addresses, and the reason', () => {
+    const { answer, ids } = after([healthy])
+    expect(answer('primary').endpoints).toMatchObject([{ address: 'n2:5432', role: 'primary', latencyMs: 1 }])
+    expect(renderMessage(answer('primary').reason)).toBe('n2 leads: 3 of 3 voters agree.')
+    expect([ids('replica'), ids('any')]).toEqual(['n1 n3', 'n1 n2 n3'])
+  })
+
+  it('prefers the leader of the quorum to a cut-off one, which is no replica either', () => {
+    const { ids } = after([
+      healthy,
+      [leader('n1', { term: 8 }), leader('n2'), responding('n3', { term: 8, leader: 'n1' })],
+    ])
+    expect([ids('primary'), ids('any')]).toEqual(['n1', 'n1 n3'])
+  })
+
+  it.each<[string, NodeObservation[], string]>([
+    [
+      'the leader is dead, although the others still name it',
+      [responding('n1'), away('n2', 'refused'), responding('n3')],
+      '',
+    ],
+    ['the leader has lost its quorum', [away('n1', 'refused'), leader('n2'), away('n3', 'refused')], ''],
+    ['the others hold an election', [leaderless('n1'), away('n2'), leaderless('n3')], ''],
+    ['all are dead', ['n1', 'n2', 'n3'].map((id) => away(id, 'refused')), ''],
+    ['only the console cannot reach the leader', [responding('n1'), away('n2'), responding('n3')], 'n2'],
+    ['the tunnel is down', ['n1', 'n2', 'n3'].map((id) => away(id, 'tunnel-down')), 'n2 stale'],
+    ['the login is rejected', ['n1', 'n2', 'n3'].map((id) => away(id, 'auth-failed')), 'n2 stale'],
+    ['nothing was polled for long', healthy.map((each) => ({ ...each, atMs: NOW - 60_000 })), 'n2 stale'],
+    [
+      'the console is on the minority side',
+      [changed(leaderless('n1'), {}, { peerStatus: { n2: 'down', n3: 'down' } }), away('n2'), away('n3')],
+      'n2 stale',
+    ],
+    [
+      'the one visible member names a later leader',
+      [responding('n1', { term: 8, leader: 'n3' }), away('n2'), away('n3')],
+      'n3 stale',
+    ],
+    ['the one visible member claims an earlier term', [leader('n1', { term: 6 }), away('n2'), away('n3')], 'n2 stale'],
+    [
+      'the only visible member is the leader, and has stepped down',
+      [away('n1'), leaderless('n2'), away('n3')],
+      'stale',
+    ],
+  ])('when %s', (_name, moment, expected) => expect(primaryAfter(healthy, moment)).toBe(expected))
+
+  it('keeps the replicas while it is blind, and knows nothing without an earlier answer', () => {
+    const blind = ['n1', 'n2', 'n3'].map((id) => away(id))
+    expect(after([healthy, blind, blind]).ids('replica')).toBe('n1 n3 stale')
+    expect([after([blind]).ids('primary'), after([blind]).ids('replica')]).toEqual(['stale', 'stale'])
+  })
+
+  it('applies the lag limit', () => {
+    const { ids, answer } = after([
+      [responding('n1'), leader('n2', { peers: [peer('n1', 5_000), peer('n3', 20)] }), responding('n3')],
+    ])
+    expect([ids('replica'), ids('any'), ids('replica', { entries: 10 }), ids('replica', { entries: 9_000 })]).toEqual([
+      'n3',
+      'n2 n3',
+      '',
+      'n1 n3',
+    ])
+    expect(renderMessage(answer('replica').excluded[0]!.reason)).toBe('Lags by 5,000 entries; the limit is 1000.')
+  })
+
+  it('lets an unknown lag pass the default limit, but no given one', () => {
+    const { ids } = after([
+      [responding('n1'), leader('n2', { peers: [peer('n1', 20), peer('n3', 0)] }), responding('n3')],
+    ])
+    expect([ids('replica'), ids('replica', { seconds: 60 })]).toEqual(['n1 n3', 'n3'])
+  })
+
+  it.each<[string, NodeObservation]>([
+    ['an arbiter', responding('n1', { role: 'witness' })],
+    ['a learner', responding('n1', { role: 'learner' })],
+    ['a hidden member', changed(responding('n1'), {}, { hiddenBy: 'hidden' })],
+    [
+      'a sealed member',
+      changed(responding('n1'), { ineligible: [{ memberId: 'n1', reason: 'unhealthy', setting: 'sealed' }] }),
+    ],
+    ['a member without a leader', responding('n1', { leader: null })],
+  ])('never gives %s', (_name, member) =>
+    expect(after([[member, leader('n2'), responding('n3')]]).ids('any')).toBe('n2 n3'),
+  )
+
+  it('names no dead primary under the Byzantine rule, where its view outlasts it', () => {
+    const voters = ['n1', 'n2', 'n3', 'n4']
+    const members = voters.map((id) =>
+      id === 'n2' ? away(id, 'ended') : responding(id, { rule: 'byzantine', voters }),
+    )
+    expect(primaryAfter(members)).toBe('')
+  })
+})
+
+const timeline = (value: number): Epoch => ({ kind: 'pg-timeline', value: BigInt(value) })
+const server = (id: string, source: string | null, epoch?: Epoch, more: Partial<NodeObservation> = {}) =>
+  changed(
+    responding(id, { rule: 'primary', role: source === id ? 'primary' : 'standby', leader: source }),
+    { fence: epoch ?? unknown('not-reported'), members: unknown('not-reported') },
+    more,
+  )
+
+describe('with a primary and standbys', () => {
+  const [one, two] = [timeline(1), timeline(2)]
+  const healthy = [server('a', 'a', one), server('b', 'a', one), server('c', 'a', one)]
+  const failedOver = [away('a', 'refused'), server('b', 'b', two), server('c', 'b', two)]
+
+  it('follows a promotion, and ignores the returning primary', () => {
+    expect(primaryAfter(healthy, [away('a'), server('b', 'b', two), server('c', 'a', one)])).toBe('b')
+    expect(after([failedOver, [server('a', 'a', one), ...failedOver.slice(1)]]).ids('any')).toBe('b c')
+  })
+
+  it('does not return to a deposed primary when its successor fails', () => {
+    const pair = [
+      [server('a', 'a', one), server('b', 'a', one)],
+      [away('a', 'refused'), server('b', 'b', two)],
+    ]
+    expect(primaryAfter(...pair, [server('a', 'a', one), away('b', 'refused')])).toBe('')
+    expect(primaryAfter(...pair, [server('a', 'a', one), away('b')])).toBe('b stale')
+    expect(primaryAfter(...pair, [server('a', 'a', timeline(3)), away('b', 'refused')])).toBe('a')
+    expect(primaryAfter([server('a', 'a', one), away('b', 'refused'), server('c', null, two)])).toBe('')
+  })
+
+  it('keeps the incumbent if timeline and replicas conflict, and otherwise names nobody', () => {
+    const conflict = [server('a', 'a', one), server('b', 'b', two), server('c', 'a', one)]
+    expect([primaryAfter(healthy, conflict), primaryAfter(failedOver, conflict), primaryAfter(conflict)]).toEqual([
+      'a',
+      'b',
+      '',
+    ])
+  })
+
+  it('decides without epochs by replicas, then by writes, and else not at all', () => {
+    const [a, b] = [server('a', 'a'), server('b', 'b')]
+    expect(primaryAfter([a, b, server('c', 'b')])).toBe('b')
+    expect(primaryAfter([changed(a, { writesRefused: 'sql.read-only' }), b])).toBe('b')
+    expect(primaryAfter([a, server('b', 'a')], [a, b])).toBe('')
+  })
+
+  it('gives both of two primaries that replicate from each other, unless one is read-only', () => {
+    const [a, b] = [changed(server('a', 'a'), { sources: ['b'] }), changed(server('b', 'b'), { sources: ['a'] })]
+    const passive = after([[changed(a, { writesRefused: 'sql.read-only' }), b]])
+    expect([primaryAfter([a, b]), passive.ids('primary'), passive.ids('replica')]).toEqual(['a b', 'b', 'a'])
+  })
+
+  it('names a primary that only its standbys can see, until they report it down', () => {
+    const seenAs = (status: 'up' | 'down') => [
+      away('a'),
+      ...['b', 'c'].map((id) => server(id, 'a', one, { peerStatus: { a: status } })),
+    ]
+    expect([primaryAfter(seenAs('up')), primaryAfter(healthy, seenAs('down'))]).toEqual(['a', ''])
+  })
+
+  it('keeps the replicas during a failover, but not one that had detached before', () => {
+    const orphaned = [away('a', 'refused'), server('b', null, one), server('c', null, one)]
+    const { ids } = after([[...healthy.slice(0, 2), server('c', null, one)], orphaned, orphaned])
+    expect([ids('primary'), ids('replica')]).toEqual(['', 'b stale'])
+  })
+
+  it('adds the lag of a cascading standby to that of its upstream', () => {
+    const chain = [
+      changed(server('a', 'a', one), { peers: [peer('b', 900)] }),
+      changed(server('b', 'a', one), { peers: [peer('c', 200)] }),
+      server('c', 'b', one),
+    ]
+    expect(after([chain]).ids('replica')).toBe('b')
+  })
+
+  it('keeps a standby that has merely lost its DCS, but no delayed one', () => {
+    const blocked = (id: string, reason: 'disconnected' | 'delayed') =>
+      changed(server(id, 'a', one), { ineligible: [{ memberId: id, reason, setting: 'x' }] })
+    expect(after([[healthy[0]!, blocked('b', 'disconnected'), blocked('c', 'delayed')]]).ids('replica')).toBe('b')
+  })
+
+  it('believes the leader lock over a later timeline, but not an outdated reading of it', () => {
+    const lock = (lockHolderId: string) => ({ lockHolderId })
+    expect(primaryAfter([server('a', 'a', one, lock('a')), server('b', 'b', two, lock('a'))])).toBe('a')
+    const promoted = [away('a'), server('b', 'b', two, lock('a')), server('c', null, one, lock('a'))]
+    expect(primaryAfter(healthy, promoted, promoted)).toBe('b')
+    expect(
+      primaryAfter(healthy, [away('a'), server('b', null, one, lock('a')), server('c', null, one, lock('a'))]),
+    ).toBe('a')
+  })
+})
+
+describe('with watchers', () => {
+  const voters = ['s1', 's2', 's3']
+  const watcher = (id: string, named: string, value: bigint, more: Partial<NodeObservation> = {}) =>
+    changed(
+      responding(id, {
+        groupId: 'sentinels',
+        role: 'watcher',
+        leader: named,
+        voters,
+        fence: { kind: 'redis-epoch', value },
+      }),
+      { kind: 'watchers' },
+      more,
+    )
+  const watchers = (named: string, epoch: bigint, more = {}) => voters.map((id) => watcher(id, named, epoch, more))
+  const data = (id: string, source: string | null) => changed(server(id, source), { groupId: 'data', kind: 'data' })
+  const healthy = [data('a', 'a'), data('b', 'a'), data('c', 'a'), ...watchers('a', 1n)]
+
+  it('needs no group, and gives the watchers only by theirs', () => {
+    expect([after([healthy]).isGrouped, after([healthy]).ids('any'), after([healthy], 'sentinels').ids('any')]).toEqual(
+      [false, 'a b c', 's1 s2 s3'],
+    )
+  })
+
+  it('takes their word over that of the replicas, from the latest epoch', () => {
+    const split = [data('a', 'a'), data('b', 'b'), data('c', 'a')]
+    expect(primaryAfter([...split, ...watchers('b', 2n)])).toBe('b')
+    expect(primaryAfter(healthy, [...split, watcher('s1', 'b', 2n), ...watchers('a', 1n).slice(1)])).toBe('b')
+  })
+
+  it('follows a promotion before they announce it only if they report the primary down', () => {
+    const promoted = [away('a'), data('b', 'b'), data('c', 'a')]
+    expect(primaryAfter(healthy, [...promoted, ...watchers('a', 1n, { peerStatus: { a: 'down' } })])).toBe('b')
+    expect(primaryAfter(healthy, [...promoted, ...watchers('a', 1n, { peerStatus: { a: 'up' } })])).toBe('a')
+  })
+
+  it('does not go back to a deposed primary that only a cut-off watcher names', () => {
+    const moved = [away('a'), data('b', 'b'), data('c', 'b'), away('s1'), ...watchers('b', 2n).slice(1)]
+    const minority = [data('a', 'a'), away('b'), away('c'), watcher('s1', 'a', 1n), away('s2'), away('s3')]
+    expect(primaryAfter(healthy, moved, minority, minority)).toBe('b stale')
+    const withReplica = minority.with(2, data('c', 'a'))
+    expect(primaryAfter(healthy, moved, withReplica, withReplica)).toBe('b stale')
+  })
+
+  it('stands while nobody responds', () => {
+    expect(
+      primaryAfter(
+        healthy,
+        healthy.map(({ nodeId }) => away(nodeId, 'tunnel-down')),
+      ),
+    ).toBe('a stale')
+  })
+})
+
+it('resolves each of several groups, and the cluster only as any', () => {
+  const shard = (id: string, source: string, groupId: string, value: bigint) =>
+    changed(server(id, source, { kind: 'redis-epoch', value }), { groupId, kind: 'shard' })
+  const members = [
+    shard('a', 'a', 'x', 1n),
+    shard('b', 'b', 'x', 3n),
+    shard('c', 'a', 'x', 1n),
+    shard('d', 'd', 'y', 2n),
+  ]
+  const whole = after([members])
+  expect([whole.isGrouped, whole.ids('primary'), whole.ids('any')]).toEqual([true, '', 'a b c d'])
+  expect([
+    after([members], 'x').ids('primary'),
+    after([members], 'y').ids('primary'),
+    after([members], 'z').resolution,
+  ]).toEqual(['b', 'd', null])
+})
+
+it('gives the members of the primary view in every role', () => {
+  const inView = (id: string) =>
+    changed(responding(id, { rule: 'last-view', role: 'primary', leader: null, fence: { kind: 'view', value: 4n } }), {
+      view: { size: 2, arbiters: 0 },
+      members: unknown('not-reported'),
+    })
+  const outside = changed(responding('n3', { rule: 'last-view', role: 'observer', leader: null }), {
+    fence: unknown('not-reported'),
+    members: unknown('not-reported'),
+  })
+  const members = [inView('n1'), inView('n2'), outside]
+  expect([after([members]).ids('primary'), after([members]).ids('replica')]).toEqual(['n1 n2', 'n1 n2'])
+  expect(
+    primaryAfter(
+      members,
+      members.map(({ nodeId }) => away(nodeId)),
+    ),
+  ).toBe('n1 n2 stale')
+})

@@ -1,0 +1,210 @@
+/** `quorate resolve`: prints the client addresses of a cluster's members in a role, or of a service's instances. */
+import { Command, Option } from 'commander'
+import * as v from 'valibot'
+import { parseLagLimit, serviceTag, type Query } from '../../../contract/discovery'
+import { fail, ok, oneLine, parseTime, toPublicJson, type Result } from '../../../core/base'
+import {
+  formatBytes,
+  formatDuration,
+  SERVICE_ROLES,
+  type Answer,
+  type Endpoint,
+  type ServiceRole,
+} from '../../../core/observe'
+import type { ConsoleClient } from '../../../wire/client'
+import { formatInEnglish } from '../../console/messages'
+import { publicAnswer } from '../../public-json/discovery'
+import { JSON_VERSION } from '../../public-json/version'
+import { localTime } from '../alerts/history-access'
+import { formatColumns } from '../columns'
+import { EXIT } from '../exit-codes'
+import { findCluster } from '../find-cluster'
+import { dataOption, jsonOption } from '../flags'
+import { withConsole } from '../managed-clusters'
+import { failed, type Finish, type Outcome } from '../outcome'
+import type { Watcher } from '../watch'
+
+interface Flags {
+  readonly data: string
+  readonly role?: ServiceRole
+  readonly group?: string
+  readonly maxLag?: string
+  readonly tag?: string
+  readonly at?: string
+  readonly explain?: boolean
+  readonly watch?: boolean
+  readonly json?: boolean
+}
+
+/** A label means the same here as in DNS. Any other name of a cluster works too. */
+async function queryOf(client: ConsoleClient, name: string, flags: Flags, atMs?: number): Promise<Result<Query>> {
+  const { role, group, tag } = flags
+  const [names, clusters] = await Promise.all([
+    client.call('discovery.names', atMs === undefined ? {} : { atMs }),
+    client.call('clusters.list', {}),
+  ])
+  if (!names.ok) return names
+  if (!clusters.ok) return clusters
+  const named = names.value.find(({ label }) => label === name.toLowerCase())
+  if (named?.clusterId === null) {
+    if ((role ?? 'any') !== 'any' || group !== undefined || flags.maxLag !== undefined)
+      return fail(
+        'usage',
+        `${named.name} is a service, which has no roles, groups or lag.`,
+        'Select instances with --tag.',
+      )
+    const parsed = v.safeParse(v.optional(serviceTag), tag)
+    if (!parsed.success) return fail('usage', 'The tag is not valid.', parsed.issues[0].message)
+    return ok({ service: named.label, ...(parsed.output !== undefined && { tag: parsed.output }) })
+  }
+  const found = findCluster(clusters.value, name)
+  const clusterId = found.ok ? found.value.id : named?.clusterId
+  if (clusterId === undefined) {
+    const known = names.value.map(({ label }) => label).slice(0, 20)
+    return found.ok || known.length === 0
+      ? fail('not-found', 'There is no cluster or service.', 'Attach a cluster, or use `quorate service register`.')
+      : fail(
+          'not-found',
+          found.error.message.replace('cluster', 'cluster or service'),
+          `Name one of: ${known.join(', ')}.`,
+        )
+  }
+  if (tag !== undefined)
+    return fail('usage', 'Only the instances of a service have tags.', 'Select members with --role.')
+  const maxLag = flags.maxLag === undefined ? null : parseLagLimit(flags.maxLag)
+  if (maxLag?.ok === false) return maxLag
+  return ok({
+    clusterId,
+    role: role ?? 'primary',
+    ...(group !== undefined && { group }),
+    ...(maxLag && { maxLag: maxLag.value }),
+  })
+}
+
+function lagText({ role, lag: { seconds, bytes, entries } }: Endpoint): string {
+  if (role !== 'replica') return '-'
+  if (seconds === 0 && bytes === 0 && entries === 0) return 'none'
+  if (seconds !== null) return formatDuration(seconds * 1_000)
+  return bytes ? formatBytes(bytes) : entries === null ? 'unknown' : `${entries} entries`
+}
+
+function explanation({ endpoints, excluded, reason }: Answer): string {
+  const rows = [
+    ...endpoints.map((each) => [each.address, each.name, each.role, lagText(each), formatInEnglish(each.reason)]),
+    ...excluded.map((each) => [each.address ?? '-', each.name, 'excluded', '-', formatInEnglish(each.reason)]),
+  ]
+  const table = rows.length === 0 ? [] : ['', formatColumns([['ADDRESS', 'MEMBER', 'AS', 'LAG', 'WHY'], ...rows])]
+  return `${[oneLine(formatInEnglish(reason)), ...table].join('\n')}\n`
+}
+
+/** Standard output holds only addresses, so that scripts can use it. */
+function outcomeOf(answer: Answer, explains: boolean): Outcome {
+  const { endpoints, isStale, via, reason } = answer
+  const isEmpty = endpoints.length === 0
+  const notes = [
+    isEmpty && !explains && `✗ ${formatInEnglish(reason)}`,
+    !isEmpty && isStale && `! The answer is stale.${explains ? '' : ' --explain shows why.'}`,
+    !isEmpty && via !== null && `! These addresses are as seen from ${via}.`,
+  ]
+  return {
+    exitCode: !isEmpty ? EXIT.ok : isStale ? EXIT.unreachable : EXIT.refused,
+    stdout: explains ? explanation(answer) : endpoints.map(({ address }) => `${address}\n`).join(''),
+    stderr: notes.flatMap((note) => (note === false ? [] : [`${oneLine(note)}\n`])).join(''),
+    document: publicAnswer(answer),
+  }
+}
+
+function watchLine(answer: Answer, { json, explain }: Flags): string {
+  const { addresses, ...rest } = publicAnswer(answer)
+  if (json) return toPublicJson({ version: JSON_VERSION, atMs: Date.now(), addresses, ...rest }, 0)
+  const why = explain || addresses.length === 0 ? `  ${rest.reason}` : ''
+  return oneLine(`${localTime(Date.now())}  ${addresses.join(' ') || 'nobody'}${rest.isStale ? ' (stale)' : ''}${why}`)
+}
+
+/** Ends when it is stopped, or the console is gone. */
+const watchAnswers = (client: ConsoleClient, query: Query, flags: Flags, { out, stop }: Watcher): Promise<Outcome> =>
+  new Promise((resolve) => {
+    const gone = (): void => resolve(failed({ code: 'disconnected', message: 'The console is gone.' }))
+    const close = client.open(
+      'discovery.watch',
+      query,
+      (answer) => out(`${watchLine(answer, flags)}\n`),
+      (error) => (error === null ? gone() : resolve(failed(error))),
+    )
+    client.onState((state) => state !== 'connected' && gone())
+    const end = (): void => {
+      resolve({ exitCode: EXIT.ok })
+      close()
+    }
+    if (stop.aborted) end()
+    else stop.addEventListener('abort', end, { once: true })
+  })
+
+async function resolveName(
+  client: ConsoleClient,
+  name: string,
+  flags: Flags,
+  watcher: () => Watcher,
+): Promise<Outcome> {
+  const at = flags.at === undefined ? ok(undefined) : parseTime(flags.at, { nowMs: Date.now(), direction: 'past' })
+  if (!at.ok) return failed(at.error)
+  if (at.value !== undefined && at.value > Date.now())
+    return failed({
+      code: 'usage',
+      message: 'That time is in the future.',
+      hint: 'Give a past time, such as 03:12 or 2h.',
+    })
+  const query = await queryOf(client, name, flags, at.value)
+  if (!query.ok) return failed(query.error)
+  const resolved = await client.call('discovery.resolve', {
+    ...query.value,
+    ...(at.value !== undefined && { atMs: at.value }),
+  })
+  if (!resolved.ok)
+    return failed(
+      resolved.error.code === 'group-needed'
+        ? { ...resolved.error, code: 'usage', hint: `Add --group NAME. ${resolved.error.hint ?? ''}` }
+        : resolved.error,
+    )
+  return flags.watch
+    ? watchAnswers(client, query.value, flags, watcher())
+    : outcomeOf(resolved.value, flags.explain === true)
+}
+
+export const resolveCommand = (dataDirectory: string, watcher: () => Watcher, finish: Finish): Command =>
+  new Command('resolve')
+    .description("print the client addresses of a cluster's primary or replicas, or of a service")
+    .argument('<cluster>', 'name or id of a cluster, or the name of a service')
+    .addOption(new Option('--role <role>', 'which members (default: primary)').choices(SERVICE_ROLES))
+    .option('--group <name>', 'the queue, shard or stream, in a cluster of several')
+    .option('--max-lag <limit>', 'only replicas known to be within it: 5s, 16MB or 1000entries')
+    .option('--tag <tag>', 'only the instances of a service with this tag')
+    .option('--explain', 'show every member, and why it is or is not in the answer')
+    .addOption(new Option('--watch', 'print a line at each change, until Ctrl-C').conflicts('at'))
+    .option('--at <time>', 'answer for a past time: 03:12, "2030-01-31 13:00", 2h')
+    .addOption(jsonOption())
+    .addOption(dataOption(dataDirectory))
+    .addHelpText(
+      'after',
+      `
+A name is advice, not fencing: it cannot stop a deposed primary from accepting writes.
+
+Examples:
+  $ quorate resolve orders
+  $ quorate resolve orders --role replica --max-lag 5s --explain
+
+Exit codes:
+  0  at least one address, even if it is stale
+  1  no member qualifies
+  2  usage error
+  3  Quorate observes too little to answer
+  6  there is no such cluster, group or service`,
+    )
+    .action(async (name: string, flags: Flags) =>
+      finish(
+        await withConsole(flags.data, (client) => resolveName(client, name, flags, watcher), {
+          isNeeded: true,
+          isReadOnly: true,
+        }),
+      ),
+    )
