@@ -21,6 +21,7 @@ import { metricsContract } from './metrics'
 import { operationSettingsContract } from './operation-settings'
 import { operationsContract } from './operations'
 import { consistencyTestContract } from './consistency-test'
+import { outlookContract } from './outlook'
 import { placementContract } from './placement'
 import { prometheusContract } from './prometheus'
 import { receiversContract } from './receivers'
@@ -57,6 +58,7 @@ export const consoleContract = {
   ...placementContract,
   ...discoveryContract,
   ...drainGuardContract,
+  ...outlookContract,
   ...operationSettingsContract,
   ...accessContract,
   ...auditContract,

@@ -51,6 +51,8 @@ export interface EngineMetric {
   readonly unit: 'count' | 'rate' | 'bytes' | 'bytes-per-second' | 'ms' | 'share'
   /** How member values are aggregated into the cluster's value. */
   readonly whole: 'sum' | 'highest' | 'lowest'
+  /** The value at which a resource runs out. The outlook forecasts it. */
+  readonly exhausted?: { readonly kind: 'memory' | 'transaction-ids'; readonly at: number }
   /** The alert rule that applies to it. */
   readonly rule?: IssueCode
   /** `help` describes in one sentence what it measures, and names its source in the engine. */

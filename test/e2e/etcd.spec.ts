@@ -34,7 +34,9 @@ test('etcd is attached, loses its leader, and says so itself', async ({ quorate 
     await health.getByRole('button', { name: 'Response time', expanded: false }).press('Enter')
     await expect(health.getByRole('button', { expanded: true })).toHaveCount(6)
     await expect(health.getByRole('row', { name: /^Memory/ })).toHaveText(/(MiB.*){3}/)
-    await expect(health.getByRole('row', { name: /^Database/ })).toContainText('of 2.00 GiB quota; no clear trend')
+    await expect(health.getByRole('row', { name: /^Database/ })).toContainText(
+      /of 2\.00 GiB quota; (too early to tell|no clear trend)/,
+    )
     await expect(health.getByRole('row', { name: /^Certificate/ })).toContainText('the connection does not use TLS')
 
     await etcd.kill(leader)

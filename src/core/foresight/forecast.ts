@@ -20,10 +20,6 @@ export type Forecast =
       /** The 10th and 90th percentile. `latestMs` is null if more than a tenth of the futures never reach the limit. */
       readonly earliestMs: number
       readonly latestMs: number | null
-      /** The median net growth until then. */
-      readonly perSecond: number
-      /** What was resampled. */
-      readonly unit: Blocks['unit']
       /** When the rate probably changed; null if it probably did not. */
       readonly rateChangedAtMs: number | null
     }
@@ -39,6 +35,8 @@ const REACH = 20
  * left. The share grows with the distance, from `near` to `far` at two lengths of the history.
  */
 const SPREAD = { near: 0.1, far: 0.4 } as const
+/** A series this many times further from its limit than it has ever moved needs no simulation. */
+const FLAT_FACTOR = 500
 /** A change in the last blocks is located with shorter ones. */
 const RECENT_BLOCKS = 2
 
@@ -99,6 +97,10 @@ export function forecast(points: readonly Point[], limit: number, nowMs: number)
   const count = past?.blocks.reduce((sum, { shape }) => sum + shape.length, 1) ?? 0
   if (past === null || past.blocks.length < 2 || count < SAMPLES_MIN) return { kind: 'too-early' }
 
+  const goal = { limit, afterMs: last.atMs, untilMs: last.atMs + REACH * durationOf(past.blocks) }
+  const swing = samples.reduce((most, { value }) => Math.max(most, Math.abs(value - last.value)), 0)
+  if (limit - last.value > FLAT_FACTOR * swing) return { kind: 'not-in-sight', untilMs: goal.untilMs }
+
   const models = fitRates(past.blocks.map(({ rate }) => rate))
   const change = likelyChange(models)
   const rateChangedAtMs = change === null ? null : past.end.atMs - durationOf(past.blocks.slice(change))
@@ -108,7 +110,6 @@ export function forecast(points: readonly Point[], limit: number, nowMs: number)
     if (closer.kind === 'expected') return { ...closer, rateChangedAtMs: closer.rateChangedAtMs ?? rateChangedAtMs }
   }
 
-  const goal = { limit, afterMs: last.atMs, untilMs: last.atMs + REACH * durationOf(past.blocks) }
   const random = seededRandom(1)
   const crossings = Array.from({ length: FUTURES }, () => simulate(past, models, goal, random))
   const atMs = quantile(crossings, 0.5)
@@ -123,8 +124,6 @@ export function forecast(points: readonly Point[], limit: number, nowMs: number)
     atMs: Math.max(nowMs, atMs),
     earliestMs: Math.max(nowMs, Math.min(quantile(crossings, 0.1), atMs - spreadMs)),
     latestMs: latestMs === Infinity ? null : latestMs,
-    perSecond: ((limit - last.value) / leftMs) * UNIT_MS.s,
-    unit: past.unit,
     rateChangedAtMs,
   }
 }

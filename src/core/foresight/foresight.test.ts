@@ -99,7 +99,7 @@ describe('forecasts', () => {
     expect(held.length).toBeGreaterThanOrEqual(28)
   })
 
-  it('resamples shorter blocks with under two days', () => expectFullAt(line(40), 100, 100, { unit: 'span' }))
+  it('resamples shorter blocks with under two days', () => expectFullAt(line(40), 100, 100))
 
   it('uses the new rate on the day of a change', () => {
     const changeAt = 10 * DAY - 200
@@ -112,7 +112,6 @@ describe('forecasts', () => {
       series(430, (index) => Math.floor(index / 50) * 10 + (index % 50)),
       200,
       16 * 50 + 40,
-      { unit: 'cycle' },
     ))
 
   it('notices that compaction has stopped', () =>
@@ -132,7 +131,7 @@ describe('forecasts', () => {
     expectFullAt([...line(300).map(({ atMs }) => ({ atMs: atMs + 200 * STEP_MS, value: 0 })), ...line(300)], 500, 500)
   })
 
-  it('reads only the last weeks of a year', () => expectFullAt(line(365 * DAY), 370 * DAY, 370 * DAY, { unit: 'day' }))
+  it('reads only the last weeks of a year', () => expectFullAt(line(365 * DAY), 370 * DAY, 370 * DAY))
 
   it.each([
     ['too-early', []],

@@ -208,6 +208,8 @@ export interface SlotObservation {
   readonly database?: string
   readonly isActive: boolean
   readonly keptBytes: Measured<bigint>
+  /** The member removes log that the slot retains beyond this. Omitted if there is no limit. */
+  readonly limitBytes?: bigint
   /** `at-risk`: the member is about to remove log that the consumer still needs. `lost`: it has done so. */
   readonly state: 'kept' | 'at-risk' | 'lost'
 }

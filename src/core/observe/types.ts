@@ -198,6 +198,7 @@ export type IssueCode =
   | 'host-disk'
   | 'host-memory'
   | 'host-cpu'
+  | 'runs-out'
   | 'host-clock'
   | 'leader-changes'
   | 'slow-disk'

@@ -36,6 +36,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       alerts: async () => (await import('./alerts/list-commands')).alertsCommand(dataDirectory, finish),
       incidents: async () => (await import('./alerts/list-commands')).incidentsCommand(dataDirectory, finish),
       events: async () => (await import('./alerts/list-commands')).eventsCommand(dataDirectory, finish),
+      outlook: async () => (await import('./outlook-command')).outlookCommand(dataDirectory, finish),
       anomalies: async () => (await import('./anomalies/command')).anomaliesCommand(finish),
       resolve: async () => (await import('./discovery/resolve-command')).resolveCommand(dataDirectory, watcher, finish),
       site: async () => (await import('./site-command')).siteCommand(dataDirectory, finish),

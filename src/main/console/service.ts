@@ -48,6 +48,8 @@ import { MetricsEndpoint } from './metrics'
 import { Approvals, approvalsSchema, Operations } from './operations'
 import { OperationSettingsStore, operationSettingsSchema } from './operation-settings'
 import { type ConsoleOptions, isReadOnly, runsForCommand } from './options'
+import type { Outlook } from './outlook'
+import { openOutlook } from './outlook/handlers'
 import { Prometheus, sourcesSchema } from './prometheus'
 import { watchNetworkChanges, Hosts, localHost, portOwner, type Roaming } from './hosts'
 import { Kubernetes } from '../kubernetes'
@@ -148,6 +150,7 @@ export class ConsoleService {
   private readonly guard: Guard
   readonly ha: Ha
   private readonly tokens: Tokens
+  private readonly outlook: Outlook
   private readonly prometheus: Prometheus
   private readonly usedHosts: UsedHosts
   private readonly sites: Sites
@@ -242,6 +245,7 @@ export class ConsoleService {
       lab: (clusterId) => this.managed.clusters.cluster(clusterId)?.state() ?? null,
       onPlanned: (clusterId) => this.live.markPlannedChange(clusterId),
       hosts: (clusterId) => this.usedHosts.statusesFor(clusterId),
+      foreseen: (clusterId, days) => this.outlook.issuesOf(clusterId, days),
       cluster: (clusterId) => this.registry.get(clusterId),
       detached: this.registry.former,
     })
@@ -381,6 +385,13 @@ export class ConsoleService {
       recorded: (query) => this.recorder.series(query),
     })
     this.usedHosts = this.openUsedHosts()
+    this.outlook = openOutlook({
+      nowMs,
+      registry: this.registry,
+      live: this.live,
+      recorder: this.recorder,
+      hosts: this.usedHosts,
+    })
     this.sleep = createSleepDetector({
       nowMs,
       onTick: () => {
@@ -738,7 +749,7 @@ export class ConsoleService {
     this.placements.forget(clusterId, keepsHistory)
     if (keepsHistory) this.recorder.detach(clusterId)
     else this.recorder.forget(clusterId)
-    for (const part of [this.prometheus, this.canaries, this.dependencies, this.operationSettings])
+    for (const part of [this.outlook, this.prometheus, this.canaries, this.dependencies, this.operationSettings])
       part.forget(clusterId)
   }
 
@@ -824,6 +835,7 @@ export class ConsoleService {
       },
       ...recorder.receivers.handlers,
       ...this.metrics.handlers,
+      ...this.outlook.handlers,
       ...this.prometheus.handlers,
       ...systemHandlers({ notices, settings, statuses, status: () => this.status() }),
     }

@@ -23,6 +23,7 @@ import {
   derive,
   samplesOfLag,
   withHostIssues,
+  type HealthIssue,
   type HostStatus,
   type Sample,
   type LocalizedMessage,
@@ -79,6 +80,8 @@ export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thre
   readonly lab: (clusterId: string) => IncidentSnapshot['lab']
   /** Returns the status of a cluster's hosts. */
   readonly hosts: (clusterId: string) => readonly HostStatus[]
+  /** Returns the issues that are forecast within some days. */
+  readonly foreseen?: (clusterId: string, days: number) => readonly HealthIssue[]
   /** Called when the user makes a change that may cause an election. */
   readonly onPlanned: (clusterId: string) => void
 }
@@ -195,7 +198,7 @@ export class Recorder {
     const withHosts = {
       ...derivation,
       issues: withHostIssues(
-        derivation.issues,
+        [...derivation.issues, ...this.foreseenIssues(clusterId)],
         moment,
         this.dependencies.hosts(clusterId),
         this.dependencies.thresholds(clusterId),
@@ -219,6 +222,11 @@ export class Recorder {
       switchover: switchovers.phase,
       isHandingOver: progress !== undefined && isHandingOver(progress, derivation.atMs),
     })
+  }
+
+  private foreseenIssues(clusterId: string): readonly HealthIssue[] {
+    const rule = this.health.rule(clusterId, 'runs-out')
+    return (rule?.enabled && rule.limit && this.dependencies.foreseen?.(clusterId, rule.limit.value)) || []
   }
 
   private firingKeys(clusterId: string): ReadonlySet<string> {

@@ -3,7 +3,14 @@ import type { EngineDescription, Target } from '../../../contract/engines'
 import { isEngineRule } from '../../../core/observe'
 import { pathOf } from './ports'
 
-const COMMON_RULES = ['node-failed', 'not-observed', 'high-latency', 'certificate-expiry', 'dependency-down']
+const COMMON_RULES = [
+  'node-failed',
+  'not-observed',
+  'high-latency',
+  'certificate-expiry',
+  'runs-out',
+  'dependency-down',
+]
 const ATTACHED_ONLY_RULES = [
   'two-primaries',
   'standby-astray',

@@ -122,6 +122,7 @@ describe('one alert', () => {
       'quorum-lost',
       'quota',
       'replication-lag',
+      'runs-out',
       'saga-stuck',
       'slow-disk',
       'standby-astray',

@@ -39,6 +39,8 @@ export const DEFAULT_RULES: readonly AlertRule[] = [
   rule('leader-changes', 0, 5_000, true, { value: DEFAULT_THRESHOLDS.leaderChanges, unit: 'changes' }),
   rule('slow-disk', 1_000, 5_000, true, { value: DEFAULT_THRESHOLDS.slowDiskMs, unit: 'ms' }),
   rule('quota', 0, 5_000, true, { value: DEFAULT_THRESHOLDS.quotaShare, unit: 'share' }),
+  // A forecast from minutes of history may be a burst, so it must last.
+  rule('runs-out', 600_000, 60_000, true, { value: 3, unit: 'days' }),
   rule('certificate-expiry', 0, 5_000, true, { value: DEFAULT_THRESHOLDS.certificateDays, unit: 'days' }),
   rule('clock-offset', 1_500, 5_000, true, { value: DEFAULT_THRESHOLDS.clockOffsetMs, unit: 'ms' }),
   rule('transaction-in-doubt', 1_000, 2_000, true),

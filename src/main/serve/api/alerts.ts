@@ -1,10 +1,11 @@
-/** The routes of incidents, alerts and silences. */
+/** The routes of forecasts, incidents, alerts and silences. */
 import * as v from 'valibot'
 import { timeMs } from '../../../contract/fields'
 import { healthContract } from '../../../contract/health'
 import { INCIDENTS_LISTED_MAX } from '../../../contract/incidents'
 import { silenceSchema } from '../../../contract/silences'
 import { parseDuration, parseTime, type Result } from '../../../core/base'
+import { publicOutlookItem } from '../../public-json/outlook'
 import { publicAlert, publicIncident, type NameOf } from '../../public-json/records'
 import { clusterField, clusterNamed, requireCluster } from './clusters'
 import { RESOURCES } from './responses'
@@ -56,6 +57,20 @@ function startOf(since: string): number {
 }
 
 export const ALERT_ROUTES = [
+  route({
+    id: 'listOutlook',
+    method: 'GET',
+    path: '/outlook',
+    summary: 'What will need attention, soonest first. With `cluster`, all its forecasts',
+    through: 'outlook.list',
+    query: { cluster: listQuery.cluster },
+    response: { outlook: v.array(RESOURCES.Forecast), isLive: v.boolean() },
+    handle: async ({ call, query: { cluster } }) => {
+      const { clusterId, nameOf } = await recordedClusters(call, cluster)
+      const listed = await call('outlook.list', { clusterId, atMs: null, isComplete: clusterId !== null })
+      return { outlook: listed.map((each) => publicOutlookItem(each, nameOf(each.clusterId))), isLive: true }
+    },
+  }),
   route({
     id: 'listIncidents',
     method: 'GET',

@@ -1,5 +1,6 @@
 /** The main fields of the API's resources, for the OpenAPI document. docs/reference/json.md describes all of them. */
 import * as v from 'valibot'
+import { OUTLOOK_KINDS } from '../../../contract/outlook'
 import { RUN_STATES, STEP_STATUSES } from '../../../contract/plans'
 import { described } from './route'
 
@@ -54,6 +55,16 @@ export const RESOURCES = {
     operation: optionalText,
   }),
   Verb: v.looseObject({ id: text, title: text, description: text, risk: text, isOffered: v.boolean() }),
+  Forecast: v.looseObject({
+    clusterId: text,
+    kind: v.picklist(OUTLOOK_KINDS),
+    name: text,
+    state: v.picklist(['expected', 'reached', 'not-in-sight', 'too-early']),
+    atMs: optionalTime,
+    earliestMs: optionalTime,
+    latestMs: optionalTime,
+    sentence: text,
+  }),
   Incident: v.looseObject({
     id: text,
     clusterId: text,

@@ -71,7 +71,6 @@ export default {
       maintenance: 'Maintenance: {reason}',
       silence: 'Silence expires: {reason}',
       certificate: 'The certificate of {name} expires',
-      full: 'The database of {name} is full',
     },
     report: {
       fact: '{name}: {text}',

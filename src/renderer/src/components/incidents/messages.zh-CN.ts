@@ -69,7 +69,6 @@ export default {
       maintenance: '维护：{reason}',
       silence: '静默结束：{reason}',
       certificate: '{name} 的证书到期',
-      full: '{name} 的数据库将写满',
     },
     report: {
       fact: '{name}：{text}',

@@ -1,38 +1,8 @@
 import { expect, test } from 'vitest'
 import type { Metric, SeriesPoints } from '../../../../contract/history'
 import { pointsWithGaps } from '../charts/points'
-import { fullAtMs } from './forecast'
 import { pointsOf, aggregateLine } from './model'
 import { DATABASE_ROW } from './rows'
-
-const HOUR_MS = 3_600_000
-const sizes = (at: (hour: number) => number) =>
-  Array.from({ length: 41 }, (_, hour) => ({ x: hour * HOUR_MS, y: at(hour) }))
-
-test('steady growth has a day, counted from the last defragmentation', () => {
-  expect(
-    fullAtMs(
-      sizes((hour) => 100 + hour),
-      200,
-    ),
-  ).toBeCloseTo(100 * HOUR_MS)
-  expect(
-    fullAtMs(
-      sizes((hour) => (hour < 20 ? 190 : 100 + hour)),
-      200,
-    ),
-  ).toBeCloseTo(100 * HOUR_MS)
-})
-
-test.each<[string, (hour: number) => number]>([
-  ['stands still', () => 100],
-  ['jumped once', (hour) => (hour < 20 ? 50 : 100)],
-  ['has stopped growing', (hour) => 100 + Math.min(hour, 30)],
-  ['shrinks', (hour) => 150 - hour],
-  ['hardly grows', (hour) => 100 + hour / 1_000],
-])('a database that %s has none', (_, at) => {
-  expect(fullAtMs(sizes(at), 200)).toBeNull()
-})
 
 test('a figure that is seldom told has gaps, and so has the line of the whole cluster', () => {
   const series = (metric: Metric, stepMs: number): SeriesPoints => ({

@@ -3,10 +3,13 @@
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
+import { FORECAST_HISTORY_MS } from '../../../../core/foresight'
 import { useClusterMoment, useDerivation, useFailureFormatter, useFormat, useTime } from '../../composables'
-import type { ChartMark, ChartSeries } from '../../composables/charts/points'
+import type { ChartMark } from '../../composables/charts/points'
 import { useMarks } from '../../composables/charts/useMarks'
 import { namesWidthPx, shortNames } from '../../composables/format/names'
+import { forecastLines, limitLine } from '../../composables/outlook/lines'
+import OutlookList from '../../components/outlook/OutlookList.vue'
 import TimeRangePicker from '../../components/spans/TimeRangePicker.vue'
 import { SPAN_MINUTES, useTimeRange } from '../../composables/charts/useTimeRange'
 import { FORECAST_ROWS, recentRows, type Percentile } from '../../composables/metrics/rows'
@@ -109,7 +112,8 @@ const shared = computed(() => ({
   isWhole: scope.value === 'whole',
 }))
 
-const { range: past, forecast, text: forecastText } = useForecast(props.clusterId)
+const past = useTimeRange(FORECAST_HISTORY_MS, props.clusterId)
+const { items: outlookItems, forecast, text: forecastText } = useForecast(props.clusterId)
 const forecastRange = computed(() => ({
   ...past.value,
   toMs:
@@ -128,27 +132,9 @@ const forecastMarks = computed((): readonly ChartMark[] => {
 })
 const outlook = computed(() => {
   if (forecast.value === null) return { text: forecastText.value, quota: null, lines: [] }
-  const { used, quota, fullAtMs } = forecast.value
-  const lines: ChartSeries[] = [
-    {
-      id: 'quota',
-      label: t('health.quota'),
-      colour: 'risk',
-      dashed: true,
-      points: [forecastRange.value.fromMs, forecastRange.value.toMs].map((x) => ({ x, y: quota })),
-    },
-  ]
-  if (fullAtMs !== null)
-    lines.push({
-      id: 'trend',
-      label: t('health.trend'),
-      colour: 'strong',
-      dashed: true,
-      points: [
-        { x: time.atMs, y: used },
-        { x: fullAtMs, y: quota },
-      ],
-    })
+  const { used, quota, item } = forecast.value
+  const { fromMs, toMs } = forecastRange.value
+  const lines = [limitLine(t('health.quota'), quota, fromMs, toMs), ...(item ? forecastLines(item, t) : [])]
   return {
     text: t('health.ofQuota', {
       share: format.value.percent(used / quota),
@@ -236,6 +222,7 @@ const outlook = computed(() => {
         </div>
       </RowGroup>
     </div>
+    <OutlookList :items="outlookItems" />
     <p v-if="unreported" class="faint">{{ t('health.unreported', { names: unreported }) }}</p>
   </div>
 </template>

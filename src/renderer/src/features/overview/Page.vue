@@ -4,6 +4,8 @@ import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { useClusters, useRanking, useSites, useTime } from '../../composables'
+import OutlookList from '../../components/outlook/OutlookList.vue'
+import { useOutlook } from '../../composables/outlook/useOutlook'
 import { Button, EmptyState, LoadingState, Segmented, TextInput } from '../../ui'
 import AttachInvitation from './AttachInvitation.vue'
 import LatestIncidents from './LatestIncidents.vue'
@@ -19,6 +21,7 @@ const router = useRouter()
 const clusters = useClusters()
 const ranking = useRanking()
 const time = useTime()
+const outlook = useOutlook(null)
 const table = useTemplateRef<{ walk: (by: number) => Promise<void> }>('table')
 const text = ref('')
 const order = ref<Order>(ORDERS.find((each) => each === localStorage.getItem(ORDER_KEY)) ?? 'need')
@@ -93,6 +96,7 @@ function open(clusterId: string, atMs?: number): void {
       @focusin="isFocused = true"
       @focusout="onFocusOut"
     />
+    <OutlookList :items="outlook" names-clusters />
     <LatestIncidents v-if="few.length > 0" :cluster-ids="few.map(({ id }) => id)" />
   </div>
 </template>

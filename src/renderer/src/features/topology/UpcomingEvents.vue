@@ -3,8 +3,8 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown, memberMetricOf, type NodeObservation } from '../../../../core/observation'
-import { useFormat, useSilences, useTime } from '../../composables'
-import { useForecast } from '../../composables/metrics/useForecast'
+import { useFormat, useMessageFormatter, useSilences, useTime } from '../../composables'
+import { useOutlook } from '../../composables/outlook/useOutlook'
 import { Panel } from '../../ui'
 import { dateFormat } from '../../ui/intl'
 
@@ -20,7 +20,8 @@ const { t, locale } = useI18n()
 const time = useTime()
 const format = useFormat()
 const silences = useSilences()
-const { forecast } = useForecast(props.clusterId)
+const outlook = useOutlook(props.clusterId)
+const formatMessage = useMessageFormatter()
 const soonest = <Line extends { atMs: number }>(lines: readonly Line[], count: number): Line[] =>
   lines
     .filter(({ atMs }) => atMs > time.atMs && atMs <= time.atMs + AHEAD_MS_MAX)
@@ -43,15 +44,13 @@ const certificates = computed(() =>
     return isUnknown(atMs) ? [] : [{ atMs, nodeId: observation.nodeId }]
   }),
 )
-const quotaExhaustion = computed(() =>
-  forecast.value?.fullAtMs
-    ? [
-        {
-          atMs: forecast.value.fullAtMs,
-          text: t('incidents.coming.full', { name: props.nameOf(forecast.value.nodeId) }),
-        },
-      ]
-    : [],
+/** The soonest of each kind, since members usually grow alike. */
+const forecasts = computed(() =>
+  outlook.value.flatMap(({ kind, forecast, sentence }, index, all) =>
+    kind !== 'certificate' && forecast.kind === 'expected' && all.findIndex((each) => each.kind === kind) === index
+      ? [{ atMs: forecast.atMs, text: formatMessage(sentence) }]
+      : [],
+  ),
 )
 const certificateExpiry = computed(() =>
   soonest(certificates.value, 1).map(({ atMs, nodeId }) => ({
@@ -59,9 +58,7 @@ const certificateExpiry = computed(() =>
     text: t('incidents.coming.certificate', { name: props.nameOf(nodeId) }),
   })),
 )
-const lines = computed(() =>
-  soonest([...planned.value, ...quotaExhaustion.value, ...certificateExpiry.value], LINES_MAX),
-)
+const lines = computed(() => soonest([...planned.value, ...forecasts.value, ...certificateExpiry.value], LINES_MAX))
 const when = (atMs: number): string =>
   dateFormat(
     locale.value,

@@ -75,6 +75,8 @@ export const METRICS = [
     unit: 'count',
     whole: 'highest',
     rule: 'postgres.wraparound',
+    // The server stops assigning IDs up to three million before wraparound.
+    exhausted: { kind: 'transaction-ids', at: 2 ** 31 - 3_000_000 },
     translations: {
       en: {
         title: 'Transaction ID age',

@@ -28,6 +28,7 @@ export function toSlotObservation(
     kind,
     ...(database !== null && { database }),
     keptBytes: retainedBytes,
+    ...(safeBytes !== null && !isUnknown(retainedBytes) && { limitBytes: safeBytes + retainedBytes }),
     isActive: isActive || status.senders.some((sender) => isTableCopy(sender) && sender.application === name),
     state: isLost ? 'lost' : wal === 'unreserved' || isNearLimit ? 'at-risk' : 'kept',
   }

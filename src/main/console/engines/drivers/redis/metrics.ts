@@ -21,7 +21,13 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
     ['已用内存', '服务器为数据和缓冲区分配的内存（used_memory）。'],
   ),
   metric(
-    { name: 'redis.maxmemory-used', unit: 'share', whole: 'highest', rule: 'redis.maxmemory' },
+    {
+      name: 'redis.maxmemory-used',
+      unit: 'share',
+      whole: 'highest',
+      rule: 'redis.maxmemory',
+      exhausted: { kind: 'memory', at: 1 },
+    },
     [
       'Memory against maxmemory',
       'The share of maxmemory in use, if it is set (used_memory less mem_not_counted_for_evict).',

@@ -1,0 +1,14 @@
+export default {
+  outlook: {
+    title: 'Outlook',
+    note: 'A range holds in eight of ten cases.',
+    pastNote: 'As forecast at the selected time. A chart also shows what came.',
+    all: 'Show all {n}',
+    fewer: 'Show fewer',
+    recorded: 'Recorded',
+    limit: 'Limit',
+    median: 'Forecast',
+    earliest: 'Earliest',
+    latest: 'Latest',
+  },
+}
