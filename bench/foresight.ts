@@ -4,6 +4,7 @@
  */
 import { parseArgs } from 'node:util'
 import { measureDisks } from './foresight/disks'
+import { measureEtcdQuota } from './foresight/etcd-quota'
 import { measureLabelled } from './foresight/labelled'
 
 const { values, positionals } = parseArgs({ options: { only: { type: 'string' } }, allowPositionals: true })
@@ -12,6 +13,7 @@ const [folder] = positionals
 const ROWS: Readonly<Record<string, () => unknown>> = {
   labelled: () => (folder === undefined ? 'skipped: no folder of labelled series was given' : measureLabelled(folder)),
   disks: measureDisks,
+  etcd: measureEtcdQuota,
 }
 
 const results: Record<string, unknown> = {}

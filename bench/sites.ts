@@ -9,15 +9,12 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { MEMORY_ONLY_SECRET_STORE } from '../src/contract/ports'
-import { fail } from '../src/core/base'
-import { createConsole } from '../src/main/console/service'
-import { channelPair } from '../src/wire/channel'
-import { clientOver, type ConsoleClient } from '../src/wire/client'
+import type { ConsoleClient } from '../src/wire/client'
 import { freePorts } from '../test/integration/support/ports'
 import { serveSite } from '../test/integration/support/site'
 import { until } from '../test/integration/support/until'
 import { say } from './commit/clients'
+import { startConsole } from './fleet/own-console'
 import { atEnd, judgeParts, TIMEOUT_MS, value, type Figure } from './fleet/stage'
 
 /** The IPv4 and TCP headers of a packet, and of its acknowledgement. */
@@ -26,28 +23,6 @@ const PAGE_SECONDS = 15
 const { values } = parseArgs({
   options: { clusters: { type: 'string', default: '20' }, seconds: { type: 'string', default: '120' } },
 })
-
-async function startConsole(dataDirectory: string) {
-  const service = value(
-    await createConsole({
-      dataDirectory,
-      version: '0.0.0',
-      transport: 'loopback',
-      secrets: MEMORY_ONLY_SECRET_STORE,
-      nativeBinding: null,
-      firstCluster: false,
-      programs: import.meta.dirname,
-      forkAgent: async () => fail('start-failed', 'This console runs no members.'),
-      log: { info: () => undefined, warn: say, error: say },
-      nowMs: Date.now,
-      notify: () => undefined,
-    }),
-  )
-  atEnd(() => service.stop())
-  const [near, far] = channelPair()
-  service.connect(far)
-  return { service, client: clientOver(near) }
-}
 
 async function attachRedis(client: ConsoleClient, folder: string, name: string): Promise<void> {
   const [primary = 0, replica = 0] = await freePorts(2)

@@ -38,6 +38,8 @@ const props = defineProps<{
   marks?: readonly ChartMark[]
   /** Hides axes and legend; the page draws one axis for several charts and shows the values itself. */
   bare?: boolean
+  /** The range ends in the future, so the legend has values only under the crosshair. */
+  looksAhead?: boolean
 }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 
@@ -158,7 +160,8 @@ defineExpose({
   >
     <ul v-if="series.length > 1 && !bare" class="legend" aria-hidden="true">
       <li v-for="one of readings" :key="one.id" :style="{ '--colour': colourOf(one, colours) }">
-        <i :class="{ dashed: one.dashed }" />{{ one.label }} <b>{{ one.text }}</b>
+        <i :class="{ dashed: one.dashed }" />{{ one.label }}
+        <b v-if="!looksAhead || crosshair !== null">{{ one.text }}</b>
       </li>
     </ul>
     <div

@@ -48,6 +48,7 @@ function formatValue(value: number): string {
 <template>
   <TimeChart
     class="chart"
+    looks-ahead
     :label="label"
     :series="lines"
     :from-ms="range.fromMs"
