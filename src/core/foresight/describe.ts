@@ -1,4 +1,5 @@
-/** The sentence that explains a finding. Its templates are in core/observe/foresight-messages.ts. */
+/** The wording of findings and forecasts. The templates are in core/observe/foresight-messages.ts. */
+import { UNIT_MS } from '../base'
 import { LEVEL_SAMPLES, type Anomaly } from './anomalies'
 
 interface Message {
@@ -27,4 +28,10 @@ export function describeAnomaly(anomaly: Anomaly, format = distinguishing(anomal
       ...(kind === 'level-shift' && { samples: LEVEL_SAMPLES }),
     },
   }
+}
+
+/** Durations are shown rounded down, which would narrow the end of a range. */
+export function roundUp(ms: number): number {
+  const unit = [UNIT_MS.d, UNIT_MS.h, UNIT_MS.min].find((each) => ms >= 2 * each) ?? UNIT_MS.s
+  return Math.ceil(ms / unit) * unit
 }

@@ -1,18 +1,12 @@
 /** Forecasts as sentences and as issues. Pure. */
 import type { OutlookItem } from '../../../contract/outlook'
 import { UNIT_MS } from '../../../core/base'
-import type { Forecast } from '../../../core/foresight'
+import { roundUp, type Forecast } from '../../../core/foresight'
 import type { HealthIssue, LocalizedMessage } from '../../../core/observe'
 
 export type Prediction = Omit<OutlookItem, 'sentence'>
 
 const CERTIFICATE_AHEAD_MS = 90 * UNIT_MS.d
-
-/** Durations are shown rounded down, which would narrow the end of a range. */
-function roundUp(ms: number): number {
-  const unit = [UNIT_MS.d, UNIT_MS.h, UNIT_MS.min].find((each) => ms >= 2 * each) ?? UNIT_MS.s
-  return Math.ceil(ms / unit) * unit
-}
 
 function whenOf(forecast: Forecast, nowMs: number): LocalizedMessage['parameters'] {
   const left = (atMs: number): number => Math.max(UNIT_MS.s, Math.round(atMs - nowMs))

@@ -1,6 +1,7 @@
 /** The forecast of the database that is nearest to its quota, as of the moment shown. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { roundUp } from '../../../../core/foresight'
 import { isUnknown } from '../../../../core/observation'
 import { useFormat } from '../format/format'
 import { useClusterMoment } from '../moments/moments'
@@ -42,7 +43,10 @@ export function useForecast(clusterId: string) {
     const left = (atMs: number): string => format.value.duration(Math.max(1_000, atMs - time.atMs))
     return found.latestMs === null
       ? t('health.forecast.fullAfter', { from: left(found.earliestMs) })
-      : t('health.forecast.fullIn', { from: left(found.earliestMs), to: left(found.latestMs) })
+      : t('health.forecast.fullIn', {
+          from: left(found.earliestMs),
+          to: left(time.atMs + roundUp(found.latestMs - time.atMs)),
+        })
   })
   return { items, forecast, text }
 }
