@@ -50,6 +50,7 @@ export const LAYERS = [
     'src/contract',
     [
       ...WORDS,
+      'src/core/foresight',
       'src/core/host',
       'src/core/machine',
       'src/core/mesh',
