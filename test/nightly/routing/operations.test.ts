@@ -18,8 +18,8 @@ import { addRoute, clientOf, postgresStore, underNewConnections, writeOnce } fro
 async function expectSeamless(quorate: OperatedConsole, store: Store, ...verb: readonly string[]): Promise<void> {
   const pooled = await underWriter(store, async () => {
     const report = await underNewConnections(store, async () => {
-      const { steps } = await quorate.perform(...verb)
-      expect(steps.filter(({ id }) => id.startsWith('routes.')).map(({ status }) => status)).toSatisfy(
+      const { steps, results } = await quorate.perform(...verb)
+      expect(steps.filter(({ id }) => id.startsWith('routes.')).map(({ status }) => status), results.join(' ')).toSatisfy(
         (all: string[]) => all.length >= 2 && all.every((status) => status === 'done'),
       )
     })

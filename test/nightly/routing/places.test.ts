@@ -40,7 +40,7 @@ async function startRedis() {
 }
 
 describe.skipIf(!haproxyInstalled() || !redisInstalled())('a proxy', () => {
-  test.skipIf(!mayHaveHosts())('runs on an SSH host as its user, and is adopted there', async () => {
+  test.skipIf(!mayHaveHosts())('runs on an SSH host without root, and is adopted there', async () => {
     const [hosts, data, listen] = [startHosts(1, 0), temporaryFolder(), await freeAddress()]
     const { first, second, failOver } = await startRedis()
     const { client, service } = await startConsole(data)
@@ -64,7 +64,7 @@ describe.skipIf(!haproxyInstalled() || !redisInstalled())('a proxy', () => {
     expect(added.code, added.stderr).toBe(0)
     expect(await ask(listen, ADMIN_PASSWORD, 'set', 'a', '1')).toBe('OK')
     const { proxy } = await routeOf(client, 'cache-primary')
-    expect(hosts.inside('host1', `ps -o uid= -p ${present(proxy, 'it runs').pid}`).trim()).not.toBe('0')
+    expect(hosts.inside('host1', `ps -o uid= --ppid ${present(proxy, 'it runs').pid}`).trim()).not.toBe('0')
     await failOver()
     await untilRoute(client, 'cache-primary', (route) => usedAddresses(route)[0] === second)
     await service.stop()
