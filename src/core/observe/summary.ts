@@ -182,7 +182,7 @@ function failureClause(input: SummaryInput): LocalizedMessage | null {
     return unreachableMembers(groupState).length > 0
       ? null
       : membershipFailureClause(groupState, groupState.orderedMembership)
-  const disagreeing = groupState.voters.filter(
+  const disagreeing = groupState.counted.filter(
     ({ id }) => groupState.leaderTerm?.agreeing.has(id) !== true && !groupState.unobserved.has(id),
   )
   if (disagreeing.length === 0)

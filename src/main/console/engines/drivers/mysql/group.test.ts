@@ -55,7 +55,7 @@ test('a cut-off primary calls itself primary, and never counts', async () => {
   for (const list of ['Puu', 'Pss']) {
     const seen = await observe(member(1, list), member(2, '-Ps', 4), member(3, '-Ps', 4))
     expect(seen).toMatchObject({ writes: 'accepted', margin: { canLose: 0 } })
-    expect(seen.text).toMatch(/^Writes go on\. db2 leads/)
+    expect(seen.text).toMatch(/^Writes go on\. db2 leads.* db1 .*; losing one more stops writes\.$/)
     expect(seen.told).toContain(cutOff)
     expect(seen.moment.observations[0]?.groups[0]?.role).toBe('leader')
   }
