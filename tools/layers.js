@@ -146,7 +146,7 @@ export const LAYERS = [
   // It hands each domain its part of the configuration file, and collects them for an export.
   row(
     'src/main/console/config',
-    ['src/contract', 'src/core', 'src/wire', 'src/main/config', 'src/main/console'],
+    ['src/contract', 'src/core', 'src/wire', 'src/main/config', 'src/main/console', 'src/main/kubernetes'],
     true,
     ['valibot'],
   ),
@@ -325,11 +325,12 @@ export const LAYERS = [
   // How a host is reached: configuration, known keys, connections. The console and the command line use it.
   row('src/main/ssh', ['src/contract', 'src/core', 'src/main/text-file'], true, ['ssh2', 'valibot']),
   // How a Kubernetes cluster is reached: kubeconfig, API, port-forward. It shares the socket files of SSH tunnels.
-  row('src/main/kubernetes', ['src/contract', 'src/core', 'src/main/ssh/tunnels', 'src/main/text-file'], true, [
-    'valibot',
-    'ws',
-    'yaml',
-  ]),
+  row(
+    'src/main/kubernetes',
+    ['src/contract', 'src/core', 'src/main/ssh/tunnels', 'src/main/text-file', 'src/runtime/trust'],
+    true,
+    ['valibot', 'ws', 'yaml'],
+  ),
   row(
     'src/main/console',
     [

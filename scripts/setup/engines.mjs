@@ -23,7 +23,7 @@ export const CURRENT_VERSIONS = {
 }
 
 /** Debian has no package of these, so test:full installs them too. */
-export const CI_ENGINES = ['consul', 'mongodb', 'mysql-server', 'vault']
+export const CI_ENGINES = ['consul', 'kubernetes-server', 'mongodb', 'mysql-server', 'vault']
 
 /** Tests that run as root start some servers as other users, who cannot enter root's cache. */
 const prefixOf = (name) =>

@@ -92,7 +92,7 @@ export interface DetectedEngine {
 /** An engine discovered on a host. */
 export interface DiscoveredEngine {
   readonly engine: string
-  /** The endpoint as seen from the host. Null if no port responded. */
+  /** The endpoint as seen from the host, or those of all pods with commas. Null if no port responded. */
   readonly endpoint: string | null
   /** True if the port's response identified the engine. */
   readonly answers: boolean
@@ -100,6 +100,24 @@ export interface DiscoveredEngine {
   readonly hasProcess: boolean
   /** The engine's configuration file; null if none was found. */
   readonly file: string | null
+  /** In Kubernetes: the pods that form the cluster. */
+  readonly workload?: DiscoveredWorkload
+}
+
+export interface DiscoveredWorkload {
+  readonly name: string
+  readonly namespace: string
+  /** The route with which to attach it. */
+  readonly via: string
+  readonly members: readonly {
+    readonly pod: string
+    readonly endpoint: string
+    /** Null until the pod is scheduled. */
+    readonly node: string | null
+    readonly zone: string | null
+  }[]
+  /** Why its port could not be tried, and what to do; otherwise null. */
+  readonly problem: string | null
 }
 
 /** Allows time for a password prompt or a host key prompt. */
@@ -132,7 +150,9 @@ export const attachingContract = {
     [...CONNECTION_ERROR_CODES],
     VIA_SSH_TIMEOUT_MS,
   ),
-  /** Lists the engines on a host, responding ones first. */
+  /** Lists the names of the contexts in a kubeconfig. Runs nothing and opens no connection. */
+  'engines.contexts': call<readonly string[]>('admin', ADMIN_VIEW)(v.object({ kubeconfig }), ['bad-kubeconfig']),
+  /** Lists the engines on a host, responding ones first, or the clusters in the pods of a Kubernetes context. */
   'engines.survey': call<readonly DiscoveredEngine[]>('admin', { scope: 'console' })(
     v.object({ via: via.wrapped, sshConfig, kubeconfig }),
     [...CONNECTION_ERROR_CODES],

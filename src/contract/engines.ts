@@ -1,6 +1,6 @@
 /** Attached clusters: the supported engines, and how to connect to their members. */
 import * as v from 'valibot'
-import { isKubernetesAddress } from '../core/base'
+import { isKubernetesAddress, KUBERNETES_SCHEME } from '../core/base'
 import type { EngineMetricName, EngineRuleCode, NodeObservation, MemberMetricName } from '../core/observation'
 import type { EngineLimit, IssueCode, LocalizedMessage } from '../core/observe'
 import type { ClusterInfo } from './clusters'
@@ -87,6 +87,11 @@ export interface EngineDescription {
   readonly defaultPort: number
   /** Its usual socket file. Only an engine that has one takes socket files as endpoints: `id:///path`. */
   readonly defaultSocket?: string
+  /**
+   * Its address is `id://VALUE`, where the value is this option, which says where the hosts and credentials are. Its
+   * target has a placeholder for an endpoint.
+   */
+  readonly addressOption?: string
   readonly fields: readonly TargetField[]
   readonly options?: readonly EngineOption[]
   /** The user that a password without a user name belongs to. */
@@ -121,12 +126,25 @@ const VERIFICATIONS = ['full', 'ca', 'none'] as const
 /** What is verified in a member's certificate: issuer and host name, only the issuer, or nothing. */
 export type Verification = (typeof VERIFICATIONS)[number]
 
+const UNNAMED = 'current-context'
+
+/** Returns the endpoint of a target whose engine has an `addressOption`. It is never dialled. */
+export const placeholderEndpoint = (
+  { addressOption = '', defaultPort }: EngineDescription,
+  options: Readonly<Record<string, string>> | undefined,
+): string =>
+  `${encodeURIComponent(options?.[addressOption]?.replace(/\p{Cs}/gu, '') ?? '') || UNNAMED}:${String(defaultPort)}`
+
 /** Formats a connection address in the engine's syntax. */
 export function addressOf(
-  { id, tls }: Pick<EngineDescription, 'id' | 'tls'>,
+  { id, tls, addressOption }: Pick<EngineDescription, 'id' | 'tls' | 'addressOption'>,
   hosts: string,
   secure: boolean | Verification,
 ): string {
+  if (addressOption !== undefined) {
+    const [value = ''] = hosts.split(':')
+    return `${id}://${value === UNNAMED ? '' : value.replace(/%(2F|3A|40)/g, decodeURIComponent)}`
+  }
   if (secure === false) return `${id}://${hosts}`
   if ('scheme' in tls) return `${tls.scheme}://${hosts}`
   const valueFor = (verify: unknown): string | undefined =>
@@ -152,8 +170,8 @@ export const givenEndpointSchema = v.union([endpointSchema, socketFileSchema])
 export const isSocketFile = (endpoint: string): boolean => endpoint.startsWith('/')
 
 /** The endpoint of a member on this machine, if its settings are the defaults. */
-export const localEndpointOf = ({ defaultSocket, defaultPort }: EngineDescription): string =>
-  defaultSocket ?? `localhost:${String(defaultPort)}`
+export const localEndpointOf = ({ defaultSocket, defaultPort, addressOption }: EngineDescription): string =>
+  defaultSocket ?? `${addressOption === undefined ? 'localhost' : UNNAMED}:${String(defaultPort)}`
 
 export const loginSchema = v.object({ user: v.pipe(v.string(), v.minLength(1), v.maxLength(256)), password })
 export type Login = v.InferOutput<typeof loginSchema>
@@ -209,7 +227,13 @@ export type Route = Pick<Target, 'engine' | 'options' | 'via' | 'sshConfig' | 'k
 
 /** True for the API servers of a Kubernetes context, which is named by the option `context`. */
 export const isControlPlane = ({ engine = '' }: Route): boolean => isKubernetesAddress(`${engine}://`)
-export const usesKubeconfig = (route: Route): boolean => isControlPlane(route) || isKubernetesAddress(route.via)
+
+/** Returns the `k8s://` addresses that a route uses. */
+export const kubernetesAddressesOf = (route: Route): string[] => [
+  ...(isControlPlane(route) ? [`${KUBERNETES_SCHEME}${route.options?.['context'] ?? ''}`] : []),
+  ...(route.via !== undefined && isKubernetesAddress(route.via) ? [route.via] : []),
+]
+export const usesKubeconfig = (route: Route): boolean => kubernetesAddressesOf(route).length > 0
 
 /**
  * The id of pasted secrets that the console has cached. Sent with a target, their password overrides the target's own.

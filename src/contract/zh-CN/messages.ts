@@ -88,6 +88,7 @@ export default {
   'trouble.out-of-view': '{names} 不在该视图中',
   'trouble.undecided': '配置组没有领导者',
   'trouble.no-vote': '{names} 没有跟随配置组',
+  'trouble.not-ready': '{names} 未就绪',
   'trouble.mute': '{names} 不向其他成员发送任何消息',
   'trouble.misbehaves': '据其他成员报告，{names} 违反了协议',
   'state.overrun': '不要信任此集群。据其他成员报告，{names} 违反了协议，而该组最多只能容忍 {most} 个。',

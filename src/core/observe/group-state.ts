@@ -372,7 +372,9 @@ function isLeaderContradicted(
  * member is enough.
  */
 function leaderlessTerm(voters: readonly MemberState[], needed: number, partition: Partition | null): LeaderTerm {
-  const eligible = voters.flatMap(({ id, group }) => (group === null || group.refill !== undefined ? [] : [id]))
+  const eligible = voters.flatMap(({ id, group }) =>
+    group === null || (group.refill ?? group.writesRefused) !== undefined ? [] : [id],
+  )
   const sides =
     needed > 1 && partition?.isCertain === true
       ? eligible.map((id) => eligible.filter((other) => !areOnDifferentSides(partition, id, other)))

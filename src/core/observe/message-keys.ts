@@ -99,6 +99,7 @@ export const MESSAGE_PARAMETERS = {
   'trouble.out-of-view': ['names', 'count'],
   'trouble.undecided': [],
   'trouble.no-vote': ['names'],
+  'trouble.not-ready': ['names', 'count'],
   'trouble.mute': ['names', 'count'],
   'trouble.misbehaves': ['names', 'count'],
   'state.overrun': ['names', 'most'],

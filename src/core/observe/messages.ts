@@ -111,6 +111,7 @@ export const ENGLISH_MESSAGES = {
   'trouble.out-of-view': '{names} is not in that view | {names} are not in that view',
   'trouble.undecided': 'The configuration group has no leader',
   'trouble.no-vote': '{names} does not follow the configuration group | {names} do not follow the configuration group',
+  'trouble.not-ready': '{names} is not ready | {names} are not ready',
   'trouble.mute': '{names} sends nothing to the others | {names} send nothing to the others',
   'trouble.misbehaves':
     '{names} has broken the protocol, according to other members | {names} have broken the protocol, according to other members',

@@ -189,6 +189,8 @@ function failureClause(input: SummaryInput): LocalizedMessage | null {
     return margin.faulty > 0 ? membersMessage('trouble.misbehaves', accusedMembers(groupState)) : null
   if (groupState.view !== null) return membersMessage('trouble.out-of-view', disagreeing)
   if (disagreeing.every(({ id }) => groupState.mute.has(id))) return membersMessage('trouble.mute', disagreeing)
+  if (typeof groupState.rule === 'object' && disagreeing.every(({ group }) => group?.writesRefused !== undefined))
+    return membersMessage('trouble.not-ready', disagreeing)
   const rebuildStep = disagreeing[0]?.group?.refill
   return rebuildStep !== undefined && disagreeing.every(({ group }) => group?.refill !== undefined)
     ? membersMessage('trouble.refill', disagreeing, { waitsKey: `refill.${rebuildStep}` })

@@ -3,10 +3,10 @@
  * console of the data directory.
  */
 import path from 'node:path'
-import { filterByName, isSameName, KUBERNETES_SCHEME } from '../../core/base'
+import { filterByName, isSameName } from '../../core/base'
 import { VIA_SSH_TIMEOUT_MS } from '../../contract/attaching'
 import type { ClusterInfo } from '../../contract/clusters'
-import { isControlPlane, type PasswordFiles, type Target } from '../../contract/engines'
+import { kubernetesAddressesOf, type PasswordFiles, type Target } from '../../contract/engines'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '../../contract/fields'
 import type { ConsoleClient } from '../../wire/client'
 import { EXIT } from './exit-codes'
@@ -14,7 +14,7 @@ import { failed, printed, type Outcome } from './outcome'
 import { withConsole } from './managed-clusters'
 import { isRemote } from './running-console'
 import type { AddressTarget, TargetFlags } from './target'
-import { withTunnels } from './tunnels'
+import { withNamedContext, withTunnels } from './tunnels'
 import { findCluster } from './find-cluster'
 
 const TUNNEL_CALL_OPTIONS = { timeoutMs: VIA_SSH_TIMEOUT_MS }
@@ -107,22 +107,23 @@ async function renewSecrets(
 
 /** Approves the commands on the target's route when the console asks, which then stores the approval. */
 function allowCommandsOf(target: Target, client: ConsoleClient): void {
-  const context = isControlPlane(target) ? `${KUBERNETES_SCHEME}${target.options?.['context'] ?? ''}` : undefined
+  const routes = [target.via, ...kubernetesAddressesOf(target)]
   client.open('hosts.questions', {}, (questions) => {
     for (const { id, kind, host } of questions)
-      if (kind === 'commands' && [target.via, context].some((each) => `${each}/`.startsWith(`${host}/`)))
+      if (kind === 'commands' && routes.some((each) => `${each}/`.startsWith(`${host}/`)))
         void client.call('hosts.answer', { questionId: id, answer: '' })
   })
 }
 
-export function attachAddress(
+export async function attachAddress(
   dataDirectory: string,
   { target: parsedTarget, ifAsked }: AddressTarget,
   name: string | undefined,
   flags: TargetFlags,
 ): Promise<Outcome> {
   // A server cannot read this machine's files, so it gets only the passwords.
-  const [target, passwordFiles] = [withAbsolutePaths(parsedTarget), isRemote() ? {} : passwordFilesOf(flags)]
+  const passwordFiles = isRemote() ? {} : passwordFilesOf(flags)
+  const target = withAbsolutePaths(isRemote() ? parsedTarget : await withNamedContext(parsedTarget))
   const attach = (): Promise<Outcome> =>
     withConsole(
       dataDirectory,
@@ -130,7 +131,11 @@ export function attachAddress(
         if (flags.allowCommands === true) allowCommandsOf(target, client)
         const auth = ifAsked !== undefined && (await requiresPassword(client, target)) ? ifAsked : target.auth
         const attachName =
-          name ?? `${target.engine ?? ''} ${target.endpoints[0] ?? ''}`.slice(0, CLUSTER_NAME_CHARACTERS_MAX)
+          name ??
+          `${target.engine ?? ''} ${target.options?.['context'] ?? target.endpoints[0] ?? ''}`.slice(
+            0,
+            CLUSTER_NAME_CHARACTERS_MAX,
+          )
         const renewed = await renewSecrets(client, attachName, { ...target, auth }, passwordFiles)
         if (renewed !== null) return renewed
         const attached = await client.call(

@@ -1,8 +1,7 @@
 /** `quorate hosts` and `quorate ssh-debug`: the hosts of the SSH configuration. Neither needs a running console. */
 import { Command } from 'commander'
-import { addressOf } from '../../contract/engines'
-import { ok, present, toPublicJson, type Failure, type Result } from '../../core/base'
-import { engineOf, findEnginesOnHost } from '../console/engines'
+import { isKubernetesAddress, KUBERNETES_SCHEME, ok, toPublicJson, type Failure, type Result } from '../../core/base'
+import { Kubernetes } from '../kubernetes'
 import {
   commandsIn,
   listHosts,
@@ -19,7 +18,8 @@ import { exitCodeOf, failed, printed, type Outcome, type Finish } from './outcom
 import { JSON_VERSION } from '../public-json/version'
 import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions, type SshFlags } from './ssh-options'
 import { formatColumns } from './columns'
-import { withTunnels } from './tunnels'
+import { kubeconfigOf, kubeconfigOption } from './tunnels'
+import { whatRuns } from './what-runs'
 import { jsonOption } from './flags'
 
 const configOf = (flags: SshFlags): string | null => sshOptions(flags).sshConfig ?? null
@@ -74,52 +74,50 @@ async function runListHosts(name: string | undefined, flags: SshFlags & { readon
   )
 }
 
-function runEngineDiscovery(host: string | undefined, flags: SshFlags): Promise<Outcome> {
-  if (host === undefined)
-    return Promise.resolve(failed({ code: 'usage', message: '--what-runs needs a host.', hint: 'Name the host.' }))
-  return withTunnels({ via: host, ...sshOptions(flags) }, flags, undefined, async (tunnels) => {
-    const found = await findEnginesOnHost(tunnels)
-    if (!found.ok) return failed(found.error)
-    const engines = found.value.map((each) => {
-      const engine = present(engineOf(each), 'only engines of the list are looked for')
-      return { ...each, name: engine.name, address: each.endpoint && addressOf(engine, each.endpoint, each.isSecure) }
-    })
-    const rows = engines.map(({ name, address, answers, hasProcess, file }) => [
-      name,
-      answers
-        ? 'responds'
-        : address === null
-          ? hasProcess
-            ? 'running, but no port responds'
-            : 'configured, not running'
-          : 'requires TLS',
-      address ?? '',
-      file ?? '',
-    ])
-    const advice = engines.some(({ address }) => address !== null)
-      ? `\n\nTo attach one: quorate cluster attach ADDRESS --via ${host}`
-      : ''
-    return printed(
-      rows.length === 0
-        ? `No engine was found on ${host}.`
-        : formatColumns([['ENGINE', 'STATE', 'ADDRESS', 'CONFIGURATION'], ...rows]) + advice,
-      EXIT.ok,
-      { host, engines },
-    )
-  })
+type HostsFlags = SshFlags & { readonly json?: boolean; readonly whatRuns?: boolean; readonly kubeconfig?: string }
+
+/** Lists the contexts of the kubeconfig, or resolves one. Contacts no server. */
+async function listContexts(address: string, kubeconfig: string | null): Promise<Outcome> {
+  const kubernetes = new Kubernetes({ mayRun: () => Promise.resolve(false) })
+  const scope = address === KUBERNETES_SCHEME ? null : await kubernetes.resolve(address, kubeconfig)
+  if (scope?.ok === false) return failed(scope.error)
+  const contexts = scope ? ok([scope.value.context]) : await kubernetes.contexts(kubeconfig)
+  if (!contexts.ok) return failed(contexts.error)
+  const text = contexts.value.map((name) => `${KUBERNETES_SCHEME}${name}`).join('\n')
+  return printed(text || 'There are no contexts in your kubeconfig.', EXIT.ok, { contexts: contexts.value })
 }
 
-export function hostsCommand(finish: Finish): Command {
+async function runHosts(name: string | undefined, flags: HostsFlags, environment: NodeJS.ProcessEnv): Promise<Outcome> {
+  if (flags.kubeconfig !== undefined && !isKubernetesAddress(name))
+    return failed({
+      code: 'usage',
+      message: '--kubeconfig requires a Kubernetes context.',
+      hint: 'Name it as k8s://CONTEXT.',
+    })
+  if (name === undefined)
+    return flags.whatRuns === true
+      ? failed({ code: 'usage', message: '--what-runs needs a host.', hint: 'Name the host.' })
+      : runListHosts(name, flags)
+  const route = { via: name, ...sshOptions(flags), ...kubeconfigOf({ via: name }, flags.kubeconfig, environment) }
+  if (flags.whatRuns === true) return whatRuns(route, flags)
+  return isKubernetesAddress(name) ? listContexts(name, route.kubeconfig ?? null) : runListHosts(name, flags)
+}
+
+export function hostsCommand(finish: Finish, environment: NodeJS.ProcessEnv): Command {
   return new Command('hosts')
     .description('list the hosts of your SSH configuration and their routes')
-    .argument('[host]', 'only this one, as `ssh` resolves it')
+    .argument('[host]', 'only this one, as `ssh` resolves it; or k8s://CONTEXT[/NAMESPACE]')
     .addOption(jsonOption())
     .addOption(sshConfigOption())
-    .option('--what-runs', 'connect to the host, and find the engines on it by process, port and configuration file')
+    .addOption(kubeconfigOption())
+    .option(
+      '--what-runs',
+      'connect, and find the engines on the host by process, port and configuration file, or those in pods',
+    )
     .addOption(acceptNewOption())
     .addOption(allowCommandsOption())
-    .action(async (name: string | undefined, flags: SshFlags & { json?: boolean; whatRuns?: boolean }) => {
-      finish(flags.whatRuns === true ? await runEngineDiscovery(name, flags) : await runListHosts(name, flags))
+    .action(async (name: string | undefined, flags: HostsFlags) => {
+      finish(await runHosts(name, flags, environment))
     })
     .addHelpText(
       'after',
@@ -128,6 +126,7 @@ Examples:
   $ quorate hosts
   $ quorate hosts db1 --json
   $ quorate hosts db1 --what-runs
+  $ quorate hosts k8s://prod --what-runs
 ${EXIT_CODES_HELP}`,
     )
 }

@@ -141,9 +141,11 @@ const OTHER_MEMBER_HINT = 'The state of the cluster is unknown: give the address
 async function diagnoseConnection(engine: Engine, target: Target, tunnels: Tunnels | null): Promise<Failure | null> {
   const connectionTest = await runConnectionTest(engine, target, Date.now, tunnels)
   const failure = connectionTest.ok ? connectionTest.value.failure : connectionTest.error
-  if (failure?.code === 'unreachable' && target.endpoints.length === 1)
+  if (failure?.code === 'unreachable' && target.endpoints.length === 1 && engine.addressOption === undefined)
     return { ...failure, hint: `${failure.hint ?? ''} ${OTHER_MEMBER_HINT}` }
-  return failure?.code === 'auth-failed' && target.auth === null && engine.tokenVariable === undefined
+  return failure?.code === 'auth-failed' &&
+    target.auth === null &&
+    (engine.tokenVariable ?? engine.addressOption) === undefined
     ? { ...failure, hint: `${failure.hint ?? ''} ${CREDENTIALS_HINT}` }
     : failure
 }

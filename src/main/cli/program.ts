@@ -60,7 +60,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       backup: async () => (await import('./archive-commands')).backupCommand(options, simulator.stop, finish),
       restore: async () => (await import('./archive-commands')).restoreCommand(dataDirectory, finish),
       probe: async () => (await import('./probe/probe-command')).probeCommand(dataDirectory, finish),
-      hosts: async () => (await import('./hosts-command')).hostsCommand(finish),
+      hosts: async () => (await import('./hosts-command')).hostsCommand(finish, options.environment),
       'ssh-debug': async () => (await import('./hosts-command')).sshDebugCommand(finish),
       completion: async () => (await import('./completion')).completionCommand(program, finish),
     },

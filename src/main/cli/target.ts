@@ -68,7 +68,9 @@ const CREDENTIALS_IN_TARGET_ERROR = usageError(
 export const ADDRESSES_HELP = `Addresses (one member is enough; separate several with commas):\n${formatColumns(ENGINES.map((engine) => [`  ${engine.name}`, describeAddressFormats(engine)]))}`
 
 function unknownScheme({ scheme, hosts }: Address): Result<never, 'usage'> {
-  const overHttp = /^https?$/.test(scheme) ? ENGINES.filter(({ greeting }) => 'path' in greeting) : []
+  const overHttp = /^https?$/.test(scheme)
+    ? ENGINES.filter(({ greeting, addressOption }) => 'path' in greeting && !addressOption)
+    : []
   const usual = overHttp.filter(({ defaultPort }) => hosts[0]?.endsWith(`:${String(defaultPort)}`))
   const suggestedAddresses = (usual.length > 0 ? usual : overHttp).map((engine) =>
     addressOf(engine, hosts.join(','), scheme === 'https'),
@@ -111,6 +113,11 @@ export function parseTarget(
     return usageError('--kubeconfig requires a Kubernetes context.', 'Name it with --via k8s://CONTEXT/NAMESPACE.')
   if (sshConfig !== undefined && via === undefined)
     return usageError('--ssh-config requires an SSH host.', 'Name the host with --via HOST.')
+  if (engine.addressOption !== undefined && (cert !== undefined || Object.keys(given).length > 0))
+    return usageError(
+      `${engine.name} takes its certificates and credentials from the kubeconfig.`,
+      'Leave those options out.',
+    )
   const draft: TargetDraft = { ...addressDraft.value, ...given, ...(cert !== undefined && { certificate: cert }) }
   const built = targetOf(
     engine,
@@ -125,7 +132,7 @@ export function parseTarget(
   )
   if (!built.ok) return built
   const ifAsked =
-    built.value.auth === null && environmentPassword !== undefined
+    built.value.auth === null && environmentPassword !== undefined && engine.addressOption === undefined
       ? targetOfDraft({ password: environmentPassword }, engine.defaultUser).auth
       : null
   return ok({ kind: 'address', target: built.value, ...(ifAsked && { ifAsked }), ...(ignored && { ignored }) })

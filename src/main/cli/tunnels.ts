@@ -1,9 +1,16 @@
 /** The route from this process to a cluster's members, held while a command needs it. */
 import path from 'node:path'
 import { Option } from 'commander'
-import { usesKubeconfig, type Route } from '../../contract/engines'
-import { ok, type Result } from '../../core/base'
-import { tunnelsTo, type Tunnels } from '../console/engines'
+import {
+  isControlPlane,
+  kubernetesAddressesOf,
+  placeholderEndpoint,
+  usesKubeconfig,
+  type Route,
+  type Target,
+} from '../../contract/engines'
+import { KUBERNETES_SCHEME, ok, type Result } from '../../core/base'
+import { engineOf, tunnelsTo, type Tunnels } from '../console/engines'
 import { Kubernetes } from '../kubernetes'
 import { openConnectionPool, removeStaleTunnels, Tunnels as SshTunnels } from '../ssh'
 import { failed, type Outcome } from './outcome'
@@ -26,6 +33,18 @@ export function kubeconfigOf(
   const listed = flag ?? (usesKubeconfig(route) && !isRemote() ? environment['KUBECONFIG'] : undefined)
   const files = (listed ?? '').split(path.delimiter).flatMap((each) => (each ? [path.resolve(each)] : []))
   return files.length === 0 ? {} : { kubeconfig: files.join(path.delimiter) }
+}
+
+/** Names the context and the namespace, so that an attached cluster does not follow `kubectl config use-context`. */
+export async function withNamedContext(target: Target): Promise<Target> {
+  const kubernetes = new Kubernetes({ mayRun: () => Promise.resolve(false) })
+  const [address, engine] = [kubernetesAddressesOf(target)[0], engineOf(target)]
+  const scope = address === undefined ? null : await kubernetes.resolve(address, target.kubeconfig ?? null)
+  if (!scope?.ok || engine === null) return target
+  const { context, defaultNamespace } = scope.value
+  if (!isControlPlane(target)) return { ...target, via: `${KUBERNETES_SCHEME}${context}/${defaultNamespace}` }
+  const options = { ...target.options, context }
+  return { ...target, options, endpoints: [placeholderEndpoint(engine, options)] }
 }
 
 type Consent = Pick<SshFlags, 'acceptNew' | 'allowCommands'>

@@ -165,6 +165,7 @@ const cluster = (source: Source) =>
       target: targetOf(keys, source),
       /** The content of the certificate files, so that a reload notices their renewal. */
       certificates: [keys.caFile, keys.certFile, keys.keyFile].map((file) => file?.text),
+      allowCommands: keys.allowCommands ?? false,
       group: keys.group ?? null,
       critical: keys.critical ?? false,
       approval: keys.approval ?? false,

@@ -73,6 +73,10 @@ export const connectionKeys = (source: Source) => ({
     targetSchema.entries.kubeconfig.wrapped,
     "The kubeconfig for k8s:// addresses, or several as in KUBECONFIG. Default: the server's own, or its service account.",
   ),
+  allowCommands: optional(
+    v.boolean(),
+    "Allows the exec plug-in of the cluster's Kubernetes context to run on the server.",
+  ),
 })
 type ConnectionKeys = v.InferOutput<v.StrictObjectSchema<ReturnType<typeof connectionKeys>, undefined>>
 
@@ -87,11 +91,14 @@ export function* connectionMistakes(entries: Readonly<Record<string, unknown>>):
   const address = addressIn(entries)
   if (address === null) return
   const { engine, draft } = address
-  if (given('kubeconfig') && !usesKubeconfig({ engine: engine.id, via: String(entries['via']) }))
-    yield ['kubeconfig', 'It requires an address or a via that starts with k8s://.']
+  const ofKubernetes = given('kubeconfig') ?? given('allowCommands')
+  if (ofKubernetes && !usesKubeconfig({ engine: engine.id, via: String(entries['via']) }))
+    yield [ofKubernetes, 'It requires an address or a via that starts with k8s://.']
   const [password, second, dbPassword, cert, key] = ['password', 'secondPassword', 'dbPassword', 'cert', 'key'].map(
     given,
   )
+  const unused = ['user', 'password', 'token', 'ca', 'cert', 'key', 'serverName', 'verify'].map(given).find(Boolean)
+  if (unused && engine.addressOption) return yield [unused, `${engine.name} takes this from its kubeconfig.`]
   const user = entries['user'] ?? draft.user
   const tlsKey =
     given('ca') ??

@@ -455,6 +455,7 @@ export class ConsoleService {
     const { engines, canaries, dependencies, operationSettings, prometheus, recorder, settings } = this
     await declareClusters(config, {
       engines,
+      kubernetes: this.kubernetes,
       canaries,
       dependencies,
       operationSettings,

@@ -143,7 +143,7 @@ export async function runPlugin(
     return fail(
       'commands-refused',
       `Context ${context.name} runs a command on this computer, which has not been allowed: ${command.text} (${file}, line ${line}).`,
-      'Read it. If it is yours, allow it in the window, or with --allow-commands.',
+      'Read it. If it is yours, allow it in the window, with --allow-commands, or with allowCommands in the configuration file.',
     )
   const output = options.signal.aborted ? ok('') : await readOutput(plugin, context, options)
   if (!output.ok) return output

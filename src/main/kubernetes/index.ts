@@ -13,7 +13,7 @@ export { destinationOf, endpointOf, type Dial } from './dial'
 export type { ApiFailure, Attempt } from './failure'
 export type { Login } from './login'
 export { stableHostOf } from './namespace'
-export { hasEnded, type Container, type Pod } from './objects'
+export { hasEnded, nodeSchema, type Container, type Pod } from './objects'
 export type { PodReference, PodTunnels, Scope } from './tunnels'
 
 const NAMESPACE = /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/
@@ -24,11 +24,14 @@ export interface KubernetesOptions {
   readonly pluginTimeoutMs?: number
 }
 
+type AllowedAddress = readonly [address: string, kubeconfig: string | null]
+
 /** In all methods, `kubeconfig` is a list of files as in KUBECONFIG, or null for the default. */
 export class Kubernetes {
   readonly #options: KubernetesOptions
   readonly #machine: Machine
   readonly #clusters = new Map<string, Cluster>()
+  #allowed: readonly AllowedAddress[] = []
   readonly #closed = new AbortController()
 
   constructor(options: KubernetesOptions) {
@@ -82,13 +85,25 @@ export class Kubernetes {
     })
   }
 
+  /** Sets the addresses whose exec plug-ins run without a prompt, because the configuration file allows that. */
+  declareAllowed(addresses: readonly AllowedAddress[]): void {
+    this.#allowed = addresses
+  }
+
   close(): void {
     this.#closed.abort()
     for (const { client } of this.#clusters.values()) client.close()
   }
 
   #cluster(context: string, kubeconfig: string | null): Cluster {
-    const { mayRun, pluginTimeoutMs: timeoutMs = PLUGIN_TIMEOUT_MS } = this.#options
+    const { pluginTimeoutMs: timeoutMs = PLUGIN_TIMEOUT_MS } = this.#options
+    const mayRun: Consent = async (prompt) => {
+      for (const [address] of this.#allowed.filter(([, files]) => files === kubeconfig)) {
+        const scope = await this.resolve(address, kubeconfig)
+        if (scope.ok && `${KUBERNETES_SCHEME}${scope.value.context}` === prompt.host) return true
+      }
+      return this.#options.mayRun(prompt)
+    }
     const [key, { signal }] = [JSON.stringify([context, kubeconfig]), this.#closed]
     const options = { mayRun, timeoutMs, signal, environment: this.#machine.environment }
     const cluster = this.#clusters.get(key) ?? new Cluster(new Login(context, kubeconfig, this.#machine, options))

@@ -7,6 +7,8 @@ import { hasEnded, podSchema, serviceSchema, type Pod, type Service } from './ob
 
 /** How many addresses are remembered. */
 const ADDRESSES_MAX = 1_024
+/** The generated parts of a name have no vowels. */
+const DEPLOYMENT_OF_POD = /^(.+)-[^\Waeiou_]{6,10}-[^\Waeiou_]{5}$/
 
 export interface Backend {
   /** Its last known state. */
@@ -31,9 +33,10 @@ export function parseHost(given: string): readonly ParsedHost[] {
   const host = given.toLowerCase().replace(/\.$/, '')
   const [, dashed, podNamespace] = /^(\d+(?:-\d+){3})\.([a-z\d-]+)\.pod(?:\.|$)/.exec(host) ?? []
   if (dashed && podNamespace) return [{ namespace: podNamespace, name: dashed.replaceAll('-', '.') }]
-  const [, name, namespace, suffix] = /^([a-z\d-]+(?:\.[a-z\d-]+)??)\.([a-z\d-]+)(\.svc(?:\..+)?)?$/.exec(host) ?? []
-  const qualified = name && namespace && isIP(host) === 0 ? [{ namespace, name }] : []
-  return suffix ? qualified : [{ namespace: null, name: host }, ...qualified]
+  const [, service, serviceNamespace] = /^(.+?)\.([a-z\d-]+)\.svc(?:\..+)?$/.exec(host) ?? []
+  if (service && serviceNamespace) return [{ namespace: serviceNamespace, name: service }]
+  const [, name, namespace] = /^([a-z\d-]+(?:\.[a-z\d-]+)?)\.([a-z\d-]+)$/.exec(host) ?? []
+  return [{ namespace: null, name: host }, ...(name && namespace ? [{ namespace, name }] : [])]
 }
 
 /** Returns the DNS name that a pod keeps when it is recreated; null if it has none. */
@@ -72,7 +75,7 @@ export class Namespace {
     const last = this.#found.get(key)
     if (last?.revision === revision) return last.backend
     const before = last?.backend ?? null
-    const successor = before && this.pods.get(this.name, before.pod.name)
+    const successor = before && this.#findByName(before.pod.name)
     const former = before && { ...before, pod: successor ?? before.pod, isGone: !successor }
     const pod = this.#findPod(host, port)
     // A service keeps leading to one pod, so that the member at an address does not change.
@@ -84,9 +87,19 @@ export class Namespace {
     return backend
   }
 
+  /** A Deployment gives each pod a new name. If it has only one, that stands for its predecessors. */
+  #findByName(name: string): Pod | undefined {
+    const pod = this.pods.get(this.name, name)
+    const deployment = DEPLOYMENT_OF_POD.exec(name)?.[1]
+    if ((pod !== undefined && !hasEnded(pod)) || deployment === undefined) return pod
+    const siblings = this.pods
+      .all()
+      .filter((each) => !hasEnded(each) && DEPLOYMENT_OF_POD.exec(each.name)?.[1] === deployment)
+    return siblings.length === 1 ? siblings[0] : pod
+  }
+
   #findPod(host: string, port: number): Pod | undefined {
-    if (isIP(host) === 0)
-      return this.pods.get(this.name, host) ?? this.pods.all().find((each) => each.hostname === host)
+    if (isIP(host) === 0) return this.#findByName(host) ?? this.pods.all().find((each) => each.hostname === host)
     // Pods in the network of their node share its address.
     const pods = this.pods.all().filter((each) => !hasEnded(each) && each.addresses.includes(host))
     return pods.find((each) => namesPort(each, port)) ?? pods[0]

@@ -117,13 +117,13 @@ export const serviceSchema = v.pipe(
 export type Service = v.InferOutput<typeof serviceSchema>
 
 export const nodeSchema = v.pipe(
-  v.object({ metadata }),
-  v.transform(({ metadata: about }) => {
+  v.object({ metadata, status: v.nullish(v.object({ addresses: list(v.object({ address: text })) }), {}) }),
+  v.transform(({ metadata: about, status }) => {
     const label = (level: string): string | undefined =>
       about.labels[`topology.kubernetes.io/${level}`] ?? about.labels[`failure-domain.beta.kubernetes.io/${level}`]
     const [rack, zone, region] = ['rack', 'zone', 'region'].map(label)
     const location: MemberLocation = { ...(rack && { rack }), ...(zone && { zone }), ...(region && { region }) }
-    return { namespace: '', name: about.name, location }
+    return { namespace: '', name: about.name, location, addresses: status.addresses.map(({ address }) => address) }
   }),
 )
 export type KubernetesNode = v.InferOutput<typeof nodeSchema>

@@ -3,11 +3,12 @@ import type { Duplex } from 'node:stream'
 import { fail, KUBERNETES_SCHEME, ok } from '../../core/base'
 import type { MemberLocation } from '../../core/observation'
 import { listenOnSocketFile } from '../ssh/tunnels'
+import { REQUEST_TIMEOUT_MS } from './client'
 import type { Cluster } from './cluster'
 import { endpointOf, type Destination } from './dial'
 import type { ApiFailure, Attempt } from './failure'
 import { parseHost, stableHostOf, type Backend } from './namespace'
-import { hasEnded } from './objects'
+import { hasEnded, type Pod } from './objects'
 import { forwardPort } from './port-forward'
 
 /** A member's pod. */
@@ -36,6 +37,8 @@ export interface Scope {
   /** That of the address, or else of the context. */
   readonly defaultNamespace: string
 }
+
+type PodDestination = Destination & { readonly pod?: Pod }
 
 interface ForwardFailure extends ApiFailure {
   /** The API server responds, but the pod does not. */
@@ -100,7 +103,8 @@ export class PodTunnels {
     }
   }
 
-  open(to: Destination | { readonly path: string }) {
+  /** With a `pod`, no address is resolved. */
+  open(to: PodDestination | { readonly path: string }) {
     const state: { refusal: ForwardFailure | null; isDoubted: boolean } = { refusal: null, isDoubted: false }
     const dial = async (): Promise<Attempt<Duplex>> => {
       if ('path' in to) state.refusal = behindHost('Port-forward reaches no socket files.', 'Give a port.', false)
@@ -171,7 +175,8 @@ export class PodTunnels {
   }
 
   /** Waits for the caches, but for that of services only if no pod matches. `isDoubted` lists the pods again. */
-  async #resolve({ host, port }: Destination, isDoubted: boolean): Promise<Backend | ForwardFailure> {
+  async #resolve({ host, port, pod }: PodDestination, isDoubted: boolean): Promise<Backend | ForwardFailure> {
+    if (pod !== undefined) return { pod, port, isGone: false }
     const candidates = this.#candidates(host)
     for (const { namespace, name } of candidates) {
       const { pods, services } = namespace
@@ -193,7 +198,10 @@ export class PodTunnels {
   }
 
   /** Returns null after it has set `state.refusal`. */
-  async #dial(to: Destination, state: { refusal: ForwardFailure | null; isDoubted: boolean }): Promise<Duplex | null> {
+  async #dial(
+    to: PodDestination,
+    state: { refusal: ForwardFailure | null; isDoubted: boolean },
+  ): Promise<Duplex | null> {
     const connected = await this.connectHost()
     const onError = (text: string): void => {
       // The kubelet also reports the reset of an established connection, which says nothing about the next one.
@@ -223,10 +231,15 @@ export class PodTunnels {
     if (!isRunning(backend)) return behindHost(`The pod ${pod.name} is not running (${pod.phase}).`, hint, true)
     const forwarded = await forwardPort(this.#scope.cluster.client, pod, port, onError)
     if (forwarded.ok) return forwarded.value
-    const { status = 0, message } = forwarded.error
+    const { status = 0, message, cause } = forwarded.error
     if (status === 404) return deleted
-    // Only this error shows that the API server works, and the node does not.
-    return status >= 500 && /backend|upgrade|sandbox/i.test(message)
+    // The API server passes on the kubelet's errors, and a connection that the kubelet drops.
+    const isOfNode =
+      cause === undefined
+        ? status >= 500 &&
+          (/backend|upgrade/i.test(message) || (status === 500 && !/storage|server:|deadline/i.test(message)))
+        : cause.code === 'ECONNRESET' && (await this.#scope.cluster.ping(REQUEST_TIMEOUT_MS)).ok
+    return isOfNode
       ? behindHost(`The node ${pod.node} does not forward to pod ${pod.name}. ${message}`, hint, false)
       : ofRoute(forwarded.error)
   }

@@ -1,6 +1,8 @@
 /** Hands the settings of the declared clusters to the domains that use them. */
+import { kubernetesAddressesOf } from '../../../contract/engines'
 import { nameKey } from '../../../core/base'
 import type { Config, DeclaredCluster } from '../../config'
+import type { Kubernetes } from '../../kubernetes'
 import type { Canaries } from '../canary'
 import type { Recorder } from '../clusters'
 import type { Dependencies } from '../dependencies'
@@ -12,6 +14,7 @@ import type { SettingsStore } from '../system'
 
 export interface ClusterDomains {
   readonly engines: Engines
+  readonly kubernetes: Kubernetes
   readonly canaries: Canaries
   readonly dependencies: Dependencies
   readonly operationSettings: OperationSettingsStore
@@ -28,6 +31,13 @@ export async function declareClusters(config: Config, domains: ClusterDomains): 
   const idOf = (name: string): string => prepared.ids.get(nameKey(name)) ?? ''
   const byId = <Value>(pick: (cluster: DeclaredCluster) => Value): ReadonlyMap<string, Value> =>
     new Map(clusters.map((each) => [idOf(each.name), pick(each)]))
+  domains.kubernetes.declareAllowed(
+    clusters.flatMap(({ allowCommands, target }) =>
+      allowCommands
+        ? kubernetesAddressesOf(target).map((address) => [address, target.kubeconfig ?? null] as const)
+        : [],
+    ),
+  )
   domains.recorder.batch(prepared.commit)
   domains.recorder.health.rules.declare(
     file,

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { TOKEN_USER, type Target } from '../../../contract/engines'
+import { placeholderEndpoint, TOKEN_USER, type Target } from '../../../contract/engines'
 import { MEMORY_ONLY_SECRET_STORE } from '../../../contract/ports'
 import { parseConfig } from '../../config'
 import { Variables, writeConfig } from '../../config/write'
@@ -21,7 +21,7 @@ afterAll(() => rmSync(directory, { recursive: true }))
 
 it.each(ENGINES)('a cluster of $name is read back as it was stored, and no secret is written', async (engine) => {
   const login = { user: engine.tokenVariable === undefined ? '007' : TOKEN_USER, password: SECRET }
-  const target: Target = {
+  const ofHosts: Target = {
     engine: engine.id,
     endpoints: ['[::1]:1', 'b:2'],
     tls: { ca: caFile, certificate: CERTIFICATE, key: SECRET, serverName: 'member', verify: 'ca' },
@@ -31,6 +31,14 @@ it.each(ENGINES)('a cluster of $name is read back as it was stored, and no secre
     via: 'bastion',
     sshConfig: '/etc/quorate/ssh',
   }
+  // Such an engine has no credentials of its own.
+  const ofContext = {
+    endpoints: [placeholderEndpoint(engine, ofHosts.options)],
+    tls: null,
+    auth: null,
+    kubeconfig: '/etc/kube',
+  }
+  const target = engine.addressOption === undefined ? ofHosts : { ...ofHosts, ...ofContext }
   const [clusterId, name] = ['id', '订单: #1']
   const service = { host: 'a', stop: 'kill "$(cat pid)" # now', start: 'true' }
   const source = { url: 'http://p:9090', selector: 'job="a"', isThroughHost: true, user: '', ca: caFile }

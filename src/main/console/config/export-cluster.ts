@@ -40,7 +40,9 @@ export const exportRules = (entries: readonly RuleEntry[]): Mapping =>
 function addressText({ engine, record: { target, membership } }: StoredCluster): string {
   const hosts = membership.given.length > 0 ? membership.given : target.endpoints
   const address = addressOf(engine, hosts.join(','), target.tls === null ? false : (target.tls.verify ?? 'full'))
-  const options = Object.entries(target.options ?? {}).map(([name, value]) => `${name}=${encodeURIComponent(value)}`)
+  const options = Object.entries(target.options ?? {})
+    .filter(([name]) => name !== engine.addressOption)
+    .map(([name, value]) => `${name}=${encodeURIComponent(value)}`)
   return options.length === 0 ? address : `${address}${address.includes('?') ? '&' : '?'}${options.join('&')}`
 }
 

@@ -4,6 +4,7 @@ import type { Engine } from './engine'
 import { CONSUL } from './drivers/consul/description'
 import { DOCKER } from './drivers/docker/description'
 import { ETCD } from './drivers/etcd/description'
+import { KUBERNETES } from './drivers/k8s/description'
 import { MARIADB } from './drivers/mariadb/description'
 import { MONGODB } from './drivers/mongodb/description'
 import { MYSQL } from './drivers/mysql/description'
@@ -31,6 +32,7 @@ export const ENGINES: readonly [Engine, ...Engine[]] = [
   { ...NOMAD, driver: () => import('./drivers/nomad') },
   { ...VAULT, driver: () => import('./drivers/vault') },
   { ...DOCKER, driver: () => import('./drivers/docker') },
+  { ...KUBERNETES, driver: () => import('./drivers/k8s') },
 ]
 
 const DESCRIPTION_FIELDS = [
@@ -39,6 +41,7 @@ const DESCRIPTION_FIELDS = [
   'tls',
   'defaultPort',
   'defaultSocket',
+  'addressOption',
   'fields',
   'options',
   'defaultUser',

@@ -37,6 +37,7 @@ const FAMILY_OF: Readonly<Record<string, Family>> = {
   'node-failed': 'member',
   'member-damaged': 'member',
   'host-away': 'member',
+  'k8s.not-ready': 'member',
   'link-failed': 'network',
   misbehaviour: 'lie',
   'slow-disk': 'disk',

@@ -26,6 +26,8 @@ export interface ControlPlaneOptions {
   readonly apiServers?: number
   /** They are named scheduler1, scheduler2, … Default: 0. */
   readonly schedulers?: number
+  /** Returns the port at which an API server reaches etcd. Default: etcd's own. */
+  readonly etcdPortOf?: (name: string, port: number) => Promise<number>
   readonly apiServerFlags?: (plane: ControlPlane, name: string) => readonly string[]
 }
 
@@ -45,10 +47,10 @@ export class ControlPlane {
   kubeconfig = ''
   readonly #ports: readonly number[]
 
-  static async start({ apiServers = 1, schedulers = 0, apiServerFlags }: ControlPlaneOptions = {}) {
+  static async start({ apiServers = 1, schedulers = 0, apiServerFlags, etcdPortOf }: ControlPlaneOptions = {}) {
     const plane = new ControlPlane(await freePorts(2 + apiServers))
     try {
-      await plane.#start(schedulers, apiServerFlags)
+      await plane.#start(schedulers, apiServerFlags, etcdPortOf)
     } catch (cause) {
       const log = await Promise.resolve()
         .then(() => plane.servers.logOf('api1').slice(-2_000))
@@ -133,7 +135,11 @@ export class ControlPlane {
     return this.servers.close()
   }
 
-  async #start(schedulers: number, moreFlags: ControlPlaneOptions['apiServerFlags']): Promise<void> {
+  async #start(
+    schedulers: number,
+    moreFlags: ControlPlaneOptions['apiServerFlags'],
+    etcdPortOf: ControlPlaneOptions['etcdPortOf'],
+  ): Promise<void> {
     const { servers, certificateFile, keyFile } = this
     const program = (name: string): string => path.join(programsOf('kubernetes-server') ?? '', name)
     const [clientUrl, peerUrl] = this.#ports.map((port) => `http://127.0.0.1:${port}`)
@@ -167,7 +173,7 @@ export class ControlPlane {
     this.kubeconfig = this.kubeconfigOf('admin')
     for (const name of this.apiServers) {
       const flags = [
-        `--etcd-servers=${clientUrl}`,
+        `--etcd-servers=http://127.0.0.1:${(await etcdPortOf?.(name, this.etcdPort)) ?? this.etcdPort}`,
         '--bind-address=127.0.0.1',
         '--advertise-address=127.0.0.1',
         `--secure-port=${this.portOf(name)}`,

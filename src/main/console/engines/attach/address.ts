@@ -1,7 +1,13 @@
 /** The address format of all engines: `scheme://[user[:password]@]host[:port][,host[:port]…][/path][?name=value&…]`. */
 import { isIPv6 } from 'node:net'
 import type { TargetDraft } from '../../../../contract/attaching'
-import { addressOf, isSocketFile, type EngineDescription, type TargetField } from '../../../../contract/engines'
+import {
+  addressOf,
+  isSocketFile,
+  placeholderEndpoint,
+  type EngineDescription,
+  type TargetField,
+} from '../../../../contract/engines'
 import { ADDRESS_SEPARATOR, fail, ok, splitAddresses, type Failure, type Result } from '../../../../core/base'
 import type { AddressParts, EngineSpec } from '../engine'
 
@@ -55,12 +61,14 @@ export const withPort = (host: string, port: number | string): string =>
       ? `${host}:${String(port)}`
       : host
 
-export const exampleAddress = ({ id, defaultPort, defaultSocket }: EngineDescription): string =>
-  `${id}://${defaultSocket ?? `10.0.0.1:${String(defaultPort)}`}`
+export const exampleAddress = ({ id, defaultPort, defaultSocket, addressOption }: EngineDescription): string =>
+  `${id}://${addressOption?.toUpperCase() ?? defaultSocket ?? `10.0.0.1:${String(defaultPort)}`}`
 
 /** Alias schemes take the same TLS suffix as the engine's own scheme. */
-export const isTlsScheme = ({ id, tls, otherSchemes = [] }: EngineSpec, scheme: string): boolean =>
-  'scheme' in tls && [id, ...otherSchemes].some((plain) => scheme === tls.scheme.replace(id, plain))
+export const isTlsScheme = ({ id, tls, otherSchemes = [], addressOption }: EngineSpec, scheme: string): boolean =>
+  addressOption === undefined &&
+  'scheme' in tls &&
+  [id, ...otherSchemes].some((plain) => scheme === tls.scheme.replace(id, plain))
 
 /** Splits a list into runs of hosts that share the rest of their address. Empty if the text has no scheme. */
 const splitIntoParts = (text: string, takesSockets: boolean) =>
@@ -84,11 +92,28 @@ const splitIntoParts = (text: string, takesSockets: boolean) =>
       })
     })
 
+const parseQuery = (query: string): Address['parameters'] =>
+  query
+    .split('&')
+    .filter(Boolean)
+    .map((each) => splitAt(each, '='))
+    .map(([name, value = '']) => [decodeOrKeep(name), decodeOrKeep(value)])
+
+/** The value is a name, in which @, : and / mean nothing. */
+function parseOptionAddress(text: string, engine: EngineSpec, option: string): Address {
+  const [raw, query = ''] = splitAt(text.slice(text.indexOf('://') + '://'.length), '?')
+  const others = parseQuery(query)
+  const value = others.findLast(([name]) => name === option)?.[1] ?? decodeOrKeep(raw.replace(/\/$/, ''))
+  const hosts = [placeholderEndpoint(engine, { [option]: value })]
+  return { engine, scheme: engine.id, credentials: null, path: '', hosts, parameters: [...others, [option, value]] }
+}
+
 /** Parses an address, or a list of them. Returns null if the text has no scheme. */
 export function parseAddress(text: string, engines: readonly EngineSpec[]): Address | null {
   const given = ADDRESS.exec(text.trim())?.[1]?.toLowerCase() ?? ''
   const engine =
     engines.find((each) => each.id === given || isTlsScheme(each, given) || each.otherSchemes?.includes(given)) ?? null
+  if (engine?.addressOption !== undefined) return parseOptionAddress(text.trim(), engine, engine.addressOption)
   const parts = splitIntoParts(text, engine?.defaultSocket !== undefined)
   const hosts = parts.flatMap((part) => part.hosts)
   if (parts.length === 0) return null
@@ -103,11 +128,7 @@ export function parseAddress(text: string, engines: readonly EngineSpec[]): Addr
     credentials,
     path,
     hosts: hosts.length === 0 && engine?.defaultSocket !== undefined ? [engine.defaultSocket] : hosts,
-    parameters: query
-      .split('&')
-      .filter(Boolean)
-      .map((each) => splitAt(each, '='))
-      .map(([name, value = '']) => [decodeOrKeep(name), decodeOrKeep(value)]),
+    parameters: parseQuery(query),
     ...(HOST_AFTER_QUERY.test(query) && {
       conflict: {
         code: 'usage',
@@ -194,7 +215,10 @@ export function draftFromAddress(engine: EngineSpec, address: Address): Result<T
 /** Lists the address formats of an engine, for help texts. */
 export function describeAddressFormats(engine: EngineSpec): string {
   const path = engine.options?.find(({ isPath }) => isPath)
-  const others = (engine.options ?? []).filter((each) => each !== path).map(({ name }) => `?${name}=…`)
+  const others = (engine.options ?? [])
+    .filter((each) => each !== path && each.name !== engine.addressOption)
+    .map(({ name }) => `?${name}=…`)
+  if (engine.addressOption !== undefined) return [exampleAddress(engine), ...others].join(', ')
   return [
     ...(engine.defaultSocket === undefined ? [] : [addressOf(engine, '/PATH/TO/SOCKET', false)]),
     addressOf(

@@ -9,6 +9,7 @@ import { loadTls } from '../connection/tls'
 import { tunnelsTo, type EnginesPorts, type Tunnels } from '../ports'
 import { detectEngine } from './detect-engine'
 import { scanHost } from './host-scan'
+import { scanPods } from './pod-scan'
 import { ENGINES } from '../driver-table'
 import { withTunnel } from '../connection/tunnel'
 import { loadEngineParsers, parsePastedInput, unmaskSecrets } from './parse-input'
@@ -17,6 +18,7 @@ import { loadEngineParsers, parsePastedInput, unmaskSecrets } from './parse-inpu
 export async function findEnginesOnHost(tunnels: Tunnels | null): ReturnType<typeof scanHost> {
   const [reached, parsers] = await Promise.all([tunnels?.connectHost(), loadEngineParsers(ENGINES)])
   if (reached?.ok === false) return reached
+  if (tunnels?.scope) return scanPods(tunnels.scope, tunnels, parsers)
   return tunnels && reached?.value ? scanHost(reached.value, tunnels, parsers) : ok([])
 }
 
@@ -86,6 +88,7 @@ export function attachingHandlers(ports: EnginesPorts, held: PendingSecrets): Ha
     },
     'engines.recognise': ({ endpoint, tls, ...route }) =>
       detectEngineAtHost(endpoint, tls, tunnelsTo(route, ports), ports.nowMs()),
+    'engines.contexts': ({ kubeconfig = null }) => ports.kubernetes.contexts(kubeconfig),
     'engines.survey': (route) => findEnginesOnHost(tunnelsTo(route, ports)),
   }
 }

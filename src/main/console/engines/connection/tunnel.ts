@@ -47,7 +47,12 @@ export function connectMember(
   const verifiesAddress =
     access.tls !== null && access.tls.serverName === null && (access.tls.verify ?? 'full') === 'full'
   const pollMember = tunnels?.podAt
-    ? withPodAddresses(tunnels, endpoint, !verifiesAddress, pollSanitized)
+    ? withPodAddresses(
+        tunnels,
+        endpoint,
+        { mayRename: !verifiesAddress, forgetsMembers: engine.forgetsMembers === true },
+        pollSanitized,
+      )
     : pollSanitized
   return {
     poll: tunnel === null ? pollMember : withRouteCheck(tunnel, endpoint, pollMember),

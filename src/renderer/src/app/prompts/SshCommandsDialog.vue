@@ -1,7 +1,8 @@
 <script setup lang="ts">
-/** Prompts for permission to run the local commands of an SSH configuration. */
+/** Prompts for permission to run the local commands of an SSH configuration or a kubeconfig. */
 import { useI18n } from 'vue-i18n'
 import type { HostPrompt } from '../../../../contract/hosts'
+import { isKubernetesAddress } from '../../../../core/base'
 import { Button, Dialog } from '../../ui'
 import { useClickGuard } from './click-guard'
 
@@ -17,7 +18,11 @@ const isArmed = useClickGuard()
     stays
     :width-px="620"
     :title="t('hosts.commands.title')"
-    :description="t('hosts.commands.text', { host: question.host })"
+    :description="
+      t(isKubernetesAddress(question.host) ? 'hosts.commands.kubeconfig' : 'hosts.commands.text', {
+        host: question.host,
+      })
+    "
     @update:open="emit('answer', null)"
   >
     <ul>

@@ -1,29 +1,34 @@
 <script setup lang="ts">
-/** Discovers the engines on a host and offers to attach each. */
+/** Discovers the engines on a host, or the clusters in pods, and offers to attach each. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { VIA_SSH_TIMEOUT_MS } from '../../../../contract/attaching'
+import { VIA_SSH_TIMEOUT_MS, type DiscoveredWorkload } from '../../../../contract/attaching'
 import { addressOf } from '../../../../contract/engines'
+import { isKubernetesAddress } from '../../../../core/base'
 import { Button } from '../../ui'
 import { useEngines } from '../../composables/clusters/useEngines'
 import { useConsole } from '../../composables/connection/console'
 import { useRequest } from '../../composables/connection/useRequest'
 import FailureAdvice from './FailureAdvice.vue'
 
-const props = defineProps<{ via: string; sshConfig?: string | undefined }>()
-const emit = defineEmits<{ attach: [address: string] }>()
+const props = defineProps<{ via: string; sshConfig?: string | undefined; kubeconfig?: string | undefined }>()
+const emit = defineEmits<{ attach: [address: string, workload: DiscoveredWorkload | undefined] }>()
 const { t } = useI18n()
 const client = useConsole()
 const engines = useEngines()
 const discovery = useRequest((signal: AbortSignal) =>
   client.call(
     'engines.survey',
-    { via: props.via, ...(props.sshConfig && { sshConfig: props.sshConfig }) },
+    {
+      via: props.via,
+      ...(props.sshConfig && { sshConfig: props.sshConfig }),
+      ...(props.kubeconfig && { kubeconfig: props.kubeconfig }),
+    },
     { signal, timeoutMs: VIA_SSH_TIMEOUT_MS },
   ),
 )
 const rows = computed(() =>
-  discovery.value.value?.map(({ engine: id, endpoint, answers, isSecure, hasProcess, file }) => {
+  discovery.value.value?.map(({ engine: id, endpoint, answers, isSecure, hasProcess, file, workload }) => {
     const engine = engines.value.find((each) => each.id === id)
     const state = answers ? 'answers' : endpoint === null ? (hasProcess ? 'silent' : 'configured') : 'secure'
     return {
@@ -31,6 +36,8 @@ const rows = computed(() =>
       state,
       endpoint,
       file,
+      workload,
+      podState: answers ? 'answers' : isSecure ? 'secure' : 'silent',
       address: engine && endpoint && addressOf(engine, endpoint, isSecure),
     }
   }),
@@ -41,22 +48,34 @@ const rows = computed(() =>
   <section class="survey" :aria-label="t('attach.found.title', { host: via })">
     <p class="ask">
       <Button :busy="discovery.busy.value" @press="discovery.run()">{{ t('attach.found.ask') }}</Button
-      ><small>{{ t('attach.found.hint', { host: via }) }}</small>
+      ><small>{{ t(isKubernetesAddress(via) ? 'attach.found.podsHint' : 'attach.found.hint', { host: via }) }}</small>
     </p>
     <FailureAdvice v-if="discovery.failure.value" role="alert" :failure="discovery.failure.value" />
     <p v-else-if="rows?.length === 0" role="status">{{ t('attach.found.none', { host: via }) }}</p>
     <ul v-else-if="rows">
       <li v-for="(row, at) of rows" :key="at">
-        <span
+        <span v-if="row.workload">
+          <strong>{{ row.name }}</strong> {{ row.workload.namespace }}/{{ row.workload.name }}
+          <small>{{ row.workload.problem ?? t(`attach.found.podStates.${row.podState}`) }}</small>
+          <small v-for="{ pod, node, zone } of row.workload.members" :key="pod" class="pod mono">{{
+            [pod, node ?? t('attach.found.unscheduled'), zone].filter(Boolean).join(' · ')
+          }}</small>
+        </span>
+        <span v-else
           ><strong>{{ row.name }}</strong> {{ t(`attach.found.states.${row.state}`, { endpoint: row.endpoint })
           }}<small v-if="row.file" class="mono">{{ row.file }}</small></span
         >
         <Button
           v-if="row.address"
           size="s"
-          :aria-label="t('attach.found.attachOne', { name: row.name, endpoint: row.endpoint })"
-          @press="emit('attach', row.address)"
-          >{{ t('attach.found.attach') }}</Button
+          :aria-label="
+            t('attach.found.attachOne', {
+              name: row.name,
+              endpoint: row.workload ? `${row.workload.namespace}/${row.workload.name}` : row.endpoint,
+            })
+          "
+          @press="emit('attach', row.address, row.workload)"
+          >{{ t(row.workload ? 'attach.attach' : 'attach.found.attach') }}</Button
         >
       </li>
     </ul>
@@ -97,5 +116,9 @@ li > button {
 }
 li small {
   margin-left: var(--space-2);
+}
+li .pod {
+  display: block;
+  margin-left: 0;
 }
 </style>

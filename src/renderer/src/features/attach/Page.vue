@@ -3,9 +3,10 @@
 import { computed, onMounted, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { PASTED_CHARACTERS_MAX, VIA_SSH_TIMEOUT_MS } from '../../../../contract/attaching'
+import { PASTED_CHARACTERS_MAX, VIA_SSH_TIMEOUT_MS, type DiscoveredWorkload } from '../../../../contract/attaching'
 import {
   addressOf,
+  kubernetesAddressesOf,
   localEndpointOf,
   type ConnectionTestReport,
   type ConnectionTestStep,
@@ -17,7 +18,7 @@ import FailureAdvice from '../../components/engines/FailureAdvice.vue'
 import EngineDiscovery from '../../components/engines/EngineDiscovery.vue'
 import { Button, Field, LoadingState, Panel, TextInput } from '../../ui'
 import DiscoveredMembers from './DiscoveredMembers.vue'
-import { errorsOf, formOf, defaultClusterName } from './model'
+import { errorsOf, formOf, defaultClusterName, routeOf } from './model'
 import ConnectionTestSteps from './ConnectionTestSteps.vue'
 import TargetFields from './TargetFields.vue'
 import { useAttachForm } from './useAttachForm'
@@ -137,6 +138,20 @@ async function submit(): Promise<void> {
   if (route.name === 'attach' || route.name === 'credentials')
     await router.push({ name: 'topology', params: { clusterId: done.id } })
 }
+
+/** The route on which engines can be discovered. */
+const searched = computed(() => {
+  const { via = kubernetesAddressesOf(request.value.target)[0], ...settings } = routeOf(form)
+  return via === undefined ? undefined : { via, ...settings }
+})
+/** A cluster in pods is attached at once. If it needs credentials, the form is left filled in. */
+async function attachFound(address: string, workload?: DiscoveredWorkload): Promise<void> {
+  pasted.paste(address)
+  if (workload === undefined) return
+  const { via, namespace, name: own } = workload
+  Object.assign(form, { via, name: `${namespace}/${own}`.slice(0, CLUSTER_NAME_CHARACTERS_MAX) })
+  await submit()
+}
 </script>
 
 <template>
@@ -171,11 +186,10 @@ async function submit(): Promise<void> {
         />
       </Panel>
       <EngineDiscovery
-        v-if="!editing && form.via.trim() !== ''"
-        :key="`${form.via} ${form.sshConfig}`"
-        :via="form.via.trim()"
-        :ssh-config="form.sshConfig.trim()"
-        @attach="pasted.paste"
+        v-if="!editing && searched !== undefined"
+        :key="JSON.stringify(searched)"
+        v-bind="searched"
+        @attach="attachFound"
       />
       <section v-if="!editing && pasted.text.value === ''" class="examples">
         <h2>{{ t('attach.examples') }}</h2>

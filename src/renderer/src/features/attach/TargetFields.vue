@@ -1,12 +1,13 @@
 <script setup lang="ts">
 /** The parsed connection target, as editable fields. */
-import { computed, shallowRef, useId } from 'vue'
+import { computed, shallowRef, useId, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { EngineDescription, TargetField } from '../../../../contract/engines'
 import type { UsedHost } from '../../../../contract/hosts'
-import { useConsole, useStream, useSystem } from '../../composables'
+import { KUBERNETES_SCHEME } from '../../../../core/base'
+import { useConsole, useRequest, useStream, useSystem } from '../../composables'
 import { Button, Field, Select, TextInput } from '../../ui'
-import type { AttachForm, FormErrors } from './model'
+import { isThroughSsh, needsKubeconfig, type AttachForm, type FormErrors } from './model'
 import PemField from './PemField.vue'
 
 const form = defineModel<AttachForm>({ required: true })
@@ -34,13 +35,25 @@ const errorOf = (field: keyof FormErrors): string | null => {
 const hostsId = useId()
 const configured = shallowRef<readonly string[]>([])
 const used = shallowRef<readonly UsedHost[]>([])
-void useConsole()
-  .call('hosts.list', {})
-  .then((listed) => {
-    if (listed.ok) configured.value = listed.value.map(({ name }) => name)
-  })
+const client = useConsole()
+void client.call('hosts.list', {}).then((listed) => {
+  if (listed.ok) configured.value = listed.value.map(({ name }) => name)
+})
 useStream('hosts.used', {}, (all) => (used.value = all))
-const hosts = computed(() => [...new Set([...used.value.map(({ name }) => name), ...configured.value])])
+const contextsId = useId()
+const contextsRequest = useRequest((signal: AbortSignal, kubeconfig: string) =>
+  client.call('engines.contexts', kubeconfig === '' ? {} : { kubeconfig }, { signal }),
+)
+watch(
+  () => needsKubeconfig(form.value) && form.value.kubeconfig.trim(),
+  (kubeconfig) => void (kubeconfig !== false && contextsRequest.run(kubeconfig)),
+  { immediate: true },
+)
+const contexts = computed(() => contextsRequest.value.value ?? [])
+const hosts = computed(() => [
+  ...new Set([...used.value.map(({ name }) => name), ...configured.value]),
+  ...(contexts.value.length === 0 ? [''] : contexts.value).map((name) => `${KUBERNETES_SCHEME}${name}`),
+])
 /** Sets the SSH host. A host that a cluster already uses also sets its SSH configuration. */
 function setViaHost(via: string): void {
   const known = used.value.find(({ name }) => name === via)
@@ -60,12 +73,13 @@ function setViaHost(via: string): void {
         ]"
       />
     </Field>
-    <Field :label="t('attach.security')"
+    <Field v-if="!engine?.addressOption" :label="t('attach.security')"
       ><Select
         v-model="form.security"
         :options="SECURITIES.map((value) => ({ value, text: t(`attach.securities.${value}`) }))"
     /></Field>
     <Field
+      v-if="!engine?.addressOption"
       class="wide"
       :label="t('attach.endpoints')"
       :hint="store ? t('attach.fromStore', { store }) : t('attach.endpointsHint')"
@@ -98,8 +112,14 @@ function setViaHost(via: string): void {
         <TextInput v-model="form.dbPassword" type="password" autocomplete="new-password" :maxlength="4096" />
       </Field>
     </template>
-    <Field v-for="option of options" :key="option.name" :label="option.label[locale === 'zh-CN' ? locale : 'en']">
+    <Field
+      v-for="option of options"
+      :key="option.name"
+      :label="option.label[locale === 'zh-CN' ? locale : 'en']"
+      :error="option.name === engine?.addressOption ? errorOf('context') : null"
+    >
       <TextInput
+        :list="option.name === engine?.addressOption ? contextsId : undefined"
         :model-value="form.options[option.name] ?? ''"
         mono
         :placeholder="option.usual"
@@ -107,7 +127,8 @@ function setViaHost(via: string): void {
         @update:model-value="form.options[option.name] = $event"
       />
     </Field>
-    <template v-if="form.security !== 'plain'">
+    <datalist :id="contextsId"><option v-for="name of contexts" :key="name" :value="name" /></datalist>
+    <template v-if="form.security !== 'plain' && !engine?.addressOption">
       <PemField
         v-model="form.ca"
         class="wide"
@@ -148,8 +169,11 @@ function setViaHost(via: string): void {
       />
       <datalist :id="hostsId"><option v-for="name of hosts" :key="name" :value="name" /></datalist>
     </Field>
-    <Field v-if="form.via.trim() !== ''" :label="t('hosts.form.config')" :hint="t('hosts.form.configHint')"
+    <Field v-if="isThroughSsh(form)" :label="t('hosts.form.config')" :hint="t('hosts.form.configHint')"
       ><TextInput v-model="form.sshConfig" mono :maxlength="1024"
+    /></Field>
+    <Field v-if="needsKubeconfig(form)" :label="t('attach.kubeconfig')" :hint="t('attach.kubeconfigHint')"
+      ><TextInput v-model="form.kubeconfig" mono :maxlength="4096"
     /></Field>
     <p
       v-if="form.isPasswordHeld || form.password !== '' || form.dbPassword !== '' || form.key.includes('-----')"

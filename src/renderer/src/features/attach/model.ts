@@ -1,7 +1,15 @@
 /** The attach form, and its conversion to and from a target. Pure. */
-import { splitAddresses } from '../../../../core/base'
+import { isKubernetesAddress, KUBERNETES_SCHEME, splitAddresses } from '../../../../core/base'
 import { targetOfDraft, type ParsedConnectionText } from '../../../../contract/attaching'
-import { isSocketFile, type EngineDescription, type Target, type Verification } from '../../../../contract/engines'
+import {
+  isSocketFile,
+  placeholderEndpoint,
+  usesKubeconfig,
+  type Route,
+  type EngineDescription,
+  type Target,
+  type Verification,
+} from '../../../../contract/engines'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '../../../../contract/fields'
 import { isEndpoint } from '../../composables/engines/endpoint'
 
@@ -11,9 +19,10 @@ export interface AttachForm {
   /** Empty: the cluster is named after its engine and its first host. */
   name: string
   endpoints: string
-  /** The SSH host. Empty: the members are reached directly. */
+  /** The SSH host, or a Kubernetes context and namespace. Empty: the members are reached directly. */
   via: string
   sshConfig: string
+  kubeconfig: string
   security: 'plain' | Verification
   ca: string
   certificate: string
@@ -30,13 +39,13 @@ export interface AttachForm {
   options: Record<string, string>
 }
 
-/** Returns the fields that pasted text can set. The SSH route and the name come only from the user. */
+/** Returns the fields that pasted text can set. The route and the name come only from the user. */
 export const fieldsOf = ({
   draft,
   hasPassword,
 }: Pick<ParsedConnectionText, 'draft' | 'hasPassword'>): Omit<
   AttachForm,
-  'name' | 'via' | 'sshConfig' | 'password' | 'secondPassword' | 'dbUser' | 'dbPassword'
+  'name' | 'via' | 'sshConfig' | 'kubeconfig' | 'password' | 'secondPassword' | 'dbUser' | 'dbPassword'
 > => {
   const {
     engine = '',
@@ -67,6 +76,7 @@ export const EMPTY_FORM: AttachForm = {
   name: '',
   via: '',
   sshConfig: '',
+  kubeconfig: '',
   password: '',
   secondPassword: '',
   dbUser: '',
@@ -76,10 +86,12 @@ export const EMPTY_FORM: AttachForm = {
 
 /** A validation error: a key of attach.errors, with the offending text. */
 export interface FormError {
-  readonly key: 'endpoints' | 'endpoint' | 'scheme' | 'many' | 'pair' | 'pem' | 'user'
+  readonly key: 'endpoints' | 'endpoint' | 'scheme' | 'many' | 'pair' | 'pem' | 'user' | 'context'
   readonly text?: string
 }
-export type FormErrors = Partial<Record<'endpoints' | 'ca' | 'certificate' | 'key' | 'user' | 'dbUser', FormError>>
+export type FormErrors = Partial<
+  Record<'endpoints' | 'ca' | 'certificate' | 'key' | 'user' | 'dbUser' | 'context', FormError>
+>
 
 const ENDPOINTS_MAX = 64
 
@@ -109,6 +121,8 @@ const hasPassword = (form: AttachForm): boolean => form.isPasswordHeld || form.p
 /** Validates the form; valid fields have no entry. `engine` is undefined until it is known. */
 export function errorsOf(form: AttachForm, engine: EngineDescription | undefined): FormErrors {
   const errors: FormErrors = {}
+  if (engine?.addressOption)
+    return (form.options[engine.addressOption] ?? '').trim() === '' ? { context: { key: 'context' } } : {}
   const endpoints = endpointError(form.endpoints, engine)
   if (endpoints) errors.endpoints = endpoints
   if (form.security !== 'plain') {
@@ -130,16 +144,29 @@ export function errorsOf(form: AttachForm, engine: EngineDescription | undefined
   return errors
 }
 
-export const sshRouteOf = ({ via, sshConfig }: AttachForm): Pick<Target, 'via' | 'sshConfig'> =>
-  via.trim() === '' ? {} : { via: via.trim(), ...(sshConfig.trim() !== '' && { sshConfig: sshConfig.trim() }) }
-
 const nonEmpty = (entries: readonly (readonly [string, string | undefined])[]): Record<string, string> =>
   Object.fromEntries(entries.flatMap(([name, text = '']) => (text.trim() === '' ? [] : [[name, text.trim()]])))
+
+export const isThroughSsh = ({ via }: AttachForm): boolean => via.trim() !== '' && !isKubernetesAddress(via.trim())
+export const needsKubeconfig = ({ engine, via }: AttachForm): boolean => usesKubeconfig({ engine, via: via.trim() })
+
+/** Returns the route, without the settings that it does not use. */
+export const routeOf = (form: AttachForm): Pick<Route, 'via' | 'sshConfig' | 'kubeconfig'> =>
+  nonEmpty([
+    ['via', form.via],
+    ['sshConfig', isThroughSsh(form) ? form.sshConfig : ''],
+    ['kubeconfig', needsKubeconfig(form) ? form.kubeconfig : ''],
+  ])
 
 /** Returns the target, with only the fields that the engine accepts. */
 export function targetOf(form: AttachForm, engine: EngineDescription | undefined): Target {
   const fields = engine?.fields ?? ['ca', 'certificate', 'key', 'serverName']
   const options = nonEmpty((engine?.options ?? []).map(({ name }) => [name, form.options[name]]))
+  if (engine?.addressOption) {
+    const added = endpointsOf(form.endpoints).slice(1)
+    const endpoints = [placeholderEndpoint(engine, options), ...added]
+    return { engine: engine.id, endpoints, tls: null, auth: null, options, ...routeOf(form) }
+  }
   return {
     ...targetOfDraft(
       {
@@ -155,7 +182,7 @@ export function targetOf(form: AttachForm, engine: EngineDescription | undefined
       },
       engine?.defaultUser,
     ),
-    ...sshRouteOf(form),
+    ...routeOf(form),
   }
 }
 
@@ -164,7 +191,12 @@ export function targetOf(form: AttachForm, engine: EngineDescription | undefined
  * than its loopback address.
  */
 export const defaultClusterName = (form: AttachForm): string =>
-  [form.engine, form.via.trim() || endpointsOf(form.endpoints)[0]?.replace(/:\d+$|^\/.*/, '')]
+  [
+    form.engine,
+    form.options['context'] ||
+      form.via.trim().replace(KUBERNETES_SCHEME, '') ||
+      endpointsOf(form.endpoints)[0]?.replace(/:\d+$|^\/.*/, ''),
+  ]
     .filter(Boolean)
     .join('-')
     .slice(0, CLUSTER_NAME_CHARACTERS_MAX)
@@ -175,6 +207,7 @@ export const formOf = ({
   endpoints,
   via = '',
   sshConfig = '',
+  kubeconfig = '',
   tls,
   auth,
   dbAuth,
@@ -185,6 +218,7 @@ export const formOf = ({
   endpoints: endpoints.join(', '),
   via,
   sshConfig,
+  kubeconfig,
   security: tls ? (tls.verify ?? 'full') : 'plain',
   ca: tls?.ca ?? '',
   certificate: tls?.certificate ?? '',

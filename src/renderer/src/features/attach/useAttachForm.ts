@@ -3,7 +3,7 @@ import { computed, onScopeDispose, reactive, ref, shallowRef, watch } from 'vue'
 import { VIA_SSH_TIMEOUT_MS, type DetectedEngine } from '../../../../contract/attaching'
 import { ok, type Result } from '../../../../core/base'
 import { useConsole, useEngines, useRequest } from '../../composables'
-import { EMPTY_FORM, endpointsOf, errorsOf, fieldsOf, targetOf, sshRouteOf, type AttachForm } from './model'
+import { EMPTY_FORM, endpointsOf, errorsOf, fieldsOf, targetOf, routeOf, type AttachForm } from './model'
 
 /** Delay after typing before the port is contacted: a partly typed address belongs to another server. */
 const DEBOUNCE_MS = 800
@@ -50,7 +50,7 @@ export function useAttachForm() {
   const detectRequest = useRequest((signal: AbortSignal, endpoint: string) =>
     client.call(
       'engines.recognise',
-      { endpoint, tls: targetOf(form, undefined).tls, ...sshRouteOf(form) },
+      { endpoint, tls: targetOf(form, undefined).tls, ...routeOf(form) },
       { signal, ...LONG_TIMEOUT },
     ),
   )
@@ -87,7 +87,7 @@ export function useAttachForm() {
     if (form.endpoints.trim() !== '' || pasted.understood.value?.draft.store === undefined) return detectEngine()
     const located = await client.call(
       'engines.locate',
-      { text: pasted.text.value, ...pasted.held.value, ...sshRouteOf(form) },
+      { text: pasted.text.value, ...pasted.held.value, ...routeOf(form) },
       LONG_TIMEOUT,
     )
     if (located.ok) form.endpoints = located.value.join(', ')

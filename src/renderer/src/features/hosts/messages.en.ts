@@ -163,6 +163,8 @@ export default {
     commands: {
       title: 'Run commands on this computer?',
       text: 'To connect to {host}, your SSH configuration runs local commands with your privileges. ssh runs them without asking; Quorate asks once for each.',
+      kubeconfig:
+        'To log in to {host}, your kubeconfig runs this program with your privileges. kubectl runs it without asking; Quorate asks once.',
       where: '{option} in {file}, line {line}',
       refuse: 'Do not run',
       run: 'Always run',

@@ -161,6 +161,8 @@ export default {
     commands: {
       title: '在这台计算机上运行命令？',
       text: '为连接 {host}，你的 SSH 配置会在这里以你的全部权限运行程序。ssh 运行时不会询问；Quorate 对每条命令询问一次。',
+      kubeconfig:
+        '为登录 {host}，你的 kubeconfig 会以你的全部权限运行此程序。kubectl 运行时不会询问；Quorate 会询问一次。',
       where: '{option}，位于 {file} 第 {line} 行',
       refuse: '不运行',
       run: '运行，今后不再询问',

@@ -1,0 +1,181 @@
+/**
+ * Finds engines in pods by image, program and port, groups the pods into clusters, and confirms each cluster by
+ * connecting to one of them. Changes nothing, and sends no password.
+ */
+import type { DiscoveredEngine } from '../../../../contract/attaching'
+import type { ConnectionErrorCode } from '../../../../contract/engines'
+import { KUBERNETES_SCHEME, ok, present, type Result } from '../../../../core/base'
+import { hasEnded, stableHostOf, type Container, type Pod, type Scope } from '../../../kubernetes'
+import type { Engine } from '../engine'
+import { MEMBERS_MAX } from '../limits'
+import type { Tunnels } from '../ports'
+import { detectEngine } from './detect-engine'
+import type { EngineParser } from './parse-input'
+
+const LIMITS = { portsPerContainer: 3, podsTried: 2, parallel: 16, confirmMs: 20_000, clusters: 500 } as const
+/** Images that have an engine's name, but do not run it. */
+const HELPERS =
+  /operator|exporter|proxy|backup|injector|controller|client|bouncer|reloader|express|insight|commander|k8s|dataplane|\b(ui|box|cli)\b/
+/** Labels by which operators and charts name a cluster, most specific first. */
+const CLUSTER_LABELS = [
+  /^cnpg\.io\/cluster$/,
+  /(^|[/.])cluster[-_]?name$/,
+  /[/_]cluster$/,
+  /^app\.kubernetes\.io\/instance$/,
+]
+
+/** Returns what the pods of one cluster have in common, even across workloads. */
+function clusterNameOf({ labels, owner, name }: Pod): string {
+  const keys = Object.keys(labels)
+  const label = CLUSTER_LABELS.flatMap((pattern) => keys.filter((key) => pattern.test(key)))[0]
+  if (label !== undefined && labels[label]) return labels[label]
+  if (owner?.kind === 'ReplicaSet') return owner.name.replace(/-[a-z\d]+$/, '')
+  if (owner !== null && owner.kind !== 'Node') return owner.name
+  return labels['component'] ?? labels['app.kubernetes.io/name'] ?? labels['app'] ?? name.replace(/-?\d+$/, '')
+}
+
+interface Match {
+  readonly engine: Engine
+  /** Likeliest first. */
+  readonly ports: readonly number[]
+  /** The image or the program has the engine's name. */
+  readonly isNamed: boolean
+  readonly isPortDeclared: boolean
+}
+
+function matchOf({ image, program, portArguments, ports }: Container, { engine, traces }: EngineParser): Match | null {
+  if (traces === undefined || HELPERS.test(image)) return null
+  // A program that needs its command line to be recognised is a runtime such as Java.
+  const names = [engine.id, ...(traces.command ? [] : traces.programs.map((each) => each.replace(/-.*/, '')))]
+  const isNamed = `${image}-${program}`
+    .split(/[-_.]/)
+    .some((word) => names.some((name) => word.startsWith(name) || (word.length >= 5 && name.startsWith(word))))
+  const declared = ports.map(({ port }) => port)
+  const hasDefault = declared.includes(engine.defaultPort)
+  if (!isNamed && !hasDefault) return null
+  const given = Array.from(` ${portArguments}`.matchAll(new RegExp(traces.port, 'gm')), (match) => Number(match[1]))
+  const likely = [...given, ...(hasDefault ? [engine.defaultPort] : [])]
+  // Peer ports are not contacted if the client port is known.
+  const all = likely.length > 0 ? likely : [...declared, engine.defaultPort]
+  return {
+    engine,
+    isNamed,
+    ports: [...new Set(all)].slice(-LIMITS.portsPerContainer),
+    isPortDeclared: likely.length > 0,
+  }
+}
+
+interface Candidate extends Match {
+  readonly name: string
+  readonly namespace: string
+  /** Each with its own ports, which differ if they share a node's network. */
+  readonly pods: { readonly pod: Pod; readonly ports: readonly number[] }[]
+}
+
+export function findCandidates(pods: readonly Pod[], parsers: readonly EngineParser[]): Candidate[] {
+  const candidates = new Map<string, Candidate>()
+  // Most containers are copies of a few.
+  const matches = new Map<string, readonly Match[]>()
+  const byName = new Intl.Collator('en', { numeric: true })
+  for (const pod of pods) {
+    if (hasEnded(pod) || pod.owner?.kind === 'Job' || pod.owner?.kind === 'DaemonSet') continue
+    const seen = new Map<string, number>()
+    for (const container of pod.containers) {
+      const shape = JSON.stringify(container)
+      const found = matches.get(shape) ?? parsers.flatMap((parser) => matchOf(container, parser) ?? [])
+      matches.set(shape, found)
+      for (const match of found) {
+        // A second container of one engine has another role, as a sentinel beside its server.
+        const role = seen.get(match.engine.id) ?? 0
+        seen.set(match.engine.id, role + 1)
+        const [name, { namespace }] = [clusterNameOf(pod), pod]
+        const key = [namespace, name, match.engine.id, role].join(' ')
+        const candidate = candidates.get(key) ?? { ...match, name, namespace, pods: [] }
+        candidates.set(key, candidate)
+        candidate.pods.push({ pod, ports: match.ports })
+      }
+    }
+  }
+  for (const { pods: members } of candidates.values()) members.sort((a, b) => byName.compare(a.pod.name, b.pod.name))
+  return [...candidates].sort(([one], [other]) => byName.compare(one, other)).map(([, candidate]) => candidate)
+}
+
+const endpointOf = (pod: Pod, port = 0): string => `${stableHostOf(pod) ?? pod.name}:${port}`
+
+interface Confirmation {
+  /** Which of a pod's ports responded. */
+  readonly portIndex: number
+  readonly answers: boolean
+  readonly isSecure: boolean
+  /** Why no pod could be asked. */
+  readonly problem: string | null
+}
+
+async function confirm({ engine, pods }: Candidate, tunnels: Tunnels): Promise<Confirmation> {
+  const tried = pods.toSorted((a, b) => Number(b.pod.isReady) - Number(a.pod.isReady)).slice(0, LIMITS.podsTried)
+  for (const { pod, ports } of tried)
+    for (const [portIndex, port] of ports.entries()) {
+      const destination = { host: pod.name, port, pod }
+      const tunnel = present(tunnels.open(destination), 'pods are reached only through a tunnel')
+      const { connectionError, isSecure, ...found } = await detectEngine(`${pod.name}:${port}`, { tls: null, tunnel }, [
+        engine,
+      ])
+      tunnel.close()
+      if (found.engine !== null || (isSecure && portIndex === 0))
+        return { portIndex, answers: found.engine !== null, isSecure, problem: null }
+      if (connectionError?.reachability === 'tunnel-down')
+        return { portIndex: 0, answers: false, isSecure, problem: `${connectionError.message} ${connectionError.hint}` }
+    }
+  return { portIndex: 0, answers: false, isSecure: false, problem: null }
+}
+
+function findingOf(candidate: Candidate, confirmation: Confirmation, { cluster, context }: Scope): DiscoveredEngine[] {
+  const { engine, name, namespace, isNamed, isPortDeclared } = candidate
+  const { portIndex, answers, isSecure, problem } = confirmation
+  if (!answers && !(isNamed && (isPortDeclared || isSecure || problem !== null))) return []
+  const members = candidate.pods.slice(0, MEMBERS_MAX).map(({ pod, ports }) => {
+    const { host: node = null, zone = null } = cluster.locationOf(pod)
+    return { pod: pod.name, endpoint: endpointOf(pod, ports[portIndex] ?? ports[0]), node, zone }
+  })
+  const via = `${KUBERNETES_SCHEME}${context}/${namespace}`
+  const endpoint = members.map((each) => each.endpoint).join(',')
+  const workload = { name, namespace, via, members, problem }
+  return [{ engine: engine.id, endpoint, answers, isSecure, hasProcess: true, file: null, workload }]
+}
+
+/** Without a namespace in the address, all are searched, or else that of the context if the user may see no others. */
+export async function scanPods(
+  scope: Scope,
+  tunnels: Tunnels,
+  parsers: readonly EngineParser[],
+): Promise<Result<readonly DiscoveredEngine[], ConnectionErrorCode>> {
+  const { cluster, context, namespace, defaultNamespace } = scope
+  const all = await cluster.listPods(namespace)
+  const isRestricted = namespace === null && !all.ok && all.error.status === 403
+  const pods = isRestricted ? await cluster.listPods(defaultNamespace) : all
+  if (!pods.ok) {
+    const { code, message, hint = '' } = isRestricted && pods.error.status === 403 ? all.error : pods.error
+    const narrower = `With rights in one namespace only, name it: ${KUBERNETES_SCHEME}${context}/NAMESPACE.`
+    return { ok: false, error: { code, message, hint: isRestricted ? `${hint} ${narrower}` : hint } }
+  }
+  const candidates = findCandidates(pods.value, parsers)
+  const queue = candidates.toSorted((a, b) => Number(a.isNamed) - Number(b.isNamed))
+  const confirmations = new Map<Candidate, Confirmation>()
+  const deadlineMs = performance.now() + LIMITS.confirmMs
+  const work = async (): Promise<void> => {
+    for (let next = queue.pop(); next && performance.now() < deadlineMs; next = queue.pop())
+      confirmations.set(next, await confirm(next, tunnels))
+  }
+  await Promise.all(Array.from({ length: LIMITS.parallel }, work))
+  const untried = { portIndex: 0, answers: false, isSecure: false, problem: 'There was no time to connect to it.' }
+  const findings = candidates.flatMap((each) => findingOf(each, confirmations.get(each) ?? untried, scope))
+  // An image may have the name of a related engine. The one that responds is the one that runs.
+  const responding = new Set(
+    findings.flatMap((each) => (each.answers ? [`${each.workload?.via} ${each.endpoint}`] : [])),
+  )
+  return ok(
+    findings
+      .filter((each) => each.answers || !responding.has(`${each.workload?.via} ${each.endpoint}`))
+      .slice(0, LIMITS.clusters),
+  )
+}
