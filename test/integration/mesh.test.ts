@@ -35,9 +35,11 @@ async function registerWeb(client: ConsoleClient, server: Server): Promise<void>
 /** Resolves to the echo, or to '' if the connection closes instead. */
 const echoOn = (socket: Socket): Promise<string> =>
   new Promise((resolve) => {
-    socket.once('data', (data) => resolve(String(data))).once('close', () => resolve(''))
-    if (socket.destroyed) resolve('')
-    else socket.write('hello')
+    socket.once('data', (data) => resolve(String(data)))
+    // A TLS socket that ends with a write pending may never close.
+    for (const event of ['end', 'close']) socket.once(event, () => resolve(''))
+    if (socket.readable) socket.write('hello')
+    else resolve('')
   })
 const echoAt = (socket: Socket): Promise<string> => echoOn(socket).finally(() => socket.destroy())
 
