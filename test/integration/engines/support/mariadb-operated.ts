@@ -67,7 +67,8 @@ export async function operatedMariadb(...options: Parameters<typeof MariadbClust
   await mariadb.sql(1, `${GRANTS} ${KEYS}`)
   for (const n of [2, 3]) await mariadb.catchUp(n, 1)
   const quorate = await OperatedConsole.start({
-    target: mariadb.target(),
+    // MySQL's scheme must lead to MariaDB's driver and verbs.
+    target: { ...mariadb.target(), engine: 'mysql' },
     operator: OPERATOR,
     replication: REPLICATION,
   })
