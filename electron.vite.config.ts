@@ -27,6 +27,7 @@ const singleFiles = {
   agent: source('runtime/agent/main.ts'),
   keeper: source('main/console/hosts/remote/main.ts'),
   entrance: source('main/console/hosts/remote/bootstrap.ts'),
+  function: source('main/console/functions/module-main.ts'),
 }
 const preloadEntry = source('preload/index.ts')
 const rendererPage = source('renderer/index.html')

@@ -70,6 +70,7 @@ const PARTS = {
   },
   routing: { argv: vitest('--project=nightly', 'test/nightly/routing'), env: {} },
   service: { argv: vitest('--project=nightly', 'test/nightly/service'), env: {} },
+  functions: { argv: vitest('--project=nightly', 'test/nightly/functions'), env: {} },
   shards: { argv: vitest('--project=nightly', 'test/nightly/shards'), env: {} },
   crashes: { argv: vitest('test/integration/crash.test.ts'), env: { CRASHES: '500' } },
   kills: {

@@ -198,6 +198,23 @@ export const LAYERS = [
     true,
     ['valibot'],
   ),
+  // It runs the user's code on what the recorder publishes, here or over SSH, and as steps of operations.
+  row(
+    'src/main/console/functions',
+    [
+      'src/contract',
+      'src/core',
+      'src/wire',
+      'src/main/installed',
+      'src/main/ssh',
+      'src/main/text-file',
+      ...['clusters/happenings', 'history/database', 'messages', 'metrics/exposition', 'operations', 'time'].map(
+        (name) => `src/main/console/${name}`,
+      ),
+    ],
+    true,
+    ['better-sqlite3', 'croner', 'valibot'],
+  ),
   row('src/main/console/audit', ['src/contract', 'src/core', 'src/wire', 'src/main/console/data-directory'], true, [
     'valibot',
   ]),

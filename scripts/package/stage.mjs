@@ -8,7 +8,7 @@ import { manPage } from './man-page.mjs'
 
 export const manifest = JSON.parse(readFileSync(inRoot('package.json'), 'utf8'))
 
-const ENTRIES = ['index', 'console', 'cli', 'check-worker', 'sim-worker', 'agent', 'keeper', 'entrance']
+const ENTRIES = ['index', 'console', 'cli', 'check-worker', 'sim-worker', 'agent', 'keeper', 'entrance', 'function']
 const LICENCES = 'licences.md'
 
 /**

@@ -249,6 +249,14 @@ export const CONSOLE_MESSAGES = {
   'cause.config-invalid': 'The file, or a secret that it refers to, was changed. The server would not start with it.',
   'advice.config-invalid':
     'Run quorate config check on the file, correct the mistakes, and reload the server (SIGHUP).',
+  'notice.function-failed': 'The function {name} has failed for good. Failed events: {count}.',
+  'notice.function-loop':
+    'The function {name} triggered itself five times in a row, so the loop was stopped. Failed events: {count}.',
+  'cause.function-failed': 'Its retries are used up, or the event was not run.',
+  'advice.function-failed': 'See quorate function runs --failed, correct the cause, then retry or dismiss the events.',
+  'notice.functions-unavailable': 'Functions do not run, because their events cannot be stored: {reason}',
+  'cause.functions-unavailable': 'The disk of the data directory is full, or functions.db cannot be written.',
+  'advice.functions-unavailable': 'Free some space, and check the permissions of the data directory.',
   'notice.record-invalid':
     '{cluster} is not monitored, because its record in {file} is invalid. The record was left unchanged.',
   'notice.sandbox-unreadable': 'The cluster in {directory} could not be read and was left unchanged: {reason}',

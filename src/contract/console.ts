@@ -11,6 +11,7 @@ import { dependenciesContract } from './dependencies'
 import { discoveryContract } from './discovery'
 import { drainGuardContract } from './drain-guard'
 import { enginesContract } from './engines'
+import { functionsContract } from './functions'
 import { groupsContract } from './groups'
 import { healthContract } from './health'
 import { historyContract } from './history'
@@ -69,6 +70,7 @@ export const consoleContract = {
   ...incidentsContract,
   ...silencesContract,
   ...receiversContract,
+  ...functionsContract,
   ...metricsContract,
   ...prometheusContract,
   ...systemContract,

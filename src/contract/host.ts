@@ -14,7 +14,13 @@ export type ToHost =
   | { readonly kind: 'seal'; readonly id: number; readonly text: string }
   | { readonly kind: 'unseal'; readonly id: number; readonly sealed: string }
   /** Prompts the user to allow this command to receive alerts. The host replies `consent`. */
-  | { readonly kind: 'may-run'; readonly id: number; readonly line: string; readonly host?: string | undefined }
+  | {
+      readonly kind: 'may-run'
+      readonly id: number
+      readonly line: string
+      readonly host?: string | undefined
+      readonly purpose?: 'function' | undefined
+    }
   /** The status for the tray and the dock badge. */
   | { readonly kind: 'badge'; readonly firing: number; readonly worst: 'quorate' | 'at-risk' | 'no-quorum' | 'unknown' }
   | { readonly kind: 'theme'; readonly theme: 'system' | 'light' | 'dark' }

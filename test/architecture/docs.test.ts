@@ -31,6 +31,9 @@ function brokenLinks(page: string, text: string): string[] {
   })
 }
 
+/** The examples of functions. */
+const USERS_OWN = /^(\.\/)?(publish|report)\.mjs$/
+
 /** A name may be the end of a path, such as `health/alerts.ts`. */
 function missingFiles(text: string): string[] {
   const names = tokensOf(text).flatMap((token) => {
@@ -40,7 +43,7 @@ function missingFiles(text: string): string[] {
   })
   return names.filter((name) => {
     const end = `/${name.replace(/^(\.\.?\/)+|\/$/g, '')}`
-    return !GENERATED.test(name) && ![...PATHS].some((each) => `/${each}`.endsWith(end))
+    return !GENERATED.test(name) && !USERS_OWN.test(name) && ![...PATHS].some((each) => `/${each}`.endsWith(end))
   })
 }
 

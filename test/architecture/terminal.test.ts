@@ -14,6 +14,7 @@ it('nothing else writes to standard output or standard error', () => {
     .filter((name) => WRITES.test(read(name).replace(HARMLESS, '')))
   // These use the streams for a protocol between processes.
   expect(writers.sort()).toEqual([
+    'src/main/console/functions/module-main.ts',
     'src/main/console/hosts/remote/bootstrap.ts',
     'src/main/ssh/transport/system/process-stream.ts',
     'src/runtime/agent/console-channel.ts',

@@ -128,7 +128,7 @@ export function alertRulesPage(): string {
 export const metricsPage = (): string =>
   page(
     'Metrics',
-    'What [Prometheus scrapes](prometheus.md). All metrics are gauges. Log positions have all their digits; Prometheus rounds those beyond 2^53.',
+    'What [Prometheus scrapes](prometheus.md). All metrics here are gauges; [functions](functions.md#usage) have their own. Log positions have all their digits; Prometheus rounds those beyond 2^53.',
     table(
       ['Metric', 'Meaning'],
       metricFamilies([], '', 0).map(({ name, help }) => [code(name), help]),

@@ -16,9 +16,10 @@ import { until } from './support/until'
 const TIMEOUT_MS = 60_000
 /**
  * Commands that are only parsed (test/architecture/reference.test.ts). They need SSH hosts, another engine, a pager
- * or a configuration file, or would start a second console.
+ * or a configuration file, or would start a second console. functions.test.ts runs the examples of functions.
  */
-const NOT_RUN = /\b(db\d|etcd2|cache|billing|shop|west|hosts|serve|check quorate\.yaml|PLAN_ID)\b|\.example[:/]/
+const NOT_RUN =
+  /\b(db\d|etcd2|cache|billing|shop|west|hosts|serve|publish|freeze|check quorate\.yaml|PLAN_ID)\b|\.example[:/]/
 /** A reader repeats these until the cluster has settled, as does the test. */
 const REPEATABLE = /^quorate (status|observe)\b/
 /** Placeholders for IDs, and the list in which a reader finds each. */

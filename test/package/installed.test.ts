@@ -147,6 +147,17 @@ it('runs the same cluster without a display, takes a value from standard input, 
   await endsWhole(serve, 'SIGINT')
 })
 
+it('runs a JavaScript module as a function, with its own executable', async () => {
+  const file = path.join(trial.home, 'hook.js')
+  writeFileSync(file, 'export default async ({ type }, { args }) => [type, process.execPath, ...args].join(" ")')
+  const added = await quorate('function', 'add', 'hook', '--on', 'http', '--', file, '--word')
+  expect(added).toMatchObject({ code: 0 })
+  expect(JSON.parse((await quorate('function', 'test', 'hook', '--json')).stdout)).toMatchObject({
+    run: { outcome: 'ok', output: expect.stringMatching(/^quorate.http \S+\/Quorate\/quorate --word\n$/) as unknown },
+  })
+  expect(await quorate('function', 'remove', 'hook')).toMatchObject({ code: 0 })
+})
+
 it('simulates in threads', async () => {
   expect(await quorate('sim', '--protocol', 'raft', '--seed', '1', '--seeds', '2', '--jobs', '2')).toMatchObject({
     code: 0,

@@ -53,6 +53,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       route: async () => (await import('./route-command')).routeCommand(dataDirectory, finish),
       service: async () => (await import('./discovery/service-command')).serviceCommand(dataDirectory, finish),
       discovery: async () => (await import('./discovery/discovery-command')).discoveryCommand(dataDirectory, finish),
+      function: async () => (await import('./functions/command')).functionCommand(dataDirectory, environment, finish),
       token: async () => (await import('./token-command')).tokenCommand(dataDirectory, finish),
       config: async () => (await import('./config-command')).configCommand(dataDirectory, environment, finish),
       k8s: async () => (await import('./k8s/command')).k8sCommand(dataDirectory, finish),

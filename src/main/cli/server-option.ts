@@ -21,6 +21,7 @@ const REMOTE_COMMANDS = [
   'operations',
   'cluster',
   'route',
+  'function',
   'audit',
   'token',
   'config',

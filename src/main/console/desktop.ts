@@ -183,10 +183,12 @@ export function desktopSecrets(desktop: Desktop): SecretStore {
 }
 
 /** Returns a function that prompts in a native dialog, which no page can control. A timeout counts as refusal. */
-export function desktopConsent(desktop: Desktop): (line: string, host?: string) => Promise<boolean> {
+export function desktopConsent(
+  desktop: Desktop,
+): (line: string, host?: string, purpose?: 'function') => Promise<boolean> {
   const request = createRequester(desktop, ['consent'], RECEIVER_LIMITS.consentTimeoutMs)
-  return (line, host) =>
-    request((id) => ({ kind: 'may-run', id, line, host })).then(
+  return (line, host, purpose) =>
+    request((id) => ({ kind: 'may-run', id, line, host, purpose })).then(
       (response) => response?.kind === 'consent' && response.isGiven,
     )
 }

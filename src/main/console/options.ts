@@ -61,10 +61,10 @@ export interface ConsoleOptions {
   /** Observes clusters on remote hosts without starting members that are down. */
   readonly startsNoMember?: boolean
   /**
-   * Prompts the user, outside any page, to allow a command as an alert receiver, or a member's commands on `host`.
-   * Without it, only the CLI can add them.
+   * Prompts the user, outside any page, to allow a command as an alert receiver or a function, or a member's commands
+   * on `host`. Without it, only the CLI can add them.
    */
-  readonly mayRun?: (line: string, host?: string) => Promise<boolean>
+  readonly mayRun?: (line: string, host?: string, purpose?: 'function') => Promise<boolean>
   readonly log: Log
   /** Console clock, in milliseconds since the Unix epoch. */
   readonly nowMs: () => number

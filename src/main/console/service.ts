@@ -38,6 +38,8 @@ import { impactHandlers, impactSubjectOf, Placements, placementsSchema } from '.
 import { Dependencies, dependenciesSchema } from './dependencies'
 import { canFire, engineOf, Engines } from './engines'
 import { openDiscovery, type Discovery } from './discovery/handlers'
+import type { Functions } from './functions'
+import { openFunctions } from './functions-service'
 import { Ha, haStateSchema } from './ha'
 import { groupHandlers } from './clusters/group-handlers'
 import { hostHandlers } from './hosts/handlers'
@@ -145,6 +147,7 @@ export class ConsoleService {
   readonly drainGuard: DrainGuard
   private readonly operationSettings: OperationSettingsStore
   private readonly operations: Operations
+  private readonly functions: Functions
   private readonly approvals: Approvals
   private readonly audit: AuditLog
   private readonly guard: Guard
@@ -349,6 +352,20 @@ export class ConsoleService {
       record: (event) => this.activeRecorder?.event(event),
     })
     this.approvals = new Approvals(this.ha.openList('approvals', approvalsSchema), nowMs)
+    const { functions, handlers: functionHandlers } = openFunctions({
+      options,
+      directory,
+      document: this.document,
+      registry: this.registry,
+      recorder: this.recorder,
+      notices: this.notices,
+      ha: this.ha,
+      network: (sshConfig) => this.hosts.network(sshConfig),
+      viewOf: this.live.lastPublishedView,
+      pollIntervalMs: () => this.settings.get().pollIntervalMs,
+      holderOf: (token) => this.authenticate(token)?.name,
+    })
+    this.functions = functions
     this.operations = this.openOperations()
     this.tokens = new Tokens(this.ha.openList('tokens', tokensSchema), nowMs)
     this.guard = this.openGuard()
@@ -371,6 +388,7 @@ export class ConsoleService {
       notices: this.notices,
       portOwner,
       haStatus: () => this.ha.status(),
+      otherFamilies: () => functions.metricFamilies(),
       clusters: this.registry.list,
       viewOf: this.live.lastPublishedView,
       alertsOf: (clusterId) => this.recorder.health.open(clusterId),
@@ -402,7 +420,11 @@ export class ConsoleService {
       onGap: (fromMs, toMs) => this.onSleepGap(fromMs, toMs),
     })
     this.roaming = watchNetworkChanges(this.hosts, this.usedHosts)
-    this.handlers = refusingDeclared(this.createHandlers(), this.registry.get, options.config?.file)
+    this.handlers = refusingDeclared(
+      { ...this.createHandlers(), ...functionHandlers },
+      this.registry.get,
+      options.config?.file,
+    )
     this.handlersWithSites = withSites(this.sites, this.handlers)
     this.reloadConfig = createReloader({
       log,
@@ -428,6 +450,7 @@ export class ConsoleService {
       ),
     )
     await this.discovery.start()
+    if (!isReadOnly(this.options.mode)) this.functions.start()
     this.pollMembers()
     this.resumed = runInBackground(this.options.log, 'the attached clusters', () => this.resumeAttachedClusters())
     // Other commands must not join a console that saves nothing.
@@ -470,6 +493,7 @@ export class ConsoleService {
     this.discovery.declare(config.file, config.discovery ?? {}, config.services ?? [])
     this.mesh.declare(config.file, config.mesh?.rules ?? [])
     declareRoutes(config, this.routes, this.registry)
+    this.functions.declare(config)
     this.tokens.declare(config.users ?? [])
     recorder.receivers.declare(config, config.ha ? this.ha : null)
     this.options.log.info(`The configuration in ${config.file} is in force.`)
@@ -525,6 +549,7 @@ export class ConsoleService {
     await this.operations.close()
     this.mesh.close()
     await this.routes.close()
+    await this.functions.close()
     await this.discovery.close()
     await this.ha.close()
     for (const part of [
@@ -634,7 +659,7 @@ export class ConsoleService {
       settings: (clusterId) => settings.settings(clusterId),
       logins: (clusterId) => settings.logins(clusterId),
       shell: (...args) => settings.shell(...args),
-      participants: () => [this.routes.participant],
+      participants: () => [this.functions.participant, this.routes.participant],
       requireApproval: (plan) => this.approvals.requireFor(plan),
       audit: this.audit.record,
     })
@@ -750,7 +775,14 @@ export class ConsoleService {
     this.placements.forget(clusterId, keepsHistory)
     if (keepsHistory) this.recorder.detach(clusterId)
     else this.recorder.forget(clusterId)
-    for (const part of [this.outlook, this.prometheus, this.canaries, this.dependencies, this.operationSettings])
+    for (const part of [
+      this.outlook,
+      this.prometheus,
+      this.canaries,
+      this.dependencies,
+      this.functions,
+      this.operationSettings,
+    ])
       part.forget(clusterId)
   }
 
@@ -777,7 +809,7 @@ export class ConsoleService {
     if (this.handlers) this.statuses.publish(this.status())
   }
 
-  private createHandlers(): Handlers<ConsoleContract> {
+  private createHandlers(): Omit<Handlers<ConsoleContract>, `functions.${string}`> {
     const { registry, engines, live, lists, notices, settings, statuses, recorder } = this
     return {
       ...clusterHandlers({

@@ -52,7 +52,7 @@ export class Desktop {
         notify: (notice) => this.#notify(notice),
         badge: ({ firing }) => void app.setBadgeCount(firing),
         theme: (theme) => this.#setTheme(theme),
-        confirmCommand: (line, host) => this.#confirmCommand(line, host),
+        confirmCommand: (...args) => this.#confirmCommand(...args),
         onFatalExit: (reason) =>
           void this.#promptRestart(this.#messages.consoleGone, reason ?? this.#messages.consoleGoneDetail, () =>
             this.#console.start(),
@@ -145,12 +145,12 @@ export class Desktop {
     else app.quit()
   }
 
-  async #confirmCommand(line: string, host?: string): Promise<boolean> {
+  async #confirmCommand(line: string, host?: string, purpose?: 'function'): Promise<boolean> {
     const { mayRun, mayRunDetail, mayRunOnHost, mayRunOnHostDetail, refuse, allow } = this.#messages
     const { response } = await dialog.showMessageBox({
       type: 'warning',
       title: 'Quorate',
-      message: host === undefined ? mayRun : mayRunOnHost,
+      message: purpose === 'function' ? this.#messages.mayAddFunction : host === undefined ? mayRun : mayRunOnHost,
       detail: `${line}\n\n${host === undefined ? mayRunDetail : mayRunOnHostDetail}`,
       buttons: [refuse, allow],
       defaultId: 0,

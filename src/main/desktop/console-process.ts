@@ -28,7 +28,7 @@ export interface ConsoleEvents {
   notify(notice: Extract<ToHost, { kind: 'notify' }>): void
   badge(counts: Extract<ToHost, { kind: 'badge' }>): void
   theme(theme: 'system' | 'light' | 'dark'): void
-  confirmCommand(line: string, host?: string): Promise<boolean>
+  confirmCommand(line: string, host?: string, purpose?: 'function'): Promise<boolean>
   /** The service could not start or exited repeatedly, and is no longer restarted. */
   onFatalExit(reason: string | null): void
 }
@@ -102,7 +102,7 @@ export class ConsoleProcess {
         break
       case 'may-run':
         void this.#events
-          .confirmCommand(message.line, message.host)
+          .confirmCommand(message.line, message.host, message.purpose)
           .then((isGiven) => this.#post(child, { kind: 'consent', id: message.id, isGiven }))
         break
       case 'notify':

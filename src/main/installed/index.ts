@@ -25,9 +25,12 @@ export const nativeBinding = (): string | null =>
  */
 export const HEADLESS_SWITCHES = ['--ozone-platform=headless', '--no-sandbox', '--no-zygote', '--log-level=3'] as const
 const AGENT = '--agent'
+const FUNCTION = '--function'
 
-/** These two return the arguments that start `process.execPath` as an agent or as the CLI. */
+/** These return the arguments that start `process.execPath` as an agent, a function's module, or the CLI. */
 export const agentArguments = (entry: string): string[] => (isPackaged ? [...HEADLESS_SWITCHES, AGENT] : [entry])
+export const moduleArguments = (entry: string): string[] =>
+  isPackaged ? [...HEADLESS_SWITCHES, FUNCTION, '--'] : [entry]
 export const cliArguments = (args: readonly string[]): string[] => [
   ...(isPackaged ? [...HEADLESS_SWITCHES, '--'] : process.argv.slice(1, 2)),
   ...args,
@@ -42,7 +45,9 @@ const isLink = (arg: string): boolean => arg.toLowerCase().startsWith(`${LINK_SC
 export const findDeepLink = (argv: readonly string[]): string | null =>
   argv.find(isLink)?.slice(0, LINK_CHARACTERS_MAX) ?? null
 
-export type Role = { readonly kind: 'window' } | { readonly kind: 'agent' | 'cli'; readonly words: readonly string[] }
+export type Role =
+  | { readonly kind: 'window' }
+  | { readonly kind: 'agent' | 'function' | 'cli'; readonly words: readonly string[] }
 
 const isWindowOption = (arg: string): boolean => /^--(data(=.+)?|no-sandbox-cluster|report-start)$/s.test(arg)
 
@@ -54,6 +59,7 @@ export function roleOf(argv: readonly string[]): Role {
   const from = argv.findIndex((arg) => !HEADLESS_SWITCHES.some((each) => each === arg))
   const args = from < 0 ? [] : argv.slice(from)
   if (args[0] === AGENT) return { kind: 'agent', words: [] }
+  if (args[0] === FUNCTION && args[1] === '--') return { kind: 'function', words: args.slice(2) }
   if (args[0] === '--') return { kind: 'cli', words: args.slice(1) }
   const isForWindow = (arg: string, at: number): boolean =>
     args[at - 1] === '--data' ? !arg.startsWith('--') : isLink(arg) || isWindowOption(arg) || isChromiumSwitch(arg)

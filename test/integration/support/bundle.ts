@@ -34,8 +34,12 @@ export default async function setup(project: TestProject): Promise<() => void> {
       external: (id) => isPackage(id) && !id.startsWith('valibot'),
       output: { dir: main, format: 'es', entryFileNames: '[name].js' },
     },
-    ...Object.entries({ keeper: 'main', entrance: 'bootstrap' }).map(([name, file]) => ({
-      input: { [name]: path.join(root, `src/main/console/hosts/remote/${file}.ts`) },
+    ...Object.entries({
+      keeper: 'hosts/remote/main',
+      entrance: 'hosts/remote/bootstrap',
+      function: 'functions/module-main',
+    }).map(([name, file]) => ({
+      input: { [name]: path.join(root, `src/main/console/${file}.ts`) },
       platform: 'node' as const,
       external: (id: string) => isPackage(id) && !id.startsWith('valibot'),
       output: { dir: main, format: 'es' as const, entryFileNames: '[name].js' },

@@ -3,7 +3,7 @@ import { readdirSync, statSync } from 'node:fs'
 import path from 'node:path'
 import * as v from 'valibot'
 import { errorCode } from '../data-directory'
-import { DOCUMENTS, HISTORY_FILE, LEGACY_RECORDS_FILE, MARKER_FILE } from '../data-directory/format'
+import { DOCUMENTS, FUNCTIONS_FILE, HISTORY_FILE, LEGACY_RECORDS_FILE, MARKER_FILE } from '../data-directory/format'
 import { readAll, type ArchiveEntry } from './tar'
 
 /** The first entry of a backup. */
@@ -28,7 +28,8 @@ export async function readManifest({ name, size, content }: ArchiveEntry): Promi
   return parsed.success ? parsed.output : null
 }
 
-/** The files at the top of the data directory, apart from the history. */
+export const DATABASES: readonly string[] = [HISTORY_FILE, FUNCTIONS_FILE]
+/** The files at the top of the data directory, apart from the databases. */
 export const TOP_FILES: readonly string[] = [
   MARKER_FILE,
   ...DOCUMENTS,
@@ -44,7 +45,7 @@ const NESTED_FILE = /^(operations\/[\w-]+\.(journal|basis)|sandboxes\/[\w-]+\/[\
 
 /** No name that passes leads out of the data directory. */
 export const isBackedUp = (name: string): boolean =>
-  name === HISTORY_FILE || TOP_FILES.includes(name) || NESTED_FILE.test(name)
+  DATABASES.includes(name) || TOP_FILES.includes(name) || NESTED_FILE.test(name)
 
 function namesIn(directory: string, folder: string): string[] {
   try {
@@ -55,7 +56,7 @@ function namesIn(directory: string, folder: string): string[] {
   }
 }
 
-/** Returns the files to back up, apart from the history, each with a stamp that any write changes. */
+/** Returns the files to back up, apart from the databases, each with a stamp that any write changes. */
 export function stampFiles(directory: string): Map<string, string> {
   const nested = [OPERATIONS, ...namesIn(directory, MANAGED)].flatMap((folder) => namesIn(directory, folder))
   return new Map(

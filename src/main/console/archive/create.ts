@@ -2,10 +2,10 @@
 import fs from 'node:fs'
 import path from 'node:path'
 import { fail, ok, type Result } from '../../../core/base'
-import { errorCode, flushDirectory, HISTORY_FILE, writeDurably } from '../data-directory'
+import { errorCode, flushDirectory, writeDurably } from '../data-directory'
 import { checkFormat } from '../data-directory/format'
 import { InvalidArchive, readArchive, writeArchive } from './tar'
-import { MANIFEST_FILE, readManifest, stampFiles, type Manifest } from './contents'
+import { DATABASES, MANIFEST_FILE, readManifest, stampFiles, type Manifest } from './contents'
 import { diskFailure } from './disk-failure'
 
 const PASSES_MAX = 200
@@ -78,13 +78,13 @@ export async function createBackup(dataDirectory: string, to: string, options: B
       return fail('not-usable', `No console has stored data in ${directory}.`, 'Name its directory with --data DIR.')
 
     staging = fs.mkdtempSync(path.join(path.dirname(file), '.quorate-backup-'))
-    const [history, archive] = [path.join(directory, HISTORY_FILE), path.join(staging, 'archive')]
-    const hasHistory = fs.existsSync(history)
+    const archive = path.join(staging, 'archive')
+    const databases = DATABASES.filter((name) => fs.existsSync(path.join(directory, name)))
     // The history comes first, so that the lists know every cluster in it.
-    if (hasHistory) await options.copyHistory(history, path.join(staging, HISTORY_FILE))
+    for (const name of databases) await options.copyHistory(path.join(directory, name), path.join(staging, name))
     const copied = copyFiles(directory, staging)
     if (copied === null) return fail('busy', `The files in ${directory} keep changing.`, 'Try again.')
-    const files = hasHistory ? [...copied, HISTORY_FILE] : copied
+    const files = [...copied, ...databases]
     const manifest: Manifest = { format: format.value, version: options.version, createdAtMs: options.nowMs, files }
     fs.writeFileSync(path.join(staging, MANIFEST_FILE), JSON.stringify(manifest))
     await writeArchive(archive, staging, [MANIFEST_FILE, ...files], options.signal)

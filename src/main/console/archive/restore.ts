@@ -3,17 +3,17 @@ import fs from 'node:fs'
 import path from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { fail, ok, type Result } from '../../../core/base'
-import { flushDirectory, HISTORY_FILE, writeDurably } from '../data-directory'
+import { flushDirectory, writeDurably } from '../data-directory'
 import { checkFormat, FORMAT } from '../data-directory/format'
 import { acquireLock } from '../data-directory/lock'
 import { InvalidArchive, readArchive, type ArchiveEntry } from './tar'
-import { isBackedUp, MANAGED, OPERATIONS, readManifest, TOP_FILES, type Manifest } from './contents'
+import { DATABASES, isBackedUp, MANAGED, OPERATIONS, readManifest, TOP_FILES, type Manifest } from './contents'
 import { diskFailure } from './disk-failure'
 
 const STAGING = 'restore.new'
 const UNCHANGED = 'Nothing was changed.'
-/** A write-ahead log that stayed would be applied to the restored history. */
-const REPLACED = [`${HISTORY_FILE}-wal`, `${HISTORY_FILE}-shm`, HISTORY_FILE, ...TOP_FILES, OPERATIONS]
+/** A write-ahead log that stayed would be applied to the restored database. */
+const REPLACED = [...DATABASES.flatMap((name) => [`${name}-wal`, `${name}-shm`, name]), ...TOP_FILES, OPERATIONS]
 
 export interface Restored extends Manifest {
   readonly directory: string

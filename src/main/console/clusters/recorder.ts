@@ -29,6 +29,7 @@ import {
   type LocalizedMessage,
 } from '../../../core/observe'
 import type { Handlers } from '../../../wire/handlers'
+import { createTopic } from '../../../wire/topic'
 import { Backfill, type BackfillOptions } from './backfill'
 import {
   consoleEvent,
@@ -39,6 +40,7 @@ import {
   switchoverEvent,
   type NewEvent,
 } from './events'
+import type { Happening } from './happenings'
 import { HISTORY_FILE, type DataDirectory } from '../data-directory'
 import {
   Health,
@@ -108,6 +110,7 @@ export class Recorder {
   private readonly switchovers = new Map<string, SwitchoverTracker>()
   private readonly runs = new Map<string, RunProgress>()
   private readonly browsers = new Set<{ push(notification: IncidentNotification): void }>()
+  private readonly happenings = createTopic<Happening>()
   private noticeIds: readonly string[] = []
   /** When observations were last evaluated for alerts. */
   private polledAtMs = 0
@@ -138,7 +141,10 @@ export class Recorder {
       ],
       nowMs: dependencies.options.nowMs,
       isPaused: (clusterId) => dependencies.cluster(clusterId)?.paused ?? true,
-      onTransition: (alert, kind) => this.event(alertEvent(alert, kind, dependencies.options.nowMs())),
+      onTransition: (alert, transition) => {
+        this.event(alertEvent(alert, transition, dependencies.options.nowMs()))
+        this.happenings.publish({ alert, transition })
+      },
     })
     this.incidents = this.openIncidents()
     this.handlers = {
@@ -157,8 +163,17 @@ export class Recorder {
     this.syncHistoryNotices()
   }
 
+  /** The listener is called synchronously, and must not throw. */
+  subscribe(listener: (happening: Happening) => void): void {
+    let isRestored = true
+    this.incidents.watch((incident) => listener({ incident, isRestored }))
+    isRestored = false
+    this.happenings.subscribe(listener)
+  }
+
   /** Records an update. Its events, alerts and incidents share one fsync. */
   onClusterUpdate(update: ClusterUpdate): void {
+    this.happenings.publish({ update })
     this.batch(() => this.applyUpdate(update))
   }
 
@@ -187,7 +202,7 @@ export class Recorder {
     const isOperating = progress !== undefined && explainsIssues(progress, derivation, firing())
     // Members are expected to go down while their cluster is deliberately stopped, so no events are recorded.
     if (!this.dependencies.cluster(clusterId)?.paused)
-      this.history?.recordEvents(
+      this.recordEvents(
         events
           .filter((event) => !isOperating || outlastsOperation(event))
           .map(switchovers.phase === 'on-time' ? plannedEvent : recordedEvent),
@@ -238,6 +253,7 @@ export class Recorder {
     const [{ clusterId }, nowMs] = [run.plan, this.dependencies.options.nowMs()]
     const before = this.runs.get(clusterId)?.run
     this.runs.set(clusterId, { run, changedAtMs: nowMs })
+    this.happenings.publish({ run })
     if (before !== undefined && isRunning(before) && !isRunning(run)) this.event(runEvent(run, nowMs))
   }
 
@@ -247,10 +263,15 @@ export class Recorder {
     fail('unavailable', 'No history is being recorded.', 'See the notices for the cause.')
 
   event(event: NewEvent): void {
-    this.history?.recordEvents([event])
+    this.recordEvents([event])
     if (event.clusterId === null || !PLANNED_CHANGE_KINDS.includes(event.kind)) return
     this.incidents.recordPlannedChange(event.clusterId, event.atMs)
     this.dependencies.onPlanned(event.clusterId)
+  }
+
+  private recordEvents(events: readonly NewEvent[]): void {
+    this.history?.recordEvents(events)
+    for (const event of events) this.happenings.publish({ event })
   }
 
   loadSample(clusterId: string, sample: LoadSample): void {
@@ -306,8 +327,8 @@ export class Recorder {
   }
 
   /** Returns the newest matching events, or none if history is unavailable. */
-  events(filter: EventFilter, limit: number): readonly RecordedEvent[] {
-    const found = this.history?.events(filter, null, limit)
+  events(filter: EventFilter, limit: number, beforeId: number | null = null): readonly RecordedEvent[] {
+    const found = this.history?.events(filter, beforeId, limit)
     return found?.ok === true ? found.value.events : []
   }
 

@@ -11,6 +11,7 @@ import { historySchemaVersion } from './history-header'
 export const FORMAT = 3
 export const MARKER_FILE = 'format.json'
 export const HISTORY_FILE = 'history.db'
+export const FUNCTIONS_FILE = 'functions.db'
 export const HISTORY_SCHEMA_VERSION = 2
 export const CLUSTERS_FILE = 'clusters.json'
 /** Format 1 stored the records of attached clusters here. */
@@ -27,6 +28,7 @@ export const DOCUMENTS = [
   'dependencies.json',
   'detached.json',
   'discovery.json',
+  'functions.json',
   'ha.json',
   'mesh-authorities.json',
   'mesh-declared.json',

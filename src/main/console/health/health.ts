@@ -226,18 +226,25 @@ export class Health {
     this.publishChange()
   }
 
-  /** Fires an alert about the console itself at once, or resolves it if `issue` is null. */
-  setConsoleIssue(code: string, issue: Pick<AlertState, 'severity' | 'sentence' | 'cause' | 'advice'> | null): void {
+  /**
+   * Fires an alert about the console itself at once, or resolves it if `issue` is null. `key` tells those of one code
+   * apart.
+   */
+  setConsoleIssue(
+    code: string,
+    issue: Pick<AlertState, 'severity' | 'sentence' | 'cause' | 'advice'> | null,
+    key = code,
+  ): void {
     const [clusterId, atMs, open] = [CONSOLE_ALERTS_ID, this.ports.nowMs(), this.open(CONSOLE_ALERTS_ID)]
-    const before = open.find((each) => each.code === code)
+    const before = open.find((each) => each.issueKey === key)
     const about = { clusterId, code, nodeId: null, peerId: null, members: [] }
     const alert: AlertState | undefined =
       issue === null
         ? before && { ...before, phase: 'resolved', resolvedAtMs: atMs }
         : {
             ...about,
-            id: `${clusterId}/${code}/${atMs}`,
-            issueKey: code,
+            id: `${clusterId}/${key}/${atMs}`,
+            issueKey: key,
             phase: 'firing',
             sinceMs: atMs,
             firedAtMs: atMs,

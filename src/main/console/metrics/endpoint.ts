@@ -11,7 +11,7 @@ import type { Handlers } from '../../../wire/handlers'
 import { createRequestGuard, listen, newToken, tokensEqual, type HttpListener } from '../../listening'
 import { replaceFile, type DataDirectory } from '../data-directory'
 import { metricFamilies, type ScrapeInput } from './families'
-import { CONTENT_TYPES, exposition, negotiateFormat } from './exposition'
+import { CONTENT_TYPES, exposition, negotiateFormat, type MetricFamily } from './exposition'
 
 export interface MetricsEndpointOptions {
   readonly version: string
@@ -23,6 +23,8 @@ export interface MetricsEndpointOptions {
   readonly viewOf: (clusterId: string) => ScrapeInput['view']
   readonly alertsOf: (clusterId: string) => ScrapeInput['alerts']
   readonly haStatus?: () => HaStatus | null
+  /** The metrics of other domains. */
+  readonly otherFamilies?: () => readonly MetricFamily[]
   readonly portOwner: (port: number) => Promise<string | null>
   readonly notices: {
     raise(id: string, severity: 'warning', key: string, parameters: Readonly<Record<string, string>>): void
@@ -107,7 +109,9 @@ export class MetricsEndpoint {
       this.#ports.haStatus?.(),
     )
     const format = negotiateFormat(headers.accept)
-    reply(response, 200, exposition(families, format), { 'Content-Type': CONTENT_TYPES[format] })
+    reply(response, 200, exposition([...families, ...(this.#ports.otherFamilies?.() ?? [])], format), {
+      'Content-Type': CONTENT_TYPES[format],
+    })
   }
 
   /** Opens, moves or closes the port. A port that failed to open is retried. */

@@ -1,6 +1,6 @@
 /**
- * The Prometheus text format 0.0.4 and OpenMetrics 1.0.0. Every metric is a gauge, so the two differ only in the EOF
- * marker. Pure.
+ * The Prometheus text format 0.0.4 and OpenMetrics 1.0.0. A metric is a counter if its name ends in `_total`, and
+ * otherwise a gauge. Pure.
  */
 import { isUnknown, type Measured } from '../../../core/observation'
 
@@ -45,7 +45,7 @@ const escapeLabel = (text: string): string =>
     .replaceAll('\n', '\\n')
     .replace(/[\p{Cc}\p{Cs}]/gu, '\uFFFD')
 
-function formatFamily({ name, help, lines }: MetricFamily): string {
+function formatFamily({ name, help, lines }: MetricFamily, format: Format): string {
   // A duplicate series would fail the whole scrape, and members choose their own names.
   const series = new Map<string, string>()
   for (const [labels, value] of lines) {
@@ -56,8 +56,10 @@ function formatFamily({ name, help, lines }: MetricFamily): string {
     if (!series.has(key))
       series.set(key, `${name}${key === '' ? '' : `{${key}}`} ${typeof value === 'boolean' ? Number(value) : value}\n`)
   }
-  return series.size === 0 ? '' : `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${[...series.values()].join('')}`
+  const type = name.endsWith('_total') ? 'counter' : 'gauge'
+  const family = format === 'open' ? name.replace(/_total$/, '') : name
+  return series.size === 0 ? '' : `# HELP ${family} ${help}\n# TYPE ${family} ${type}\n${[...series.values()].join('')}`
 }
 
 export const exposition = (families: readonly MetricFamily[], format: Format): string =>
-  families.map(formatFamily).join('') + (format === 'open' ? '# EOF\n' : '')
+  families.map((each) => formatFamily(each, format)).join('') + (format === 'open' ? '# EOF\n' : '')

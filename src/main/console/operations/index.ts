@@ -22,7 +22,8 @@ import { OperationStore, type StoredOperation } from './store'
 import type { Procedure, Verb } from './verb'
 
 export { Approvals, approvalsSchema } from './approvals'
-export type { AddedStep, Participant, ParticipantContext, PlannedOperation } from './participants'
+export type { AddedStep } from './added-step'
+export type { Participant, ParticipantContext, PlannedOperation } from './participants'
 export type { Logins, OperableCluster, OperationsPorts } from './ports'
 
 /** How long a console that stops waits for a rollback, or for writes to resume. */

@@ -7,7 +7,7 @@ import path from 'node:path'
 import type { Plan } from '../../../contract/plans'
 import { crc32, fromJson, toJson, utf8Encode } from '../../../core/base'
 import { flushDirectory, replaceFile, writeDurably } from '../data-directory/durable-files'
-import type { Addition } from './participants'
+import type { Addition } from './added-step'
 import type { JournalRecord } from './progress'
 import type { ClusterSnapshot, VerbRequest } from './verb'
 

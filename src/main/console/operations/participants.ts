@@ -2,43 +2,9 @@
  * The port by which other domains take part in operations. A participant's steps are plain data, which is stored with
  * the plan: a run can be resumed whatever has been configured since, and a command never comes from a stored plan.
  */
-import type { Plan, PlanStep, RunState, VerbInput } from '../../../contract/plans'
+import type { Plan, RunState, VerbInput } from '../../../contract/plans'
+import { isClosing, POSITIONS, type AddedStep, type Addition } from './added-step'
 import type { ClusterSnapshot, Context, Procedure, Step } from './verb'
-
-/**
- * - `before`, `after`: around the whole operation.
- * - `before-pause`, `after-pause`: around each write pause, outside its budget.
- * - `in-pause`: just before a pause's point of no return, within the budget. Where the engine pauses and commits in one
- *   command, that is just before the pause.
- * - `before-restart`, `after-restart`: from before a member stops until it has caught up.
- *
- * The three `after` positions also run after a failure, a cancellation or a rollback, if their span had begun. A run
- * that is continued repeats the steps around the span that it is in, so they must be safe to repeat.
- */
-export const POSITIONS = [
-  'before',
-  'before-restart',
-  'before-pause',
-  'in-pause',
-  'after-pause',
-  'after-restart',
-  'after',
-] as const
-export type Position = (typeof POSITIONS)[number]
-
-export interface AddedStep extends Pick<PlanStep, 'title' | 'command' | 'host'> {
-  /** Tells the participant what to run. */
-  readonly id: string
-  readonly at: Position
-  /** With `before-restart` and `after-restart`: the member whose restart it surrounds. */
-  readonly memberId?: string
-  readonly timeoutMs: number
-  /**
-   * True: its failure rolls the operation back or, in an `after` position, ends it as failed. False: the failure is
-   * only reported.
-   */
-  readonly isRequired: boolean
-}
 
 export interface PlannedOperation {
   readonly cluster: ClusterSnapshot
@@ -67,17 +33,6 @@ export interface Participant {
   /** Throws if the step fails; an OperationError gives the reason in both languages. */
   run(step: AddedStep, context: ParticipantContext): Promise<void>
 }
-
-export type Addition = AddedStep & { readonly participant: string }
-
-/** An added step in its procedure. */
-export interface Participation {
-  readonly addition: Addition
-  /** The ids of the first and the last of the verb's steps that it surrounds. */
-  readonly span: readonly [string, string]
-}
-
-export const isClosing = ({ at }: AddedStep): boolean => at.startsWith('after')
 
 export function additionsTo(
   { steps, candidate }: Procedure<unknown>,

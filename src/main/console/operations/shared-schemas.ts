@@ -1,7 +1,7 @@
 /** Plans and journals as other servers publish them. They are input, so they are validated before use. */
 import * as v from 'valibot'
 import { codeSchema, planId, RUN_STATES, STEP_STATUSES, verbInputSchema } from '../../../contract/plans'
-import { POSITIONS } from './participants'
+import { POSITIONS } from './added-step'
 
 const DATE_MS_MAX = 8.64e15
 

@@ -8,7 +8,7 @@ import type { Service } from '../../../contract/operation-settings'
 import type { Refusal } from '../../../contract/operations'
 import type { Explanation, Plan, PlanStep, Risk, VerbDescription, VerbInput } from '../../../contract/plans'
 import type { NodeObservation } from '../../../core/observation'
-import type { Participation } from './participants'
+import type { Participation } from './added-step'
 
 export const text = (en: string, chinese: string): Translations => ({ en, 'zh-CN': chinese })
 

@@ -27,6 +27,7 @@ const STATUS_BY_CODE: Readonly<Record<string, number>> = {
   'not-found': 404,
   'method-not-allowed': 405,
   'body-too-large': 413,
+  'backlog-full': 429,
   internal: 500,
   'journal-failed': 500,
   unreachable: 502,

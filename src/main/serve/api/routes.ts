@@ -4,6 +4,7 @@ import { consoleContract } from '../../../contract/console'
 import { ALERT_ROUTES } from './alerts'
 import { CLUSTER_ROUTES } from './clusters'
 import { DISCOVERY_ROUTES } from './discovery'
+import { FUNCTION_ROUTES } from './functions'
 import { OPERATION_ROUTES } from './operations'
 import type { Route } from './route'
 import { MESH_ROUTES } from './mesh'
@@ -16,6 +17,7 @@ export const ROUTES: readonly Route[] = [
   ...DISCOVERY_ROUTES,
   ...TRAFFIC_ROUTES,
   ...MESH_ROUTES,
+  ...FUNCTION_ROUTES,
 ]
 
 export const accessOfRoute = ({ through }: Route): Access => consoleContract[through].access

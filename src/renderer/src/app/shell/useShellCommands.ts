@@ -132,6 +132,12 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
               group: t('shell.rail.settings'),
               run: () => void router.push('/settings/receivers'),
             },
+            {
+              id: 'go.functions',
+              text: t('functions.title'),
+              group: t('shell.rail.settings'),
+              run: () => void router.push('/settings/functions'),
+            },
           ]
         : []),
       ...(access.identity?.isSignedIn

@@ -372,6 +372,14 @@ function historyHandlers(fakeState: FakeState): PartialHandlers {
     },
     'silences.watch': (_input, sink) => fakeState.watch(sink, () => fakeState.silences),
     'receivers.watch': (_input, sink) => fakeState.watch(sink, () => []),
+    'functions.watch': (_input, sink) =>
+      fakeState.watch(sink, () => ({
+        functions: [],
+        settings: { concurrency: 16, prices: null, isDeclared: false },
+        isActive: true,
+      })),
+    'functions.runs': () => ok([]),
+    'functions.usage': () => ok([]),
     'health.ruleSet': () => ok(null),
     'health.rules': () => ok([]),
     'health.watch': (_input, sink) =>

@@ -22,6 +22,7 @@ import {
 } from '../../composables/index'
 import { adviceByCluster } from '../../composables/operations/advice'
 import AdviceButtons from '../operations/AdviceButtons.vue'
+import TriggeredRuns from '../functions/TriggeredRuns.vue'
 import IncidentMark from './IncidentMark.vue'
 import IncidentEntries from './IncidentEntries.vue'
 import { isNewPrimary, omittedPartCount, incidentStatusAt, visibleAtMs } from '../../composables/incidents/model'
@@ -282,6 +283,10 @@ async function acknowledge(): Promise<void> {
         </p>
       </template>
     </div>
+    <TriggeredRuns
+      v-if="isRecorded && !brief && access.canAll('admin') && clusters.byId(incident.clusterId)?.site === undefined"
+      :incident-id="incident.id"
+    />
   </article>
 </template>
 

@@ -6,6 +6,7 @@ import { NODE_FILE, UPDATES_URL, type Settings } from '../../../../contract/syst
 import { useAccess, useFormat, useSystem, useToasts } from '../../composables'
 import BrowserPermission from '../../components/incidents/BrowserPermission.vue'
 import DeclaredNote from '../../components/config/DeclaredNote.vue'
+import FunctionsPanel from '../../components/functions/FunctionsPanel.vue'
 import { CopyButton, AgeText, Field, LoadingState, NumberInput, Panel, Segmented, Select, Switch } from '../../ui'
 import ConfigPanel from './ConfigPanel.vue'
 import HaPanel from './HaPanel.vue'
@@ -50,9 +51,9 @@ const status = computed(() => system.status)
 const isDeclared = (field: keyof Settings): boolean => status.value?.declaredSettings?.includes(field) === true
 /** A signed-in user's language is personal. */
 const isLanguageLocked = computed(() => isDeclared('language') && !access.identity?.isSignedIn)
-const sections = { receivers: useTemplateRef<HTMLElement>('receivers'), sites: useTemplateRef<HTMLElement>('sites') }
+const sections = new Map(['receivers', 'functions', 'sites'].map((name) => [name, useTemplateRef<HTMLElement>(name)]))
 watchPostEffect(() => {
-  const section = props.section === 'receivers' || props.section === 'sites' ? sections[props.section].value : null
+  const section = sections.get(props.section ?? '')?.value
   section?.scrollIntoView()
   section?.focus({ preventScroll: true })
 })
@@ -133,6 +134,7 @@ watchPostEffect(() => {
     </Panel>
     <div v-if="!access.identity?.isSignedIn" ref="sites" class="section" tabindex="-1"><Sites /></div>
     <div v-if="isAdmin" ref="receivers" class="section" tabindex="-1"><Receivers /></div>
+    <div v-if="isAdmin" ref="functions" class="section" tabindex="-1"><FunctionsPanel /></div>
     <Tokens v-if="isAdmin" />
     <MetricsPanel v-if="isAdmin" />
     <ConfigPanel v-if="isAdmin" />

@@ -3,7 +3,7 @@ import type { FeaturePages } from '../../composables'
 export default {
   routes: [
     {
-      path: '/settings/:section(receivers|sites)?',
+      path: '/settings/:section(receivers|functions|sites)?',
       name: 'settings',
       component: () => import('./Page.vue'),
       props: true,

@@ -1,0 +1,185 @@
+/** Handlers of contract/functions.ts. */
+import type { functionsContract, RunDetail } from '../../../contract/functions'
+import { affectedClusterIds, type Incident } from '../../../contract/incidents'
+import { fail, ok, present, UNIT_MS, type Result } from '../../../core/base'
+import type { Handlers } from '../../../wire/handlers'
+import type { Functions } from '.'
+import { BACKLOG_FULL, LOOP, toEnvelope } from './dispatcher'
+import { testEvent, type ReplayPorts } from './replay'
+import { dayOf } from './store'
+
+/** The events of an incident may be dated a poll before it, or after it. */
+const INCIDENT_MARGIN_MS = 2_000
+
+export interface HandlerPorts extends Omit<ReplayPorts, 'store' | 'occurrences'> {
+  readonly incident: (id: string) => Result<Incident, 'not-found'>
+  /** Returns the name of the caller that holds a token. */
+  readonly holderOf: (token: string) => string | undefined
+}
+
+const STANDBY = fail('standby', 'Only the active server runs functions.', 'Repeat the request there.')
+
+/** Turns a disk error into a result. */
+async function withStore<Value, Code extends string>(
+  work: () => Result<Value, Code> | Promise<Result<Value, Code>>,
+): Promise<Result<Value, Code | 'unavailable'>> {
+  try {
+    return await work()
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error)
+    return fail(
+      'unavailable',
+      `The database of functions cannot be used: ${reason}`,
+      'Check the disk of the data directory.',
+    )
+  }
+}
+
+function parseInput(input: string): Result<unknown, 'invalid-input'> {
+  try {
+    const value: unknown = JSON.parse(input)
+    // Nesting that is too deep to be written again is refused here.
+    JSON.stringify({ data: { value } })
+    return ok(value)
+  } catch {
+    return fail('invalid-input', 'The input is not JSON.', 'For example: {"reason": "drill"}')
+  }
+}
+
+export function functionHandlers(functions: Functions, ports: HandlerPorts): Handlers<typeof functionsContract> {
+  const { definitions, occurrences } = functions
+  const notOfCluster = (name: string) =>
+    fail('invalid-input', `${name} is not a function of that cluster.`, 'Leave the cluster out.')
+  const nameOf = (typed: string | undefined): string | undefined => {
+    const found = typed === undefined ? undefined : definitions.find(typed)
+    return found?.ok ? found.value.name : typed
+  }
+  /** Runs and usage outlast their function, so a name is unknown only if nothing is found. */
+  const orUnknown = <Row>(name: string | undefined, rows: Row[]): Result<Row[], 'not-found'> => {
+    const found = name === undefined || rows.length > 0 ? null : definitions.find(name)
+    return found?.ok === false ? found : ok(rows)
+  }
+  const resolveFailed =
+    (state: 'queued' | 'closed') =>
+    ({ name, eventId }: { name: string; eventId?: string }) =>
+      withStore<readonly string[], 'not-found'>(() => {
+        const found = definitions.find(name)
+        if (!found.ok) return found
+        const ids = functions.open().dispatcher.resolveFailed(found.value.name, eventId, state)
+        if (ids.length > 0 || eventId === undefined) return ok(ids)
+        return fail(
+          'not-found',
+          `${found.value.name} has no failed event ${eventId}.`,
+          'List them with `quorate function runs --failed`.',
+        )
+      })
+  return {
+    'functions.list': () => ok(functions.state()),
+    'functions.watch': (_input, sink) => {
+      sink.push(functions.state())
+      return ok(functions.changes.subscribe(() => sink.push(functions.state())))
+    },
+    'functions.add': async (requested, { caller }) => {
+      const added = await definitions.add(requested, caller)
+      if (!added.ok) return added
+      functions.refresh()
+      return ok(
+        present(
+          functions.state().functions.find(({ name }) => name === added.value.name),
+          'it was added',
+        ),
+      )
+    },
+    'functions.remove': ({ name }) => {
+      const [before, found] = [definitions.all(), definitions.find(name)]
+      const removed = found.ok ? definitions.remove(found.value) : found
+      if (removed.ok) functions.refresh(before)
+      return removed
+    },
+    'functions.setSettings': ({ settings }) => {
+      const saved = definitions.setSettings(settings)
+      functions.refresh()
+      return saved
+    },
+    'functions.call': ({ name, clusterId, input: text, causedBy }, { caller }) =>
+      withStore<{ eventId: string }, 'not-found' | 'invalid-input' | 'standby' | 'loop' | 'backlog-full'>(() => {
+        const [found, input, cluster] = [definitions.find(name), parseInput(text), ports.cluster(clusterId ?? '')]
+        // The hint would name functions to a caller that may not list them.
+        if (!found.ok)
+          return caller.access === 'admin' && !caller.clusters ? found : fail('not-found', found.error.message)
+        if (!input.ok) return input
+        const definition = found.value
+        if (!definition.on.includes('http'))
+          return fail(
+            'invalid-input',
+            `${definition.name} cannot be called.`,
+            'Only a function with the trigger http can.',
+          )
+        if (clusterId !== null && (cluster === null || !definitions.covers(definition, clusterId)))
+          return notOfCluster(definition.name)
+        if (!functions.holdsLease()) return STANDBY
+        const { dispatcher } = functions.open()
+        // A run that does not name itself is known by the token that it was granted.
+        const causes = dispatcher
+          .active()
+          .filter(({ id, secrets }) =>
+            causedBy === undefined ? secrets.some((each) => ports.holderOf(each) === caller.name) : id === causedBy,
+          )
+        const depth = Math.max(0, ...causes.map(({ delivery }) => delivery.depth + 1))
+        const data = { caller: caller.name, input: input.value, leader: occurrences.leader(clusterId) }
+        const envelope = toEnvelope({ trigger: 'http', cluster, atMs: ports.nowMs(), data })
+        if (dispatcher.isFull(definition.name)) return fail('backlog-full', BACKLOG_FULL, 'Try again later.')
+        const [refusal = null] = dispatcher.enqueue(envelope, [{ definition, depth }])
+        return refusal === null
+          ? ok({ eventId: envelope.event.id })
+          : fail('loop', LOOP, 'Check what the function calls.')
+      }),
+    'functions.test': ({ name, ...request }, { signal }) =>
+      withStore<RunDetail, 'not-found' | 'invalid-input' | 'standby'>(async () => {
+        const found = definitions.find(name)
+        if (!found.ok) return found
+        if (request.clusterId !== null && !definitions.covers(found.value, request.clusterId))
+          return notOfCluster(found.value.name)
+        if (!functions.holdsLease()) return STANDBY
+        const { store, dispatcher } = functions.open()
+        const envelope = testEvent(found.value, functions.clustersOf(found.value), request, {
+          ...ports,
+          store,
+          occurrences,
+        })
+        if (!envelope.ok) return envelope
+        const { id } = await dispatcher.runNow(found.value, envelope.value, signal)
+        return ok(present(store.run(id), 'it was recorded'))
+      }),
+    'functions.retry': resolveFailed('queued'),
+    'functions.dismiss': resolveFailed('closed'),
+    'functions.runs': ({ name, incidentId, ...filter }) =>
+      withStore(() => {
+        const found = incidentId === undefined ? null : ports.incident(incidentId)
+        if (found?.ok === false) return found
+        const incident = found && {
+          id: found.value.id,
+          clusterIds: affectedClusterIds(found.value),
+          fromMs: found.value.sinceMs - INCIDENT_MARGIN_MS,
+          toMs: (found.value.untilMs ?? ports.nowMs()) + INCIDENT_MARGIN_MS,
+        }
+        return orUnknown(
+          name,
+          functions.openIfUsed()?.store.runs({ ...filter, name: nameOf(name), ...(incident && { incident }) }) ?? [],
+        )
+      }),
+    'functions.run': ({ runId }) =>
+      withStore(() => {
+        const run = functions.openIfUsed()?.store.run(runId)
+        return run ? ok(run) : fail('not-found', `There is no run ${runId}.`, 'List them with `quorate function runs`.')
+      }),
+    'functions.usage': ({ name, days }) =>
+      withStore(() => {
+        const all = functions.usage(dayOf(ports.nowMs() - (days - 1) * UNIT_MS.d))
+        return orUnknown(
+          name,
+          all.filter((each) => name === undefined || each.function === nameOf(name)),
+        )
+      }),
+  }
+}

@@ -1,0 +1,352 @@
+/** The functions domain: runs the user's code on events. Without a function, it opens no file and does no work. */
+import { existsSync } from 'node:fs'
+import type { FunctionInfo, FunctionSettings, FunctionsState, FunctionUsage } from '../../../contract/functions'
+import type { HaRole } from '../../../contract/ha'
+import type { AlertState } from '../../../contract/health'
+import type { Log } from '../../../contract/ports'
+import { createTopic } from '../../../wire/topic'
+import type { Happening } from '../clusters/happenings'
+import type { MetricFamily } from '../metrics/exposition'
+import type { Participant } from '../operations'
+import {
+  Definitions,
+  limitsOf,
+  triggersOf,
+  type Definition,
+  type DefinitionsPorts,
+  type FunctionsConfig,
+} from './definitions'
+import { Dispatcher, LOOP, toEnvelope } from './dispatcher'
+import type { Cluster, Occurrence, View } from './events'
+import { createLauncher, type LauncherPorts } from './launcher'
+import { Leaders } from './leaders'
+import { Loops } from './loops'
+import { functionFamilies } from './metrics'
+import { Occurrences, type Found } from './occurrences'
+import { createParticipant } from './participant'
+import { Store } from './store'
+
+const PUBLISH_INTERVAL_MS = 200
+const [FAILED, UNAVAILABLE] = ['function-failed', 'functions-unavailable']
+
+export interface FunctionsPorts extends LauncherPorts, Omit<DefinitionsPorts, 'cluster'> {
+  /** The database; null if nothing may be stored. */
+  readonly file: string | null
+  readonly nativeBinding: string | null
+  /** A console that was opened for one command stores events, and leaves them to the next. */
+  readonly runsForCommand: boolean
+  readonly nowMs: () => number
+  readonly log: Log
+  readonly pollIntervalMs: () => number
+  readonly clusters: () => readonly Cluster[]
+  readonly cluster: (clusterId: string) => Cluster | null
+  readonly viewOf: (clusterId: string) => View | null
+  readonly ha: { role(): HaRole | null; term(): number | null; onChange(listener: () => void): unknown }
+  readonly setIssue: (
+    code: string,
+    issue: Pick<AlertState, 'severity' | 'sentence' | 'cause' | 'advice'> | null,
+    key?: string,
+  ) => void
+  readonly onSetAside: (file: string) => void
+}
+
+interface Parts {
+  readonly store: Store
+  readonly dispatcher: Dispatcher
+  readonly leaders: Leaders
+}
+
+export class Functions {
+  readonly definitions: Definitions
+  readonly occurrences: Occurrences
+  readonly participant: Participant
+  readonly changes = createTopic<void>()
+  readonly #ports: FunctionsPorts
+  readonly #loops: Loops
+  #parts: Parts | null = null
+  #phase: 'new' | 'started' | 'closed' = 'new'
+  #term: number | null = null
+  #stopSchedules: (() => void)[] = []
+  #publishTimer: NodeJS.Timeout | undefined
+  /** The number of failed events in the alert of each function. */
+  #alerted = new Map<string, number>()
+  /** The last disk error, until an event is stored again. */
+  #error: string | null = null
+
+  constructor(ports: FunctionsPorts) {
+    this.#ports = ports
+    this.definitions = new Definitions(ports)
+    this.occurrences = new Occurrences(ports)
+    this.#loops = new Loops({
+      ...ports,
+      running: () => this.#parts?.dispatcher.active().map((run) => run.delivery) ?? [],
+    })
+    this.participant = createParticipant({
+      definitions: this.definitions,
+      nowMs: ports.nowMs,
+      run: (definition, occurrence, signal) =>
+        this.open().dispatcher.runNow(definition, toEnvelope(occurrence), signal),
+    })
+    ports.ha.onChange(() => this.#guarded(() => this.#followLease()))
+  }
+
+  /** Call it once the configuration is in force. */
+  start(): void {
+    this.#phase = 'started'
+    this.refresh()
+  }
+
+  declare(config: FunctionsConfig): void {
+    const before = this.definitions.all()
+    this.definitions.declare(config)
+    this.refresh(before)
+  }
+
+  /** Call it after each change of the definitions or settings. `before`: the functions until then. */
+  refresh(before: readonly Definition[] = []): void {
+    if (this.#phase === 'closed') return
+    this.#guarded(() => {
+      for (const { name } of before) if (!this.definitions.get(name)) this.open().dispatcher.drop(name)
+      if (this.#phase !== 'started' || (this.definitions.all().length === 0 && this.#parts === null)) return
+      this.open().dispatcher.wake()
+      this.#followLease()
+      void this.#schedule()
+    })
+    this.#changed()
+  }
+
+  /** Receives everything that the recorder publishes. Never throws. */
+  readonly onHappening = (happening: Happening): void => {
+    if (this.#phase === 'closed') return
+    this.#guarded(() => {
+      if ('update' in happening) return this.#observe(happening.update.moment.clusterId, happening.update)
+      if ('run' in happening) this.#loops.onOperation(happening.run)
+      for (const found of this.occurrences.of(happening)) this.#dispatch(found)
+    })
+  }
+
+  /** Removes the functions of a cluster that is gone. */
+  forget(clusterId: string): void {
+    const before = this.definitions.all()
+    for (const each of before) if (each.clusterId === clusterId) this.definitions.remove(each)
+    this.#guarded(() => this.#parts?.leaders.forget(clusterId))
+    this.refresh(before)
+  }
+
+  holdsLease(): boolean {
+    return this.#ports.ha.role() === null || this.#ports.ha.term() !== null
+  }
+
+  clustersOf(definition: Definition): Cluster[] {
+    return this.#ports.clusters().filter(({ id }) => this.definitions.covers(definition, id))
+  }
+
+  /** Opens the database. Throws on a disk error. */
+  open(): Parts {
+    if (this.#parts !== null) return this.#parts
+    const { file, nativeBinding, onSetAside, nowMs } = this.#ports
+    const store = new Store(file ?? ':memory:', nativeBinding, onSetAside)
+    const leaders = new Leaders({
+      store,
+      emit: (occurrence, options) => {
+        const { trigger, cluster, subject } = occurrence
+        const found = {
+          trigger,
+          clusterId: cluster?.id ?? null,
+          what: `${trigger} ${subject}`,
+          describe: () => occurrence,
+        }
+        if (!this.#dispatch(found, options)) options.also()
+      },
+    })
+    const dispatcher = new Dispatcher({
+      store,
+      definitions: this.definitions,
+      launch: createLauncher(this.#ports),
+      nowMs,
+      isActive: () => this.#isActive(),
+      isCurrent: ({ trigger, clusterId, subject }) =>
+        trigger !== 'leader.changed' || leaders.isConfirmed(clusterId ?? '', subject),
+      onEnd: (delivery) => this.#loops.onEnd(delivery),
+      onChange: () => this.#changed(),
+      onError: (error) => this.#fail(error),
+    })
+    return (this.#parts = { store, dispatcher, leaders })
+  }
+
+  /** Null if no function has ever been added. */
+  openIfUsed(): Parts | null {
+    return this.#parts !== null || existsSync(this.#ports.file ?? '') ? this.open() : null
+  }
+
+  state(): FunctionsState {
+    const all = this.definitions.all()
+    const parts = (all.length > 0 && this.#guarded(() => this.open())) || null
+    const [failures, active] = [this.#guarded(() => parts?.store.failures()), parts?.dispatcher.active() ?? []]
+    const functions = all.map((each): FunctionInfo => {
+      const { name, clusterId, clusters = null, schedule = null, operations = null, command, host = null } = each
+      const [last] = this.#guarded(() => parts?.store.runs({ name, limit: 1 })) ?? []
+      return {
+        name,
+        clusters: clusterId === null ? clusters : [this.#ports.cluster(clusterId)?.name ?? clusterId],
+        on: triggersOf(each),
+        schedule,
+        operations,
+        onFailure: each.onFailure ?? 'stop',
+        newestOnly: each.newestOnly === true,
+        command,
+        host,
+        variables: Object.keys({ ...each.env, ...each.secrets }),
+        ...limitsOf(each),
+        isDeclared: this.definitions.isDeclared(each),
+        running: active.filter(({ delivery }) => delivery.owner === name).length,
+        waiting: parts?.dispatcher.waiting(name) ?? 0,
+        failed: failures?.get(name) ?? 0,
+        lastRun: last ? { id: last.id, startedAtMs: last.startedAtMs, outcome: last.outcome } : null,
+      }
+    })
+    return { functions, settings: this.definitions.settings(), isActive: this.#isActive() }
+  }
+
+  /** By day from `fromDay` on; with null, the totals. Throws on a disk error. */
+  usage(fromDay: string | null): FunctionUsage[] {
+    const { prices } = this.definitions.settings()
+    return (this.openIfUsed()?.store.usage(fromDay) ?? []).map((each) => ({
+      ...each,
+      cost: prices && costOf(each, prices),
+    }))
+  }
+
+  metricFamilies(): MetricFamily[] {
+    const { functions } = this.state()
+    return (functions.length > 0 && this.#guarded(() => functionFamilies(functions, this.usage(null)))) || []
+  }
+
+  /** Kills the runs in progress. The next console repeats them. */
+  async close(): Promise<void> {
+    this.#phase = 'closed'
+    clearTimeout(this.#publishTimer)
+    for (const stop of this.#stopSchedules) stop()
+    await this.#parts?.dispatcher.close()
+    this.#guarded(() => this.#parts?.store.close())
+  }
+
+  #isActive(): boolean {
+    return this.#phase === 'started' && !this.#ports.runsForCommand && this.holdsLease()
+  }
+
+  /** Returns false if no function gets it. */
+  #dispatch(
+    { trigger, clusterId, verb, what, describe }: Found,
+    options?: Parameters<Dispatcher['enqueue']>[2],
+  ): boolean {
+    const wanting = this.definitions.wanting(trigger, clusterId, verb)
+    if (wanting.length === 0 || !this.holdsLease()) return false
+    const occurrence = { ...describe(), trigger, cluster: this.#ports.cluster(clusterId ?? '') }
+    const targets = wanting.map((definition) => ({
+      definition,
+      depth: this.#loops.depthOf(definition.name, clusterId, what),
+    }))
+    this.open().dispatcher.enqueue(toEnvelope(occurrence), targets, options)
+    this.#error = null
+    return true
+  }
+
+  #observe(clusterId: string, view: View | null): void {
+    const [parts, cluster] = [this.#parts, this.#ports.cluster(clusterId)]
+    if (parts === null || cluster === null || view === null || this.#phase !== 'started') return
+    const wanting = this.definitions.wanting('leader.changed', clusterId)
+    if (wanting.length === 0) return parts.leaders.forget(clusterId)
+    parts.leaders.observe(cluster, view)
+    if (wanting.some(({ name, newestOnly }) => newestOnly && parts.dispatcher.waiting(name) > 0))
+      parts.dispatcher.wake()
+  }
+
+  /** The server that held the lease before may have missed a failover, or left its event undelivered. */
+  #followLease(): void {
+    const [parts, term, clusterIds] = [this.#parts, this.#ports.ha.term(), this.#ports.clusters().map(({ id }) => id)]
+    if (parts === null || this.#phase !== 'started') return
+    if (term !== this.#term)
+      parts.leaders.announce(
+        term === null ? [] : clusterIds.filter((id) => this.definitions.wanting('leader.changed', id).length > 0),
+      )
+    if (this.#term !== null && !this.holdsLease()) void parts.dispatcher.interrupt()
+    this.#term = term
+    for (const id of clusterIds) this.#observe(id, this.#ports.viewOf(id))
+    parts.dispatcher.wake()
+    this.#changed()
+  }
+
+  async #schedule(): Promise<void> {
+    const isNeeded =
+      !this.#ports.runsForCommand && this.definitions.all().some(({ schedule }) => schedule !== undefined)
+    const cron = isNeeded ? await import('./schedule') : null
+    for (const stop of this.#stopSchedules) stop()
+    this.#stopSchedules = (this.#phase === 'closed' ? [] : this.definitions.all()).flatMap((definition) =>
+      definition.schedule === undefined || cron === null || cron.scheduleMistake(definition.schedule) !== null
+        ? []
+        : [cron.startSchedule(definition.schedule, () => this.#guarded(() => this.#onSchedule(definition)))],
+    )
+  }
+
+  #onSchedule(definition: Definition): void {
+    if (!this.holdsLease()) return
+    for (const cluster of this.definitions.covers(definition, null) ? [null] : this.clustersOf(definition)) {
+      const data = { schedule: definition.schedule, leader: this.occurrences.leader(cluster?.id ?? null) }
+      const occurrence: Occurrence = { trigger: 'schedule', cluster, atMs: this.#ports.nowMs(), data }
+      this.open().dispatcher.enqueue(toEnvelope(occurrence), [{ definition, depth: 0 }])
+    }
+  }
+
+  /** A disk error must not reach the poll loop. */
+  #guarded<Value>(work: () => Value): Value | undefined {
+    try {
+      return work()
+    } catch (error) {
+      return void this.#fail(error)
+    }
+  }
+
+  #fail(error: unknown): void {
+    const reason = error instanceof Error ? error.message : String(error)
+    if (reason === this.#error) return
+    this.#ports.log.error(`The events of functions cannot be stored: ${reason}`)
+    this.#error = reason
+    this.#changed()
+  }
+
+  /** Alerts are set later, because a change may come from within the alerts' own evaluation. */
+  #changed(): void {
+    if (this.#phase === 'closed') return
+    this.#publishTimer ??= setTimeout(() => {
+      this.#publishTimer = undefined
+      if (this.#phase === 'started' && !this.#ports.runsForCommand) this.#guarded(() => this.#setAlerts())
+      this.changes.publish()
+    }, PUBLISH_INTERVAL_MS).unref()
+  }
+
+  #setAlerts(): void {
+    const issue = (code: string, severity: 'warning' | 'critical', parameters: Record<string, string | number>) => ({
+      severity,
+      sentence: { key: `notice.${code}`, parameters },
+      cause: `cause.${code}`,
+      advice: `advice.${code}`,
+    })
+    const { setIssue } = this.#ports
+    setIssue(UNAVAILABLE, this.#error === null ? null : issue(UNAVAILABLE, 'critical', { reason: this.#error }))
+    const failures = new Map([...(this.#parts?.store.failures() ?? [])].filter(([name]) => this.definitions.get(name)))
+    for (const name of new Set([...this.#alerted.keys(), ...failures.keys()])) {
+      const count = failures.get(name)
+      if (count === this.#alerted.get(name)) continue
+      const [last] = this.#parts?.store.runs({ name, only: 'failed', limit: 1 }) ?? []
+      const failed = count === undefined ? null : issue(FAILED, 'warning', { name, count })
+      // Its output may be secret, and viewers and receivers get alerts.
+      if (failed && last?.reason === LOOP) failed.sentence.key = 'notice.function-loop'
+      setIssue(FAILED, failed, `${FAILED}:${name}`)
+    }
+    this.#alerted = failures
+  }
+}
+
+const costOf = (usage: Omit<FunctionUsage, 'cost'>, prices: NonNullable<FunctionSettings['prices']>): number =>
+  usage.runs * prices.run + usage.cpuSeconds * prices.cpuSecond + usage.gibSeconds * prices.gibSecond

@@ -1,0 +1,19 @@
+/** Cron schedules, in the console's time zone. */
+import { Cron } from 'croner'
+
+export function scheduleMistake(pattern: string): string | null {
+  const example = 'Give five fields, such as "0 3 * * *", or six with seconds first.'
+  try {
+    // The library takes a text with a colon for a single date.
+    if (!pattern.includes(':') && new Cron(pattern).nextRun() !== null) return null
+    return `This schedule has no next time. ${example}`
+  } catch {
+    return `This is not a cron schedule. ${example}`
+  }
+}
+
+/** Returns the function that stops it. */
+export function startSchedule(pattern: string, onTime: () => void): () => void {
+  const job = new Cron(pattern, { unref: true }, onTime)
+  return () => job.stop()
+}

@@ -1,0 +1,189 @@
+<script setup lang="ts">
+/** Lists the functions with their backlogs, above their runs, their usage, or the form that adds one. */
+import { computed, reactive, ref, shallowRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { Trash2 } from 'lucide-vue-next'
+import { TEST_TIMEOUT_MS, type FunctionInfo } from '../../../../contract/functions'
+import { commandLine } from '../../../../contract/receivers'
+import { useConsole, useFailureFormatter, useRequest, useToasts } from '../../composables'
+import {
+  Badge,
+  Button,
+  ConfirmDialog,
+  FailureNotice,
+  IconButton,
+  LoadingState,
+  Notice,
+  Panel,
+  Segmented,
+} from '../../ui'
+import DeclaredBadge from '../config/DeclaredBadge.vue'
+import FunctionForm from './FunctionForm.vue'
+import FunctionRun from './FunctionRun.vue'
+import FunctionUsage from './FunctionUsage.vue'
+import { useFunctions } from './useFunctions'
+
+const VIEWS = ['runs', 'failed', 'usage', 'add'] as const
+const RUNS = { first: 10, max: 640 }
+const { t } = useI18n()
+const [client, functions, toasts, describeFailure] = [useConsole(), useFunctions(), useToasts(), useFailureFormatter()]
+
+const view = ref<(typeof VIEWS)[number]>('runs')
+const views = computed(() => VIEWS.map((value) => ({ value, text: t(`functions.views.${value}`) })))
+const limit = ref(RUNS.first)
+const {
+  run: load,
+  value: runs,
+  failure,
+} = useRequest((signal) =>
+  client.call('functions.runs', { limit: limit.value, ...(view.value === 'failed' && { only: 'failed' }) }, { signal }),
+)
+watch([() => functions.state, view, limit], () => load(), { immediate: true })
+
+const detailsOf = ({ on, schedule, clusters, host }: FunctionInfo): string =>
+  [
+    on.map((each) => (each === 'schedule' ? schedule : each)).join(', '),
+    clusters?.join(', ') ?? t('functions.allClusters'),
+    host !== null && t('functions.onHost', { host }),
+  ]
+    .filter(Boolean)
+    .join(' · ')
+
+const testing = reactive(new Set<string>())
+const testedRunId = ref<string>()
+async function test(name: string): Promise<void> {
+  view.value = 'runs'
+  testing.add(name)
+  const result = await client.call('functions.test', { name, clusterId: null }, { timeoutMs: TEST_TIMEOUT_MS })
+  testing.delete(name)
+  if (result.ok) testedRunId.value = result.value.id
+  else toasts.fail(t('functions.failed.test'), result.error)
+}
+
+async function act(action: 'retry' | 'dismiss' | 'remove', name: string, eventId?: string): Promise<void> {
+  const result = await client.call(`functions.${action}`, { name, ...(eventId !== undefined && { eventId }) })
+  if (!result.ok) toasts.fail(t(`functions.failed.${action}`), result.error)
+}
+
+const asked = shallowRef<{ readonly action: 'test' | 'remove'; readonly name: string }>({ action: 'test', name: '' })
+const isAsking = ref(false)
+function ask(action: 'test' | 'remove', name: string): void {
+  ;[asked.value, isAsking.value] = [{ action, name }, true]
+}
+function confirm(): void {
+  const { action, name } = asked.value
+  isAsking.value = false
+  void (action === 'test' ? test(name) : act(action, name))
+}
+</script>
+
+<template>
+  <Panel :heading="t('functions.title')">
+    <LoadingState v-if="functions.state === null" />
+    <div v-else class="functions">
+      <Notice v-if="!functions.state.isActive && functions.state.functions.length > 0">{{
+        t('functions.inactive')
+      }}</Notice>
+      <p v-if="functions.state.functions.length === 0" class="faint">{{ t('functions.none') }}</p>
+      <ul v-else>
+        <li v-for="each of functions.state.functions" :key="each.name">
+          <div class="head">
+            <code>{{ each.name }}</code>
+            <Badge v-if="each.running > 0" tone="accent">{{ t('functions.running', { n: each.running }) }}</Badge>
+            <Badge v-if="each.waiting > 0">{{ t('functions.waiting', { n: each.waiting }) }}</Badge>
+            <Badge v-if="each.failed > 0" tone="lost">{{ t('functions.failedEvents', { n: each.failed }) }}</Badge>
+          </div>
+          <div class="tools">
+            <Button
+              v-for="action of each.failed > 0 ? (['retry', 'dismiss'] as const) : []"
+              :key="action"
+              size="s"
+              :aria-label="`${t(`functions.actions.${action}`)}: ${each.name}`"
+              @press="act(action, each.name)"
+              >{{ t(`functions.actions.${action}`) }}</Button
+            >
+            <Button
+              size="s"
+              :busy="testing.has(each.name)"
+              :aria-label="`${t('functions.actions.test')}: ${each.name}`"
+              @press="ask('test', each.name)"
+              >{{ t('functions.actions.test') }}</Button
+            >
+            <DeclaredBadge v-if="each.isDeclared" />
+            <IconButton
+              v-else
+              size="s"
+              :label="`${t('functions.actions.remove')}: ${each.name}`"
+              @press="ask('remove', each.name)"
+              ><Trash2 :size="14" aria-hidden="true"
+            /></IconButton>
+          </div>
+          <small>{{ detailsOf(each) }} · <code>{{ commandLine(each.command) }}</code></small>
+        </li>
+      </ul>
+      <Segmented v-model="view" class="views" :label="t('functions.title')" :options="views" />
+      <FunctionForm v-if="view === 'add'" @added="view = 'runs'" />
+      <FunctionUsage v-else-if="view === 'usage'" :state="functions.state" />
+      <FailureNotice v-else-if="failure" :words="describeFailure(failure)" />
+      <p v-else-if="runs?.length === 0" class="faint">{{ t('functions.runs.none') }}</p>
+      <div v-else-if="runs">
+        <FunctionRun v-for="run of runs" :key="run.id" :run="run" :starts-open="run.id === testedRunId">
+          <div v-if="run.eventState === 'failed'" class="tools">
+            <Button
+              v-for="action of ['retry', 'dismiss'] as const"
+              :key="action"
+              size="s"
+              @press="act(action, run.function, run.eventId)"
+              >{{ t(`functions.actions.${action}`) }}</Button
+            >
+          </div>
+        </FunctionRun>
+        <Button v-if="runs.length === limit && limit < RUNS.max" size="s" variant="quiet" @press="limit *= 4">{{
+          t('functions.runs.more')
+        }}</Button>
+      </div>
+    </div>
+    <ConfirmDialog
+      v-model:open="isAsking"
+      :title="`${t(`functions.actions.${asked.action}`)}: ${asked.name}`"
+      :description="t(`functions.confirm.${asked.action}`)"
+      :confirm="t(`functions.actions.${asked.action}`)"
+      @confirm="confirm"
+    />
+  </Panel>
+</template>
+
+<style scoped>
+.functions,
+ul {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: var(--space-3);
+}
+ul {
+  margin: 0;
+  padding: 0;
+  list-style: none;
+}
+li {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr) auto;
+  gap: 2px var(--space-2);
+  padding-bottom: var(--space-3);
+  border-bottom: 1px solid var(--line);
+  overflow-wrap: anywhere;
+}
+.head,
+.tools {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2);
+}
+small {
+  grid-column: 1 / -1;
+}
+.views {
+  justify-self: start;
+}
+</style>
