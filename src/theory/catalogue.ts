@@ -27,6 +27,7 @@ import quorumReplication from './scenarios/quorum-replication'
 import raft from './scenarios/raft'
 import readYourWrites from './scenarios/read-your-writes'
 import saga from './scenarios/saga'
+import serverless from './scenarios/serverless'
 import serviceDiscovery from './scenarios/service-discovery'
 import serviceMesh from './scenarios/service-mesh'
 import stateMachineReplication from './scenarios/state-machine-replication'
@@ -45,6 +46,7 @@ export const SCENARIOS: readonly Scenario[] = [
   metrics,
   healthIssues,
   orchestration,
+  serverless,
   cap,
   synchronous,
   asynchronous,

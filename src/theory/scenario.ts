@@ -3,6 +3,7 @@ import type { Story } from '../sim'
 import type { Check } from './checks'
 import type { EdgeSetup } from './edge/site'
 import type { MeshSetup } from './mesh/traffic'
+import type { BurstSetup } from './serverless/burst'
 import type { ProcessCheck, ProcessSide } from './processes/plan'
 import type { QuantumSetup } from './quantum/experiments'
 import type { ShardCheck, ShardStory } from './shards/types'
@@ -110,6 +111,12 @@ export interface QuantumRuns {
   readonly setup: Tunable<QuantumSetup>
 }
 
+export interface BurstRuns {
+  readonly kind: 'burst'
+  readonly title: Text
+  readonly setup: Tunable<BurstSetup>
+}
+
 export interface MeshRuns {
   readonly kind: 'mesh'
   readonly title: Text
@@ -128,6 +135,7 @@ export type Runs =
   | SimulationRuns
   | ShardRuns
   | MeshRuns
+  | BurstRuns
   | QuantumRuns
   | EdgeRuns
 
@@ -144,6 +152,7 @@ export type Picture =
   | 'commit'
   | 'saga'
   | 'mesh'
+  | 'burst'
   | 'quantum'
   | 'edge'
 

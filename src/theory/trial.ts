@@ -15,6 +15,8 @@ import { tuned } from './settings'
 import { judgeFilm } from './shards/checks'
 import { filmOf } from './shards/film'
 import type { ShardFilm, ShardFork, ShardStory } from './shards/types'
+import { runBurst, type BurstRecord, type BurstSetup } from './serverless/burst'
+import { judgeBurst } from './serverless/checks'
 import type { Text } from './text'
 
 export interface TrialSide {
@@ -22,6 +24,7 @@ export interface TrialSide {
   /** What a run of that kind has recorded. */
   readonly shards?: ShardFilm
   readonly mesh?: MeshRecord
+  readonly burst?: BurstRecord
   readonly quantum?: QuantumRecord
   readonly edge?: EdgeRecord
   /**
@@ -123,6 +126,10 @@ export function runTrial(scenario: Scenario, settings: Settings, seed: number): 
     case 'mesh': {
       const mesh = runMesh(tuned<MeshSetup>(runs.setup, settings), seed)
       return alone(seed, { title: runs.title, mesh }, judgeMesh(mesh))
+    }
+    case 'burst': {
+      const burst = runBurst(tuned<BurstSetup>(runs.setup, settings), seed)
+      return alone(seed, { title: runs.title, burst }, judgeBurst(burst))
     }
     case 'quantum': {
       const quantum = experiment(tuned<QuantumSetup>(runs.setup, settings), seed)

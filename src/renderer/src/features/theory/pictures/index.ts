@@ -1,6 +1,7 @@
 import type { Component } from 'vue'
 import type { Picture } from '../../../../../theory'
 import Commit from './Commit.vue'
+import Burst from './Burst.vue'
 import Delays from './Delays.vue'
 import Edge from './Edge.vue'
 import Epochs from './Epochs.vue'
@@ -19,6 +20,7 @@ export const PICTURES: Partial<Record<Picture, Component>> = {
   edge: Edge,
   epochs: Epochs,
   logs: Logs,
+  burst: Burst,
   mesh: Mesh,
   messages: MessageFlow,
   quantum: Quantum,
