@@ -20,7 +20,7 @@ export const CONSOLE_MESSAGES = {
   'event.cluster-detached': '{cluster} was detached. Its history was kept.',
   'event.eviction-granted': 'Quorate allows the eviction of {pod}.',
   'event.eviction-refused': 'Quorate holds back the eviction of {pod}: {whyKey}.',
-  'event.eviction-refused.others': 'Quorate holds back the eviction of {pod}: {whyKey} (already unavailable: {names}).',
+  'event.eviction-refused-others': 'Quorate holds back the eviction of {pod}: {whyKey} (already unavailable: {names}).',
   'eviction.stops-writes': '{cluster} would accept no writes without it',
   'eviction.needs-promotion':
     '{cluster} would accept no writes until a person promotes a standby, so switch over first',

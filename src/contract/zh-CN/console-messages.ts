@@ -16,7 +16,7 @@ export default {
   'event.cluster-detached': '已断开 {cluster}，其历史记录已保留。',
   'event.eviction-granted': 'Quorate 允许驱逐 {pod}。',
   'event.eviction-refused': 'Quorate 暂不允许驱逐 {pod}：{whyKey}。',
-  'event.eviction-refused.others': 'Quorate 暂不允许驱逐 {pod}：{whyKey}（已不可用：{names}）。',
+  'event.eviction-refused-others': 'Quorate 暂不允许驱逐 {pod}：{whyKey}（已不可用：{names}）。',
   'eviction.stops-writes': '失去它后 {cluster} 将无法写入',
   'eviction.needs-promotion': '{cluster} 在人工提升备库之前将无法写入，请先切换主库',
   'eviction.unknown': '无法确定失去它后 {cluster} 能否写入',

@@ -53,5 +53,5 @@ export function sentenceOf(pod: string, cluster: string, objection: Objection | 
   const parameters = { pod, cluster, whyKey: `eviction.${objection.reason}` }
   return objection.unavailable.length === 0
     ? { key: 'event.eviction-refused', parameters }
-    : { key: 'event.eviction-refused.others', parameters: { ...parameters, names: formatNames(objection.unavailable) } }
+    : { key: 'event.eviction-refused-others', parameters: { ...parameters, names: formatNames(objection.unavailable) } }
 }
