@@ -19,9 +19,10 @@ async function expectSeamless(quorate: OperatedConsole, store: Store, ...verb: r
   const pooled = await underWriter(store, async () => {
     const report = await underNewConnections(store, async () => {
       const { steps, results } = await quorate.perform(...verb)
-      expect(steps.filter(({ id }) => id.startsWith('routes.')).map(({ status }) => status), results.join(' ')).toSatisfy(
-        (all: string[]) => all.length >= 2 && all.every((status) => status === 'done'),
-      )
+      expect(
+        steps.filter(({ id }) => id.startsWith('routes.')).map(({ status }) => status),
+        results.join(' '),
+      ).toSatisfy((all: string[]) => all.length >= 2 && all.every((status) => status === 'done'))
     })
     console.info(`${verb.join(' ')}: ${report.opened} connections were opened.`)
     expect(report).toMatchObject({ failed: [], lost: [] })
@@ -97,15 +98,15 @@ describe.skipIf(!haproxyInstalled())('through a route', () => {
         }),
         readAll: async () => [],
       }
-      const { failed } = await underNewConnections(slowReads, () =>
-        expectSeamless(
-          quorate,
-          redisStore(async () => writes.listen, ADMIN_PASSWORD),
-          'restart',
-          '--all',
-        ),
-      )
+      const { failed } = await underNewConnections(slowReads, () => quorate.perform('restart', names[1] ?? ''))
       expect(failed).toEqual([])
+      // This includes a switchover, in which Redis itself closes the connections of the replica that it promotes.
+      await expectSeamless(
+        quorate,
+        redisStore(async () => writes.listen, ADMIN_PASSWORD),
+        'restart',
+        '--all',
+      )
     })
 
     test('a hold ends by itself if the console is killed', async () => {

@@ -21,7 +21,7 @@ import { Haproxy } from './haproxy'
 import { routesParticipant } from './participant'
 import { failureOf, withRole } from './ports'
 import { pastOf } from './status'
-import { Reconciler, type ReconcilerPorts } from './reconciler'
+import { HOST_RETRY_MS_MAX, Reconciler, type ReconcilerPorts } from './reconciler'
 
 export type { Check, RouteExtension } from './configuration'
 export { LOCAL_HOST, sshHost } from './hosts'
@@ -99,6 +99,7 @@ export class Routes {
   /** The route that is being added. Its proxy runs before it is stored. */
   #pending: Route | null = null
   #changing: Promise<unknown> = Promise.resolve()
+  #sweepsAtMs = 0
   #isStarted = false
   #isClosed = false
   #timer: NodeJS.Timeout | undefined
@@ -159,7 +160,8 @@ export class Routes {
     clearTimeout(this.#timer)
     if (!this.#isStarted || this.#isClosed) return
     for (const each of this.#reconcilers()) void each.sync()
-    if (this.#ports.authority() === 'run') for (const each of this.#orphans()) void this.#stop(each)
+    if (this.#ports.authority() === 'run' && performance.now() >= this.#sweepsAtMs)
+      for (const each of this.#orphans()) void this.#stop(each)
     if (this.#entries.size + this.#ports.proxies.get().length + this.#declared.file.length > 0)
       this.#timer = setTimeout(this.refresh, TICK_MS).unref()
   }
@@ -265,7 +267,10 @@ export class Routes {
     }
     const work = Promise.resolve(this.#stopping.get(key))
       .then(stop)
-      .catch(() => false)
+      .catch(() => {
+        this.#sweepsAtMs = performance.now() + HOST_RETRY_MS_MAX
+        return false
+      })
     this.#track(key, work)
     return work
   }

@@ -20,6 +20,8 @@ const HOLD_GRACE_MS = 5_000
 /** How often the file is compared, and gets the current weights. */
 const AUDIT_INTERVAL_MS = 10_000
 const START_RETRY_MS = 5_000
+/** An SSH server may ban a client that keeps failing to log in. */
+export const HOST_RETRY_MS_MAX = 30_000
 /** The part of a new reading in a member's latency. */
 const SMOOTHING = 0.3
 
@@ -57,6 +59,7 @@ export class Reconciler {
   #wantedSkeleton: string | null = null
   #reportedTargets: string | null = null
   #holdsUntilMs = 0
+  #hostRetry = { atMs: 0, pauseMs: 0 }
   #current: Promise<void> = Promise.resolve()
   #next: Promise<void> | null = null
   #isClosed = false
@@ -152,11 +155,17 @@ export class Reconciler {
   }
 
   async #guardedPass(): Promise<void> {
+    if (performance.now() < this.#hostRetry.atMs) return
     try {
       await this.#pass()
+      this.#hostRetry.pauseMs = 0
     } catch (error) {
       const problem = failureOf(error)
-      if (problem.code === 'host-unreachable') this.#state = undefined
+      if (problem.code === 'host-unreachable') {
+        const pauseMs = Math.min(HOST_RETRY_MS_MAX, 2 * this.#hostRetry.pauseMs + 250)
+        this.#hostRetry = { atMs: performance.now() + pauseMs, pauseMs }
+        this.#state = undefined
+      }
       if (problem.code !== this.#problem?.code && this.#ports.authority() === 'run')
         this.#ports.onEvent(this.route, 'failed', problem.message)
       this.#problem = problem
@@ -188,6 +197,7 @@ export class Reconciler {
     if (isKnown) await this.#converge(state, settings)
     else if (extension.files && state.skeleton !== this.#wantedSkeleton && !this.#isHolding)
       await this.#reloadWithSameServers(state, settings)
+    else if (state.limit === 0 && !this.#isHolding) await this.#reload(state)
     else await this.#send(holdCommands(state, this.#isHolding))
     this.#problem = null
   }
@@ -213,22 +223,23 @@ export class Reconciler {
     const isOutdated = state.skeleton !== skeletonOf(settings) || state.workerPid !== this.#workerPid
     const sent = await this.#send(commandsFor(state))
     const isIncomplete = !servers.every((server) => sent.servers.some((each) => isSameServer(each, server)))
-    const needsReload = isIncomplete || (isOutdated && !this.#isHolding)
+    const needsReload = isIncomplete || ((isOutdated || sent.limit === 0) && !this.#isHolding)
     const isDue = performance.now() - this.#written.atMs > AUDIT_INTERVAL_MS
     if (needsReload || isDue || this.#written.servers !== this.#serversKey) await this.#write(settings)
-    if (needsReload) {
-      const reloaded = (this.#state = await this.haproxy.reload(sent))
-      this.#workerPid = reloaded.workerPid
-      await this.#send(commandsFor(reloaded))
-    }
+    if (needsReload) await this.#send(commandsFor(await this.#reload(sent)))
     this.#reportTargets()
   }
 
   async #reloadWithSameServers(state: ProxyState, settings: ProxySettings): Promise<void> {
     await this.haproxy.write(configurationOf(settings, serversInUse(state)), settings.extension.files)
     this.#written = { text: '', servers: '', atMs: -Infinity }
-    this.#state = await this.haproxy.reload(state)
-    this.#workerPid = this.#state.workerPid
+    await this.#reload(state)
+  }
+
+  async #reload(state: ProxyState): Promise<ProxyState> {
+    const reloaded = (this.#state = await this.haproxy.reload(state))
+    this.#workerPid = reloaded.workerPid
+    return reloaded
   }
 
   /** Returns the state after the commands. */

@@ -1,6 +1,6 @@
 /** HAProxy's runtime API: the parsers of its responses, and the commands that change its servers. Pure. */
 import type { Traffic } from '../../../contract/routes'
-import { CONNECTIONS_MAX, FRONTEND, serverName, serverOptions, type ProxySettings, type Server } from './configuration'
+import { FRONTEND, serverName, serverOptions, type ProxySettings, type Server } from './configuration'
 
 export interface ServerState {
   readonly backend: string
@@ -165,8 +165,9 @@ export function serverCommands(state: ProxyState, servers: readonly Server[], se
   ]
 }
 
-/** With a limit of 0, HAProxy accepts nothing, and new connections wait in the kernel's backlog. */
+/**
+ * With a limit of 0, HAProxy accepts nothing, and new connections wait in the kernel's backlog. Only a reload ends the
+ * hold: HAProxy 2.6.12 deadlocks if the limit is raised while connections wait.
+ */
 export const holdCommands = ({ limit, workerPid }: ProxyState, isHolding: boolean): string[] =>
-  isHolding === (limit === 0)
-    ? []
-    : [`@!${workerPid} set maxconn frontend ${FRONTEND} ${isHolding ? 0 : CONNECTIONS_MAX}`]
+  isHolding && limit > 0 ? [`@!${workerPid} set maxconn frontend ${FRONTEND} 0`] : []
