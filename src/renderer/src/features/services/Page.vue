@@ -12,6 +12,7 @@ import NameGroup from './NameGroup.vue'
 import { addressOf } from './publishing'
 import PublishingDialog from './PublishingDialog.vue'
 import RegisterDialog from './RegisterDialog.vue'
+import RoutesPanel from './routes/RoutesPanel.vue'
 import { useTimedQuery } from './useTimedQuery'
 
 /** Each name that is shown is queried every second. */
@@ -117,6 +118,7 @@ async function deregister(instance: { readonly name: string; readonly address: s
         {{ t('services.showMore', { n: matching.length - shownMax }) }}
       </Button>
     </Panel>
+    <RoutesPanel :at-ms="time.viewMs" />
     <MovesPanel :text="text" />
     <RegisterDialog v-if="dialog === 'register'" @close="closeDialog" />
     <PublishingDialog v-if="dialog === 'publishing' && status" :status="status" @close="closeDialog" />

@@ -1,0 +1,150 @@
+<script setup lang="ts">
+/** One route: where it leads and why. HAProxy's statistics are not recorded, so a past moment shows none. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { Trash2 } from 'lucide-vue-next'
+import type { RouteState, RouteStatus, RouteTarget, Traffic } from '../../../../../contract/routes'
+import { ok } from '../../../../../core/base'
+import DeclaredBadge from '../../../components/config/DeclaredBadge.vue'
+import {
+  useAccess,
+  useClusters,
+  useConsole,
+  useFailureFormatter,
+  useFormat,
+  useMessageFormatter,
+} from '../../../composables'
+import { Badge, DataTable, FailureNotice, IconButton } from '../../../ui'
+import type { Column } from '../../../ui/data-table'
+import { useTimedQuery } from '../useTimedQuery'
+
+const TONES = {
+  serving: 'ok',
+  holding: 'accent',
+  empty: 'lost',
+  failed: 'lost',
+  stopped: 'unknown',
+  unknown: 'unknown',
+} as const satisfies Record<RouteState, string>
+
+const props = defineProps<{ route: RouteStatus; atMs: number | null }>()
+defineEmits<{ remove: [] }>()
+const { t } = useI18n()
+const [client, access, clusters, format] = [useConsole(), useAccess(), useClusters(), useFormat()]
+const [describe, formatMessage] = [useFailureFormatter(), useMessageFormatter()]
+
+const { result: past } = useTimedQuery(async ({ atMs }, signal) =>
+  atMs === undefined ? ok(null) : client.call('routes.past', { name: props.route.name, atMs }, { signal }),
+)
+const shown = computed(() => (props.atMs === null ? props.route : past.value?.ok ? past.value.value : null))
+const problem = computed(() =>
+  props.atMs === null ? props.route.problem : past.value?.ok === false ? past.value.error : null,
+)
+
+const subject = computed(() => {
+  const { clusterId, service, group, to, split = {}, fallback } = props.route
+  const cluster = [clusterId && clusters.nameOf(clusterId), group].filter(Boolean).join('/')
+  return [
+    service ?? t(`routes.leadsTo.${to}`, { cluster }),
+    ...Object.entries(split).map(([tag, percent]) =>
+      t('routes.tagShare', { tag, share: format.value.percent(percent / 100) }),
+    ),
+    ...(fallback ? [t('routes.hasFallback')] : []),
+  ].join(' · ')
+})
+
+const columns = computed((): Column<RouteTarget>[] => [
+  { id: 'name', text: t('routes.target') },
+  { id: 'address', text: t('routes.address'), width: '22%', minor: true },
+  { id: 'share', text: t('routes.share'), align: 'end', width: '12%' },
+  ...(props.atMs === null ? ['connections', 'errors', 'latency'] : []).map((id) => ({
+    id,
+    text: t(`routes.${id}`),
+    align: 'end' as const,
+    width: '12%',
+  })),
+])
+const count = (value: number | undefined): string => (value === undefined ? '–' : format.value.number(value))
+function latencyOf(traffic: Traffic | null): string {
+  const ms = traffic?.latencyMs ?? null
+  // HAProxy counts whole milliseconds.
+  return ms === null ? '–' : ms === 0 ? `< ${format.value.duration(1)}` : format.value.duration(ms)
+}
+</script>
+
+<template>
+  <li :aria-label="route.name">
+    <div class="head">
+      <b>{{ route.name }}</b>
+      <span class="mono">{{
+        route.host ? t('routes.onHost', { listen: route.listen, host: route.host }) : route.listen
+      }}</span>
+      <span class="faint">→ {{ subject }}</span>
+      <Badge v-if="atMs === null" role="status" :tone="TONES[route.state]">{{
+        t(`routes.states.${route.state}`)
+      }}</Badge>
+      <Badge v-if="shown?.isStale" tone="unknown">{{ t('routes.stale') }}</Badge>
+      <DeclaredBadge v-if="route.isDeclared" />
+      <span class="gap" />
+      <small v-if="atMs === null && route.traffic" class="faint">{{
+        t('routes.totals', {
+          open: count(route.traffic.connections),
+          total: count(route.traffic.connectionsTotal),
+          errors: count(route.traffic.errors),
+        })
+      }}</small>
+      <IconButton
+        v-if="atMs === null && !route.isDeclared && access.canAll('admin')"
+        size="s"
+        :label="`${t('routes.remove')}: ${route.name}`"
+        @press="$emit('remove')"
+        ><Trash2 :size="14" aria-hidden="true"
+      /></IconButton>
+    </div>
+    <FailureNotice v-if="problem" :words="describe(problem)" />
+    <p v-if="shown" class="faint">{{ shown.reasons.map((each) => formatMessage(each)).join(' ') }}</p>
+    <DataTable
+      v-if="shown && shown.targets.length > 0"
+      :rows="shown.targets"
+      :columns="columns"
+      :row-key="(row) => `${row.address} ${shown?.targets.indexOf(row)}`"
+      :label="`${t('routes.target')}: ${route.name}`"
+    >
+      <template #cell-name="{ row }">
+        {{ row.name }}
+        <Badge v-if="row.problem" tone="risk">{{ t('routes.unused', { reason: row.problem }) }}</Badge>
+      </template>
+      <template #cell-address="{ row }"><span class="mono">{{ row.address }}</span></template>
+      <template #cell-share="{ row }">{{ format.percent(row.share) }}</template>
+      <template #cell-connections="{ row }">{{ count(row.traffic?.connections) }}</template>
+      <template #cell-errors="{ row }">{{ count(row.traffic?.errors) }}</template>
+      <template #cell-latency="{ row }">{{ latencyOf(row.traffic) }}</template>
+    </DataTable>
+  </li>
+</template>
+
+<style scoped>
+li {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-2);
+  overflow-wrap: anywhere;
+}
+li + li {
+  margin-top: var(--space-4);
+  padding-top: var(--space-4);
+  border-top: 1px solid var(--line);
+}
+li p {
+  font-size: var(--text-s);
+}
+.head {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2);
+}
+.gap {
+  flex: 1;
+}
+</style>

@@ -1,0 +1,129 @@
+<script setup lang="ts">
+/** Adds a route to a cluster or a service. */
+import { computed, reactive, ref, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { parseLagLimit, type DiscoveryName } from '../../../../../contract/discovery'
+import { isRouteName, parseListen, parseSplit, ROUTE_LIMITS, type Route } from '../../../../../contract/routes'
+import { SERVICE_ROLES } from '../../../../../core/observe'
+import { useConsole, useFailureFormatter, useRequest } from '../../../composables'
+import { Button, Checkbox, FailureNotice, Field, Select, TextInput } from '../../../ui'
+
+const emit = defineEmits<{ added: []; cancel: [] }>()
+const { t } = useI18n()
+const [client, describe] = [useConsole(), useFailureFormatter()]
+
+const [names, label] = [shallowRef<readonly DiscoveryName[]>([]), ref('')]
+void client.call('discovery.names', {}).then((listed) => {
+  names.value = listed.ok ? listed.value : []
+  label.value = names.value[0]?.label ?? ''
+})
+const subject = computed(() => names.value.find((each) => each.label === label.value))
+const to = ref<Route['to']>('primary')
+const texts = reactive({ listen: '', name: '', group: '', maxLag: '', split: '', host: '' })
+const switches = reactive({ fallback: false, http: false, check: true })
+const isService = computed(() => subject.value?.clusterId === null)
+const subjects = computed(() => names.value.map((each) => ({ value: each.label, text: each.name })))
+const roles = computed(() => SERVICE_ROLES.map((value) => ({ value, text: t(`routes.roles.${value}`) })))
+
+/** The fields that are shown and filled in. */
+const given = computed(() => {
+  const hidden = [
+    isService.value ? '' : 'split',
+    isService.value || to.value === 'primary' ? 'maxLag' : '',
+    subject.value?.needsGroup ? '' : 'group',
+  ]
+  const entries = Object.entries(texts).map(([key, text]) => [key, text.trim()] as const)
+  return Object.fromEntries(entries.filter(([key, text]) => text !== '' && !hidden.includes(key))) as Partial<
+    typeof texts
+  >
+})
+const wasSubmitted = ref(false)
+const problems = computed(() => {
+  const { listen = '', name, maxLag, split } = given.value
+  return {
+    subject: subject.value === undefined,
+    listen: parseListen(listen) === null,
+    name: name !== undefined && !isRouteName(name),
+    maxLag: maxLag !== undefined && !parseLagLimit(maxLag).ok,
+    split: split !== undefined && parseSplit(split) === null,
+  }
+})
+const errorOf = (field: keyof typeof problems.value): string | null =>
+  wasSubmitted.value && problems.value[field] ? t(`routes.rules.${field}`) : null
+
+const { run, busy, failure } = useRequest((signal) => {
+  const { listen = '', split = '', ...others } = given.value
+  const [clusterId, shares] = [subject.value?.clusterId ?? null, parseSplit(split)]
+  const route = {
+    ...others,
+    listen,
+    clusterId,
+    ...(clusterId === null ? { service: label.value, to: 'any' as const } : { to: to.value }),
+    ...(shares && { split: shares }),
+    ...(!isService.value && to.value === 'replica' && switches.fallback && { fallback: true }),
+    ...(switches.http && { http: true }),
+    ...(!switches.check && { check: false }),
+  }
+  return client.call('routes.add', route, { signal, timeoutMs: ROUTE_LIMITS.changeTimeoutMs })
+})
+async function submit(): Promise<void> {
+  wasSubmitted.value = true
+  if (!busy.value && !Object.values(problems.value).some(Boolean) && (await run())?.ok) emit('added')
+}
+</script>
+
+<template>
+  <form @submit.prevent="submit">
+    <div class="line">
+      <Field :label="t('routes.form.subject')" :error="errorOf('subject')"
+        ><Select v-model="label" :options="subjects"
+      /></Field>
+      <Field v-if="!isService" :label="t('routes.form.to')"><Select v-model="to" :options="roles" /></Field>
+    </div>
+    <div class="line">
+      <Field :label="t('routes.form.listen')" :error="errorOf('listen')"
+        ><TextInput v-model="texts.listen" mono placeholder="127.0.0.1:6432"
+      /></Field>
+      <Field :label="t('routes.form.name')" :error="errorOf('name')"><TextInput v-model="texts.name" mono /></Field>
+    </div>
+    <Field v-if="isService" :label="t('routes.form.split')" :error="errorOf('split')"
+      ><TextInput v-model="texts.split" mono placeholder="v2=5"
+    /></Field>
+    <Field v-else-if="to !== 'primary'" :label="t('routes.form.maxLag')" :error="errorOf('maxLag')"
+      ><TextInput v-model="texts.maxLag" mono placeholder="5s"
+    /></Field>
+    <Checkbox v-if="!isService && to === 'replica'" v-model="switches.fallback" :label="t('routes.form.fallback')" />
+    <Field :label="t('routes.form.host')" :hint="t('routes.form.hostHint')"
+      ><TextInput v-model="texts.host" mono
+    /></Field>
+    <Field v-if="subject?.needsGroup" :label="t('routes.form.group')" :hint="t('routes.form.groupHint')"
+      ><TextInput v-model="texts.group" mono
+    /></Field>
+    <Checkbox v-model="switches.http" :label="t('routes.form.http')" />
+    <Checkbox v-model="switches.check" :label="t('routes.form.check')" />
+    <FailureNotice v-if="failure" :words="describe(failure)" />
+    <div class="buttons">
+      <Button variant="quiet" @press="emit('cancel')">{{ t('routes.form.cancel') }}</Button>
+      <Button type="submit" variant="primary" :busy="busy">{{ t('routes.form.submit') }}</Button>
+    </div>
+  </form>
+</template>
+
+<style scoped>
+form {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-3);
+}
+.line {
+  display: grid;
+  grid-template-columns: repeat(2, minmax(0, 1fr));
+  align-items: start;
+  gap: var(--space-2);
+}
+.buttons {
+  display: flex;
+  justify-content: flex-end;
+  gap: var(--space-2);
+}
+</style>
