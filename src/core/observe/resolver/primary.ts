@@ -49,6 +49,8 @@ export function epochOf({ group }: MemberState): bigint | null {
   return epoch !== null && isOrderedEpoch(epoch) ? epoch.value : null
 }
 
+const acceptsWrites = ({ group }: MemberState): number => Number(group?.writesRefused === undefined)
+
 const lastEpoch = (previous: Resolution | null): bigint | null =>
   typeof previous?.last?.epoch === 'string' ? BigInt(previous.last.epoch) : null
 
@@ -117,7 +119,8 @@ function writingMembers(evidence: Evidence): PrimaryVerdict {
   const { memberStates, quorum, leaderTerm, unobserved } = evidence.groupState
   if (!quorum) return standing(evidence, 'resolve.none.quorum')
   const serving = memberStates.filter(({ id, group }) => leaderTerm?.agreeing.has(id) && group?.role !== 'learner')
-  const writing = serving.filter(({ group }) => group !== null && group.writesRefused === undefined)
+  // If all reject writes they stay, as a single primary would: reads go on, and no other member could do better.
+  const writing = best(serving, acceptsWrites)
   const unseen = standing(evidence).primaries.filter(({ id }) => unobserved.has(id))
   const primaries = [...new Set([...writing, ...unseen])]
   return primaries.length === 0
@@ -171,7 +174,7 @@ function strongestOf(claimants: readonly MemberState[], { groupState, previous }
   // Any standby can start a timeline by itself. Other epochs take a vote.
   if (byEpoch !== null && epoch?.kind !== 'pg-timeline') return byEpoch
   const followed = best(claimants, (each) => followerCount(each, groupState))
-  const writable = best(claimants, ({ group }) => Number(group?.writesRefused === undefined))
+  const writable = best(claimants, acceptsWrites)
   const winner = claimants.filter((each) => [latest, followed, writable].every((kept) => kept.includes(each)))
   if (winner[0] !== undefined && winner.length === 1)
     return byEpoch ?? chosen(winner[0], followed.length === 1 ? 'followed' : 'writable')
@@ -238,7 +241,7 @@ function promotedPrimary(evidence: Evidence): PrimaryVerdict {
   }
   if (!claimants.every((each) => each === first || replicateMutually(first, each, byId)))
     return strongestOf(claimants, evidence)
-  const writable = best(claimants, ({ group }) => Number(group?.writesRefused === undefined))
+  const writable = best(claimants, acceptsWrites)
   return { primaries: writable, reason: membersMessage('resolve.primary.several', writable), isStale: false }
 }
 

@@ -314,6 +314,11 @@ it('gives the members of the primary view in every role', () => {
     members: unknown('not-reported'),
   })
   const members = [inView('n1'), inView('n2'), outside]
+  const refusing = (id: string) => changed(inView(id), { writesRefused: 'sql.read-only' })
+  expect([
+    primaryAfter(members.with(0, refusing('n1'))),
+    primaryAfter([refusing('n1'), refusing('n2'), outside]),
+  ]).toEqual(['n2', 'n1 n2'])
   expect([after([members]).ids('primary'), after([members]).ids('replica')]).toEqual(['n1 n2', 'n1 n2'])
   expect(
     primaryAfter(

@@ -128,7 +128,8 @@ async function synchronize(target: ConsulTarget, wanted: ReadonlyMap<string, Ent
     })
     // A name moves in one transaction, so that nobody sees two primaries.
     const operations = [
-      ...gone.map(({ ID }) => ({ Service: { Verb: 'delete', Node, Service: { ID } } })),
+      // Consul validates a deletion like a registration, so the ID alone is refused.
+      ...gone.map((Service) => ({ Service: { Verb: 'delete', Node, Service } })),
       ...changed.map((Service) => ({ Service: { Verb: 'set', Node, Service } })),
     ]
     while (operations.length > 0) {

@@ -47,7 +47,7 @@ export async function startDiscovery(ports: Partial<DiscoveryPorts> = {}, disk =
   const discovery = new Discovery({
     ...disk,
     probe,
-    repeats: true,
+    isResident: true,
     flags: {},
     nowMs: Date.now,
     secrets: MEMORY_ONLY_SECRET_STORE,

@@ -27,7 +27,7 @@ export interface DiscoveryPorts
   extends
     ClusterPorts,
     MovePorts,
-    Pick<ServicePorts, 'probe' | 'repeats' | 'shared'>,
+    Pick<ServicePorts, 'probe' | 'isResident' | 'shared'>,
     Omit<PublisherPorts, 'stored' | 'directory'> {
   /** Oldest first. */
   readonly clusters: () => readonly { readonly id: string; readonly name: string; readonly paused: boolean }[]
@@ -94,7 +94,7 @@ export class Discovery implements Directory {
   /** Begins the checks and, unless the console runs for one command, the publishers. */
   async start(): Promise<void> {
     this.#services.start()
-    if (this.#ports.repeats) await this.publishers.start()
+    if (this.#ports.isResident) await this.publishers.start()
   }
 
   declare(file: string, publishing: DeclaredPublishing, instances: readonly Instance[]): void {
@@ -236,7 +236,7 @@ export class Discovery implements Directory {
     if (exists !== (this.find(service)?.clusterId === null)) this.namesChanged()
     this.#notify(subjectOf(query))
     const answer = this.#answer(query)
-    if (this.#ports.repeats) this.#moves.note({ name: `${service}.${DNS_ZONE}`, clusterId: null, service }, answer)
+    if (this.#ports.isResident) this.#moves.note({ name: `${service}.${DNS_ZONE}`, clusterId: null, service }, answer)
     if (exists) this.#publishIfChanged(subjectOf(query), [answer])
     else this.#signatures.delete(subjectOf(query))
   }

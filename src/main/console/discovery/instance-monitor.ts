@@ -5,8 +5,6 @@ import type { Probe, ProbedCheck } from './probe'
 
 export interface MonitorPorts {
   readonly probe: Probe
-  /** False in a console for one command, which checks once. */
-  readonly repeats: boolean
   /** Called after every result. */
   readonly onResult: () => void
 }
@@ -65,8 +63,7 @@ export class InstanceMonitor {
     this.#streak = result === this.health ? 0 : this.#streak + 1
     const flips = this.health === 'pending' || this.#streak >= (error === null ? check.rise : check.fall)
     if (flips) this.#streak = 0
-    if (this.#ports.repeats)
-      this.#timer = setTimeout(() => void this.#check(check), Math.max(0, check.intervalMs - tookMs)).unref()
+    this.#timer = setTimeout(() => void this.#check(check), Math.max(0, check.intervalMs - tookMs)).unref()
     const health = flips ? result : this.health
     this.#set(health, error ?? (health === 'failing' ? this.error : null))
   }

@@ -27,7 +27,8 @@ const HEARTBEATS = 'heartbeats/'
 export interface ServicePorts {
   readonly stored: SharedList<StoredInstance>
   readonly probe: Probe
-  readonly repeats: boolean
+  /** False in a console for one command, which checks only the services that it is asked about. */
+  readonly isResident: boolean
   readonly nowMs: () => number
   /** The keys that servers share. A heartbeat reaches only one of them. */
   readonly shared: {
@@ -240,7 +241,7 @@ export class Services {
 
   /** An instance that is registered again keeps its health, unless its check has changed. */
   #reconcile(): void {
-    const { stored, probe, repeats, onChange } = this.#ports
+    const { stored, probe, isResident, onChange } = this.#ports
     const declaredNames = new Set(this.#declared.instances.map(({ name }) => name))
     const own = stored.get().flatMap(({ id: _id, ...instance }) => (declaredNames.has(instance.name) ? [] : [instance]))
     const [before, unused] = [this.#monitors, new Set(this.#all())]
@@ -253,7 +254,7 @@ export class Services {
       let monitor = before.get(name)?.get(address)
       if (!isDeepStrictEqual(monitor?.instance, instance)) changed.add(name)
       if (monitor === undefined || !isDeepStrictEqual(monitor.instance.check, check))
-        monitor = new InstanceMonitor(instance, { probe, repeats, onResult: () => onChange(name) })
+        monitor = new InstanceMonitor(instance, { probe, onResult: () => onChange(name) })
       monitor.instance = instance
       unused.delete(monitor)
       this.#monitors.set(name, (this.#monitors.get(name) ?? new Map<string, InstanceMonitor>()).set(address, monitor))
@@ -263,7 +264,7 @@ export class Services {
       changed.add(monitor.instance.name)
     }
     if (!this.#isStarted) return
-    if (repeats) for (const monitor of this.#all()) void monitor.start()
+    if (isResident) for (const monitor of this.#all()) void monitor.start()
     for (const name of changed) onChange(name)
   }
 }
