@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util'
 import { measureDisks } from './foresight/disks'
 import { measureEtcdQuota } from './foresight/etcd-quota'
 import { measureLabelled } from './foresight/labelled'
+import { measureLinks } from './foresight/links'
 
 const { values, positionals } = parseArgs({ options: { only: { type: 'string' } }, allowPositionals: true })
 const [folder] = positionals
@@ -13,6 +14,7 @@ const [folder] = positionals
 const ROWS: Readonly<Record<string, () => unknown>> = {
   labelled: () => (folder === undefined ? 'skipped: no folder of labelled series was given' : measureLabelled(folder)),
   disks: measureDisks,
+  links: measureLinks,
   etcd: measureEtcdQuota,
 }
 

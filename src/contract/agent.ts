@@ -385,6 +385,7 @@ const observation: v.GenericSchema<unknown, NodeObservation> = v.object({
       bytesPerSecond: measured(number),
       messagesPerSecond: rates,
       silentForMs: measured(number),
+      lossShare: v.exactOptional(number),
       keyExchange: v.exactOptional(v.nullable(measured(id))),
     }),
   ),

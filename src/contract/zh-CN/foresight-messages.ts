@@ -24,4 +24,8 @@ export default {
   'advice.runs-out.slot': '恢复其消费者，或调高 max_slot_wal_keep_size。',
   'advice.runs-out.host-disk': '找出增长的来源（例如不活跃的复制槽），或扩容磁盘。',
   'advice.runs-out.falls-off-log': '减轻副本的负载或保留更多日志，否则它将需要全量复制。',
+  'issue.link-unstable.console': '控制台到 {name} 的链路不稳定：5 分钟内中断 {count} 次。',
+  'issue.link-unstable.flapping': '{from} 到 {to} 的链路不稳定：5 分钟内中断 {count} 次。',
+  'issue.link-unstable.loss': '{from} 到 {to} 的链路不稳定：丢失 {share} % 的消息。',
+  'cause.unstable-network': '网络拥塞或故障，或成员出现停顿。',
 }

@@ -405,6 +405,10 @@ export interface LinkObservation {
   /** Messages sent on this link, by protocol message kind. */
   readonly messagesPerSecond: Readonly<Record<string, number>>
   readonly silentForMs: Measured<number>
+  /** The share of the peer's messages that is lost on the way here. Omitted unless losses keep occurring. */
+  readonly lossShare?: number
+  /** The link's short outages in the last five minutes. Omitted unless it comes and goes. Added by the console. */
+  readonly recentOutages?: number
   /** Only for a connected link of a managed cluster. */
   readonly keyExchange?: KeyExchange
 }
@@ -475,6 +479,12 @@ export interface NodeObservation {
   readonly isUnidentified?: true
   /** It has no endpoint, and no other member reports on it now. That is no evidence of a failure. */
   readonly isUnpolled?: true
+  /** It missed a learnt timeout, but not yet the initial one. That alone moves no client. */
+  readonly isSuspected?: true
+  /** The latency warning learnt from its response times. Omitted unless it is above the default. */
+  readonly latencyLimitMs?: number
+  /** The short outages of the console's link to it in the last five minutes. Omitted unless that comes and goes. */
+  readonly recentOutages?: number
   /** The host:port at which applications connect to this member. */
   readonly clientAddress?: string
   /** The setting by which the operator keeps reads away from this replica, in the engine's spelling. */

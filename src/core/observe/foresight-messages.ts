@@ -25,6 +25,10 @@ export const FORESIGHT_MESSAGE_PARAMETERS = {
   'advice.runs-out.slot': [],
   'advice.runs-out.host-disk': [],
   'advice.runs-out.falls-off-log': [],
+  'issue.link-unstable.console': ['name', 'count'],
+  'issue.link-unstable.flapping': ['from', 'to', 'count'],
+  'issue.link-unstable.loss': ['from', 'to', 'share'],
+  'cause.unstable-network': [],
 } as const
 
 export const FORESIGHT_MESSAGES_EN = {
@@ -54,4 +58,8 @@ export const FORESIGHT_MESSAGES_EN = {
   'advice.runs-out.slot': 'Bring its consumer back, or raise max_slot_wal_keep_size.',
   'advice.runs-out.host-disk': 'Find what grows, such as an inactive slot, or enlarge the disk.',
   'advice.runs-out.falls-off-log': 'Relieve the replica or retain more log, or it will need a full copy.',
+  'issue.link-unstable.console': 'The link from the console to {name} is unstable: {count} outages in 5 min.',
+  'issue.link-unstable.flapping': 'The link from {from} to {to} is unstable: {count} outages in 5 min.',
+  'issue.link-unstable.loss': 'The link from {from} to {to} is unstable: it loses {share} % of its messages.',
+  'cause.unstable-network': 'A congested or faulty network, or a member that pauses.',
 } satisfies Readonly<Record<keyof typeof FORESIGHT_MESSAGE_PARAMETERS, string>>

@@ -16,6 +16,8 @@ import type { GroupState, MemberState } from './group-state'
 import { isJoining, nameOf } from './group-state'
 import { numberOrNull } from './topology'
 import type { ClusterState, Disagreement, FollowerLag, HealthIssue, QuorumMargin, TopologyLink } from './types'
+import { DEFAULT_THRESHOLDS } from './thresholds'
+import { unstableLinkIssues } from './unstable-links'
 import { splitViewIssues, viewOutageDiagnosis } from './membership-view-messages'
 import { canaryIssues } from './writes'
 
@@ -99,8 +101,9 @@ function highLatency({ groupState, links }: IssueInput): HealthIssue[] {
   const { clusterId } = groupState.moment
   const limit = groupState.thresholds.highLatencyMs
   const slow = (member: MemberState): HealthIssue[] => {
+    const ownLimit = limit === DEFAULT_THRESHOLDS.highLatencyMs ? (member.observation?.latencyLimitMs ?? limit) : limit
     const value = member.answering && member.observation !== null ? numberOrNull(member.observation.rttMs) : null
-    if (value === null || value <= limit) return []
+    if (value === null || value <= ownLimit) return []
     return [
       {
         key: `high-latency:${member.id}`,
@@ -109,10 +112,14 @@ function highLatency({ groupState, links }: IssueInput): HealthIssue[] {
         clusterId,
         nodeId: member.id,
         by: [CONSOLE],
-        sentence: message('issue.high-latency.node', { name: member.name, rttMs: Math.round(value), limitMs: limit }),
+        sentence: message('issue.high-latency.node', {
+          name: member.name,
+          rttMs: Math.round(value),
+          limitMs: ownLimit,
+        }),
         cause: 'cause.overload-or-distance',
         advice: 'advice.check-load',
-        measure: { value, limit, unit: 'ms' },
+        measure: { value, limit: ownLimit, unit: 'ms' },
       },
     ]
   }
@@ -459,6 +466,7 @@ const ALL_DETECTORS = [
   primaryIssues,
   disagreementIssues,
   linkIssues,
+  unstableLinkIssues,
   lowAvailability,
   highLatency,
   replicationLag,

@@ -104,6 +104,8 @@ function linkBetween(
     from: from.id,
     to: to.id,
     state: disconnected || isTimedOut ? 'down' : up ? 'up' : 'unknown',
+    ...(sent?.recentOutages !== undefined && { instability: { recentOutages: sent.recentOutages } }),
+    ...(received?.lossShare !== undefined && { instability: { lossShare: received.lossShare } }),
     rttMs: sent?.rttMs ?? unknown('unreachable'),
     bytesPerSecond: sent?.bytesPerSecond ?? unknown('unreachable'),
     messagesPerSecond: sent?.messagesPerSecond ?? {},

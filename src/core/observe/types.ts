@@ -111,6 +111,8 @@ export interface TopologyLink {
   readonly from: string
   readonly to: string
   readonly state: 'up' | 'down' | 'unknown'
+  /** Set if the link is unstable, whether it is up or down just now. */
+  readonly instability?: { readonly lossShare: number } | { readonly recentOutages: number }
   readonly rttMs: Measured<number>
   readonly bytesPerSecond: Measured<number>
   readonly messagesPerSecond: Readonly<Record<string, number>>
@@ -185,6 +187,7 @@ export type IssueCode =
   | 'node-failed'
   | 'member-damaged'
   | 'link-failed'
+  | 'link-unstable'
   | 'high-latency'
   | 'low-availability'
   | 'no-leader'
@@ -282,6 +285,7 @@ export interface Thresholds {
   readonly isSingleLook?: true
   /** Rules that the user has disabled. Their warnings do not raise a cluster to `watch`. */
   readonly rulesOff?: readonly string[]
+  /** While it has its default, a member's learnt limit replaces it. */
   readonly highLatencyMs: number
   /** The fraction of responding members below which availability is low. */
   readonly lowAvailabilityShare: number

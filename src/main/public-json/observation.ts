@@ -144,7 +144,17 @@ function publicNode(observation: NodeObservation, cluster: ClusterIdentity) {
     version,
     groups: groups.map(publicGroup),
     links: links.map(
-      ({ peerId, connected, rttMs: linkRttMs, bytesPerSecond, messagesPerSecond, silentForMs, keyExchange }) => ({
+      ({
+        peerId,
+        connected,
+        rttMs: linkRttMs,
+        bytesPerSecond,
+        messagesPerSecond,
+        silentForMs,
+        keyExchange,
+        lossShare,
+        recentOutages,
+      }) => ({
         peerId,
         connected,
         rttMs: linkRttMs,
@@ -152,6 +162,8 @@ function publicNode(observation: NodeObservation, cluster: ClusterIdentity) {
         messagesPerSecond,
         silentForMs,
         ...(keyExchange !== undefined && { keyExchange }),
+        ...(lossShare !== undefined && { lossShare }),
+        ...(recentOutages !== undefined && { recentOutages }),
       }),
     ),
     alarms: alarms.map(({ code, text, about }) => ({ code, text, ...(about === undefined ? {} : { about }) })),

@@ -7,6 +7,7 @@ import type { LinkStatistics } from '../ports'
 import type { TcpTransport } from '../tcp'
 import type { NodeGroups } from './groups'
 import { AGENT_PROCESS_LIMITS } from './limits'
+import { LossMeter } from './loss-meter'
 import { VERSION } from './version'
 import type { VitalsMeter } from './vitals'
 
@@ -52,6 +53,7 @@ function sentByPeer(statistics: Statistics): ReadonlyMap<string, Counts> {
 /** Keeps what the last observation counted, for rates. */
 export class Observer {
   private readonly observed: Observed
+  private readonly lossMeters = new Map<string, LossMeter>()
   private countedAtMs: number
   private counted: ReadonlyMap<string, Counts> = new Map()
   private rates: ReadonlyMap<string, Counts> = new Map()
@@ -111,8 +113,17 @@ export class Observer {
         bytesPerSecond: link.bytesPerSecond,
         messagesPerSecond: this.rates.get(link.peerId) ?? {},
         ...(link.keyExchange !== undefined && { keyExchange: link.keyExchange }),
+        ...this.lossOf(link),
         silentForMs: link.silentForMs ?? unknown('not-measured'),
       }))
+  }
+
+  private lossOf({ peerId, frames }: LinkStatistics): Pick<LinkObservation, 'lossShare'> {
+    if (frames === undefined) return {}
+    const meter = this.lossMeters.get(peerId) ?? new LossMeter()
+    this.lossMeters.set(peerId, meter)
+    const lossShare = meter.read(this.observed.nowMs(), frames)
+    return lossShare > 0 ? { lossShare } : {}
   }
 
   private count(statistics: Statistics): void {

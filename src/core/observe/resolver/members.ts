@@ -106,7 +106,7 @@ export function memberJudge(evidence: Evidence, verdict: PrimaryVerdict): (membe
         : { roles: ['primary', 'any'], reason: verdict.reason, lag: NO_LAG, isStale: verdict.isStale }
     if (isSilent(member)) {
       const isBlind = member.answering || member.stale || groupState.unobserved.has(member.id) || mayBeCutOff(evidence)
-      if (!isBlind) return excluded('down')
+      if (!isBlind && member.observation?.isSuspected !== true) return excluded('down')
       if (before?.roles.includes('replica') !== true) return excluded('unobserved')
       const setting = unfitBy(member, groupState)
       if (setting !== undefined) return excluded('unfit', { setting })

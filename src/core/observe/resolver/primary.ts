@@ -58,7 +58,7 @@ const isLater = (one: bigint | null, other: bigint | null): boolean => one !== n
 
 /** True if the console has neither the member's role nor first-hand proof that it has failed. */
 export function isSilent({ observation, stale, answering, group }: MemberState): boolean {
-  if (observation === null || stale) return true
+  if (observation === null || stale || observation.isSuspected) return true
   if (answering) return group === null || (isUnknown(group.role) && isUnknown(group.leaderId))
   return !isDown(observation.reachability) && (isRemote(observation) || observation.reachability !== 'timeout')
 }

@@ -46,6 +46,14 @@ describe('with elections', () => {
   const healthy = [responding('n1'), leader('n2'), responding('n3')]
   const leaderless = (id: string) => responding(id, { leader: null, role: 'candidate' })
 
+  it('keeps a replica that has only missed a learnt timeout', () => {
+    const replicasAfter = (n3: NodeObservation) => after([healthy, [responding('n1'), leader('n2'), n3]]).ids('replica')
+    expect([replicasAfter({ ...away('n3'), isSuspected: true }), replicasAfter(away('n3'))]).toEqual([
+      'n1 n3 stale',
+      'n1',
+    ])
+  })
+
   it('gives client addresses, and the reason', () => {
     const { answer, ids } = after([healthy])
     expect(answer('primary').endpoints).toMatchObject([{ address: 'n2:5432', role: 'primary', latencyMs: 1 }])

@@ -7,6 +7,7 @@ const COMMON_RULES = [
   'node-failed',
   'not-observed',
   'high-latency',
+  'link-unstable',
   'certificate-expiry',
   'runs-out',
   'dependency-down',

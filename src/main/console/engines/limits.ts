@@ -1,5 +1,7 @@
-/** The timeout for one poll of one member. */
-export const POLL_TIMEOUT_MS = 1_500
+import { TIMEOUT_BOUNDS_MS } from '../../../core/foresight'
+
+/** The timeout for one poll of one member, until one has been learnt. */
+export const POLL_TIMEOUT_MS = TIMEOUT_BOUNDS_MS.initial
 /** The timeout for the connection test of one endpoint, all steps together. */
 export const CONNECTION_TEST_TIMEOUT_MS = 5_000
 /**

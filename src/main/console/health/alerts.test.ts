@@ -109,6 +109,7 @@ describe('one alert', () => {
       'host-memory',
       'leader-changes',
       'link-failed',
+      'link-unstable',
       'low-availability',
       'member-damaged',
       'members-disagree',

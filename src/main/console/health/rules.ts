@@ -31,6 +31,7 @@ export const DEFAULT_RULES: readonly AlertRule[] = [
   rule('member-damaged', 0, 3_000, true),
   rule('quorum-at-risk', 2_000, 3_000, false),
   rule('link-failed', 3_000, 5_000, true),
+  rule('link-unstable', 10_000, 5_000, true),
   rule('engine-alarm', 0, 5_000, true),
   rule('misbehaviour', 0, 5_000, true),
   rule('low-availability', 2_000, 3_000, false, { value: DEFAULT_THRESHOLDS.lowAvailabilityShare, unit: 'share' }),

@@ -39,6 +39,7 @@ const FAMILY_OF: Readonly<Record<string, Family>> = {
   'host-away': 'member',
   'k8s.not-ready': 'member',
   'link-failed': 'network',
+  'link-unstable': 'effect',
   misbehaviour: 'lie',
   'slow-disk': 'disk',
   quota: 'space',

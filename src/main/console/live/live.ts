@@ -16,6 +16,7 @@ import {
   type DerivationState,
   type Thresholds,
 } from '../../../core/observe'
+import { LinkQuality } from './link-quality'
 import { Batches } from './batches'
 
 /**
@@ -63,6 +64,7 @@ interface Entry {
   /** When the cluster was last passed to `onUpdate`. */
   publishedAtMs: number
   prior: DerivationState
+  links?: LinkQuality
   /** The view last published to subscribers, or null if there is none yet. */
   view: ClusterView | null
 }
@@ -267,7 +269,7 @@ export function createLive(options: LiveOptions) {
       if (entry.pending.some(({ nodeId, reachability }) => nodeId === observation.nodeId && reachability === 'ok'))
         publish(entry)
       schedule(entry, isUrgentChange(entry.moment, observation))
-      addObservation(entry, observation)
+      addObservation(entry, (entry.links ??= new LinkQuality()).annotate(observation))
     },
     expected: (clusterId: string, members: readonly ExpectedMember[]): void => {
       if (closed) return

@@ -10,7 +10,7 @@ import {
 import { discountingOwnLoad } from './console-load'
 import { isDialable, sanitizePollResult } from './sanitize'
 import type { ObservationIdentity, ConnectionConfig, MemberResponse, PollResult, Engine, MemberClient } from '../engine'
-import { DISCOVERY_ROUNDS_MAX, HINT_RETRY_MS, MEMBERS_MAX, POLL_TIMEOUT_MS } from '../limits'
+import { DISCOVERY_ROUNDS_MAX, HINT_RETRY_MS, MEMBERS_MAX } from '../limits'
 import {
   applyMembershipReport,
   applyBootstrapResponse,
@@ -34,6 +34,7 @@ import { connectMember } from '../connection/tunnel'
 import { destinationOf } from '../connection/transport'
 import { untrustedHostError, notRelayedError, connectionError, type ConnectionError } from '../connection/errors'
 import { extendAllowlist, isHostAllowed, tlsAuthenticatesMembers } from './password-allowlist'
+import { PollTimeout } from './poll-timeout'
 import { RegressionDetector } from './position-regression'
 import { QuickPolls } from './quick-polls'
 
@@ -48,6 +49,7 @@ export interface ObservedClusterOptions {
   readonly withheld: ConnectionError | null
   readonly membership?: Membership
   readonly nowMs: () => number
+  /** In place of the learnt timeout. */
   readonly timeoutMs?: number
   readonly onObservation?: (observation: NodeObservation) => void
   readonly onMembership?: (membership: Membership) => void
@@ -86,6 +88,8 @@ export class ObservedCluster {
   readonly #hintTriedAtMs = new Map<string, number>()
   /** The `moreToTell` promises already awaited. An unreachable member still has its last one. */
   readonly #awaited = new WeakSet<Promise<void>>()
+  /** By endpoint. */
+  readonly #timeouts = new Map<string, PollTimeout>()
   readonly #regressions: RegressionDetector
   readonly #quick: QuickPolls
   #membership: Membership
@@ -293,14 +297,18 @@ export class ObservedCluster {
   }
 
   async #poll(target: PollTarget): Promise<NodeObservation> {
-    const { withheld, timeoutMs = POLL_TIMEOUT_MS } = this.#options
+    const [learnt, fromMs] = [this.#timeoutOf(target.endpoint), performance.now()]
+    const { withheld, timeoutMs = learnt.ms } = this.#options
     if (target.memberId === null) this.#hintTriedAtMs.set(target.endpoint, this.#options.nowMs())
     const { outcome, isEvidence } = await discountingOwnLoad(timeoutMs, async () =>
       withheld === null
         ? this.#quick.time(target.nodeId, () => this.#pollEndpoint(target, timeoutMs))
         : { ok: false, connectionError: withheld },
     )
-    const reported = this.#observationOf(outcome.ok ? target : this.#resolveTarget(target), outcome)
+    const ending = outcome.ok ? 'ok' : outcome.connectionError.reachability === 'timeout' ? 'timeout' : 'failed'
+    const isSuspected = learnt.record(fromMs, performance.now(), ending)
+    const own = this.#observationOf(outcome.ok ? target : this.#resolveTarget(target), outcome)
+    const reported = isSuspected ? { ...own, isSuspected } : own
     const pod = podAtEndpoint(this.#options.tunnels, target.endpoint)
     if (pod !== null && reported.reachability === 'ok') this.#preferPodName(target.endpoint, reported.nodeId, pod)
     const observation = pod?.location.host
@@ -326,6 +334,12 @@ export class ObservedCluster {
     const [own = ''] = members.find(({ id }) => id === memberId)?.addresses ?? []
     if (own !== endpoint && podAtEndpoint(this.#options.tunnels, own)?.uid === pod.uid)
       this.#setMembership(applyBootstrapResponse(this.#membership, { endpoint, clusterId: null, members }))
+  }
+
+  #timeoutOf(endpoint: string): PollTimeout {
+    const timeout = this.#timeouts.get(endpoint) ?? new PollTimeout()
+    this.#timeouts.set(endpoint, timeout)
+    return timeout
   }
 
   /** While the poll of an unidentified endpoint was failing, another member may have reported whose endpoint it is. */
@@ -521,6 +535,7 @@ export class ObservedCluster {
       if (used.has(endpoint)) continue
       member.close()
       this.#clients.delete(endpoint)
+      this.#timeouts.delete(endpoint)
     }
   }
 }

@@ -200,6 +200,8 @@ export function drawingLinks(
     const rates = rateText(link, t, locale)
     const title = t('drawing.linkTitle', { from: names.get(link.from) ?? link.from, to: names.get(link.to) ?? link.to })
     const isFaulted = faulted.has(`${link.from}>${link.to}`)
+    const isUnstable = link.state === 'up' && link.instability !== undefined
+    const stateText = t(`drawing.linkState.${isUnstable ? 'unstable' : link.state}`)
     const behind =
       derivation.configuration &&
       derivation.lag.find(({ by, nodeId }) => by === link.from && nodeId === link.to)?.entries
@@ -214,7 +216,8 @@ export function drawingLinks(
       rttText: rtt,
       rateText: rates,
       faulted: isFaulted,
-      description: [title, t(`drawing.linkState.${link.state}`), rtt, rates, isFaulted ? t('drawing.faulted') : null]
+      ...(isUnstable && { unstableText: stateText }),
+      description: [title, stateText, rtt, rates, isFaulted ? t('drawing.faulted') : null]
         .filter((part) => part !== null)
         .join(', '),
     }

@@ -54,7 +54,7 @@ export default {
       writer: 'W',
     },
     linkTitle: '{from} to {to}',
-    linkState: { up: 'up', down: 'down', unknown: 'unknown' },
+    linkState: { up: 'up', down: 'down', unstable: 'unstable', unknown: 'unknown' },
     kinds: {
       append: 'append',
       'append-request': 'append',

@@ -57,7 +57,7 @@ export default {
       writer: 'W',
     },
     linkTitle: '{from} 到 {to}',
-    linkState: { up: '正常', down: '中断', unknown: '未知' },
+    linkState: { up: '正常', down: '中断', unstable: '不稳定', unknown: '未知' },
     kinds: {
       append: '追加',
       'append-request': '追加',

@@ -73,6 +73,7 @@ const texts = computed(() => {
   const candidates = halves.value.flatMap(({ link, key, from, to, state, isSelected, isTold: isLabelled }) => {
     const rank = key === hovered.value || isSelected ? 2 : Number(isLabelled)
     const lines = [
+      link.unstableText ?? null,
       state === 'up' ? (link.lagText ?? null) : null,
       props.showRtt && rank > 0 && state === 'up' ? link.rttText : null,
       props.showRates ? link.rateText : null,
@@ -108,7 +109,16 @@ const texts = computed(() => {
       } of halves"
       :key="key"
       class="half"
-      :class="[state, { led: isReplicationLink, aside: isAside, faulted: link.faulted, selected: isSelected }]"
+      :class="[
+        state,
+        {
+          led: isReplicationLink,
+          aside: isAside,
+          faulted: link.faulted,
+          unstable: link.unstableText,
+          selected: isSelected,
+        },
+      ]"
       :data-link="key"
       @click.stop="emit('select', link.from, link.to)"
       @contextmenu="emit('menu', link.from, link.to)"
@@ -184,6 +194,10 @@ const texts = computed(() => {
 .faulted.up .wire {
   stroke: var(--state-risk);
   stroke-dasharray: 9 3;
+}
+.unstable.up .wire {
+  stroke: var(--state-risk);
+  stroke-dasharray: 10 3 2 3;
 }
 .selected .wire {
   stroke: var(--focus);

@@ -48,6 +48,8 @@ export interface DrawingLink {
   readonly rateText: string | null
   /** Set only for links along a replication route. */
   readonly lagText?: string
+  /** Set only for a link that loses messages, or comes and goes. */
+  readonly unstableText?: string
   /** Whether a lab fault is active on the link. */
   readonly faulted: boolean
   readonly description: string
