@@ -1,5 +1,4 @@
 /** A discovery domain on ports in memory. */
-import { onTestFinished } from 'vitest'
 import { parseInstance, type InstanceDraft } from '../../../contract/discovery'
 import type { RecordedEvent } from '../../../contract/history'
 import { MEMORY_ONLY_SECRET_STORE } from '../../../contract/ports'
@@ -67,7 +66,6 @@ export async function startDiscovery(ports: Partial<DiscoveryPorts> = {}, disk =
     ...ports,
   })
   await discovery.start()
-  onTestFinished(() => discovery.close())
   return {
     discovery,
     disk,
