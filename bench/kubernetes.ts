@@ -82,8 +82,14 @@ async function measure(): Promise<Figure[]> {
   const scan = async () => value(await findEnginesOnHost(kubernetes.tunnels('k8s://test', kubeconfig)))
 
   const [startedMs, rssBefore] = [performance.now(), process.memoryUsage.rss()]
+  // The kernel's own peak is inherited from the process that started this one.
+  let rssPeak = rssBefore
+  const sampler = setInterval(() => (rssPeak = Math.max(rssPeak, process.memoryUsage.rss())), 5)
+  const cpuBefore = process.cpuUsage()
   const found = await scan()
-  const [firstMs, rssPeak] = [performance.now() - startedMs, process.resourceUsage().maxRSS * 1_024]
+  const { user, system } = process.cpuUsage(cpuBefore)
+  clearInterval(sampler)
+  const firstMs = performance.now() - startedMs
   const first = await change(0)
   await change(CHANGES)
   const moved = `node-${NODES - 1}`
@@ -94,7 +100,12 @@ async function measure(): Promise<Figure[]> {
   const last = await change(0)
   return [
     { what: 'clusters found and confirmed', value: found.filter(({ answers }) => answers).length, atLeast: CLUSTERS },
-    { what: 'first picture, ms', value: firstMs, atMost: 3_000, from: { pods: PODS, nodes: NODES, podBytes } },
+    {
+      what: 'first picture, ms',
+      value: firstMs,
+      atMost: 3_000,
+      from: { pods: PODS, nodes: NODES, podBytes, cpuMs: (user + system) / 1_000 },
+    },
     {
       what: 'added resident memory at the peak, MB',
       value: (rssPeak - rssBefore) / MB,

@@ -11,6 +11,8 @@ let mock: MockApiServer
 let servers: Servers
 test.beforeAll(async () => {
   ;[mock, servers] = [await MockApiServer.start(), new Servers('pods')]
+  // The page lists the contexts of the default kubeconfig, which must not be this machine's.
+  process.env['KUBECONFIG'] = `${mock.directory}/none`
   const args = ['--port', String((await freePorts(1))[0]), '--bind', '127.0.0.1']
   servers.start('cache-0', ['redis-server', ...args])
   mock.put('nodes', nodeOf('node-1', 'eu-1a'))
@@ -20,6 +22,7 @@ test.beforeAll(async () => {
   mock.put('leases', { metadata: { namespace: 'kube-system', name: 'kube-scheduler' }, spec })
 })
 test.afterAll(async () => {
+  delete process.env['KUBECONFIG']
   mock.close()
   await servers.close()
 })

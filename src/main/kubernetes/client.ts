@@ -8,6 +8,7 @@ import { ok } from '../../core/base'
 import { connectToServer, destinationOf, endpointOf, type Destination, type Dial } from './dial'
 import { quote, type ApiFailure, type Attempt } from './failure'
 import type { Credentials, Login } from './login'
+import { ManagedFieldsFilter } from './managed-fields'
 
 export const REQUEST_TIMEOUT_MS = 10_000
 export const RESPONSE_BYTES_MAX = 32 * 1024 * 1024
@@ -38,19 +39,20 @@ const TLS_ERROR_CODES = /CERT|SSL|TLS|UNABLE_TO_|SELF_SIGNED|EPROTO/
 
 export const errorOf = (thrown: unknown): Error => (thrown instanceof Error ? thrown : new Error(String(thrown)))
 
+/** Returns the text of a response, without the `managedFields` of its objects. */
 export async function readText(body: Readable): Promise<string> {
-  const parts: Buffer[] = []
+  const [parts, filter] = [[] as string[], new ManagedFieldsFilter()]
   let bytes = 0
   for await (const part of body as AsyncIterable<Buffer>) {
     if ((bytes += part.length) > RESPONSE_BYTES_MAX) throw new Error('its response is larger than 32 MiB')
-    parts.push(part)
+    parts.push(filter.decode(part))
   }
-  return Buffer.concat(parts).toString()
+  return parts.join('')
 }
 
 function bodyOf(response: IncomingMessage): Readable {
   if (response.headers['content-encoding'] !== 'gzip') return response
-  return pipeline(response, createGunzip({ chunkSize: 256 * 1024 }), () => undefined)
+  return pipeline(response, createGunzip({ chunkSize: 32 * 1024 }), () => undefined)
 }
 
 export class ApiClient {

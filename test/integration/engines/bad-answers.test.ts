@@ -1,10 +1,15 @@
 /** Every driver against ports that misbehave. Each gets a sentence, and the process goes on. */
 import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
 import { createServer, type AddressInfo, type Socket } from 'node:net'
+import path from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { NodeObservation } from '../../../src/core/observation'
 import { ObservedCluster, type Engine } from '../../../src/main/console/engines'
 import { ENGINES } from '../../../src/main/console/engines/driver-table'
+import { tunnelsTo, type Tunnels } from '../../../src/main/console/engines/ports'
+import { Kubernetes } from '../../../src/main/kubernetes'
+import { temporaryFolder } from '../support/folders'
 import { freePorts } from '../support/ports'
 import { PATIENCE_MS } from './support/servers'
 
@@ -42,6 +47,21 @@ function flood(socket: Socket): void {
   socket.end()
 }
 
+/** The route of a context whose API server is at this endpoint. */
+function contextAt(engine: Engine, endpoint: string): Tunnels | null {
+  const [kubeconfig, kubernetes] = [
+    path.join(temporaryFolder(), 'config'),
+    new Kubernetes({ mayRun: async () => false }),
+  ]
+  const clusters = [{ name: 'c', cluster: { server: `http://${endpoint}` } }]
+  writeFileSync(kubeconfig, JSON.stringify({ clusters, contexts: [{ name: 'c', context: { cluster: 'c' } }] }))
+  onTestFinished(() => kubernetes.close())
+  return tunnelsTo(
+    { engine: engine.id, options: { context: 'c' }, kubeconfig },
+    { kubernetes, tunnels: () => expect.unreachable() },
+  )
+}
+
 function asker(engine: Engine, endpoint: string, timeoutMs: number): () => Promise<NodeObservation | undefined> {
   const target = { endpoints: [endpoint], tls: null, auth: { user: 'watcher', password: 'the-password' } }
   const cluster = new ObservedCluster({
@@ -49,7 +69,7 @@ function asker(engine: Engine, endpoint: string, timeoutMs: number): () => Promi
     engine,
     target,
     tls: null,
-    tunnels: null,
+    tunnels: engine.addressOption === undefined ? null : contextAt(engine, endpoint),
     withheld: null,
     nowMs: Date.now,
     timeoutMs,

@@ -31,7 +31,8 @@ for (const { name, members, isInstalled, start } of KINDS) {
       await untilAll('ok')
 
       const own = engineOf(target)
-      for (const { id } of ENGINES.filter((each) => each !== own)) {
+      // An engine with an address option cannot be given an endpoint.
+      for (const { id } of ENGINES.filter((each) => each !== own && each.addressOption === undefined)) {
         const { steps } = value(
           await watched.client.call('engines.probe', {
             target: { engine: id, endpoints: target.endpoints.slice(0, 1), tls: null, auth: null },

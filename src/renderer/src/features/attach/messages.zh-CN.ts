@@ -30,7 +30,7 @@ export default {
     via: '经由主机',
     direct: '直连',
     viaHint: 'SSH 主机，或 k8s://CONTEXT/NAMESPACE。Quorate 也可以发现其中的引擎。',
-    kubeconfig: 'Kubeconfig',
+    kubeconfig: 'kubeconfig 文件',
     kubeconfigHint: '文件路径。留空则使用 KUBECONFIG 或 ~/.kube/config。',
     security: '传输',
     securities: { plain: '明文', full: 'TLS', ca: 'TLS，不校验主机名', none: 'TLS，不做任何校验' },

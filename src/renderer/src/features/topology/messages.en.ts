@@ -56,6 +56,7 @@ export default {
       process: 'polled through its process',
       direct: 'polled directly',
       ssh: 'polled through SSH',
+      'port-forward': 'polled through port-forward',
       simulated: 'simulated',
     },
     said: {

@@ -51,7 +51,13 @@ export default {
       unknown: '未知',
     },
     notPolled: '未轮询：没有地址',
-    paths: { process: '经由进程轮询', direct: '直接轮询', ssh: '经由 SSH 轮询', simulated: '模拟' },
+    paths: {
+      process: '经由进程轮询',
+      direct: '直接轮询',
+      ssh: '经由 SSH 轮询',
+      'port-forward': '通过端口转发轮询',
+      simulated: '模拟',
+    },
     said: {
       heading: '{name} 报告的状态',
       role: '角色',
