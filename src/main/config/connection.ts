@@ -98,7 +98,10 @@ export function* connectionMistakes(entries: Readonly<Record<string, unknown>>):
     given,
   )
   const unused = ['user', 'password', 'token', 'ca', 'cert', 'key', 'serverName', 'verify'].map(given).find(Boolean)
-  if (unused && engine.addressOption) return yield [unused, `${engine.name} takes this from its kubeconfig.`]
+  if (unused && engine.addressOption) {
+    yield [unused, `${engine.name} takes this from its kubeconfig.`]
+    return
+  }
   const user = entries['user'] ?? draft.user
   const tlsKey =
     given('ca') ??

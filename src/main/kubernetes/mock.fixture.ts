@@ -117,7 +117,8 @@ export class MockApiServer {
   }
 
   /** Writes a kubeconfig with one context, and returns its path. */
-  kubeconfig({ context = 'test', namespace = 'db', user = { token: this.token } as object } = {}): string {
+  kubeconfig({ user = { token: this.token } }: { readonly user?: object } = {}): string {
+    const [context, namespace] = ['test', 'db']
     const cluster = {
       server: `https://${this.endpoint}`,
       'tls-server-name': 'localhost',
