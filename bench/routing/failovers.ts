@@ -5,7 +5,7 @@ import type { ClusterView } from '../../src/contract/clusters'
 import { applyPatch } from '../../src/core/base'
 import { withTimeoutOr } from '../../src/main/console/time/with-timeout'
 import type { OperatedConsole } from '../../test/integration/engines/support/operations'
-import type { Store } from '../../test/integration/engines/support/operations-writer'
+import type { Store, WriteConnection } from '../../test/integration/engines/support/operations-writer'
 import { PATIENCE_MS, type Servers } from '../../test/integration/engines/support/servers'
 import { value } from '../../test/integration/support/console'
 import { freeAddress, untilRoute, usedAddresses } from '../../test/integration/support/proxies'
@@ -64,19 +64,22 @@ async function firstWriteAt(store: Store): Promise<number> {
   return atMs
 }
 
-/** Resolves once a replica accepts a write, on a connection that it already has. */
+/** Resolves once a replica accepts a write. It keeps its connection, unless the promotion closes that. */
 async function promotionOf(store: Store, signal: AbortSignal): Promise<number> {
-  const connection = await store.connect()
-  try {
-    const writes = (): Promise<boolean> =>
-      connection.write('direct').then(
-        () => true,
-        () => false,
-      )
-    while (!(await writes())) await delay(PACE_MS.direct, undefined, { signal })
-    return performance.now()
-  } finally {
-    await connection.close()
+  for (let connection: WriteConnection | null = null; ; await delay(PACE_MS.direct)) {
+    let isReadOnly = false
+    try {
+      await (connection ??= await store.connect()).write('direct')
+      return performance.now()
+    } catch (error) {
+      isReadOnly = /read.?only/i.test(String(error))
+      signal.throwIfAborted()
+    } finally {
+      if (!isReadOnly || signal.aborted) {
+        void connection?.close()
+        connection = null
+      }
+    }
   }
 }
 
