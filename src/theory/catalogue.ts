@@ -1,5 +1,6 @@
 /** All scenarios. A new one is a file in `scenarios/`, a line here, and a link in docs/reference/theory.md. */
 import type { Scenario } from './scenario'
+import adaptiveSystems from './scenarios/adaptive-systems'
 import asynchronous from './scenarios/asynchronous'
 import byzantineFaults from './scenarios/byzantine-faults'
 import cap from './scenarios/cap'
@@ -71,6 +72,7 @@ export const SCENARIOS: readonly Scenario[] = [
   saga,
   serviceDiscovery,
   serviceMesh,
+  adaptiveSystems,
   edgeComputing,
   quantum,
 ].sort((one, other) => one.number - other.number)

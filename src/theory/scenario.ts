@@ -1,5 +1,6 @@
 /** The shape of a scenario. A scenario is plain data: it survives JSON. */
 import type { Story } from '../sim'
+import type { NoisyDaySetup } from './adaptive/noisy-day'
 import type { Check } from './checks'
 import type { EdgeSetup } from './edge/site'
 import type { MeshSetup } from './mesh/traffic'
@@ -111,6 +112,12 @@ export interface QuantumRuns {
   readonly setup: Tunable<QuantumSetup>
 }
 
+export interface NoisyDayRuns {
+  readonly kind: 'noisy-day'
+  readonly title: Text
+  readonly setup: Tunable<NoisyDaySetup>
+}
+
 export interface BurstRuns {
   readonly kind: 'burst'
   readonly title: Text
@@ -136,6 +143,7 @@ export type Runs =
   | ShardRuns
   | MeshRuns
   | BurstRuns
+  | NoisyDayRuns
   | QuantumRuns
   | EdgeRuns
 
@@ -153,6 +161,7 @@ export type Picture =
   | 'saga'
   | 'mesh'
   | 'burst'
+  | 'noisy-day'
   | 'quantum'
   | 'edge'
 

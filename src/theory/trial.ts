@@ -16,6 +16,8 @@ import { judgeFilm } from './shards/checks'
 import { filmOf } from './shards/film'
 import type { ShardFilm, ShardFork, ShardStory } from './shards/types'
 import { runBurst, type BurstRecord, type BurstSetup } from './serverless/burst'
+import { judgeNoisyDay } from './adaptive/checks'
+import { runNoisyDay, type NoisyDayRecord, type NoisyDaySetup } from './adaptive/noisy-day'
 import { judgeBurst } from './serverless/checks'
 import type { Text } from './text'
 
@@ -25,6 +27,7 @@ export interface TrialSide {
   readonly shards?: ShardFilm
   readonly mesh?: MeshRecord
   readonly burst?: BurstRecord
+  readonly noisyDay?: NoisyDayRecord
   readonly quantum?: QuantumRecord
   readonly edge?: EdgeRecord
   /**
@@ -126,6 +129,10 @@ export function runTrial(scenario: Scenario, settings: Settings, seed: number): 
     case 'mesh': {
       const mesh = runMesh(tuned<MeshSetup>(runs.setup, settings), seed)
       return alone(seed, { title: runs.title, mesh }, judgeMesh(mesh))
+    }
+    case 'noisy-day': {
+      const noisyDay = runNoisyDay(tuned<NoisyDaySetup>(runs.setup, settings), seed)
+      return alone(seed, { title: runs.title, noisyDay }, judgeNoisyDay(noisyDay))
     }
     case 'burst': {
       const burst = runBurst(tuned<BurstSetup>(runs.setup, settings), seed)

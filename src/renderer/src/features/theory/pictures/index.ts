@@ -7,6 +7,7 @@ import Edge from './Edge.vue'
 import Epochs from './Epochs.vue'
 import Logs from './Logs.vue'
 import Mesh from './Mesh.vue'
+import NoisyDay from './NoisyDay.vue'
 import Quantum from './Quantum.vue'
 import Ring from './Ring.vue'
 import Saga from './Saga.vue'
@@ -23,6 +24,7 @@ export const PICTURES: Partial<Record<Picture, Component>> = {
   burst: Burst,
   mesh: Mesh,
   messages: MessageFlow,
+  'noisy-day': NoisyDay,
   quantum: Quantum,
   ring: Ring,
   saga: Saga,
