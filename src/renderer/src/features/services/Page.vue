@@ -7,6 +7,7 @@ import { PUBLISHERS, type DiscoveryName } from '../../../../contract/discovery'
 import { fail } from '../../../../core/base'
 import { useAccess, useConsole, useFailureFormatter, useTime, useToasts } from '../../composables'
 import { Badge, Button, ConfirmDialog, EmptyState, FailureNotice, LoadingState, Panel, TextInput } from '../../ui'
+import MeshPanel from './mesh/MeshPanel.vue'
 import MovesPanel from './MovesPanel.vue'
 import NameGroup from './NameGroup.vue'
 import { addressOf } from './publishing'
@@ -119,6 +120,7 @@ async function deregister(instance: { readonly name: string; readonly address: s
       </Button>
     </Panel>
     <RoutesPanel :at-ms="time.viewMs" />
+    <MeshPanel :at-ms="time.viewMs" />
     <MovesPanel :text="text" />
     <RegisterDialog v-if="dialog === 'register'" @close="closeDialog" />
     <PublishingDialog v-if="dialog === 'publishing' && status" :status="status" @close="closeDialog" />

@@ -42,7 +42,7 @@ const problem = computed(() =>
 )
 
 const subject = computed(() => {
-  const { clusterId, service, group, to, split = {}, fallback } = props.route
+  const { clusterId, service, group, to, split = {}, fallback, serveAs, callAs } = props.route
   const cluster = [clusterId && clusters.nameOf(clusterId), group].filter(Boolean).join('/')
   return [
     service ?? t(`routes.leadsTo.${to}`, { cluster }),
@@ -50,6 +50,8 @@ const subject = computed(() => {
       t('routes.tagShare', { tag, share: format.value.percent(percent / 100) }),
     ),
     ...(fallback ? [t('routes.hasFallback')] : []),
+    ...(serveAs ? [t('mesh.serves', { name: serveAs })] : []),
+    ...(callAs ? [t('mesh.callsAs', { name: callAs })] : []),
   ].join(' · ')
 })
 

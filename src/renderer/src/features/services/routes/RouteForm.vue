@@ -3,10 +3,13 @@
 import { computed, reactive, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { parseLagLimit, type DiscoveryName } from '../../../../../contract/discovery'
+import { isIdentity } from '../../../../../contract/mesh'
 import { isRouteName, parseListen, parseSplit, ROUTE_LIMITS, type Route } from '../../../../../contract/routes'
 import { SERVICE_ROLES } from '../../../../../core/observe'
 import { useConsole, useFailureFormatter, useRequest } from '../../../composables'
 import { Button, Checkbox, FailureNotice, Field, Select, TextInput } from '../../../ui'
+
+const MESH_ROLES = ['none', 'serve', 'call'] as const
 
 const emit = defineEmits<{ added: []; cancel: [] }>()
 const { t } = useI18n()
@@ -21,16 +24,19 @@ const subject = computed(() => names.value.find((each) => each.label === label.v
 const to = ref<Route['to']>('primary')
 const texts = reactive({ listen: '', name: '', group: '', maxLag: '', split: '', host: '' })
 const switches = reactive({ fallback: false, http: false, check: true })
-const isService = computed(() => subject.value?.clusterId === null)
+const mesh = reactive({ role: 'none' as (typeof MESH_ROLES)[number], identity: '', callee: '' })
+const meshRoles = computed(() => MESH_ROLES.map((value) => ({ value, text: t(`mesh.form.roles.${value}`) })))
+const isCalling = computed(() => mesh.role === 'call')
+const isService = computed(() => isCalling.value || subject.value?.clusterId === null)
 const subjects = computed(() => names.value.map((each) => ({ value: each.label, text: each.name })))
 const roles = computed(() => SERVICE_ROLES.map((value) => ({ value, text: t(`routes.roles.${value}`) })))
 
 /** The fields that are shown and filled in. */
 const given = computed(() => {
   const hidden = [
-    isService.value ? '' : 'split',
+    isService.value && !isCalling.value ? '' : 'split',
     isService.value || to.value === 'primary' ? 'maxLag' : '',
-    subject.value?.needsGroup ? '' : 'group',
+    subject.value?.needsGroup && !isCalling.value ? '' : 'group',
   ]
   const entries = Object.entries(texts).map(([key, text]) => [key, text.trim()] as const)
   return Object.fromEntries(entries.filter(([key, text]) => text !== '' && !hidden.includes(key))) as Partial<
@@ -41,7 +47,9 @@ const wasSubmitted = ref(false)
 const problems = computed(() => {
   const { listen = '', name, maxLag, split } = given.value
   return {
-    subject: subject.value === undefined,
+    subject: !isCalling.value && subject.value === undefined,
+    callee: isCalling.value && !isIdentity(mesh.callee.trim()),
+    identity: mesh.role !== 'none' && !isIdentity(mesh.identity.trim()),
     listen: parseListen(listen) === null,
     name: name !== undefined && !isRouteName(name),
     maxLag: maxLag !== undefined && !parseLagLimit(maxLag).ok,
@@ -49,7 +57,9 @@ const problems = computed(() => {
   }
 })
 const errorOf = (field: keyof typeof problems.value): string | null =>
-  wasSubmitted.value && problems.value[field] ? t(`routes.rules.${field}`) : null
+  wasSubmitted.value && problems.value[field]
+    ? t(field === 'callee' || field === 'identity' ? 'mesh.nameRule' : `routes.rules.${field}`)
+    : null
 
 const { run, busy, failure } = useRequest((signal) => {
   const { listen = '', split = '', ...others } = given.value
@@ -59,6 +69,13 @@ const { run, busy, failure } = useRequest((signal) => {
     listen,
     clusterId,
     ...(clusterId === null ? { service: label.value, to: 'any' as const } : { to: to.value }),
+    ...(mesh.role === 'serve' && { serveAs: mesh.identity.trim() }),
+    ...(isCalling.value && {
+      callAs: mesh.identity.trim(),
+      clusterId: null,
+      service: mesh.callee.trim(),
+      to: 'any' as const,
+    }),
     ...(shares && { split: shares }),
     ...(!isService.value && to.value === 'replica' && switches.fallback && { fallback: true }),
     ...(switches.http && { http: true }),
@@ -75,7 +92,10 @@ async function submit(): Promise<void> {
 <template>
   <form @submit.prevent="submit">
     <div class="line">
-      <Field :label="t('routes.form.subject')" :error="errorOf('subject')"
+      <Field v-if="isCalling" :label="t('mesh.form.callee')" :error="errorOf('callee')"
+        ><TextInput v-model="mesh.callee" mono
+      /></Field>
+      <Field v-else :label="t('routes.form.subject')" :error="errorOf('subject')"
         ><Select v-model="label" :options="subjects"
       /></Field>
       <Field v-if="!isService" :label="t('routes.form.to')"><Select v-model="to" :options="roles" /></Field>
@@ -86,19 +106,25 @@ async function submit(): Promise<void> {
       /></Field>
       <Field :label="t('routes.form.name')" :error="errorOf('name')"><TextInput v-model="texts.name" mono /></Field>
     </div>
-    <Field v-if="isService" :label="t('routes.form.split')" :error="errorOf('split')"
+    <Field v-if="isService && !isCalling" :label="t('routes.form.split')" :error="errorOf('split')"
       ><TextInput v-model="texts.split" mono placeholder="v2=5"
     /></Field>
-    <Field v-else-if="to !== 'primary'" :label="t('routes.form.maxLag')" :error="errorOf('maxLag')"
+    <Field v-else-if="!isService && to !== 'primary'" :label="t('routes.form.maxLag')" :error="errorOf('maxLag')"
       ><TextInput v-model="texts.maxLag" mono placeholder="5s"
     /></Field>
     <Checkbox v-if="!isService && to === 'replica'" v-model="switches.fallback" :label="t('routes.form.fallback')" />
     <Field :label="t('routes.form.host')" :hint="t('routes.form.hostHint')"
       ><TextInput v-model="texts.host" mono
     /></Field>
-    <Field v-if="subject?.needsGroup" :label="t('routes.form.group')" :hint="t('routes.form.groupHint')"
+    <Field v-if="subject?.needsGroup && !isCalling" :label="t('routes.form.group')" :hint="t('routes.form.groupHint')"
       ><TextInput v-model="texts.group" mono
     /></Field>
+    <div class="line">
+      <Field :label="t('mesh.form.role')"><Select v-model="mesh.role" :options="meshRoles" /></Field>
+      <Field v-if="mesh.role !== 'none'" :label="t('mesh.form.identity')" :error="errorOf('identity')"
+        ><TextInput v-model="mesh.identity" mono
+      /></Field>
+    </div>
     <Checkbox v-model="switches.http" :label="t('routes.form.http')" />
     <Checkbox v-model="switches.check" :label="t('routes.form.check')" />
     <FailureNotice v-if="failure" :words="describe(failure)" />

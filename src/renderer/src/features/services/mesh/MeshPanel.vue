@@ -1,0 +1,172 @@
+<script setup lang="ts">
+/** The service mesh: who calls whom, the rules, and the identities. */
+import { computed, onScopeDispose, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { Trash2 } from 'lucide-vue-next'
+import type { MeshStatus, RuleChange } from '../../../../../contract/mesh'
+import { ROUTE_LIMITS } from '../../../../../contract/routes'
+import type { Failure } from '../../../../../core/base'
+import type { MeshRule } from '../../../../../core/mesh'
+import DeclaredBadge from '../../../components/config/DeclaredBadge.vue'
+import { useAccess, useConsole, useFailureFormatter, useFormat, useToasts } from '../../../composables'
+import { Badge, Button, ConfirmDialog, DataTable, Dialog, FailureNotice, IconButton, Panel } from '../../../ui'
+import RuleForm from './RuleForm.vue'
+
+const REFRESH_MS = 2_000
+const COUNTS = ['open', 'accepted', 'denied', 'wouldDeny'] as const
+const TONES = { allow: 'ok', deny: 'lost', 'would-deny': 'risk' } as const
+
+const props = defineProps<{ atMs: number | null }>()
+const { t } = useI18n()
+const [client, access, format, toasts, describe] = [
+  useConsole(),
+  useAccess(),
+  useFormat(),
+  useToasts(),
+  useFailureFormatter(),
+]
+const [status, failure] = [shallowRef<MeshStatus | null>(null), shallowRef<Failure | null>(null)]
+const [isAdding, removed] = [shallowRef(false), shallowRef<MeshRule | null>(null)]
+const canChange = computed(() => access.canAll('admin') && props.atMs === null)
+
+let timer: ReturnType<typeof setTimeout> | undefined
+let isDisposed = false
+async function refresh(): Promise<void> {
+  const read = await client.call('mesh.status', {})
+  failure.value = read.ok ? null : read.error
+  status.value = read.ok ? read.value : null
+  clearTimeout(timer)
+  if (!isDisposed) timer = setTimeout(() => void refresh(), REFRESH_MS)
+}
+if (access.canAll('read')) void refresh()
+onScopeDispose(() => {
+  isDisposed = true
+  clearTimeout(timer)
+})
+
+const column = (id: string, width?: string) => ({ id, text: t(`mesh.columns.${id}`), ...(width && { width }) })
+const columns = computed(() => ({
+  calls: [
+    column('from', '20%'),
+    column('to', '20%'),
+    column('verdict'),
+    ...COUNTS.map((id) => ({ ...column(id, '10%'), align: 'end' as const })),
+  ],
+  rules: [
+    column('from', '20%'),
+    column('to', '20%'),
+    column('action'),
+    ...(canChange.value ? [{ ...column('tools', '10%'), align: 'end' as const }] : []),
+  ],
+  identities: [column('name', '20%'), column('routes'), { ...column('expiry', '25%'), align: 'end' as const }],
+}))
+
+function onChanged({ pendingRoutes }: RuleChange): void {
+  isAdding.value = false
+  if (pendingRoutes.length > 0)
+    toasts.show(t('mesh.rules'), t('mesh.pending', { routes: pendingRoutes.join(', ') }), 'warning')
+  void refresh()
+}
+
+async function remove({ from, to, audit }: MeshRule): Promise<void> {
+  removed.value = null
+  const result = await client.call('mesh.removeRule', { from, to, audit }, { timeoutMs: ROUTE_LIMITS.changeTimeoutMs })
+  if (result.ok) onChanged(result.value)
+  else toasts.fail(t('mesh.removeRule', { from, to }), result.error)
+}
+</script>
+
+<template>
+  <Panel v-if="access.canAll('read')" :heading="t('mesh.title')" data-testid="mesh">
+    <template v-if="canChange" #tools>
+      <Button size="s" @press="isAdding = true">{{ t('mesh.add') }}</Button>
+    </template>
+    <div class="parts">
+      <FailureNotice v-if="failure" :words="describe(failure)" />
+      <p v-if="status?.identities.length === 0" class="faint">{{ t('mesh.about') }}</p>
+      <p v-else-if="status && atMs !== null" class="faint">{{ t('mesh.onlyLive') }}</p>
+      <section v-if="status?.calls.length">
+        <h3>{{ t('mesh.calls') }}</h3>
+        <DataTable
+          :rows="status.calls"
+          :columns="columns.calls"
+          :row-key="({ from, to }) => `${from} ${to}`"
+          :label="t('mesh.calls')"
+        >
+          <template #cell-from="{ row }">{{ row.from }}</template>
+          <template #cell-to="{ row }">{{ row.to }}</template>
+          <template #cell-verdict="{ row }"
+            ><Badge :tone="TONES[row.verdict]">{{ t(`mesh.verdicts.${row.verdict}`) }}</Badge></template
+          >
+          <template v-for="id of COUNTS" :key="id" #[`cell-${id}`]="{ row }">{{
+            row.connections ? format.number(row.connections[id]) : '–'
+          }}</template>
+        </DataTable>
+      </section>
+      <section v-if="status?.rules.length">
+        <h3>{{ t('mesh.rules') }}</h3>
+        <DataTable
+          :rows="status.rules"
+          :columns="columns.rules"
+          :row-key="({ from, to, audit }) => `${from} ${to} ${audit}`"
+          :label="t('mesh.rules')"
+        >
+          <template #cell-from="{ row }">{{ row.from }}</template>
+          <template #cell-to="{ row }">{{ row.to }}</template>
+          <template #cell-action="{ row }">
+            {{ t(`mesh.actions.${row.action}`) }}
+            <Badge v-if="row.audit">{{ t('mesh.audit') }}</Badge>
+            <DeclaredBadge v-if="row.isDeclared" />
+          </template>
+          <template #cell-tools="{ row }">
+            <IconButton
+              v-if="!row.isDeclared"
+              size="s"
+              :label="t('mesh.removeRule', { from: row.from, to: row.to })"
+              @press="removed = row"
+              ><Trash2 :size="14" aria-hidden="true"
+            /></IconButton>
+          </template>
+        </DataTable>
+      </section>
+      <section v-if="status?.identities.length">
+        <h3>{{ t('mesh.identities') }}</h3>
+        <DataTable
+          :rows="status.identities"
+          :columns="columns.identities"
+          :row-key="({ name }) => name"
+          :label="t('mesh.identities')"
+        >
+          <template #cell-name="{ row }">{{ row.name }}</template>
+          <template #cell-routes="{ row }">{{ row.routes.join(', ') }}</template>
+          <template #cell-expiry="{ row }">{{
+            row.expiresAtMs === null ? '–' : format.when(row.expiresAtMs)
+          }}</template>
+        </DataTable>
+      </section>
+    </div>
+    <Dialog v-if="isAdding" open :title="t('mesh.add')" @update:open="isAdding = false">
+      <RuleForm @saved="onChanged" @cancel="isAdding = false" />
+    </Dialog>
+    <ConfirmDialog
+      v-if="removed"
+      open
+      :title="t('mesh.removeRule', { from: removed.from, to: removed.to })"
+      :description="t('mesh.removeText')"
+      :confirm="t('mesh.remove')"
+      @confirm="remove(removed)"
+      @update:open="removed = null"
+    />
+  </Panel>
+</template>
+
+<style scoped>
+.parts {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-4);
+}
+h3 {
+  margin-bottom: var(--space-2);
+}
+</style>
