@@ -2,6 +2,7 @@
  * Publishes the answers into Consul's catalog, as services of one external node. It changes only entries that carry its
  * mark and have a name that this console serves or has served, so that consoles can share a node.
  */
+import type { IncomingMessage } from 'node:http'
 import { hostname } from 'node:os'
 import * as v from 'valibot'
 import type { DiscoveryName } from '../../../contract/discovery'
@@ -86,7 +87,7 @@ async function request({ url, token, ca }: ConsulTarget, path: string, body?: un
     agent: false,
     ...(ca !== undefined && { ca }),
   }
-  const response = await new Promise<import('node:http').IncomingMessage>((resolve, reject) => {
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
     http
       .request(address, options, resolve)
       .on('error', ({ code, name }: NodeJS.ErrnoException) =>

@@ -155,7 +155,7 @@ export class Zone {
   }
 
   /** Looks up a member's host name as the console does for its polls. The last result outlasts a failure. */
-  #ipsOf(host: string): string[] | Promise<string[]> {
+  async #ipsOf(host: string): Promise<string[]> {
     if (isIP(host) !== 0) return [host]
     if (host.endsWith(`.${DNS_ZONE}`)) return []
     let entry = this.#lookups.get(host)
