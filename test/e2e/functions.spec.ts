@@ -4,7 +4,7 @@ import { inBothThemes } from './support/story'
 test('a function is added only with consent, and its run shows input and output', async ({
   quorate: { page, app },
 }) => {
-  await app?.evaluate(
+  await app!.evaluate(
     ({ dialog }) =>
       void Object.assign(dialog, {
         showMessageBox: ({ detail }: { detail: string }) =>
@@ -22,7 +22,6 @@ test('a function is added only with consent, and its run shows input and output'
   await panel.getByText('Host, variables and limits').press('Enter')
   await panel.getByRole('button', { name: 'Add function' }).scrollIntoViewIfNeeded()
   await inBothThemes(page, 'function-form')
-  if (!app) return
 
   await panel.getByLabel('Arguments').fill('hello')
   await panel.getByRole('button', { name: 'Add function' }).press('Enter')

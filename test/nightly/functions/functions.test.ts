@@ -54,7 +54,8 @@ test(
 )
 
 test.skipIf(!mayHaveHosts())('programs and modules run confined on an SSH host', async () => {
-  const [hosts, { cli, attempt }] = [startHosts(1, 0), functionsWorkplace()]
+  const [hosts, { cli, attempt, serve }] = [startHosts(1, 0), functionsWorkplace()]
+  await serve()
   const onHost = ['--on', 'http', '--host', 'db1', '--ssh-config', hosts.config]
   const run = async (name: string): Promise<RunDetail> =>
     (JSON.parse((await attempt('function', 'test', name)).stdout) as { run: RunDetail }).run
