@@ -6,6 +6,7 @@ import type { FunctionRun, FunctionsState, FunctionUsage, RunDetail } from '../.
 import { etcdInstalled } from '../../integration/support/etcd-cluster'
 import { callFunction, functionsWorkplace } from '../../integration/support/functions'
 import { HaServer, startEtcd } from '../../integration/support/ha-servers'
+import { run as runProcess } from '../../integration/support/quorate'
 import { mayHaveHosts, startHosts } from '../../integration/support/ssh-hosts'
 import { until } from '../../integration/support/until'
 
@@ -55,7 +56,7 @@ test(
 
 test.skipIf(!mayHaveHosts())('programs and modules run confined on an SSH host', async () => {
   const [hosts, { cli, attempt, serve }] = [startHosts(1, 0), functionsWorkplace()]
-  await serve()
+  await Promise.all([serve(), runProcess('ssh-debug', 'db1', '--accept-new', '--ssh-config', hosts.config)])
   const onHost = ['--on', 'http', '--host', 'db1', '--ssh-config', hosts.config]
   const run = async (name: string): Promise<RunDetail> =>
     (JSON.parse((await attempt('function', 'test', name)).stdout) as { run: RunDetail }).run
@@ -69,7 +70,7 @@ test.skipIf(!mayHaveHosts())('programs and modules run confined on an SSH host',
     '-c',
     'uname -n; echo "${SSH_CONNECTION:-clean}"; cut -c1-20',
   )
-  expect(await run('where')).toMatchObject({ outcome: 'ok', output: 'db1\nclean\n{"specversion":"1.0"\n' })
+  expect(await run('where')).toMatchObject({ reason: null, output: 'db1\nclean\n{"specversion":"1.0"\n' })
   await cli(
     'function',
     'add',
