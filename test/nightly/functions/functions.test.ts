@@ -6,7 +6,6 @@ import type { FunctionRun, FunctionsState, FunctionUsage, RunDetail } from '../.
 import { etcdInstalled } from '../../integration/support/etcd-cluster'
 import { callFunction, functionsWorkplace } from '../../integration/support/functions'
 import { HaServer, startEtcd } from '../../integration/support/ha-servers'
-import { run as runProcess } from '../../integration/support/quorate'
 import { mayHaveHosts, startHosts } from '../../integration/support/ssh-hosts'
 import { until } from '../../integration/support/until'
 
@@ -56,8 +55,8 @@ test(
 
 test.skipIf(!mayHaveHosts())('programs and modules run confined on an SSH host', async () => {
   const [hosts, { cli, attempt, serve }] = [startHosts(1, 0), functionsWorkplace()]
-  await Promise.all([serve(), runProcess('ssh-debug', 'db1', '--accept-new', '--ssh-config', hosts.config)])
-  const onHost = ['--on', 'http', '--host', 'db1', '--ssh-config', hosts.config]
+  await serve()
+  const onHost = ['--on', 'http', '--host', 'host1', '--ssh-config', hosts.config]
   const run = async (name: string): Promise<RunDetail> =>
     (JSON.parse((await attempt('function', 'test', name)).stdout) as { run: RunDetail }).run
   await cli(
@@ -70,7 +69,7 @@ test.skipIf(!mayHaveHosts())('programs and modules run confined on an SSH host',
     '-c',
     'uname -n; echo "${SSH_CONNECTION:-clean}"; cut -c1-20',
   )
-  expect(await run('where')).toMatchObject({ reason: null, output: 'db1\nclean\n{"specversion":"1.0"\n' })
+  expect(await run('where')).toMatchObject({ reason: null, output: 'host1\nclean\n{"specversion":"1.0"\n' })
   await cli(
     'function',
     'add',
@@ -84,9 +83,9 @@ test.skipIf(!mayHaveHosts())('programs and modules run confined on an SSH host',
     'trap "" TERM; setsid sleep 301 & wait',
   )
   expect(await run('stuck')).toMatchObject({ outcome: 'timeout', peakMemoryBytes: expect.any(Number) as unknown })
-  expect(hosts.processes('db1').filter((each) => each.includes('sleep'))).toEqual([])
-  writeFileSync(path.join(hosts.home('db1'), 'hook.mjs'), 'export default ({ type }) => ({ type })')
-  await cli('function', 'add', 'module', ...onHost, '--', `${hosts.inside('db1', 'echo $HOME').trim()}/hook.mjs`)
+  expect(hosts.processes('host1').filter((each) => each.includes('sleep'))).toEqual([])
+  writeFileSync(path.join(hosts.home('host1'), 'hook.mjs'), 'export default ({ type }) => ({ type })')
+  await cli('function', 'add', 'module', ...onHost, '--', `${hosts.inside('host1', 'echo $HOME').trim()}/hook.mjs`)
   expect(await run('module')).toMatchObject({ outcome: 'ok', output: '{"type":"quorate.http"}\n' })
 })
 
