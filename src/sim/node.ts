@@ -52,6 +52,8 @@ export class SimulatedNode implements NodeView {
   isFlushDue = false
   isTurnPlanned = false
   missedTicks = 0
+  /** The latencies of scripted writes since its last report; null unless its metrics are read. */
+  commitsMs: number[] | null = null
   readonly inbox: Waiting[] = []
   #machine: ProtocolMachine | null = null
 

@@ -339,6 +339,10 @@ export type NamedFault =
   | (Timed & { readonly kind: 'disk-loss'; readonly node: NodeName })
   /** One bit flips in the next command, between the log and the state machine. */
   | (Timed & { readonly kind: 'memory-flip'; readonly node: NodeName })
+  /** Each flush takes `byMs` longer. */
+  | (Lasting & { readonly kind: 'slow-disk'; readonly node: NodeName; readonly byMs: number })
+  /** This share of the messages from and to the node is lost. */
+  | (Lasting & { readonly kind: 'lossy-link'; readonly node: NodeName; readonly share: number })
   /**
    * The messages that match arrive `byMs` later, and others overtake them: a slow link, or an adversary that picks
    * kinds of messages.

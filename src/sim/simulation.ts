@@ -4,6 +4,7 @@ import { Cluster } from './cluster'
 import { Meter } from './compare/meter'
 import { judge } from './judge'
 import { Liveness } from './liveness'
+import { MemberMeters, PROBE_EVERY_MS, REPORT_EVERY_MS } from './member-meters'
 import { momentOf } from './moment'
 import { Nemesis } from './nemesis'
 import type { SimulatedNode } from './node'
@@ -199,6 +200,16 @@ export class Simulation {
   /** What every node says of itself right now, for the production widgets. */
   moment(): ClusterMoment {
     return momentOf(this.#cluster)
+  }
+
+  /** Runs to `durationMs`, and yields a moment each second, with the metrics that real members report. */
+  *metered(): Generator<ClusterMoment> {
+    const meters = new MemberMeters(this.#cluster)
+    for (let atMs = PROBE_EVERY_MS; atMs <= this.plan.durationMs && !this.#isOver; atMs += PROBE_EVERY_MS) {
+      this.runUntil(atMs)
+      meters.probe()
+      if (atMs % REPORT_EVERY_MS === 0) yield meters.report(this.moment())
+    }
   }
 
   nodes(): readonly NodeSummary[] {

@@ -69,6 +69,7 @@ export class SimulatedDisk implements Disk {
   isMisreadingNext = false
   isFull = false
   stalledUntilMs = 0
+  slowerByMs = 0
 
   /** `schedule` runs something later, unless the process has ended by then. */
   constructor(
@@ -295,7 +296,7 @@ export class SimulatedDisk implements Disk {
     const { flushMinMs, flushMeanMs } = this.#plan
     return quantise(
       Math.max(
-        this.#nowMs() + flushMinMs + exponential(this.#random, Math.max(0, flushMeanMs - flushMinMs)),
+        this.#nowMs() + flushMinMs + exponential(this.#random, Math.max(0, flushMeanMs - flushMinMs)) + this.slowerByMs,
         this.stalledUntilMs,
       ),
     )

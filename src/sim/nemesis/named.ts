@@ -6,6 +6,8 @@ const KINDS: readonly FaultEvent['kind'][] = [
   'lying-disk',
   'disk-loss',
   'memory-flip',
+  'slow-disk',
+  'lossy-link',
   'late',
 ] satisfies NamedFault['kind'][]
 
@@ -22,6 +24,14 @@ export function bringAbout(cluster: Cluster, fault: NamedFault): (() => void) | 
   const node = cluster.nodes.find(({ id }) => id === fault.node)
   if (node?.hasStarted !== true) return null
   if (fault.kind === 'lying-disk') return node.disk.lie()
+  if (fault.kind === 'slow-disk') {
+    node.disk.slowerByMs += fault.byMs
+    return () => void (node.disk.slowerByMs -= fault.byMs)
+  }
+  if (fault.kind === 'lossy-link') {
+    cluster.network.lossy.add(fault)
+    return () => void cluster.network.lossy.delete(fault)
+  }
   if (fault.kind === 'disk-loss') {
     node.isGone = true
     cluster.crash(node, 'it stays down')

@@ -88,6 +88,10 @@ export function deedInWords(fault: FaultEvent): string {
       return `${fault.node} and its disk are lost for good`
     case 'memory-flip':
       return `One bit flips in the memory of ${fault.node}`
+    case 'slow-disk':
+      return `Each flush of ${fault.node} takes ${fault.byMs} ms longer`
+    case 'lossy-link':
+      return `${share(fault.share)} of the messages from and to ${fault.node} are lost`
     case 'late':
       return `Each ${fault.messages?.join(' or ') ?? 'message'}${fault.from ? ` from ${fault.from}` : ''}${fault.to ? ` to ${fault.to}` : ''} is ${fault.byMs} ms late`
     case 'transfer-leadership':

@@ -50,6 +50,7 @@ export class Network {
   isBounded = false
   /** The faults in force that make messages late. */
   readonly late = new Set<Extract<NamedFault, { kind: 'late' }>>()
+  readonly lossy = new Set<Extract<NamedFault, { kind: 'lossy-link' }>>()
 
   constructor(plan: NetworkPlan, synchrony: Synchrony, nodeIds: readonly string[], seed: number) {
     this.#plan = plan
@@ -121,7 +122,7 @@ export class Network {
     const isDropped = link.drops.length > 0 && takeDrop(link)
     if (link.cuts > 0) return PARTITIONED
     if (isDropped) return DROPPED
-    if (lossDraw < conditions.lossShare) return LOST
+    if (lossDraw < this.#lossShare(from, to)) return LOST
     if (clogDraw < conditions.clogShare)
       link.cloggedUntilMs = Math.max(link.cloggedUntilMs, nowMs + (clogDraw / conditions.clogShare) * this.#plan.clogMs)
     const isReordered = orderDraw < conditions.reorderingShare
@@ -139,6 +140,22 @@ export class Network {
     // The copy takes its own time, and from the same draw, so that no other draw shifts.
     const late = atMs + delay * (0.1 + (duplicateDraw / conditions.duplicationShare) * 4)
     return { kind: 'sent', delivery, duplicate: { atMs: quantise(late), isReordered: false } }
+  }
+
+  /** The delay of a transport's probe, or null if it is lost. It draws from `random`, so it changes no run. */
+  probe(from: string, to: string, nowMs: number, random: Random): number | null {
+    const { cuts, cloggedUntilMs } = this.#link(from, to)
+    if (cuts > 0 || random.next() < this.#lossShare(from, to)) return null
+    let delayMs = Math.max(this.#delayMs(random, nowMs), cloggedUntilMs - nowMs)
+    for (const late of this.late)
+      if ((late.from ?? from) === from && (late.to ?? to) === to && !late.messages) delayMs += late.byMs
+    return delayMs
+  }
+
+  #lossShare(from: string, to: string): number {
+    let { lossShare } = this.conditions
+    for (const { node, share } of this.lossy) if (node === from || node === to) lossShare = Math.max(lossShare, share)
+    return lossShare
   }
 
   #delayMs(random: Random, nowMs: number): number {

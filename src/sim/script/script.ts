@@ -204,7 +204,9 @@ class Actor {
 
   #send(request: Request, attempt: number, node: SimulatedNode): void {
     const cluster = this.#cluster
+    const arrivesAtMs = cluster.nowMs + WAY_MS
     const done = (outcome: Outcome): void => {
+      if (outcome.kind === 'applied') node.commitsMs?.push(cluster.nowMs - arrivesAtMs)
       cluster.call(cluster.nowMs + WAY_MS, () => {
         this.#heard(request, attempt, node.id, outcome)
       })
@@ -214,18 +216,10 @@ class Actor {
     if (!node.isUp) return done({ kind: 'busy' })
     const positions = this.plan.hasSession === false ? new SessionPositions() : this.#positions
     const demand = this.#needed > 1 ? undefined : positions.demand(request.level)
-    cluster.queue.push(
-      cluster.nowMs + WAY_MS,
-      EVENTS.request,
-      node,
-      0,
-      0,
-      this.plan.name,
-      ({ driver }: SimulatedNode) => {
-        if (request.step.f === 'read') driver?.read(request.bytes, done, undefined, demand)
-        else driver?.propose(request.bytes, done, undefined, demand)
-      },
-    )
+    cluster.queue.push(arrivesAtMs, EVENTS.request, node, 0, 0, this.plan.name, ({ driver }: SimulatedNode) => {
+      if (request.step.f === 'read') driver?.read(request.bytes, done, undefined, demand)
+      else driver?.propose(request.bytes, done, undefined, demand)
+    })
   }
 
   #heard(request: Request, attempt: number, nodeId: string, outcome: Outcome): void {

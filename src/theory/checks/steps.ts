@@ -7,7 +7,7 @@ import { step } from './observed'
 const EVENTS_MAX = 4
 const FAULTS_MAX = 5
 
-function faultInChinese(fault: FaultEvent): string {
+export function faultInChinese(fault: FaultEvent): string {
   if (fault.kind === 'partition') {
     if (fault.shape === 'isolate') return `${fault.node} 与其他节点全部断开`
     if (fault.shape === 'one-way') return `${fault.from.join('、')} 发出的消息到不了 ${fault.to.join('、')}`
@@ -19,6 +19,8 @@ function faultInChinese(fault: FaultEvent): string {
     return `${fault.from ? `${fault.from} 发出的` : ''}${fault.to ? `发往 ${fault.to} 的` : ''}${fault.messages ? `${fault.messages.join('、')} ` : ''}消息晚到 ${fault.byMs} 毫秒`
   if (fault.kind === 'clock-drift') return `${fault.node} 的时钟以 ${fault.rate} 倍速运行`
   if (fault.kind === 'loss') return `${Math.round(fault.share * 100)}% 的消息丢失`
+  if (fault.kind === 'slow-disk') return `${fault.node} 的每次刷盘多花 ${fault.byMs} 毫秒`
+  if (fault.kind === 'lossy-link') return `${fault.node} 收发的消息有 ${Math.round(fault.share * 100)}% 丢失`
   if (fault.kind === 'power-loss') return '所有节点同时断电'
   if (fault.kind === 'clog') return `从 ${fault.from} 到 ${fault.to} 的链路堵塞`
   const told: Partial<Record<FaultEvent['kind'], string>> = {

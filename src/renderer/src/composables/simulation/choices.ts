@@ -42,6 +42,8 @@ const GROUP_OF: Readonly<Record<FaultEvent['kind'], Exclude<FaultGroup, 'byzanti
   'lying-disk': 'disk',
   'disk-loss': 'disk',
   'memory-flip': 'process',
+  'slow-disk': 'disk',
+  'lossy-link': 'network',
   late: 'network',
 }
 export const groupOf = (kind: FaultEvent['kind']): Exclude<FaultGroup, 'byzantine'> => GROUP_OF[kind]

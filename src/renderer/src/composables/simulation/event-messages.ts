@@ -62,6 +62,10 @@ function parametersOf(fault: FaultEvent): Phrase['parameters'] {
     case 'memory-flip':
     case 'disk-stall':
       return { node: nodeOrRole(fault.node) }
+    case 'slow-disk':
+      return { node: nodeOrRole(fault.node), ms: fault.byMs }
+    case 'lossy-link':
+      return { node: nodeOrRole(fault.node), percent: percent(fault.share) }
     case 'power-loss':
       return {}
     case 'partition':

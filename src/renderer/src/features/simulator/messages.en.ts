@@ -203,6 +203,8 @@ export default {
       'disk-stall': 'The disk of {node} stalls',
       'lying-disk': 'The disk of {node} falsely reports a flush',
       'disk-loss': '{node} and its disk are permanently lost',
+      'slow-disk': 'Each flush of {node} takes {ms} ms longer',
+      'lossy-link': '{percent} % of the messages from and to {node} are lost',
       'memory-flip': 'A bit flips in the memory of {node}',
       late: 'Messages from {from} to {to} are {ms} ms late ({messages})',
       'transfer-leadership': 'Leadership is transferred to {node}',

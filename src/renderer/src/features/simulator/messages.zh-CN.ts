@@ -205,6 +205,8 @@ export default {
       'disk-stall': '{node} 的磁盘停顿',
       'lying-disk': '{node} 的磁盘谎称“已刷盘”',
       'disk-loss': '{node} 连同磁盘永久丢失',
+      'slow-disk': '{node} 的每次刷盘多花 {ms} 毫秒',
+      'lossy-link': '{node} 收发的消息有 {percent}% 丢失',
       'memory-flip': '{node} 的内存翻转了一个比特',
       late: '{from} 发往 {to} 的消息晚到 {ms} 毫秒（{messages}）',
       'transfer-leadership': '领导权转移给 {node}',
