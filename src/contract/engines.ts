@@ -1,6 +1,7 @@
 /** Attached clusters: the supported engines, and how to connect to their members. */
 import * as v from 'valibot'
 import { isKubernetesAddress, KUBERNETES_SCHEME } from '../core/base'
+import type { SignalName } from '../core/foresight'
 import type { EngineMetricName, EngineRuleCode, NodeObservation, MemberMetricName } from '../core/observation'
 import type { EngineLimit, IssueCode, LocalizedMessage } from '../core/observe'
 import type { ClusterInfo } from './clusters'
@@ -53,6 +54,8 @@ export interface EngineMetric {
   readonly whole: 'sum' | 'highest' | 'lowest'
   /** The value at which a resource runs out. The outlook forecasts it. */
   readonly exhausted?: { readonly kind: 'memory' | 'transaction-ids'; readonly at: number }
+  /** The anomaly detectors watch it as this kind of metric. */
+  readonly watchedAs?: SignalName
   /** The alert rule that applies to it. */
   readonly rule?: IssueCode
   /** `help` describes in one sentence what it measures, and names its source in the engine. */

@@ -55,6 +55,9 @@ export interface RecordedEvent {
   readonly sentence: { readonly key: string; readonly parameters: Readonly<Record<string, string | number>> }
 }
 
+/** Findings of the anomaly detectors are stored as events, but only a filter that names their kind matches them. */
+export const ANOMALY_EVENT_KIND = 'anomaly'
+
 export const eventFilterSchema = v.object({
   clusterId: v.nullable(clusterId),
   /** Only the events of these clusters. The guard sets it for a caller that is limited to them. */

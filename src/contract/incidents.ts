@@ -1,5 +1,6 @@
 /** Incidents: one per disruption, with all of its consequences. */
 import * as v from 'valibot'
+import type { MetricAnomaly } from '../core/foresight'
 import type { ClusterDerivation, AttentionLevel, LocalizedMessage } from '../core/observe'
 import { call, stream, type Sees, visibleItem } from './define'
 import { clusterId, timeMs } from './fields'
@@ -16,6 +17,14 @@ export interface IncidentPart {
   readonly alertId?: string
   /** Set only if it happened in a dependent cluster. */
   readonly clusterId?: string
+}
+
+/** A metric that deviated before an incident or with it. `atMs` is when the deviation began. */
+export interface IncidentChange extends Pick<MetricAnomaly, 'metric' | 'nodeId'> {
+  readonly atMs: number
+  /** The detector. */
+  readonly kind: string
+  readonly sentence: LocalizedMessage
 }
 
 /**
@@ -85,6 +94,8 @@ export interface Incident {
   readonly counts: Readonly<Record<IncidentPartKind, number>>
   /** True if silences match all of it. It is then not counted and sends no notifications. */
   readonly isSilenced: boolean
+  /** Earliest first. Omitted if no metric of its own cluster deviated. */
+  readonly changedFirst?: readonly IncidentChange[]
   /** One for each failover of a primary. */
   readonly lostWrites?: readonly LostWrites[]
   /** Clusters affected because they depend on this one. Their alerts and parts are included above. */
@@ -150,7 +161,7 @@ function visibleMessages({ what, clusterId, dependents = [] }: Incident, sees: S
  * the first visible dependent.
  */
 export function visibleIncident(incident: Incident, sees: Sees): Incident | undefined {
-  const { dependents = [], lostWrites, ...own } = incident
+  const { dependents = [], lostWrites, changedFirst, ...own } = incident
   // The incident that it was merged into takes its place, under the same id.
   if (own.partOf !== undefined && !sees(clusterOfIncidentId(own.partOf))) return undefined
   const visible = dependents.filter(({ clusterId }) => sees(clusterId))
@@ -162,7 +173,12 @@ export function visibleIncident(incident: Incident, sees: Sees): Incident | unde
   const alertIds = own.alertIds.filter((id) => sees(clusterOfAlertId(id)))
   const shown = { ...own, what: visibleMessages(incident, sees), parts, counts, alertIds }
   if (sees(own.clusterId))
-    return { ...shown, ...(lostWrites && { lostWrites }), ...(visible.length > 0 && { dependents: visible }) }
+    return {
+      ...shown,
+      ...(lostWrites && { lostWrites }),
+      ...(changedFirst && { changedFirst }),
+      ...(visible.length > 0 && { dependents: visible }),
+    }
   const [first, ...others] = visible
   if (first === undefined) return undefined
   const { clusterId, incidentId = own.id, leaderlessMs, leaderlessSinceMs } = first

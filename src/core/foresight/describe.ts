@@ -1,23 +1,27 @@
 /** The wording of findings and forecasts. The templates are in core/observe/foresight-messages.ts. */
 import { UNIT_MS } from '../base'
-import { LEVEL_SAMPLES, type Anomaly } from './anomalies'
+import { LEVEL_SAMPLES } from './anomalies'
+import { SIGNALS, type SignalName } from './signals'
+import type { MetricAnomaly } from './watch'
 
 interface Message {
   readonly key: string
   readonly parameters: Readonly<Record<string, string | number>>
 }
 
+type Described = Pick<MetricAnomaly, 'kind' | 'value' | 'usual'>
+
 const DIGITS = [4, 6, 9, 12, 17]
 
 /** Returns a format with enough significant digits to show that the value is outside its range. */
-function distinguishing({ value, usual }: Anomaly): (number: number) => string {
+function distinguishing({ value, usual }: Described): (number: number) => string {
   const round = (number: number, digits = 17): number => Number(number.toPrecision(digits))
   const digits = DIGITS.find((each) => [usual.low, usual.high].every((end) => round(end, each) !== round(value, each)))
   return (number) => String(round(number, digits))
 }
 
 /** `format` adds the unit of a known metric. */
-export function describeAnomaly(anomaly: Anomaly, format = distinguishing(anomaly)): Message {
+export function describeAnomaly(anomaly: Described, format = distinguishing(anomaly)): Message {
   const { kind, value, usual } = anomaly
   return {
     key: `anomaly.${kind}${kind === 'spike' ? (value > usual.high ? '.above' : '.below') : ''}`,
@@ -34,4 +38,38 @@ export function describeAnomaly(anomaly: Anomaly, format = distinguishing(anomal
 export function roundUp(ms: number): number {
   const unit = [UNIT_MS.d, UNIT_MS.h, UNIT_MS.min].find((each) => ms >= 2 * each) ?? UNIT_MS.s
   return Math.ceil(ms / unit) * unit
+}
+
+/** The size of the unit that is shown, and its symbol. */
+const UNITS = {
+  ms: [1, ' ms'],
+  seconds: [1, ' s'],
+  rate: [1, '/s'],
+  count: [1, ''],
+  bytes: [1024 * 1024, ' MiB'],
+  share: [0.01, ' %'],
+} as const
+
+export function formatSignal(signal: SignalName, value: number): string {
+  const { unit } = SIGNALS[signal]
+  const [size, symbol] = unit === 'ms' && value >= 1_000 ? [1_000, ' s'] : UNITS[unit]
+  return `${Number((value / size).toPrecision(3))}${symbol}`
+}
+
+/** `name` is that of its member. The parameters also hold the finding's data, for programs and charts. */
+export function describeMetricAnomaly(anomaly: MetricAnomaly, name: string | null): Message {
+  const { kind, metric, signal, noticedAtMs } = anomaly
+  const { key: findingKey, parameters } = describeAnomaly(anomaly, (value) => formatSignal(signal, value))
+  return {
+    key: name === null ? 'anomaly.of-cluster' : 'anomaly.of-member',
+    parameters: {
+      ...parameters,
+      ...(name !== null && { name }),
+      metricKey: `anomaly.metric.${signal}`,
+      findingKey,
+      kind,
+      metric,
+      noticedAtMs,
+    },
+  }
 }

@@ -202,6 +202,7 @@ export type IssueCode =
   | 'host-memory'
   | 'host-cpu'
   | 'runs-out'
+  | 'anomaly'
   | 'host-clock'
   | 'leader-changes'
   | 'slow-disk'

@@ -37,7 +37,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       incidents: async () => (await import('./alerts/list-commands')).incidentsCommand(dataDirectory, finish),
       events: async () => (await import('./alerts/list-commands')).eventsCommand(dataDirectory, finish),
       outlook: async () => (await import('./outlook-command')).outlookCommand(dataDirectory, finish),
-      anomalies: async () => (await import('./anomalies/command')).anomaliesCommand(finish),
+      anomalies: async () => (await import('./anomalies/command')).anomaliesCommand(dataDirectory, finish),
       resolve: async () => (await import('./discovery/resolve-command')).resolveCommand(dataDirectory, watcher, finish),
       site: async () => (await import('./site-command')).siteCommand(dataDirectory, finish),
       serve: async () => (await import('./serve-command')).serveCommand(options, finish),

@@ -14,6 +14,7 @@ const REMOTE_COMMANDS = [
   'alerts',
   'incidents',
   'events',
+  'anomalies',
   'outlook',
   'plan',
   'apply',

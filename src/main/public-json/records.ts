@@ -1,6 +1,7 @@
 /** The documented JSON of alerts, incidents, plans and runs (docs/reference/json.md). */
 import type { Translations } from '../../contract/engines'
 import { alertMembersOf, type AlertState } from '../../contract/health'
+import type { RecordedEvent } from '../../contract/history'
 import type { Incident } from '../../contract/incidents'
 import type { Run } from '../../contract/plans'
 import { formatInEnglish } from '../console/messages'
@@ -55,9 +56,25 @@ export const publicIncident = (incident: Incident, nameOf: NameOf) => ({
   likelyCause: formatMessageKey(incident.likelyCause),
   advice: formatMessageKey(incident.advice),
   parts: incident.parts.map((part) => ({ ...part, sentence: formatInEnglish(part.sentence) })),
+  changedFirst: (incident.changedFirst ?? []).map((each) => ({ ...each, sentence: formatInEnglish(each.sentence) })),
   lostWrites: incident.lostWrites ?? [],
   dependents: (incident.dependents ?? []).map((each) => ({ lostWrites: [], ...each, cluster: nameOf(each.clusterId) })),
 })
+
+/** `noticedAt`, `kind` and `text` are as for a CSV file. */
+export function publicAnomaly({ atMs, clusterId, nodeId, sentence }: RecordedEvent, nameOf: NameOf) {
+  const { noticedAtMs, kind, metric } = sentence.parameters
+  return {
+    noticedAt: new Date(Number(noticedAtMs) || atMs).toISOString(),
+    kind: String(kind),
+    text: formatInEnglish(sentence),
+    sinceMs: atMs,
+    clusterId,
+    cluster: nameOf(clusterId),
+    nodeId,
+    metric: String(metric),
+  }
+}
 
 const isTranslations = (value: object): value is Translations => 'en' in value && 'zh-CN' in value
 

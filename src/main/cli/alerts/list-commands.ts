@@ -29,7 +29,7 @@ interface List {
   readonly entries: readonly object[]
   readonly truncated: boolean
 }
-type ListReader = (records: HistoryContext, fromMs: number) => Promise<Result<List>>
+export type ListReader = (records: HistoryContext, fromMs: number) => Promise<Result<List>>
 
 const readIncidents: ListReader = async ({ client, clusterId, nameOf }, fromMs) => {
   const listed = await client.call('incidents.list', { clusterId, fromMs, toMs: null, limit: INCIDENTS_LISTED_MAX })
@@ -105,7 +105,7 @@ const readEvents: ListReader = async ({ client, clusterId, nameOf }, fromMs) => 
   return ok({ headings: ['TIME', 'CLUSTER', 'SEVERITY', 'KIND', 'SUMMARY'], rows, entries, truncated })
 }
 
-async function list(
+export async function listSince(
   name: string,
   read: ListReader,
   { since, json }: Flags,
@@ -142,7 +142,7 @@ const listCommand = (
     .argument('[cluster]', 'name or id; without it, all clusters')
     .option('--since <time>', 'how far back (30m, 2h, 7d), or from when (10:00, "2030-01-31 13:00")', '24h')
     .action(async (cluster: string | undefined, flags: Flags, self: Command) =>
-      finish(await withHistory(self, (records) => list(name, read, flags, records), { argument: cluster })),
+      finish(await withHistory(self, (records) => listSince(name, read, flags, records), { argument: cluster })),
     )
     .addHelpText(
       'after',

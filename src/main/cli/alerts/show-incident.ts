@@ -4,7 +4,7 @@ import path from 'node:path'
 import { Option, type Command } from 'commander'
 import { REPORT_LANGUAGES, type ReportLanguage } from '../../../contract/incidents'
 import { fail, ok, oneLine, type Result } from '../../../core/base'
-import { formatDuration } from '../../../core/observe'
+import { formatDuration, formatTimeOfDay } from '../../../core/observe'
 import { publicIncident } from '../../public-json/records'
 import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
 import { printed, type Outcome, type Finish } from '../outcome'
@@ -17,13 +17,17 @@ interface Flags {
 }
 
 function formatIncident(incident: ReturnType<typeof publicIncident>, nameOf: HistoryContext['nameOf']): string {
-  const { what, cluster, dependents, sinceMs, untilMs, likelyCause, advice, parts } = incident
+  const { what, cluster, dependents, sinceMs, untilMs, likelyCause, advice, parts, changedFirst } = incident
   const facts = [
     ['Cluster', [cluster, ...dependents.map((each) => each.cluster)].join(', ')],
     ['Started', localTime(sinceMs)],
     ['Ended', untilMs === null ? 'not yet' : `${localTime(untilMs)} (${formatDuration(untilMs - sinceMs)})`],
     ['Likely cause', likelyCause],
     ['What to do', advice],
+    ...changedFirst.map(({ atMs, sentence }, at) => [
+      at === 0 ? 'Changed first' : 'Then',
+      `${formatTimeOfDay(atMs)} ${sentence}`,
+    ]),
   ]
   const timelineRows = parts.map(({ atMs, clusterId, sentence }) => [
     localTime(atMs),

@@ -1,13 +1,16 @@
-/** `quorate anomalies FILE`: the console's anomaly detectors on any series. */
-import { Command, Option } from 'commander'
+/** `quorate anomalies`: the findings of the console's anomaly detectors, in its clusters or in any series. */
+import { Option, type Command } from 'commander'
 import { parseTime } from '../../../core/base'
 import { describeAnomaly, findAnomalies, LEARNING_SAMPLES } from '../../../core/foresight'
 import { renderMessage } from '../../../core/observe'
 import { nameOf, readTextFile } from '../../text-file'
+import { historyCommand, withHistory } from '../alerts/history-access'
+import { listSince } from '../alerts/list-commands'
 import { formatColumns } from '../columns'
 import { EXIT } from '../exit-codes'
-import { jsonOption } from '../flags'
+import { clusterOption } from '../flags'
 import { failed, printed, type Finish, type Outcome } from '../outcome'
+import { readAnomalies } from './recorded'
 import type { SeriesFileOptions } from './series-file'
 
 const FILE_BYTES_MAX = 128 * 1024 * 1024
@@ -48,16 +51,44 @@ async function showAnomalies(file: string, options: SeriesFileOptions): Promise<
   }
 }
 
-export const anomaliesCommand = (finish: Finish): Command =>
-  new Command('anomalies')
-    .description('find spikes, level shifts and broken daily rhythms in a CSV file, such as an export from Grafana')
-    .argument('<file>', 'a column of times and columns of values; - for standard input')
+interface Flags extends SeriesFileOptions {
+  readonly since: string
+  readonly json?: boolean
+}
+
+const FILE_OPTIONS = ['column', 'timeZone', 'dateOrder', 'decimal']
+const CONSOLE_OPTIONS = ['cluster', 'since', 'server']
+
+function run(file: string | undefined, flags: Flags, command: Command): Promise<Outcome> | Outcome {
+  const misplaced = command.options.find(
+    (option) =>
+      (file === undefined ? FILE_OPTIONS : CONSOLE_OPTIONS).includes(option.attributeName()) &&
+      command.getOptionValueSource(option.attributeName()) === 'cli',
+  )
+  if (misplaced !== undefined)
+    return failed({
+      code: 'usage',
+      message: `--${misplaced.name()} ${file === undefined ? 'needs a file' : 'does not apply to a file'}.`,
+      hint: 'Give either a CSV file, or --cluster and --since for what the console has found.',
+    })
+  return file === undefined
+    ? withHistory(command, (context) => listSince('findings', readAnomalies, flags, context))
+    : showAnomalies(file, flags)
+}
+
+export const anomaliesCommand = (dataDirectory: string, finish: Finish): Command =>
+  historyCommand('anomalies', 'list the anomalies of the clusters, or find those in a CSV file', dataDirectory)
+    .argument('[file]', 'a column of times and columns of values, such as an export from Grafana; - for standard input')
+    .addOption(clusterOption('without a file: name or id of the cluster (default: all)'))
+    .option('--since <time>', 'without a file: how far back (30m, 2h, 7d), or from when', '24h')
     .option('--column <name>', 'read only this column of values')
     .option('--time-zone <zone>', 'zone of times that name none', 'UTC')
     .addOption(
       new Option('--date-order <order>', 'order of day and month, if the dates allow both').choices(['dmy', 'mdy']),
     )
     .addOption(new Option('--decimal <mark>', 'decimal mark, if the numbers allow both').choices(['.', ',']))
-    .addOption(jsonOption())
-    .addHelpText('after', '\nExample:\n  $ quorate anomalies latency.csv --json')
-    .action(async (file: string, options: SeriesFileOptions) => finish(await showAnomalies(file, options)))
+    .addHelpText(
+      'after',
+      '\nExamples:\n  $ quorate anomalies --cluster orders\n  $ quorate anomalies latency.csv --json',
+    )
+    .action(async (file: string | undefined, flags: Flags, command: Command) => finish(await run(file, flags, command)))

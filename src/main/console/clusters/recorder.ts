@@ -1,6 +1,7 @@
 /** Feeds every cluster update into history, alerting and incident tracking. */
 import path from 'node:path'
 import type { ClusterInfo } from '../../../contract/clusters'
+import type { EngineMetric } from '../../../contract/engines'
 import type { AlertState, healthContract } from '../../../contract/health'
 import type { EventFilter, historyContract, RecordedEvent, SeriesPoints, SeriesQuery } from '../../../contract/history'
 import { HOSTS_HISTORY_ID } from '../../../contract/hosts'
@@ -30,6 +31,7 @@ import {
 } from '../../../core/observe'
 import type { Handlers } from '../../../wire/handlers'
 import { createTopic } from '../../../wire/topic'
+import { Anomalies } from '../anomalies'
 import { Backfill, type BackfillOptions } from './backfill'
 import {
   consoleEvent,
@@ -111,6 +113,7 @@ export class Recorder {
   private readonly runs = new Map<string, RunProgress>()
   private readonly browsers = new Set<{ push(notification: IncidentNotification): void }>()
   private readonly happenings = createTopic<Happening>()
+  private readonly anomalies = new Anomalies((clusterId) => this.engineMetrics(clusterId))
   private noticeIds: readonly string[] = []
   /** When observations were last evaluated for alerts. */
   private polledAtMs = 0
@@ -210,18 +213,26 @@ export class Recorder {
     if (completed !== null && !isOperating) this.event(switchoverEvent(completed, derivation))
     // While the console lags behind it has no new information, so no alert fires or resolves.
     if (derivation.state === 'behind') return
+    const isChanging = isOperating || (lab !== null && isOperationInProgress(lab.operation))
+    const isSuspended =
+      isChanging || switchovers.phase === 'on-time' || this.dependencies.cluster(clusterId)?.paused !== false
+    // They trigger nothing, so they bypass `event`.
+    const anomalies = this.anomalies.observe(moment, derivation, isSuspended)
+    this.history?.recordEvents(anomalies)
+    const deviations = this.health.rule(clusterId, 'anomaly')?.enabled
+      ? this.anomalies.issuesOf(moment, derivation.atMs)
+      : []
     const withHosts = {
       ...derivation,
       issues: withHostIssues(
-        [...derivation.issues, ...this.foreseenIssues(clusterId)],
+        [...derivation.issues, ...this.foreseenIssues(clusterId), ...deviations],
         moment,
         this.dependencies.hosts(clusterId),
         this.dependencies.thresholds(clusterId),
       ),
     }
     if (isOperating) this.incidents.recordPlannedChange(clusterId, derivation.atMs)
-    if (isOperating || completed !== null || (lab !== null && isOperationInProgress(lab.operation)))
-      this.dependencies.onPlanned(clusterId)
+    if (isChanging || completed !== null) this.dependencies.onPlanned(clusterId)
     this.summaries.set(clusterId, derivation.sentence)
     if (observations.length > 0) this.polledAtMs = this.dependencies.options.nowMs()
     const issues = isOperating
@@ -236,6 +247,7 @@ export class Recorder {
       lab,
       switchover: switchovers.phase,
       isHandingOver: progress !== undefined && isHandingOver(progress, derivation.atMs),
+      changesOf: (sinceMs, untilMs) => this.anomalies.changesOf(moment, sinceMs, untilMs),
     })
   }
 
@@ -302,6 +314,7 @@ export class Recorder {
     this.summaries.delete(clusterId)
     this.switchovers.delete(clusterId)
     this.runs.delete(clusterId)
+    this.anomalies.forget(clusterId)
     this.history?.closeSegments(clusterId)
   }
 
@@ -311,6 +324,7 @@ export class Recorder {
     this.incidents.forget(clusterId, this.dependencies.options.nowMs())
     this.switchovers.delete(clusterId)
     this.runs.delete(clusterId)
+    this.anomalies.forget(clusterId)
     this.receivers.forget(clusterId)
     this.summaries.delete(clusterId)
     this.backfill?.forget(clusterId)
@@ -371,13 +385,13 @@ export class Recorder {
   }
 
   private recordedCluster(id: string): RecordedCluster {
-    const { name = id, engine = '', kind } = this.describe(id) ?? {}
+    const { name = id, engine = '' } = this.describe(id) ?? {}
     return {
       id,
       name,
       engine,
       thresholds: this.dependencies.thresholds(id),
-      metrics: ENGINES.find((each) => each.id === kind)?.metrics?.filter((each) => typeof each !== 'string') ?? [],
+      metrics: this.engineMetrics(id),
       moment: (atMs) => {
         const past = this.past(id, atMs)
         return past.ok ? past.value : null
@@ -385,6 +399,11 @@ export class Recorder {
       series: (metrics, span, pointsMax) =>
         this.series({ clusterId: id, metrics: metrics as SeriesQuery['metrics'], nodeIds: null, ...span, pointsMax }),
     }
+  }
+
+  private engineMetrics(clusterId: string): readonly EngineMetric[] {
+    const kind = this.describe(clusterId)?.kind
+    return ENGINES.find(({ id }) => id === kind)?.metrics?.filter((each) => typeof each !== 'string') ?? []
   }
 
   private describe(clusterId: string): Pick<ClusterInfo, 'name' | 'kind' | 'engine'> | undefined {

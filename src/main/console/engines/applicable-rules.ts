@@ -10,6 +10,7 @@ const COMMON_RULES = [
   'link-unstable',
   'certificate-expiry',
   'runs-out',
+  'anomaly',
   'dependency-down',
 ]
 const ATTACHED_ONLY_RULES = [

@@ -92,6 +92,7 @@ describe('one alert', () => {
   test('there is a rule for every kind of issue, and none twice', () => {
     const codes = DEFAULT_RULES.map(({ code }) => code)
     expect([...codes].sort()).toEqual([
+      'anomaly',
       'canary-failed',
       'canary-refused',
       'cannot-take-over',

@@ -42,6 +42,7 @@ export const DEFAULT_RULES: readonly AlertRule[] = [
   rule('quota', 0, 5_000, true, { value: DEFAULT_THRESHOLDS.quotaShare, unit: 'share' }),
   // A forecast from minutes of history may be a burst, so it must last.
   rule('runs-out', 600_000, 60_000, true, { value: 3, unit: 'days' }),
+  { ...rule('anomaly', 0, 5_000, true), enabled: false },
   rule('certificate-expiry', 0, 5_000, true, { value: DEFAULT_THRESHOLDS.certificateDays, unit: 'days' }),
   rule('clock-offset', 1_500, 5_000, true, { value: DEFAULT_THRESHOLDS.clockOffsetMs, unit: 'ms' }),
   rule('transaction-in-doubt', 1_000, 2_000, true),

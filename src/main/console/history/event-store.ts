@@ -1,4 +1,4 @@
-import type { EventFilter, RecordedEvent } from '../../../contract/history'
+import { ANOMALY_EVENT_KIND, type EventFilter, type RecordedEvent } from '../../../contract/history'
 import type { Sqlite } from './database'
 
 interface EventRow {
@@ -24,6 +24,7 @@ function clausesOf(filter: EventFilter): Clause[] {
   if (filter.nodeIds.length > 0)
     clauses.push([`node_id IN (${placeholders(filter.nodeIds.length)})`, ...filter.nodeIds])
   if (filter.kinds.length > 0) clauses.push([`kind IN (${placeholders(filter.kinds.length)})`, ...filter.kinds])
+  else clauses.push(['kind <> ?', ANOMALY_EVENT_KIND])
   if (filter.severities.length > 0)
     clauses.push([`severity IN (${placeholders(filter.severities.length)})`, ...filter.severities])
   const text = filter.text.trim()
@@ -46,7 +47,7 @@ export function matches(event: RecordedEvent, filter: EventFilter, formatText: M
     (filter.clusterId === null || filter.clusterId === event.clusterId) &&
     (filter.clusterIds?.includes(event.clusterId ?? '') ?? true) &&
     (filter.nodeIds.length === 0 || (event.nodeId !== null && filter.nodeIds.includes(event.nodeId))) &&
-    listed(filter.kinds, event.kind) &&
+    (filter.kinds.length === 0 ? event.kind !== ANOMALY_EVENT_KIND : filter.kinds.includes(event.kind)) &&
     listed(filter.severities, event.severity) &&
     (text === '' || formatText(event.sentence).toLowerCase().includes(text) || event.kind.includes(text)) &&
     (filter.fromMs === null || event.atMs >= filter.fromMs) &&

@@ -221,7 +221,7 @@ describe('events', () => {
       event(START + i, {
         clusterId: pick(['c1', 'c2', null], i),
         nodeId: pick(['n1', 'n2', null], i + 1),
-        kind: pick(['node-up', 'node-down'], i),
+        kind: i % 5 === 4 ? 'anomaly' : pick(['node-up', 'node-down'], i),
         severity: pick(['info', 'warning'] as const, Math.floor(i / 2)),
         sentence: { key: 'event.node-up', parameters: { name: pick(['n1', 'n2'], i) } },
       }),
@@ -239,6 +239,15 @@ describe('events', () => {
       }),
       { numRuns: 60 },
     )
+  })
+
+  test('include anomalies only on request', () => {
+    const history = place.open()
+    history.recordEvents([event(START, { kind: 'anomaly' }), event(START, { kind: 'node-up' })])
+    const filter = { clusterId: null, nodeIds: [], severities: [], text: '', fromMs: null, toMs: null }
+    const listed = (kinds: string[]) =>
+      value(history.events({ ...filter, kinds }, null, 9)).events.map(({ kind }) => kind)
+    expect([listed([]), listed(['anomaly'])]).toEqual([['node-up'], ['anomaly']])
   })
 
   test('are exported with formulas defused', () => {

@@ -159,6 +159,7 @@ export function toIncidentCard(record: IncidentRecord): Incident {
     counts: Object.fromEntries(
       INCIDENT_PART_KINDS.map((kind) => [kind, all.reduce((sum, { counts }) => sum + counts[kind], 0)]),
     ) as Incident['counts'],
+    ...(record.changedFirst && { changedFirst: record.changedFirst }),
     ...lostWritesOf(record),
     ...dependentsOf(record),
     ...(partOf !== undefined && { partOf }),

@@ -102,6 +102,9 @@ const baseRecordSchema = v.object({
     v.object({ atMs: number, kind: v.picklist(INCIDENT_PART_KINDS), sentence, alertId: v.exactOptional(v.string()) }),
   ),
   counts: v.object(v.entriesFromList(INCIDENT_PART_KINDS, number)),
+  changedFirst: v.exactOptional(
+    v.array(v.object({ atMs: number, kind: v.string(), metric: v.string(), nodeId: v.nullable(v.string()), sentence })),
+  ),
   needsYou: v.boolean(),
   isSilenced: v.boolean(),
   isNotified: v.boolean(),

@@ -48,7 +48,7 @@ function fitIntoMessage(newestFirst: readonly Incident[]): Incident[] {
     bytes += Buffer.byteLength(JSON.stringify(incident))
     return bytes <= INCIDENT_LIMITS.detailedBytesMax
       ? incident
-      : { ...incident, parts: [], alertIds: [], faultIds: incident.faultIds.slice(0, 1) }
+      : { ...incident, parts: [], changedFirst: [], alertIds: [], faultIds: incident.faultIds.slice(0, 1) }
   })
 }
 
@@ -149,6 +149,9 @@ export class Incidents {
       for (const { record } of this.trackers.get(id)?.incidents ?? []) this.link(record, atMs)
     for (const tracked of tracker.incidents) {
       const { record } = tracked
+      const changes = snapshot.changesOf?.(record.sinceMs, record.untilMs) ?? []
+      // The list never shrinks, although the detectors forget.
+      if (changes.length >= (record.changedFirst?.length ?? 1)) record.changedFirst = changes
       if (
         !record.isDraft &&
         (this.lastPublished.has(record) || this.parents.has(record) || !this.dependencies.awaitsCause(record, atMs))

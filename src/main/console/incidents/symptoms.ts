@@ -1,5 +1,6 @@
 /** A symptom is one current problem of a cluster: a lab fault or an open alert. Pure. */
 import type { AlertState } from '../../../contract/health'
+import type { IncidentChange } from '../../../contract/incidents'
 import type { ActiveFault, ManagedClusterState } from '../../../contract/managed'
 import type { ClusterMoment } from '../../../core/observation'
 import type { ClusterDerivation, ClusterEvent, LocalizedMessage } from '../../../core/observe'
@@ -19,6 +20,8 @@ export interface IncidentSnapshot {
   readonly switchover?: 'on-time' | 'overdue' | null
   /** An operation is moving the leadership, so a new leader belongs to no incident. */
   readonly isHandingOver?: boolean
+  /** Returns what changed first around an incident, as far as the detectors remember. */
+  readonly changesOf?: (sinceMs: number, untilMs: number | null) => IncidentChange[]
 }
 
 export interface Symptom extends Omit<IncidentDiagnosis, 'rank'> {
@@ -54,6 +57,7 @@ const FAMILY_OF: Readonly<Record<string, Family>> = {
   'members-disagree': 'effect',
   'replication-lag': 'effect',
   'high-latency': 'effect',
+  anomaly: 'effect',
   'standby-astray': 'effect',
   'cannot-take-over': 'effect',
   'canary-refused': 'effect',

@@ -103,6 +103,15 @@ function renderEventTable({
     ${omitted > 0 && html`<p class="note">${words.leftOut}${omitted}</p>`}`
 }
 
+function renderChanges({ incident: { changedFirst = [] }, language, formatMessages }: ReportInput): Markup {
+  const rows = changedFirst.map(
+    ({ atMs, sentence }) => html`<tr><td>${formatTimeOfDay(atMs)}</td><td>${formatMessages([sentence])}</td></tr>`,
+  )
+  return rows.length === 0
+    ? html`<p class="note">${REPORT_MESSAGES[language].unchanged}</p>`
+    : html`<table><tbody>${rows}</tbody></table>`
+}
+
 function renderTimeline({ samples, canvas }: Section, language: ReportLanguage): Markup {
   const stepMs = Math.max(0, ...samples.slice(1).map(({ moment }, at) => moment.atMs - (samples[at]?.moment.atMs ?? 0)))
   const hidden = Math.max(...samples.map(({ derivation }) => derivation.topology.nodes.length)) - canvas.members.length
@@ -154,6 +163,7 @@ export function renderIncidentReport(input: ReportInput): string {
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
 <title>${clusters[0]?.name ?? ''}: ${headline}</title><style>${STYLE}</style></head>
 <body><main><p class="note">${words.title} · ${incident.id}</p><h1>${headline}</h1><p class="summary">${formatMessages(incident.what.slice(1))}</p>${renderFacts(input)}
+<h2>${words.changedFirst}</h2>${renderChanges(input)}
 <h2>${words.timeline}</h2>${forEach((section) => renderTimeline(section, language))}${renderEventTable(input)}
 <h2>${words.topology}</h2><p class="note">${words.arrows}</p>${forEach((section) => renderTopologies(section, incident.untilMs !== null))}
 <h2>${words.charts}</h2><p class="note">${words.shaded}</p>${forEach((section) => renderCharts(section, language))}</main>

@@ -78,6 +78,7 @@ export const RESOURCES = {
     advice: text,
     nodeIds: v.array(text),
     alertIds: v.array(text),
+    changedFirst: objects,
     isSilenced: v.boolean(),
   }),
   Alert: v.looseObject({

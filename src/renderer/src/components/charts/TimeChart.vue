@@ -9,6 +9,7 @@ import { BACKFILLED_RANGES, BACKFILL_SOURCE } from '../../composables/charts/pro
 import {
   bytesOfDataUrl,
   highestOf,
+  marksFor,
   newestPoint,
   niceCeiling,
   pointAt,
@@ -36,6 +37,8 @@ const props = defineProps<{
   /** Ends the scale at `ceilingAtLeast`. A higher peak is clipped, and its value is shown beside the scale. */
   cutsPeaks?: boolean
   marks?: readonly ChartMark[]
+  /** The metric whose anomalies are marked. */
+  metric?: string
   /** Hides axes and legend; the page draws one axis for several charts and shows the values itself. */
   bare?: boolean
   /** The range ends in the future, so the legend has values only under the crosshair. */
@@ -48,6 +51,7 @@ const canvas = useTemplateRef<HTMLCanvasElement>('canvas')
 const crosshair = useCrosshair()
 const colours = useThemeTokens(root)
 const isInspected = ref(false)
+const shownMarks = computed(() => marksFor(props.marks ?? [], props.metric))
 const prometheusRanges = inject(BACKFILLED_RANGES, null)
 /** Time ranges in which this chart shows points from Prometheus. */
 const backfilledRanges = computed(() =>
@@ -86,13 +90,13 @@ const chart = useChart(canvas, () => ({
   crosshairMs: crosshair.value,
   momentMs: props.momentMs ?? null,
   formatValue: props.formatValue,
-  marks: props.marks ?? [],
+  marks: shownMarks.value,
   borrowed: backfilledRanges.value,
   scaleText: props.bare ? scaleText.value : null,
 }))
 onMounted(() => chart.update())
 watch([() => props.series, scale, colours, () => props.locale], () => chart.update(), { flush: 'post' })
-watch([crosshair, () => props.momentMs, () => props.marks], () => chart.draw(), { flush: 'post' })
+watch([crosshair, () => props.momentMs, shownMarks], () => chart.draw(), { flush: 'post' })
 
 const inspectedAtMs = computed(() => crosshair.value ?? props.momentMs ?? null)
 const readings = computed(() => {
@@ -105,7 +109,7 @@ const readings = computed(() => {
 /** Text of the marks within one arrow key step of the crosshair. */
 const marksText = computed(() => {
   const [at, reachMs] = [crosshair.value ?? Infinity, (scale.value.toMs - scale.value.fromMs) / 100]
-  return (props.marks ?? [])
+  return shownMarks.value
     .filter(({ atMs }) => Math.abs(atMs - at) <= reachMs)
     .map(({ text }) => text)
     .join(' ')

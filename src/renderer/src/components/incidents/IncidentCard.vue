@@ -201,6 +201,16 @@ async function acknowledge(): Promise<void> {
           ><dt>{{ t('incidents.cause') }}</dt>
           <dd>{{ formatMessage({ key: incident.likelyCause, parameters: {} }) }}</dd></template
         >
+        <template v-if="!brief && incident.changedFirst?.length"
+          ><dt>{{ t('incidents.changedFirst') }}</dt>
+          <dd>
+            <ol class="changes">
+              <li v-for="({ atMs, sentence }, at) of incident.changedFirst" :key="at">
+                <time class="faint tabular">{{ format.clock(atMs) }}</time> {{ formatMessage(sentence) }}
+              </li>
+            </ol>
+          </dd></template
+        >
         <template v-if="displayStatus !== 'over'"
           ><dt>{{ t('incidents.advice') }}</dt>
           <dd>{{ formatMessage({ key: incident.advice, parameters: {} }) }}</dd></template
@@ -354,6 +364,10 @@ dl {
 dt {
   color: var(--text-3);
   font-size: var(--text-s);
+}
+.changes {
+  padding: 0;
+  list-style: none;
 }
 .note {
   display: flex;

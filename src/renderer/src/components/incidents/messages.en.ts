@@ -12,6 +12,7 @@ export default {
     silentUntil: 'silenced until {when}',
     cause: 'Likely cause',
     advice: 'What to do',
+    changedFirst: 'What changed first',
     openMoment: 'Go to this time',
     copy: 'Copy the report',
     save: 'Save as HTML…',

@@ -15,6 +15,7 @@ export default {
     silentUntil: '静默至 {when}',
     cause: '可能原因',
     advice: '处理建议',
+    changedFirst: '最先变化的指标',
     openMoment: '跳转到该时刻',
     copy: '复制报告',
     save: '保存为 HTML…',

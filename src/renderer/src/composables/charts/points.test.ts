@@ -1,7 +1,16 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { tickStepMs, timeTicks } from './axis'
-import { newestPoint, niceCeiling, peaksOf, pointAt, pointsWithGaps, seriesCsv, highestWithoutOutliers } from './points'
+import {
+  newestPoint,
+  niceCeiling,
+  peaksOf,
+  pointAt,
+  pointsWithGaps,
+  seriesCsv,
+  highestWithoutOutliers,
+  marksFor,
+} from './points'
 
 describe('points', () => {
   it('leaves a gap where nothing was measured and none where it was', () => {
@@ -86,4 +95,23 @@ it('leaves a past outlier out of the scale, but not one that lasts or is new', (
       },
     ])
   expect([slowFrom(50, 51), slowFrom(50, 70), slowFrom(99, 99)]).toEqual([30, 20_000, 20_000])
+})
+
+it('marks an anomaly only on the chart of its metric, and a lag only for its member', () => {
+  const metrics = ['flush-p50-ms', 'silent-ms', 'lag-bytes', 'link-rtt-ms']
+  const marks = [
+    { atMs: 0, text: 'event' },
+    ...metrics.map((metric) => ({ atMs: 0, text: metric, metric, nodeId: 'n2' })),
+  ]
+  const shown = (metric?: string, nodeId?: string) =>
+    marksFor(marks, metric, nodeId)
+      .map(({ text }) => text)
+      .join()
+  expect([shown(), shown('flush-p99-ms'), shown('rtt-ms'), shown('lag', 'n2'), shown('lag', 'n3')]).toEqual([
+    'event',
+    'event,flush-p50-ms',
+    'event,silent-ms',
+    'event,lag-bytes,link-rtt-ms',
+    'event,link-rtt-ms',
+  ])
 })

@@ -16,7 +16,26 @@ export interface ChartMark {
   /** Shown and announced while the crosshair is on the mark. */
   readonly text: string
   readonly tone?: 'lost' | 'risk' | 'plain'
+  /** An anomaly is drawn only in the chart of this metric. */
+  readonly metric?: string
+  readonly nodeId?: string | null
 }
+
+/** The chart that shows a metric, or for one without a chart, its effect. */
+const chartOf = (metric: string): string =>
+  metric
+    .replace(/-p\d+-/, '-')
+    .replace(/^(lag|link)-.*/, 'lag')
+    .replace('silent-ms', 'rtt-ms')
+
+/** Returns the marks for a chart. With `nodeId`, the chart shows the lag of only that member. */
+export const marksFor = (marks: readonly ChartMark[], metric = '', nodeId?: string): readonly ChartMark[] =>
+  marks.filter(
+    (mark) =>
+      mark.metric === undefined ||
+      (chartOf(mark.metric) === chartOf(metric) &&
+        (nodeId === undefined || mark.nodeId === nodeId || mark.metric.startsWith('link-'))),
+  )
 
 export interface ChartSeries {
   readonly id: string

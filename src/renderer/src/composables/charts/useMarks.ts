@@ -1,6 +1,6 @@
-/** Event kinds that are marked on a cluster's charts, in addition to its incidents. */
+/** The marks on a cluster's charts: its incidents, its anomalies, and some kinds of events. */
 import { computed, shallowRef, watch, type Ref } from 'vue'
-import type { RecordedEvent } from '../../../../contract/history'
+import { ANOMALY_EVENT_KIND, type RecordedEvent } from '../../../../contract/history'
 import { useConsole } from '../connection/console'
 import { useRequest } from '../connection/useRequest'
 import { useStream } from '../connection/useStream'
@@ -12,10 +12,9 @@ import type { TimeRange } from './range'
 const KINDS = ['leader-elected', 'member-added', 'member-removed', 'version-changed']
 const LIMITS = { eventsMax: 200, readEveryMs: 10 * 60_000 } as const
 
-export function useMarks(clusterId: string, range: Readonly<Ref<TimeRange>>, kinds = KINDS) {
+/** Oldest first, including events before the range. */
+function useEvents(clusterId: string, range: Readonly<Ref<TimeRange>>, kinds: string[]) {
   const client = useConsole()
-  const incidents = useIncidents()
-  const formatMessage = useMessageFormatter()
   const filter = { clusterId, nodeIds: [], kinds, severities: [], text: '', fromMs: null, toMs: null }
   const recorded = useRequest((signal, toMs: number) =>
     client.call('history.events', { filter: { ...filter, toMs }, beforeId: null, limit: LIMITS.eventsMax }, { signal }),
@@ -30,15 +29,30 @@ export function useMarks(clusterId: string, range: Readonly<Ref<TimeRange>>, kin
     { immediate: true },
   )
 
-  /** Oldest first, including events before the range. */
-  const events = computed(() =>
+  return computed(() =>
     [
       ...new Map(
         [...(recorded.value.value?.events ?? []), ...streamed.value].map((event) => [event.id, event]),
       ).values(),
     ].sort((one, other) => one.atMs - other.atMs),
   )
+}
+
+export function useMarks(clusterId: string, range: Readonly<Ref<TimeRange>>, kinds = KINDS) {
+  const incidents = useIncidents()
+  const formatMessage = useMessageFormatter()
+  const events = useEvents(clusterId, range, kinds)
+  // Read separately, so that they cannot displace the events.
+  const anomalies = useEvents(clusterId, range, [ANOMALY_EVENT_KIND])
   const marks = computed((): readonly ChartMark[] => [
+    ...anomalies.value.map(({ atMs, nodeId, sentence }): ChartMark => ({
+      atMs,
+      nodeId,
+      metric: String(sentence.parameters['metric']),
+      tone: 'risk',
+      label: `◆ ${sentence.parameters['name'] ?? ''}`,
+      text: formatMessage(sentence),
+    })),
     ...events.value.map(({ atMs, sentence }) => ({ atMs, text: formatMessage(sentence) })),
     ...incidents
       .of(clusterId)

@@ -1,5 +1,5 @@
 /** Formatters used to render an incident as a Markdown report. */
-import type { Incident } from '../../../../contract/incidents'
+import type { Incident, IncidentPart } from '../../../../contract/incidents'
 import type { LocalizedMessage } from '../../../../core/observe'
 import { omittedPartCount } from './model'
 
@@ -24,7 +24,7 @@ export function incidentReportOf(
   cluster: { readonly name: string; readonly engine: string },
   { t, formatMessage, span, clock, dated }: ReportFormatters,
 ): string {
-  const { sinceMs, untilMs, what, cost, parts } = incident
+  const { sinceMs, untilMs, what, cost, parts, changedFirst = [] } = incident
   const label = (key: string, values = {}): string => t(`incidents.${key}`, values)
   const [head = '', ...rest] = what.map(formatMessage)
   const facts = [
@@ -39,6 +39,10 @@ export function incidentReportOf(
     ['advice', formatMessage({ key: incident.advice, parameters: {} })],
   ] as const
   const omitted = omittedPartCount(incident)
+  const section = (key: string, entries: readonly Pick<IncidentPart, 'atMs' | 'sentence'>[]): string[] => [
+    entries.length > 0 ? `## ${label(key)}` : '',
+    entries.map(({ atMs, sentence }) => `- ${clock(atMs)} ${escapeMarkdown(formatMessage(sentence))}`).join('\n'),
+  ]
   const blocks = [
     `# ${clock(sinceMs)} ${escapeMarkdown(head)}`,
     escapeMarkdown(rest.join(' ')),
@@ -47,8 +51,8 @@ export function incidentReportOf(
         text === null ? [] : [`- ${label('report.fact', { name: `**${label(key)}**`, text: escapeMarkdown(text) })}`],
       )
       .join('\n'),
-    parts.length > 0 ? `## ${label('course')}` : '',
-    parts.map(({ atMs, sentence }) => `- ${clock(atMs)} ${escapeMarkdown(formatMessage(sentence))}`).join('\n'),
+    ...section('changedFirst', changedFirst),
+    ...section('course', parts),
     omitted > 0 ? label('leftOut', { count: omitted }) : '',
   ]
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`

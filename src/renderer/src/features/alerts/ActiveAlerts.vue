@@ -26,7 +26,8 @@ const rows = computed(() =>
 )
 const disabledRuleNames = computed(() =>
   (rules.value ?? [])
-    .filter(({ enabled }) => !enabled)
+    // The rule `anomaly` is off by default.
+    .filter(({ code, enabled }) => !enabled && code !== 'anomaly')
     .map(({ code }) => ruleLabels.title(code))
     .join(t('incidents.comma')),
 )

@@ -114,6 +114,7 @@ export const KIND_GROUPS = {
     'alert-silenced',
     'alert-unsilenced',
   ],
+  anomalies: ['anomaly'],
   faults: ['fault-injected', 'fault-removed', 'fault-healed', 'fault-node-ended'],
   operations: [
     'operation-cluster-created',

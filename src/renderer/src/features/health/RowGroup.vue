@@ -63,7 +63,7 @@ const charts = computed(() =>
 )
 /** Incidents are labelled once, in the first chart of the recent past. */
 const labelledRow = computed(() => (props.outlook ? undefined : charts.value.find(({ isDrawn }) => isDrawn)?.row))
-const labelledMarks = computed(() => props.marks.map((mark) => (mark.tone ? { ...mark, label: mark.text } : mark)))
+const labelledMarks = computed(() => props.marks.map((mark) => (mark.tone ? { label: mark.text, ...mark } : mark)))
 
 const columnsOf = (row: MetricRow): readonly Cell[] =>
   cellsOf(row).filter(({ nodeId }) => props.columns.some(({ id }) => id === nodeId))
@@ -130,6 +130,7 @@ onMounted(() => root.value?.querySelector<HTMLElement>('.asked button')?.focus()
           :moment-ms="time.viewMs"
           :ceiling-at-least="ceiling"
           :marks="row === labelledRow ? labelledMarks : marks"
+          :metric="row.metric"
           :cuts-peaks="row.percentile !== undefined"
           :format-value="(value) => textOf(row, value)"
           :no-value-text="t('page.noValue')"

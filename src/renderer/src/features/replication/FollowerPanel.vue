@@ -7,7 +7,7 @@ import { isUnknown } from '../../../../core/observation'
 import type { FollowerLag } from '../../../../core/observe/types'
 import { saveFile } from '../../bridge/desktop'
 import { useFormat, useToasts } from '../../composables'
-import type { ChartMark, ChartSeries } from '../../composables/charts/points'
+import { marksFor, type ChartMark, type ChartSeries } from '../../composables/charts/points'
 import type { TimeRange } from '../../composables/charts/range'
 import TimeChart from '../../components/charts/TimeChart.vue'
 import { FormattedNumber, IconButton } from '../../ui'
@@ -110,7 +110,8 @@ async function save(kind: 'csv' | 'png'): Promise<void> {
         :locale="locale"
         :moment-ms="momentMs"
         :ceiling-at-least="Math.max(ceiling ?? 0, CEILING_MIN[unit])"
-        :marks="marks ?? []"
+        :marks="marksFor(marks ?? [], 'lag', lag?.nodeId)"
+        metric="lag"
         :format-value="(value) => lagText(value, unit, locale)"
         :no-value-text="t('page.noValue')"
         @seek="emit('seek', $event)"

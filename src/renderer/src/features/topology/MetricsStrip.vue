@@ -136,6 +136,7 @@ const tiles = computed(() =>
           :moment-ms="time.viewMs"
           :ceiling-at-least="ceiling"
           :marks="marks"
+          :metric="row.metric"
           :cuts-peaks="row.percentile !== undefined"
           :format-value="formatValue"
           :no-value-text="t('page.noValue')"

@@ -11,6 +11,7 @@ export const CHARTS: NonNullable<EngineDescription['metrics']> = [
   'proposals-failed-per-second',
   {
     name: 'etcd.apply-backlog',
+    watchedAs: 'backlog',
     unit: 'count',
     whole: 'highest',
     rule: 'etcd.too-many-requests',

@@ -11,6 +11,7 @@ export const localized = ([title, help]: ChartText, zh: ChartText): EngineMetric
 export const METRICS: readonly EngineMetric[] = [
   {
     name: 'mariadb.queries',
+    watchedAs: 'load',
     unit: 'rate',
     whole: 'sum',
     translations: localized(
@@ -32,6 +33,7 @@ export const METRICS: readonly EngineMetric[] = [
   },
   {
     name: 'mariadb.connections',
+    watchedAs: 'connections',
     unit: 'share',
     whole: 'highest',
     rule: 'mariadb.connections',
@@ -60,6 +62,7 @@ export const METRICS: readonly EngineMetric[] = [
   },
   {
     name: 'mariadb.row-lock-waits',
+    watchedAs: 'waits',
     unit: 'count',
     whole: 'sum',
     translations: localized(
@@ -98,6 +101,7 @@ export const METRICS: readonly EngineMetric[] = [
   },
   {
     name: 'mariadb.receive-queue',
+    watchedAs: 'backlog',
     unit: 'count',
     whole: 'highest',
     translations: localized(

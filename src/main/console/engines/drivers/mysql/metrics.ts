@@ -14,6 +14,7 @@ export const METRICS: readonly EngineMetric[] = [
   })),
   {
     name: 'mysql.applier-queue',
+    watchedAs: 'backlog',
     unit: 'count',
     whole: 'highest',
     rule: 'mysql.applier-queue',

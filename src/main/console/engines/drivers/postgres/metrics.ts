@@ -4,6 +4,7 @@ import type { EngineMetric } from '../../../../../contract/engines'
 export const METRICS = [
   {
     name: 'postgres.transactions',
+    watchedAs: 'load',
     unit: 'rate',
     whole: 'sum',
     translations: {
@@ -16,6 +17,7 @@ export const METRICS = [
   },
   {
     name: 'postgres.connections',
+    watchedAs: 'connections',
     unit: 'share',
     whole: 'highest',
     rule: 'postgres.connections',
@@ -105,6 +107,7 @@ export const METRICS = [
   },
   {
     name: 'postgres.lock-waits',
+    watchedAs: 'waits',
     unit: 'count',
     whole: 'sum',
     translations: {

@@ -11,12 +11,12 @@ const metric = (definition: Omit<EngineMetric, 'translations'>, en: ChartText, z
 export const METRICS: NonNullable<EngineDescription['metrics']> = [
   'requests-per-second',
   metric(
-    { name: 'redis.errors', unit: 'rate', whole: 'sum' },
+    { name: 'redis.errors', watchedAs: 'errors', unit: 'rate', whole: 'sum' },
     ['Error replies', 'Commands that ended in an error, redirections included (total_error_replies).'],
     ['错误回复', '以错误结束的命令，含重定向（total_error_replies）。'],
   ),
   metric(
-    { name: 'redis.used-memory', unit: 'bytes', whole: 'highest', rule: 'redis.system-memory' },
+    { name: 'redis.used-memory', watchedAs: 'memory', unit: 'bytes', whole: 'highest', rule: 'redis.system-memory' },
     ['Used memory', 'What the server has allocated for data and buffers (used_memory).'],
     ['已用内存', '服务器为数据和缓冲区分配的内存（used_memory）。'],
   ),
@@ -35,7 +35,7 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
     ['maxmemory 使用率', '设置了 maxmemory 时其已用的比例（used_memory 减去 mem_not_counted_for_evict）。'],
   ),
   metric(
-    { name: 'redis.evictions', unit: 'rate', whole: 'sum' },
+    { name: 'redis.evictions', watchedAs: 'evictions', unit: 'rate', whole: 'sum' },
     ['Evictions', 'Keys that were removed to stay below maxmemory (evicted_keys).'],
     ['键淘汰', '为不超过 maxmemory 而移除的键（evicted_keys）。'],
   ),
@@ -50,7 +50,7 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
     ['命中率', '找到键的查找所占的比例（keyspace_hits、keyspace_misses）。'],
   ),
   metric(
-    { name: 'redis.maxclients-used', unit: 'share', whole: 'highest', rule: 'redis.clients' },
+    { name: 'redis.maxclients-used', watchedAs: 'connections', unit: 'share', whole: 'highest', rule: 'redis.clients' },
     [
       'Connections against maxclients',
       'The share of maxclients that clients, replicas and the cluster bus take (INFO clients).',

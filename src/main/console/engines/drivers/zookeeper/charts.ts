@@ -24,6 +24,7 @@ const ENGINE_CHARTS: readonly Chart[] = [
   },
   {
     name: 'zookeeper.outstanding',
+    watchedAs: 'backlog',
     unit: 'count',
     whole: 'sum',
     rule: 'zookeeper.backlog',
@@ -35,6 +36,7 @@ const ENGINE_CHARTS: readonly Chart[] = [
   },
   {
     name: 'zookeeper.fsync',
+    watchedAs: 'flush',
     unit: 'ms',
     whole: 'highest',
     of: ({ rates }) => (rates.get('sum_fsynctime') ?? NaN) / (rates.get('cnt_fsynctime') ?? NaN),

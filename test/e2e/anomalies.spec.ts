@@ -1,0 +1,34 @@
+/** The links of one member slow down: that is listed, and first in the incident and its report. */
+import { readFileSync } from 'node:fs'
+import path from 'node:path'
+import { expect, screenshotPath, test } from './support'
+import { command } from './support/command'
+import { accessibilityOf, goTo, leaderOf, startLocalCluster } from './support/story'
+
+test('an incident shows what changed first', async ({ quorate }) => {
+  const { page, dataDirectory } = quorate
+  await startLocalCluster(page)
+  const leader = await leaderOf(page)
+  const [member = '', other = ''] = ['n1', 'n2', 'n3'].filter((id) => id !== leader)
+  for (const peer of [leader, other])
+    await command(quorate, 'cluster', 'fault', 'slow', member, peer, '--latency', '40ms')
+
+  await goTo(page, 'Incidents')
+  const text = new RegExp(`Link latency of ${member}: Rose to [\\d.]+ ms, while its siblings`)
+  const card = page.getByRole('article').filter({ hasText: text }).first()
+  await expect(card).toContainText('What changed first', { timeout: 60_000 })
+  await page.screenshot({ path: screenshotPath('anomalies-incident') })
+  expect((await accessibilityOf(page)).violations).toEqual([])
+
+  const [id, file] = [(await card.getAttribute('data-incident')) ?? '', path.join(dataDirectory, 'report.html')]
+  const [findings, shown] = await Promise.all([
+    command(quorate, 'anomalies', '--json'),
+    command(quorate, 'incidents', 'show', id),
+    command(quorate, 'incidents', 'show', id, '--html', file, '--lang', 'zh-CN'),
+  ])
+  expect((JSON.parse(findings) as { findings: object[] }).findings).toContainEqual(
+    expect.objectContaining({ kind: 'unlike-siblings', nodeId: member, metric: 'link-rtt-ms' }),
+  )
+  expect(shown).toMatch(text)
+  expect(readFileSync(file, 'utf8')).toContain(`${member} 的链路延迟：升至`)
+})
