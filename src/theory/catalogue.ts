@@ -1,6 +1,7 @@
 /** All scenarios. A new one is a file in `scenarios/`, a line here, and a link in docs/reference/theory.md. */
 import type { Scenario } from './scenario'
 import adaptiveSystems from './scenarios/adaptive-systems'
+import anomalyDetection from './scenarios/anomaly-detection'
 import asynchronous from './scenarios/asynchronous'
 import byzantineFaults from './scenarios/byzantine-faults'
 import cap from './scenarios/cap'
@@ -73,6 +74,7 @@ export const SCENARIOS: readonly Scenario[] = [
   serviceDiscovery,
   serviceMesh,
   adaptiveSystems,
+  anomalyDetection,
   edgeComputing,
   quantum,
 ].sort((one, other) => one.number - other.number)

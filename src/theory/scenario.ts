@@ -1,6 +1,7 @@
 /** The shape of a scenario. A scenario is plain data: it survives JSON. */
 import type { Story } from '../sim'
 import type { NoisyDaySetup } from './adaptive/noisy-day'
+import type { HiddenFaultSetup } from './anomalies/hidden-fault'
 import type { Check } from './checks'
 import type { EdgeSetup } from './edge/site'
 import type { MeshSetup } from './mesh/traffic'
@@ -136,11 +137,18 @@ export interface EdgeRuns {
   readonly setup: Tunable<EdgeSetup>
 }
 
+export interface AnomalyRuns {
+  readonly kind: 'anomalies'
+  readonly title: Text
+  readonly setup: Tunable<HiddenFaultSetup>
+}
+
 /** What runs. A new kind is a member here and a case in `trial.ts`. */
 export type Runs =
   | (RealRuns & { readonly kind: 'processes' })
   | SimulationRuns
   | ShardRuns
+  | AnomalyRuns
   | MeshRuns
   | BurstRuns
   | NoisyDayRuns
@@ -159,6 +167,7 @@ export type Picture =
   | 'ring'
   | 'commit'
   | 'saga'
+  | 'anomalies'
   | 'mesh'
   | 'burst'
   | 'noisy-day'

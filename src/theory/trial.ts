@@ -1,6 +1,8 @@
 /** One run of a scenario with one seed, judged. */
 import { present, seededRandom } from '../core/base'
 import { scriptedPlan, type FaultEvent, type SimulationPlan } from '../sim'
+import { judgeHiddenFault } from './anomalies/checks'
+import { runHiddenFault, type HiddenFaultRecord, type HiddenFaultSetup } from './anomalies/hidden-fault'
 import { invariantsOf, judgeRun, type Check } from './checks'
 import { judgeEdge } from './edge/checks'
 import { runSite, type EdgeRecord, type EdgeSetup } from './edge/site'
@@ -25,6 +27,7 @@ export interface TrialSide {
   readonly title: Text
   /** What a run of that kind has recorded. */
   readonly shards?: ShardFilm
+  readonly anomalies?: HiddenFaultRecord
   readonly mesh?: MeshRecord
   readonly burst?: BurstRecord
   readonly noisyDay?: NoisyDayRecord
@@ -126,6 +129,10 @@ export function runTrial(scenario: Scenario, settings: Settings, seed: number): 
   switch (runs.kind) {
     case 'shards':
       return shardTrial(runs, settings, seed)
+    case 'anomalies': {
+      const anomalies = runHiddenFault(tuned<HiddenFaultSetup>(runs.setup, settings), seed)
+      return alone(seed, { title: runs.title, anomalies }, judgeHiddenFault(anomalies))
+    }
     case 'mesh': {
       const mesh = runMesh(tuned<MeshSetup>(runs.setup, settings), seed)
       return alone(seed, { title: runs.title, mesh }, judgeMesh(mesh))

@@ -1,5 +1,6 @@
 import type { Component } from 'vue'
 import type { Picture } from '../../../../../theory'
+import Anomalies from './Anomalies.vue'
 import Commit from './Commit.vue'
 import Burst from './Burst.vue'
 import Delays from './Delays.vue'
@@ -16,6 +17,7 @@ import MessageFlow from './MessageFlow.vue'
 
 /** `topology` and `history` need no entry: every simulated side shows its cluster and its requests. */
 export const PICTURES: Partial<Record<Picture, Component>> = {
+  anomalies: Anomalies,
   commit: Commit,
   delays: Delays,
   edge: Edge,
