@@ -3,8 +3,10 @@
  * Arguments: a folder of labelled series, without which that row is skipped. Options: --only ROW,ROW
  */
 import { parseArgs } from 'node:util'
+import { measureClusters } from './foresight/clusters'
 import { measureDisks } from './foresight/disks'
 import { measureEtcdQuota } from './foresight/etcd-quota'
+import { measureFaults } from './foresight/faults'
 import { measureLabelled } from './foresight/labelled'
 import { measureLinks } from './foresight/links'
 
@@ -16,6 +18,8 @@ const ROWS: Readonly<Record<string, () => unknown>> = {
   disks: measureDisks,
   links: measureLinks,
   etcd: measureEtcdQuota,
+  faults: () => measureFaults(1, 200),
+  clusters: measureClusters,
 }
 
 const results: Record<string, unknown> = {}

@@ -61,7 +61,7 @@ await runStep(async () => {
     await bundle('agent', path.join(root, 'src/runtime/agent/main.ts'), true)
     await bundle('client-process', path.join(folder, 'commit/client-process.ts'), [])
     if (name === 'fleet') await bundle('console-process', path.join(folder, 'fleet/console-process.ts'), [])
-    if (name === 'observe') {
+    if (name === 'observe' || name === 'foresight') {
       // In chunks, so that the console loads the library of an engine only when it needs it, as the app does.
       await bundle('observe-console', path.join(folder, 'observe/console-process.ts'), [], true)
       await bundle('observe-members', path.join(folder, 'observe/members-process.ts'), [])

@@ -16,7 +16,7 @@ import { until } from '../../test/integration/support/until'
 import { say } from '../commit/clients'
 import { startEtcd } from '../commit/servers'
 import { atEnd, percentile, startNode, TIMEOUT_MS, value, type Figure } from '../fleet/stage'
-import type { Usage } from './console-process'
+import type { Detectors, Usage } from './console-process'
 import type { Deaths, Plan, Rounds } from './members-process'
 
 export const INTERVAL_MS = 5_000
@@ -39,7 +39,7 @@ const wordsOn = (view: ClusterView | undefined): string =>
       ].join(' ')
     : ''
 
-export async function ask<Answer>(child: ChildProcess, order: Plan | Deaths | Rounds | 0): Promise<Answer> {
+export async function ask<Answer>(child: ChildProcess, order: Plan | Deaths | Rounds | Detectors | 0): Promise<Answer> {
   child.send(order)
   return (await once(child, 'message', { signal: AbortSignal.timeout(TIMEOUT_MS) }))[0] as Answer
 }
@@ -113,6 +113,10 @@ async function startWindow(folder: string, flags: readonly string[]) {
     views.get(id)?.derivation.state === 'quorate' && views.get(id)?.moment.observations.length === members
   return {
     failedAtMs,
+    setForesight: async (isOn: boolean): Promise<void> => {
+      value(await client.call('health.setRule', { clusterId: null, code: 'runs-out', enabled: isOn }))
+      await ask(child, { hasDetectors: isOn })
+    },
     attach: async (places: readonly Place[]): Promise<string[]> => {
       value(await client.call('system.setSettings', { pollIntervalMs: ATTACHING_INTERVAL_MS }))
       for (const place of places) {
@@ -156,14 +160,8 @@ async function startWindow(folder: string, flags: readonly string[]) {
   }
 }
 
-export async function manyClusters({
-  count,
-  rounds,
-  deaths,
-  isProfiled,
-}: Readonly<Record<'count' | 'rounds' | 'deaths', number>> & { readonly isProfiled: boolean }): Promise<
-  readonly Figure[]
-> {
+/** Starts the real clusters, the stand-ins for the rest, and a console that has attached none yet. */
+export async function startClusters(count: number, isProfiled: boolean) {
   const folder = mkdtempSync(path.join(tmpdir(), 'quorate-observe-'))
   atEnd(() => rmSync(folder, { recursive: true, force: true }))
   const { places: real, recording } = await startReal(folder)
@@ -182,6 +180,18 @@ export async function manyClusters({
     folder,
     isProfiled ? ['--cpu-prof', '--cpu-prof-dir=out/bench/profiles', '--cpu-prof-name=console.cpuprofile'] : [],
   )
+  return { window, real, played, members }
+}
+
+export async function manyClusters({
+  count,
+  rounds,
+  deaths,
+  isProfiled,
+}: Readonly<Record<'count' | 'rounds' | 'deaths', number>> & { readonly isProfiled: boolean }): Promise<
+  readonly Figure[]
+> {
+  const { window, real, played, members } = await startClusters(count, isProfiled)
   say('One cluster')
   await window.attach(real.slice(0, 1))
   const one = await window.measure(1)

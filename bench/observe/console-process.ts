@@ -6,6 +6,7 @@ import { Socket } from 'node:net'
 import { getHeapSpaceStatistics } from 'node:v8'
 import { MEMORY_ONLY_SECRET_STORE } from '../../src/contract/ports'
 import { fail } from '../../src/core/base'
+import { Anomalies } from '../../src/main/console/anomalies'
 import { createConsole } from '../../src/main/console/service'
 import { socketChannel } from '../../src/wire/channel'
 
@@ -15,6 +16,12 @@ export interface Usage {
   /** What V8 has taken for new objects, and for all others. */
   readonly heapMb: { readonly youngMb: number; readonly oldMb: number }
 }
+
+/** The product cannot turn its detectors off, so this order replaces their entry point. */
+export interface Detectors {
+  readonly hasDetectors: boolean
+}
+const DETECTORS = Object.getOwnPropertyDescriptor(Anomalies.prototype, 'observe') ?? {}
 
 const opened = await createConsole({
   dataDirectory: process.argv[2] ?? '',
@@ -39,7 +46,9 @@ const heapMb = (isYoung: boolean): number =>
 
 process
   .on('disconnect', () => void opened.value.stop().finally(() => process.exit()))
-  .on('message', () => {
+  .on('message', (order: Detectors | 0) => {
+    if (order !== 0)
+      Object.defineProperty(Anomalies.prototype, 'observe', order.hasDetectors ? DETECTORS : { value: () => [] })
     const { user, system } = process.cpuUsage()
     process.send?.({
       cpuMs: (user + system) / 1_000,
