@@ -114,7 +114,7 @@ async function startWindow(folder: string, flags: readonly string[]) {
   return {
     failedAtMs,
     setForesight: async (isOn: boolean): Promise<void> => {
-      value(await client.call('health.setRule', { clusterId: null, code: 'runs-out', enabled: isOn }))
+      value(await client.call('health.setRule', { code: 'runs-out', enabled: isOn }))
       await ask(child, { hasDetectors: isOn })
     },
     attach: async (places: readonly Place[]): Promise<string[]> => {
