@@ -4,7 +4,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { createRates } from '../../polling/rates'
 import type { EngineId } from './dialect'
-import type { CommonStatus, GaleraStatus, CommonSource } from './responses'
+import type { CommonStatus, GaleraStatus, CommonSource, ServerStatus } from './responses'
 import type { Metrics } from './server'
 
 /** Commits count as blocked once they have waited this long without any progress. */
@@ -31,7 +31,7 @@ export class ActivityTracker {
 
   /** `ownQueries` is the number of queries that this session has sent. */
   rates(
-    server: CommonStatus & { readonly binlog_bytes_written?: number },
+    server: CommonStatus | ServerStatus,
     galera: GaleraStatus | null,
     ownQueries: number,
     engineId: EngineId = 'mariadb',
@@ -40,8 +40,10 @@ export class ActivityTracker {
       {
         [`${engineId}.queries`]: server.questions - ownQueries,
         [`${engineId}.slow-queries`]: server.slow_queries,
-        ...(server.binlog_bytes_written !== undefined && { 'mariadb.binlog-rate': server.binlog_bytes_written }),
-        [`${engineId}.rows-changed`]: server.handler_write + server.handler_update + server.handler_delete,
+        ...('binlog_bytes_written' in server && {
+          'mariadb.binlog-rate': server.binlog_bytes_written,
+          'mariadb.rows-changed': server.handler_write + server.handler_update + server.handler_delete,
+        }),
         // `wsrep_flow_control_paused` is an average since startup, which hides a recent pause.
         ...(galera && {
           'mariadb.flow-control': Number(galera.wsrep_flow_control_paused_ns) / 1e9,

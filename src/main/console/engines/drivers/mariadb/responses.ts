@@ -50,14 +50,19 @@ export const COMMON = {
   innodb_force_recovery: v.optional(count),
   questions: count,
   slow_queries: count,
-  handler_write: count,
-  handler_update: count,
-  handler_delete: count,
   innodb_row_lock_current_waits: v.optional(count),
 }
 export type CommonStatus = v.InferOutput<v.ObjectSchema<typeof COMMON, undefined>>
 
-const SERVER = { ...COMMON, slaves_connected: count, gtid_slave_pos: text, binlog_bytes_written: count }
+const SERVER = {
+  ...COMMON,
+  slaves_connected: count,
+  gtid_slave_pos: text,
+  binlog_bytes_written: count,
+  handler_write: count,
+  handler_update: count,
+  handler_delete: count,
+}
 export const serverSchema = v.object(SERVER)
 export type ServerStatus = v.InferOutput<typeof serverSchema>
 

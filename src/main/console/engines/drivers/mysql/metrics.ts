@@ -3,7 +3,7 @@ import type { EngineMetric } from '../../../../../contract/engines'
 import { localized, METRICS as MARIADB } from '../mariadb/metrics'
 import { inOwnTerms, ownName } from './terms'
 
-const SHARED = /\.(queries|rows-changed|connections|threads-running|slow-queries|row-lock-waits|replica-lag)$/
+const SHARED = /\.(queries|connections|threads-running|slow-queries|row-lock-waits|replica-lag)$/
 
 export const METRICS: readonly EngineMetric[] = [
   ...MARIADB.filter(({ name }) => SHARED.test(name)).map(({ name, rule, translations, ...metric }) => ({
@@ -12,6 +12,21 @@ export const METRICS: readonly EngineMetric[] = [
     ...(rule && { rule: ownName(rule) }),
     translations: inOwnTerms(translations),
   })),
+  {
+    name: 'mysql.rows-changed',
+    unit: 'rate',
+    whole: 'highest',
+    translations: localized(
+      [
+        'Rows changed',
+        'Rows inserted, updated or deleted, also by replication (Innodb_rows_inserted, Innodb_rows_updated, Innodb_rows_deleted).',
+      ],
+      [
+        '变更的行',
+        '插入、更新或删除的行，包括复制带来的变更（Innodb_rows_inserted、Innodb_rows_updated、Innodb_rows_deleted）。',
+      ],
+    ),
+  },
   {
     name: 'mysql.applier-queue',
     watchedAs: 'backlog',

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { METRICS } from './metrics'
 import { RULES } from './rules'
 import { attachAt, channelFrom, host, uuid, type Answers } from './servers.fixture'
@@ -31,6 +31,17 @@ test.each<[Answers, RegExp]>([
   [{ variables: { version: '10.11.19-MariaDB' } }, /runs MariaDB 10\.11\.19, not MySQL\. Attach it as mariadb:/],
 ])('a server that cannot be observed says why: %j', async (answers, reason) => {
   expect((await attachAt(1)(answers)).moment.observations[0]?.reason).toMatch(reason)
+})
+
+test('the rows that polls write to temporary tables are not counted as changed', async () => {
+  const now = vi.spyOn(performance, 'now').mockReturnValue(1_000)
+  onTestFinished(() => now.mockRestore())
+  const observe = attachAt(1)
+  const counters = { Innodb_rows_inserted: '1', Innodb_rows_updated: '0', Innodb_rows_deleted: '0' }
+  await observe({ variables: counters })
+  now.mockReturnValue(3_000)
+  const { moment } = await observe({ variables: { ...counters, Innodb_rows_updated: '6', Handler_write: '619' } })
+  expect(moment.observations[0]?.metrics).toMatchObject({ 'mysql.rows-changed': 3 })
 })
 
 test('a write on a replica is errant, and the replica no longer counts', async () => {

@@ -21,6 +21,10 @@ export const serverSchema = v.object({
   log_replica_updates: flag,
   sync_binlog: count,
   innodb_flush_log_at_trx_commit: count,
+  // Handler_write would also count the temporary tables of each poll.
+  innodb_rows_inserted: v.optional(count),
+  innodb_rows_updated: v.optional(count),
+  innodb_rows_deleted: v.optional(count),
   rpl_semi_sync_replica_enabled: v.optional(flag),
   rpl_semi_sync_source_enabled: v.optional(flag),
   rpl_semi_sync_source_status: off,
@@ -43,9 +47,6 @@ export const settingsSchema = v.omit(serverSchema, [
   'threads_running',
   'questions',
   'slow_queries',
-  'handler_write',
-  'handler_update',
-  'handler_delete',
 ])
 
 /** The older semi-synchronous plugins have the same variables under these names. */

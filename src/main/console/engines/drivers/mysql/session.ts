@@ -31,7 +31,7 @@ export class MysqlSession implements Session {
   readonly #connection: MemberConnection
   readonly #open: () => Promise<Client>
   readonly #activity = new ActivityTracker()
-  readonly #groupRates = createRates<'mysql.conflicts'>()
+  readonly #rates = createRates<'mysql.rows-changed' | 'mysql.conflicts'>()
   #client: Client | null = null
   #reports: ServerReports = new Map()
   #transactions: bigint | null = null
@@ -70,7 +70,13 @@ export class MysqlSession implements Session {
       certificateEndsAtMs: this.#connection.certificateExpiresAtMs,
       rates: {
         ...this.#activity.rates(server, null, client.queryCount, 'mysql'),
-        ...(typeof own?.conflicts === 'number' && this.#groupRates({ 'mysql.conflicts': own.conflicts })),
+        ...this.#rates({
+          'mysql.rows-changed':
+            (server.innodb_rows_inserted ?? NaN) +
+            (server.innodb_rows_updated ?? NaN) +
+            (server.innodb_rows_deleted ?? NaN),
+          'mysql.conflicts': own?.conflicts ?? NaN,
+        }),
       },
       isStalled,
       isCommitLocked: false,
