@@ -16,6 +16,8 @@ export const SPEC: EngineSpec = {
     values: {
       disabled: null,
       false: null,
+      // It never falls back to plaintext.
+      preferred: 'none',
       required: 'none',
       verify_ca: 'ca',
       verify_identity: 'full',

@@ -9,6 +9,7 @@ import { withActualEngine } from '../../attach/actual-engine'
 import { runConnectionTest } from '../../attach/connection-test'
 import { withKnownEngines } from '../../attach/declared'
 import { detectEngine } from '../../attach/detect-engine'
+import { loadEngineParsers, parsePastedInput } from '../../attach/parse-input'
 import { engineOf, ENGINES } from '../../driver-table'
 import { newMembership } from '../../polling/membership'
 import { connect } from './index'
@@ -78,6 +79,15 @@ test.each<[string, boolean, RegExp]>([
 test('a login that only the cache would allow is refused, and no option sends clear text', async () => {
   expect((await logIn('', switchTo('caching_sha2_password'), '\x01\x03')).message).toMatch(/after each restart/)
   expect(await logIn('any', switchTo('mysql_clear_password'))).toMatchObject({ hasPassword: false })
+})
+
+test.each([
+  ['', {}],
+  ['--get-server-public-key', { options: { 'public-key': 'true' } }],
+  ['--ssl-mode=PREFERRED', { security: 'none' }],
+])('a pasted mysql command says who may get the password: %s', async (flag, expected) => {
+  const { draft } = parsePastedInput(`mysql -h db1 -u quorate -p shop ${flag}`, await loadEngineParsers(ENGINES))
+  expect(draft).toEqual({ engine: 'mysql', endpoints: ['db1:3306'], user: 'quorate', ...expected })
 })
 
 const targetAt = (engine: string, endpoint: string): Target => ({
