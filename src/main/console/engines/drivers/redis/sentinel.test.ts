@@ -232,3 +232,17 @@ describe('Sentinel', () => {
     (message) => expect(parseHello(message)).toBeNull(),
   )
 })
+
+test('a replica that has moved is not down because the sentinels still list its former address', async () => {
+  const plays = withSentinels()
+  const look = attached(at(27_011), plays)
+  await look()
+  const [first, moved] = [present(REPLICAS[0], 'it is recorded'), present(REPLICAS[1], 'it is recorded')]
+  const former = withFields(moved, { flags: 's_down,slave,disconnected', runid: '' })
+  const observe = (replicas: typeof REPLICAS) => {
+    for (const [endpoint, play] of withSentinels({ replicas })) plays.set(endpoint, play)
+    return look()
+  }
+  expect((await observe([first, former])).codes).toContain('redis.seen-as-down')
+  expect((await observe([first, withFields(moved, { port: '27004' }), former])).codes).toEqual([])
+})

@@ -263,7 +263,12 @@ export function buildSentinelResponse(
   const isSwitching = isSwitchingPrimary(primary)
   const reportedPrimary = listed.find(({ fields }) => (isSwitching ? hasFlag(fields, 'promoted') : fields === primary))
   const isTilted = info.get('sentinel_tilt') === '1'
-  const down = listed.filter(({ fields }) => hasFlag(fields, 's_down'))
+  // A sentinel keeps listing a replica at its former address, as down. That happens to each pod that is recreated.
+  const upIds = new Set(listed.flatMap(({ fields, member }) => (hasFlag(fields, 's_down') ? [] : member.id)))
+  const current = listed.filter(
+    ({ fields, member }) => fields === primary || !hasFlag(fields, 's_down') || !upIds.has(member.id),
+  )
+  const down = current.filter(({ fields }) => hasFlag(fields, 's_down'))
   const ineligible: Ineligibility[] = [
     ...(isTilted ? [{ memberId: self.id, reason: 'unhealthy', setting: 'sentinel_tilt 1' } as const] : []),
     ...(noQuorum === null ? [] : [{ memberId: self.id, reason: 'disconnected', setting: 'NOQUORUM' } as const]),
@@ -309,7 +314,7 @@ export function buildSentinelResponse(
   // A sentinel, too, knows the other sentinels only by their hellos.
   const allowedAddresses = listed.flatMap(({ fields, member }) => (sentinels.includes(fields) ? [] : member.addresses))
   // In TILT mode a sentinel does not trust its own timers.
-  const peerStatus = peerStatusOf(isTilted ? [] : listed.map(({ fields, member }) => [member.id, statusOf(fields)]))
+  const peerStatus = peerStatusOf(isTilted ? [] : current.map(({ fields, member }) => [member.id, statusOf(fields)]))
   const isPlanned = hasFlag(primary, 'force_failover') || hasFlag(primary, 'coordinated_failover')
   return {
     clusterId: clusterIdOf(master),
