@@ -87,6 +87,13 @@ test('each API server is a member, and the summary names the holders of the leas
   })
 })
 
+test('each API server has a client address, so that it can be resolved', async () => {
+  const { look, cluster, servers } = await controlPlane()
+  await look()
+  const addresses = cluster.moment().observations.map(({ clientAddress }) => clientAddress)
+  expect(new Set(addresses)).toEqual(new Set(servers.map(({ endpoint }) => endpoint)))
+})
+
 test('announced servers replace the address of the context only if they can be reached', async () => {
   for (const [host, polled] of [
     ['127.0.0.1', 1],

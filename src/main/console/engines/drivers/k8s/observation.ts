@@ -17,7 +17,10 @@ export function readinessFailure(status: number, body: string): string | null {
   return status === 200 ? null : listFirstNames(failed) || `HTTP ${status}`
 }
 
-export interface ServerState extends Pick<MemberResponse['report'], 'rttMs' | 'version' | 'vitals' | 'location'> {
+export interface ServerState extends Pick<
+  MemberResponse['report'],
+  'rttMs' | 'version' | 'clientAddress' | 'vitals' | 'location'
+> {
   /** Null until it is known. */
   readonly readiness: Readiness | null
   /** Null if they could not be read consistently. */

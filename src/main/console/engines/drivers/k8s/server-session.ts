@@ -80,6 +80,7 @@ export class ServerSession implements Session {
       report: observationOf({
         rttMs: timing.rttMs,
         version,
+        clientAddress: endpoint,
         ...(location && { location }),
         vitals: {
           'clock-offset-ms': clockOffsetMs(timing, dateMs, 1_000),
