@@ -56,6 +56,14 @@ test("with rights in one namespace, the context's is searched", async () => {
   expect(await found()).toHaveLength(1)
 })
 
+test('if that has no engine, the failure says that no other was searched', async () => {
+  add('kv-0', { image: 'etcd', namespace: 'other' })
+  mock.forbidden = /portforward|v1\/(pods|nodes)/
+  const message = expect.stringMatching(/may not list pods.*Only namespace db was searched/) as string
+  expect(await scan()).toMatchObject({ error: { code: 'no-rights', message } })
+  expect(await scan('k8s://test/db')).toEqual({ ok: true, value: [] })
+})
+
 test('without any, the failure says how to name a namespace', async () => {
   mock.forbidden = /pods/
   const hint = expect.stringContaining('k8s://test/NAMESPACE') as string

@@ -4,7 +4,7 @@
  */
 import type { DiscoveredEngine } from '../../../../contract/attaching'
 import type { ConnectionErrorCode } from '../../../../contract/engines'
-import { KUBERNETES_SCHEME, ok, present, type Result } from '../../../../core/base'
+import { fail, KUBERNETES_SCHEME, ok, present, type Result } from '../../../../core/base'
 import { hasEnded, stableHostOf, type Container, type Pod, type Scope } from '../../../kubernetes'
 import type { Engine } from '../engine'
 import { MEMBERS_MAX } from '../limits'
@@ -153,9 +153,9 @@ export async function scanPods(
   const all = await cluster.listPods(namespace)
   const isRestricted = namespace === null && !all.ok && all.error.status === 403
   const pods = isRestricted ? await cluster.listPods(defaultNamespace) : all
+  const narrower = `With rights in one namespace only, name it: ${KUBERNETES_SCHEME}${context}/NAMESPACE.`
   if (!pods.ok) {
     const { code, message, hint = '' } = isRestricted && pods.error.status === 403 ? all.error : pods.error
-    const narrower = `With rights in one namespace only, name it: ${KUBERNETES_SCHEME}${context}/NAMESPACE.`
     return { ok: false, error: { code, message, hint: isRestricted ? `${hint} ${narrower}` : hint } }
   }
   const candidates = findCandidates(pods.value, parsers)
@@ -169,6 +169,15 @@ export async function scanPods(
   await Promise.all(Array.from({ length: LIMITS.parallel }, work))
   const untried = { portIndex: 0, answers: false, isSecure: false, problem: 'There was no time to connect to it.' }
   const findings = candidates.flatMap((each) => findingOf(each, confirmations.get(each) ?? untried, scope))
+  // An empty list would say that the other namespaces have no engine either.
+  if (isRestricted && findings.length === 0) {
+    const { code, message, hint = '' } = all.error
+    return fail(
+      code,
+      `${message} Only namespace ${defaultNamespace} was searched, and has no engine.`,
+      `${hint} ${narrower}`,
+    )
+  }
   // An image may have the name of a related engine. The one that responds is the one that runs.
   const responding = new Set(
     findings.flatMap((each) => (each.answers ? [`${each.workload?.via} ${each.endpoint}`] : [])),
