@@ -59,7 +59,7 @@ export function parseTimeCell(cell: string, order: DateOrder, timeZone: string):
 }
 
 const MISSING = /^(|-+|–|—|null|nil|none|undefined|nan|#?n\/?a|no data|[+-]?inf(inity)?|#[\w/]+[!?])$/i
-const NUMBER = /^([+-]?)[$€£¥]? ?([+-]?)(\d[\d.,' ]*|[.,]\d+)(e[+-]?\d+)? ?([\p{L}%°$€£¥][\p{L}/°]*)?$/iu
+const NUMBER = /^([+-]?)[$€£¥]? ?([+-]?)(\d[\d.,' ]*|[.,]\d+)(e[+-]?\d+)? ?((?:[KMBT] )?[\p{L}%°$€£¥][\p{L}/°]*)?$/iu
 
 const TIME_FACTORS: Readonly<Record<string, number>> = {
   ns: 1e-9,
@@ -73,6 +73,8 @@ const TIME_FACTORS: Readonly<Record<string, number>> = {
   hours: 3_600,
   day: 86_400,
   days: 86_400,
+  week: 604_800,
+  weeks: 604_800,
 }
 const SHORT_FACTORS: Readonly<Record<string, number>> = { K: 1e3, Mil: 1e6, Bil: 1e9, Tri: 1e12 }
 
@@ -80,6 +82,9 @@ const SHORT_FACTORS: Readonly<Record<string, number>> = { K: 1e3, Mil: 1e6, Bil:
 function baseUnitOf(unit: string): { readonly base: string; readonly factor: number } {
   if (Object.hasOwn(TIME_FACTORS, unit)) return { base: 's', factor: TIME_FACTORS[unit] ?? 1 }
   if (Object.hasOwn(SHORT_FACTORS, unit)) return { base: '', factor: SHORT_FACTORS[unit] ?? 1 }
+  // Rates have a count's suffix before their unit: "980 req/s" is followed by "1.01K req/s".
+  if (unit[1] === ' ')
+    return { base: unit.slice(2), factor: 1_000 ** ('KMBT'.indexOf(unit.charAt(0).toUpperCase()) + 1) }
   const [, prefix, binary, base = unit] = /^([kKMGTP])(i?)((?:[Bb]|ops|req|Hz|W)(?:\/s|ps)?|)$/.exec(unit) ?? []
   return {
     base,

@@ -22,6 +22,11 @@ it.each([
   'Series;Time;Value\ncpu;2030-01-31T13:00:00Z;1234.5',
 ])('reads %j', (text) => expect(read(text)).toEqual([[expect.any(String), [0, 1234.5]]]))
 
+it("reads Grafana's rates, whose scale stands before the unit", () =>
+  expect(read(`Time,a\n${AT_MS},980 req/s\n${AT_MS + 1},1.50K req/s\n${AT_MS + 2},2B req/s`)).toEqual([
+    ['a', [0, 980], [1, 1_500], [2, 2e9]],
+  ]))
+
 it('reads each column, in time order and without missing values', () =>
   expect(read(`Time,a,b,note\n${AT_MS + 5},1 KiB,,x\n${AT_MS},512 B,null,y\n${AT_MS + 9},NaN,7%,z`)).toEqual([
     ['a', [0, 512], [5, 1_024]],
