@@ -60,7 +60,7 @@ async function queryOf(client: ConsoleClient, name: string, flags: Flags, atMs?:
   const found = findCluster(clusters.value, name)
   const clusterId = found.ok ? found.value.id : named?.clusterId
   if (clusterId === undefined) {
-    const known = names.value.map(({ label }) => label).slice(0, 20)
+    const known = names.value.map((each) => each.name).slice(0, 20)
     return found.ok || known.length === 0
       ? fail('not-found', 'There is no cluster or service.', 'Attach a cluster, or use `quorate service register`.')
       : fail(
