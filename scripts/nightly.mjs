@@ -72,6 +72,7 @@ const PARTS = {
   service: { argv: vitest('--project=nightly', 'test/nightly/service'), env: {} },
   functions: { argv: vitest('--project=nightly', 'test/nightly/functions'), env: {} },
   shards: { argv: vitest('--project=nightly', 'test/nightly/shards'), env: {} },
+  tuning: { argv: vitest('--project=nightly', 'test/nightly/tuning'), env: {} },
   crashes: { argv: vitest('test/integration/crash.test.ts'), env: { CRASHES: '500' } },
   kills: {
     argv: vitest('test/integration/history-crash.test.ts', 'test/integration/wal-release.test.ts'),

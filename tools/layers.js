@@ -139,6 +139,8 @@ export const LAYERS = [
     true,
     ['shamir-secret-sharing', 'valibot'],
   ),
+  // It tries its advice in the simulator.
+  row('src/main/console/tuning', ['src/contract', 'src/core', 'src/wire', 'src/sim'], true, ['valibot']),
   // Faults and load for managed clusters.
   row('src/main/console/lab', ['src/contract', 'src/core', 'src/main/console/hosts'], true, ['valibot']),
   // What concerns every cluster: it joins the domains that observe, record and alert.

@@ -23,6 +23,7 @@ import { operationSettingsContract } from './operation-settings'
 import { operationsContract } from './operations'
 import { consistencyTestContract } from './consistency-test'
 import { outlookContract } from './outlook'
+import { tuningContract } from './tuning'
 import { placementContract } from './placement'
 import { prometheusContract } from './prometheus'
 import { receiversContract } from './receivers'
@@ -60,6 +61,7 @@ export const consoleContract = {
   ...discoveryContract,
   ...drainGuardContract,
   ...outlookContract,
+  ...tuningContract,
   ...operationSettingsContract,
   ...accessContract,
   ...auditContract,

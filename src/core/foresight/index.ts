@@ -7,3 +7,5 @@ export { AdaptiveTimeout, TIMEOUT_BOUNDS_MS, UsualLatency } from './response-tim
 export { median, normal, quantile, type Point } from './statistics'
 export { readingsOf, type EngineSignals, type SignalName } from './signals'
 export { changedFirst, ClusterWatch, type MetricAnomaly } from './watch'
+export { leaderStep, SKEW_MAX, skewOf, slotStep, type LoadedGroup, type SpreadStep } from './spread'
+export * from './tuning'

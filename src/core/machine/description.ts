@@ -37,7 +37,7 @@ export type OptionDescription = {
   /** A number with the name of a limit of the driver (runtime/driver/limits.ts) sets that limit. */
   | {
       readonly kind: 'number'
-      readonly unit: 'entries' | 'bytes' | 'members'
+      readonly unit: 'entries' | 'bytes' | 'members' | 'milliseconds'
       readonly min: number
       readonly max: number
       readonly default: number
@@ -108,6 +108,17 @@ export const LEADER_OPTIONS = {
     notation: 'max-in-flight',
     changes: 'rolling',
     help: 'send a member at most this many bytes of entries that it has not confirmed; less suits slow links',
+  },
+  /** With leases, all members must have the same: the console then changes it only while they are stopped. */
+  electionTimeoutMs: {
+    kind: 'number',
+    unit: 'milliseconds',
+    min: 150,
+    max: 10_000,
+    default: 150,
+    notation: 'election-timeout',
+    changes: 'rolling',
+    help: 'wait at least this long for a silent leader; members on distant hosts wait longer anyway',
   },
 } as const satisfies OptionDescriptions
 

@@ -38,6 +38,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       events: async () => (await import('./alerts/list-commands')).eventsCommand(dataDirectory, finish),
       outlook: async () => (await import('./outlook-command')).outlookCommand(dataDirectory, finish),
       anomalies: async () => (await import('./anomalies/command')).anomaliesCommand(dataDirectory, finish),
+      tune: async () => (await import('./tune-command')).tuneCommand(dataDirectory, finish),
       resolve: async () => (await import('./discovery/resolve-command')).resolveCommand(dataDirectory, watcher, finish),
       site: async () => (await import('./site-command')).siteCommand(dataDirectory, finish),
       serve: async () => (await import('./serve-command')).serveCommand(options, finish),

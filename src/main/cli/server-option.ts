@@ -16,6 +16,7 @@ const REMOTE_COMMANDS = [
   'events',
   'anomalies',
   'outlook',
+  'tune',
   'plan',
   'apply',
   'approve',

@@ -75,6 +75,7 @@ import {
 import { systemHandlers } from './system/handlers'
 import { openTheory, type TheoryRuns } from './theory/handlers'
 import { Tokens, tokensSchema } from './tokens'
+import { openTuner, type Tuner } from './tuning/handlers'
 import { createTopic } from '../../wire/topic'
 import { UsedHosts } from './hosts/used-hosts'
 import { createConnectionTraces } from './hosts/connection-traces'
@@ -154,6 +155,7 @@ export class ConsoleService {
   readonly ha: Ha
   private readonly tokens: Tokens
   private readonly outlook: Outlook
+  private readonly tuner: Tuner
   private readonly prometheus: Prometheus
   private readonly usedHosts: UsedHosts
   private readonly sites: Sites
@@ -410,6 +412,18 @@ export class ConsoleService {
       recorder: this.recorder,
       hosts: this.usedHosts,
     })
+    this.tuner = openTuner({
+      nowMs,
+      document: this.document,
+      registry: this.registry,
+      live: this.live,
+      recorder: this.recorder,
+      managed: this.managed.clusters,
+      modeOf: (clusterId) => this.operationSettings.settings(clusterId).mode,
+      mayAct: () => !runsForCommand(options.mode) && !this.stopping && (this.ha.role() ?? 'active') === 'active',
+      connect: (channel, caller) =>
+        serveChannel(channel, consoleContract, this.handlers, { log, caller, guard: this.guard }),
+    })
     this.sleep = createSleepDetector({
       nowMs,
       onTick: () => {
@@ -554,6 +568,7 @@ export class ConsoleService {
     await this.ha.close()
     for (const part of [
       this.sleep,
+      this.tuner,
       this.roaming,
       this.sites,
       this.live,
@@ -777,6 +792,7 @@ export class ConsoleService {
     else this.recorder.forget(clusterId)
     for (const part of [
       this.outlook,
+      this.tuner,
       this.prometheus,
       this.canaries,
       this.dependencies,
@@ -869,6 +885,7 @@ export class ConsoleService {
       ...recorder.receivers.handlers,
       ...this.metrics.handlers,
       ...this.outlook.handlers,
+      ...this.tuner.handlers,
       ...this.prometheus.handlers,
       ...systemHandlers({ notices, settings, statuses, status: () => this.status() }),
     }

@@ -73,7 +73,7 @@ test('who is preferred first has the highest priority, who is not named has none
 
 test('an option that is a number sets the limit of its name; less of the log stays after a snapshot that is taken sooner', () => {
   for (const [name, option] of Object.entries(OPTIONS))
-    if (option.kind === 'number' && option.unit !== 'members')
+    if (option.kind === 'number' && (option.unit === 'entries' || option.unit === 'bytes'))
       expect(DRIVER_LIMITS).toHaveProperty(name, option.default)
   expect(limitsOf(optionsOf('raft', { snapshotAfterEntries: 500, inflightBytesMax: 65_536 }))).toEqual({
     snapshotAfterEntries: 500,

@@ -41,6 +41,7 @@ export const DOCUMENTS = [
   'placements.json',
   'prometheus.json',
   'proxies.json',
+  'rebalancing.json',
   'receivers.json',
   'routes.json',
   'services.json',

@@ -5,6 +5,7 @@
  */
 import type { EngineDescription, ConnectionTestStep, Target } from '../../../contract/engines'
 import type { RoleCheck } from '../../../contract/routes'
+import type { TimeoutGuidance } from '../../../contract/tuning'
 import type { NodeObservation } from '../../../core/observation'
 import type { Logins } from '../operations/ports'
 import type { RestartHook } from '../operations/restart'
@@ -162,6 +163,8 @@ export interface EngineSpec extends EngineDescription {
   readonly startsPlain?: true
   /** The minimum poll interval, which overrides the settings. */
   readonly intervalMsMin?: number
+  /** What `quorate tune` cites. Omitted if the engine has no timeout that the measured delays bear on. */
+  readonly timeoutGuidance?: TimeoutGuidance
   /** The Prometheus metrics that members export natively. Omitted if there are none. */
   readonly exported?: PrometheusMapping
 }

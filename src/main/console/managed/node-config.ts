@@ -15,9 +15,12 @@ export function tickFor(roundTripMs: number): Pick<ClusterFile, 'tickMs'> {
   return tickMs > LOOPBACK_TIMING.tickMs ? { tickMs } : {}
 }
 
-export const timingOf = ({ tickMs = LOOPBACK_TIMING.tickMs }: Pick<ClusterFile, 'tickMs'>): NodeStart['timing'] => ({
+export const timingOf = ({
+  tickMs = LOOPBACK_TIMING.tickMs,
+  options,
+}: Pick<ClusterFile, 'tickMs' | 'options'>): NodeStart['timing'] => ({
   ...LOOPBACK_TIMING,
-  tickMs,
+  tickMs: Math.max(tickMs, Math.ceil((options?.electionTimeoutMs ?? 0) / LOOPBACK_TIMING.electionTicks)),
 })
 
 export const addressOf = (member: ClusterFileMember, hostOf: HostOf): PeerAddress => ({

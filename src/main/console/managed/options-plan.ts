@@ -131,6 +131,12 @@ function refusalOf(
       STOP_FIRST_HINT,
     )
   }
+  if (cluster.file.options?.reads === 'lease' && changes.some(({ option }) => option === 'electionTimeoutMs'))
+    return refused(
+      'needs-stop',
+      'With lease reads, the election timeout changes on all members together, while all are stopped: a lease must not outlast the timeout of any voter.',
+      STOP_FIRST_HINT,
+    )
   if (together !== undefined)
     return refused(
       'needs-stop',

@@ -11,6 +11,7 @@ import { namesWidthPx, shortNames } from '../../composables/format/names'
 import { forecastLines, limitLine } from '../../composables/outlook/lines'
 import OutlookList from '../../components/outlook/OutlookList.vue'
 import TimeRangePicker from '../../components/spans/TimeRangePicker.vue'
+import TuningPanel from '../../components/tuning/TuningPanel.vue'
 import { SPAN_MINUTES, useTimeRange } from '../../composables/charts/useTimeRange'
 import { FORECAST_ROWS, recentRows, type Percentile } from '../../composables/metrics/rows'
 import { useForecast } from '../../composables/metrics/useForecast'
@@ -223,6 +224,7 @@ const outlook = computed(() => {
       </RowGroup>
     </div>
     <OutlookList :items="outlookItems" />
+    <TuningPanel v-if="time.isLive && members.length > 0" :cluster-id="clusterId" />
     <p v-if="unreported" class="faint">{{ t('health.unreported', { names: unreported }) }}</p>
   </div>
 </template>

@@ -20,6 +20,8 @@ const props = defineProps<{
   state: ManagedClusterState
   cluster: string
   critical: boolean
+  /** Values that the form opens with. */
+  preset?: ProtocolOptions | undefined
 }>()
 const PLAN_DEBOUNCE_MS = 200
 const { t } = useI18n()
@@ -46,23 +48,31 @@ const lockedOptions = computed(() =>
   ),
 )
 
-watch(mode, (now) => {
-  if (now !== null) draft.value = props.state.options
-})
-watch([mode, wanted], (_now, _before, onCleanup) => {
-  planned.value = null
-  if (mode.value === null || isSame.value) return
-  let isSuperseded = false
-  const fetchPlan = async (): Promise<void> => {
-    const result = await props.sandbox.planOptions(wanted.value)
-    if (!isSuperseded) planned.value = result
-  }
-  const timer = setTimeout(() => void fetchPlan(), mode.value === 'goOn' ? 0 : PLAN_DEBOUNCE_MS)
-  onCleanup(() => {
-    isSuperseded = true
-    clearTimeout(timer)
-  })
-})
+watch(
+  mode,
+  (now) => {
+    if (now !== null) draft.value = { ...props.state.options, ...props.preset }
+  },
+  { immediate: true },
+)
+watch(
+  [mode, wanted],
+  (_now, _before, onCleanup) => {
+    planned.value = null
+    if (mode.value === null || isSame.value) return
+    let isSuperseded = false
+    const fetchPlan = async (): Promise<void> => {
+      const result = await props.sandbox.planOptions(wanted.value)
+      if (!isSuperseded) planned.value = result
+    }
+    const timer = setTimeout(() => void fetchPlan(), mode.value === 'goOn' ? 0 : PLAN_DEBOUNCE_MS)
+    onCleanup(() => {
+      isSuperseded = true
+      clearTimeout(timer)
+    })
+  },
+  { immediate: true },
+)
 const tolerates = computed(() =>
   plan.value === null || plan.value.canLose === null || plan.value.restarts.length === 0
     ? []

@@ -72,7 +72,10 @@ function memberActions(nodeId: string): readonly MemberAction[] {
     : []
 }
 
-const optionsDialogMode = ref<'change' | 'goOn' | null>(null)
+// Tuning advice links here with its timeout.
+const advisedMs = Number(router.currentRoute.value.query['election-timeout'])
+const advised = ref(advisedMs > 0 ? { electionTimeoutMs: advisedMs } : undefined)
+const optionsDialogMode = ref<'change' | 'goOn' | null>(advised.value ? 'change' : null)
 const optionsFixed = computed(
   () => isReadOnly.value || (phase.value !== 'running' && phase.value !== 'stopped') || isBusy.value,
 )
@@ -185,6 +188,8 @@ async function remove(): Promise<void> {
     :state="sandbox.state.value"
     :cluster="info?.name ?? ''"
     :critical="info?.critical ?? false"
+    :preset="advised"
+    @update:model-value="advised = undefined"
   />
   <ConfirmDialog
     v-model:open="confirming"

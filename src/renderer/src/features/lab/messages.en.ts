@@ -214,7 +214,7 @@ export default {
     default: 'default',
     usual: 'default {value}',
     next: '{value} after the next start',
-    units: { entries: 'entries', bytes: 'KiB' },
+    units: { entries: 'entries', bytes: 'KiB', milliseconds: 'ms' },
     store: 'Key-value pairs, counters and sets that merge without consensus',
     majority: 'Majority',
     setsApart: 'R + W is not above {n}: a read may miss a write, so strong and causal requests are rejected.',
@@ -236,6 +236,7 @@ export default {
       tentative: 'Tentative execution',
       snapshotAfterEntries: 'Snapshot after',
       inflightBytesMax: 'In-flight entries',
+      electionTimeoutMs: 'Election timeout',
       snapshotAfterBytes: 'Snapshot also after',
       trailingEntries: 'Retained after a snapshot',
       electionTimeout: 'Election timeout',
@@ -261,6 +262,8 @@ export default {
         'A snapshot is taken each time the log has grown by this much; a tenth of that, at most 10,000 entries, stays in the log after the snapshot.',
       inflightBytesMax:
         'The leader sends a member at most this much unacknowledged data, plus one message. Use less on slow links: heartbeats queue behind earlier data.',
+      electionTimeoutMs:
+        'A member waits at least this long for a silent leader. More avoids needless elections, and slows failover.',
     },
     changes: { rolling: 'Rolling restart.', stopped: 'While the cluster is stopped.', fixed: 'Fixed.' },
     why: {
@@ -277,7 +280,7 @@ export default {
       inflightBytesMax: 'Only the leader’s value applies.',
       snapshotAfterBytes: 'Limits the disk and memory use of a node.',
       trailingEntries: 'A tenth of “Snapshot after”, at most 10,000.',
-      electionTimeout: 'The same on all members: leases and elections depend on it.',
+      electionTimeout: 'Elections and leases depend on it. With leases, it is the same on all members.',
       heartbeat: 'The same on all members: about a third of the shortest election timeout.',
       timeoutUnit: 'The same for all replicas.',
       checkpointInterval: 'Replicas must agree on checkpoint positions; derived from the number of replicas.',

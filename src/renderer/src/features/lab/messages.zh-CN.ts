@@ -208,7 +208,7 @@ export default {
     default: '默认',
     usual: '默认为{value}',
     next: '下次启动后为{value}',
-    units: { entries: '条', bytes: 'KiB' },
+    units: { entries: '条', bytes: 'KiB', milliseconds: 'ms' },
     store: '无需共识即可合并的键值对、计数器与集合',
     majority: '多数',
     setsApart: 'R + W 不大于 {n}：读取可能错过写入，因此强一致和因果一致的请求会被拒绝。',
@@ -230,6 +230,7 @@ export default {
       tentative: '试探执行',
       snapshotAfterEntries: '快照间隔',
       inflightBytesMax: '在途条目',
+      electionTimeoutMs: '选举超时',
       snapshotAfterBytes: '快照间隔（按大小）',
       trailingEntries: '快照之后保留',
       electionTimeout: '选举超时',
@@ -252,6 +253,7 @@ export default {
       snapshotAfterEntries: '日志每增长这么多就生成一次快照；快照之后保留其十分之一，最多 10,000 条。',
       inflightBytesMax:
         '在成员确认之前，领导者最多向它发送这么多数据，外加一条消息。链路较慢时应选小一些：心跳要排在先发出的数据之后。',
+      electionTimeoutMs: '领导者无响应时，成员至少等待这么久。调大可避免不必要的选举，但故障转移会变慢。',
     },
     changes: { rolling: '滚动重启。', stopped: '集群停止时。', fixed: '固定。' },
     why: {
@@ -268,7 +270,7 @@ export default {
       inflightBytesMax: '只有领导者自己的值起作用。',
       snapshotAfterBytes: '限制一个节点占用的磁盘和内存。',
       trailingEntries: '“快照间隔”的十分之一，最多 10,000 条。',
-      electionTimeout: '全体相同：租约和选举都以它计量。',
+      electionTimeout: '选举和租约都以它计量。使用租约时，全体成员必须相同。',
       heartbeat: '全体相同：约为最短选举超时的三分之一。',
       timeoutUnit: '所有副本都相同。',
       checkpointInterval: '副本必须就检查点的位置达成一致；它由副本数决定。',

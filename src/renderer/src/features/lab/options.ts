@@ -136,11 +136,23 @@ export function optionRows(state: ManagedClusterState, isLive: boolean): readonl
   } = state
   const isRunning = nodes.some(({ pid }) => pid !== null)
   const electionMs = electionTicks * tickMs
-  const chosen = supportedOptions(protocol, state.shards !== undefined).map((name) =>
-    configurableRow(state, name, OPTIONS[name].changes, (given) =>
-      toDisplayValue(name, given[name] ?? optionOf(protocol, name).default),
-    ),
-  )
+  const names = supportedOptions(protocol, state.shards !== undefined)
+  const rangeFrom = (fromMs: number): DisplayValue => ({ kind: 'range', fromMs, toMs: 2 * fromMs })
+  const asked = ({ electionTimeoutMs = LEADER_OPTIONS.electionTimeoutMs.default }: ProtocolOptions): number =>
+    electionTimeoutMs
+  // The timing follows the stored option, and the distance between the hosts.
+  const election = names.includes('electionTimeoutMs')
+    ? configurableRow(state, 'electionTimeout', state.options.reads === 'lease' ? 'stopped' : 'rolling', (given) =>
+        rangeFrom(asked(given) === asked(state.options) ? electionMs : asked(given)),
+      )
+    : fixedRow('electionTimeout', rangeFrom(electionMs), isRunning)
+  const chosen = names
+    .filter((name) => name !== 'electionTimeoutMs')
+    .map((name) =>
+      configurableRow(state, name, OPTIONS[name].changes, (given) =>
+        toDisplayValue(name, given[name] ?? optionOf(protocol, name).default),
+      ),
+    )
   const bytes = fixedRow('snapshotAfterBytes', { kind: 'bytes', value: SNAPSHOT_AFTER_BYTES }, isRunning)
   const fixed = PROTOCOLS[protocol].mayLie
     ? [
@@ -159,7 +171,7 @@ export function optionRows(state: ManagedClusterState, isLive: boolean): readonl
             value: entriesKept(snapshotAfterEntries),
           }),
         ),
-        fixedRow('electionTimeout', { kind: 'range', fromMs: electionMs, toMs: 2 * electionMs }, isRunning),
+        election,
       ]
   const all = PROTOCOLS[protocol].leaderless
     ? [...chosen, bytes]

@@ -47,6 +47,9 @@ function propose(requested: ShardChange): void {
   ;[change.value, movingTo.value, wasStarted.value] = [requested, null, false]
   void planning.run(requested)
 }
+// Tuning advice links here with its move.
+const { slots: advisedSlots, to: advisedGroup } = router.currentRoute.value.query
+if (typeof advisedSlots === 'string') propose({ kind: 'move', slots: advisedSlots, to: Number(advisedGroup) })
 const side = useTemplateRef<HTMLElement>('side')
 /**
  * Closes the plan and moves the focus to the side column. Otherwise keyboard navigation would restart at the top of the

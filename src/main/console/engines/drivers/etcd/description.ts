@@ -39,6 +39,18 @@ export const ETCD: EngineSpec = {
   ],
   metrics: CHARTS,
   canaryTarget: CANARY_KEY,
+  timeoutGuidance: {
+    defaultMs: 1_000,
+    minMs: 1_000,
+    maxMs: 50_000,
+    stepMs: 100,
+    settings: (timeoutMs) => [`--heartbeat-interval=${timeoutMs / 10}`, `--election-timeout=${timeoutMs}`],
+    text: {
+      en: 'etcd advises a heartbeat interval of about one round trip, an election timeout of at least ten, and the same values on all members.',
+      'zh-CN': 'etcd 建议心跳间隔约为一次往返时间，选举超时至少为其十倍，并且所有成员使用相同的值。',
+    },
+    source: 'https://etcd.io/docs/v3.5/tuning/',
+  },
   loadDiscovery: () => import('./discovery'),
   loadOperations: () => import('./operations'),
 }

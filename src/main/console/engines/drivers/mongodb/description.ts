@@ -38,6 +38,18 @@ export const MONGODB: EngineSpec = {
     'leader-changes',
     'clock-offset',
   ],
+  timeoutGuidance: {
+    defaultMs: 10_000,
+    minMs: 10_000,
+    maxMs: 120_000,
+    stepMs: 1_000,
+    settings: (timeoutMs) => [`c = rs.conf(); c.settings.electionTimeoutMillis = ${timeoutMs}; rs.reconfig(c)`],
+    text: {
+      en: 'MongoDB calls an election after 10 s without the primary by default, and notes that network latency prolongs it.',
+      'zh-CN': 'MongoDB 默认在与主节点失联 10 秒后发起选举，并指出网络延迟会延长选举时间。',
+    },
+    source: 'https://www.mongodb.com/docs/manual/core/replica-set-elections/',
+  },
   loadDiscovery: () => import('./discovery'),
   loadOperations: () => import('./operations'),
 }

@@ -44,6 +44,19 @@ export const REDIS: EngineSpec = {
     'clock-offset',
   ],
   roleCheck,
+  timeoutGuidance: {
+    defaultMs: 30_000,
+    minMs: 1_000,
+    maxMs: 120_000,
+    stepMs: 1_000,
+    reportedAs: 'down-after-milliseconds',
+    settings: (timeoutMs) => [`SENTINEL SET <name> down-after-milliseconds ${timeoutMs}`],
+    text: {
+      en: 'A sentinel considers a server down after down-after-milliseconds without a valid reply. Set it on every sentinel.',
+      'zh-CN': '服务器超过 down-after-milliseconds 没有有效回复时，哨兵即认为它已下线。需要在每个哨兵上设置。',
+    },
+    source: 'https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/',
+  },
   loadDiscovery: () => import('./discovery'),
   loadOperations: () => import('./operations'),
 }

@@ -22,5 +22,17 @@ export const ZOOKEEPER: EngineSpec = {
     'leader-changes',
   ],
   metrics: CHARTS,
+  timeoutGuidance: {
+    defaultMs: 10_000,
+    minMs: 10_000,
+    maxMs: 120_000,
+    stepMs: 2_000,
+    settings: (timeoutMs) => ['tickTime=2000', `syncLimit=${timeoutMs / 2_000}`],
+    text: {
+      en: 'ZooKeeper drops a follower that has not synced with the leader for syncLimit ticks. Its sample configuration has 5 ticks of 2 s.',
+      'zh-CN': '跟随者超过 syncLimit 个 tick 未与领导者同步时，ZooKeeper 会将其断开。示例配置为 5 个 2 秒的 tick。',
+    },
+    source: 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html',
+  },
   loadDiscovery: () => import('./discovery'),
 }
