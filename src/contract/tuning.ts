@@ -10,8 +10,6 @@ export interface TimeoutGuidance extends TimeoutRange {
   readonly defaultMs: number
   /** The entry of `extras` with the timeout in force. The guidance then applies only where a member reports it. */
   readonly reportedAs?: string
-  /** The engine's metric with a member's longest round trip to another. */
-  readonly roundTripMetric?: `${string}.${string}`
   /** The lines that set a timeout, in the engine's own syntax. */
   readonly settings: (timeoutMs: number) => readonly string[]
   readonly text: Translations

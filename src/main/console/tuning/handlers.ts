@@ -83,9 +83,7 @@ async function delayAdvice(sources: Sources, clusterId: string, engineId: string
   const { nodes } = derivation.topology
   const voters = nodes.filter(({ voter }) => voter)
   const guidance = file ? undefined : engine?.timeoutGuidance
-  const measured = new Measurements(
-    sources.recorder.series(Measurements.query(clusterId, nowMs, guidance?.roundTripMetric)),
-  )
+  const measured = new Measurements(sources.recorder.series(Measurements.query(clusterId, nowMs)))
   const leader = (): TuningAdvice => leaderAdvice(voters, leaderOf(derivation), measured)
   if (file) {
     const { protocol, tickMs } = file

@@ -17,8 +17,8 @@ export class Measurements {
     this.#series = series
   }
 
-  static query(clusterId: string, nowMs: number, own?: Metric): SeriesQuery {
-    const metrics = [...METRICS, ...(own ? [own] : [])]
+  static query(clusterId: string, nowMs: number): SeriesQuery {
+    const metrics = [...METRICS]
     return {
       clusterId,
       metrics,

@@ -155,12 +155,11 @@ export function attachedTimeoutAdvice(
   members: readonly string[],
   measured: Measurements,
 ): TuningAdvice {
-  const { roundTripMetric, defaultMs } = guidance
+  const { defaultMs } = guidance
   const cited = { topic, guidance: { text: guidance.text, source: guidance.source } } as const
   const observed = known(members.map((id) => delayOf(measured.samples('rtt-ms', id))))
   if (observed.length < 2) return { ...cited, verdict: 'too-early', text: TOO_EARLY }
-  const own = roundTripMetric ? known(members.map((id) => delayOf(measured.samples(roundTripMetric, id)))) : []
-  const { low, high } = own.length > 0 ? { low: slowest(own), high: slowest(own) } : roundTripBounds(observed)
+  const { low, high } = roundTripBounds(observed)
   const flushes = known(members.map((id) => measured.flush(id)))
   const timeoutFor = (roundTrip: Delay): number => electionTimeoutFor(roundTrip, slowest(flushes), guidance)
   const isShort = (roundTrip: Delay): boolean =>
@@ -185,13 +184,10 @@ export function attachedTimeoutAdvice(
               `The default election timeout of ${usual} is fine${advisedMs < defaultMs ? `, and ${advised} would be enough` : ''}. Quorate does not read the value in force.`,
               `默认的 ${usual} 选举超时是合适的${advisedMs < defaultMs ? `，${advised} 也已足够` : ''}。Quorate 不读取当前生效的值。`,
             )
-  const distance =
-    own.length > 0
-      ? roundTripText(high)
-      : text(
-          `Judging by the console's own round trips, those between members take ${ms(low.typicalMs)} to ${ms(high.typicalMs)}.`,
-          `根据控制台自身的往返时间推算，成员之间的往返时间在 ${ms(low.typicalMs)} 到 ${ms(high.typicalMs)} 之间。`,
-        )
+  const distance = text(
+    `Judging by the console's own round trips, those between members take ${ms(low.typicalMs)} to ${ms(high.typicalMs)}.`,
+    `根据控制台自身的往返时间推算，成员之间的往返时间在 ${ms(low.typicalMs)} 到 ${ms(high.typicalMs)} 之间。`,
+  )
   return {
     ...cited,
     verdict,

@@ -1,0 +1,27 @@
+/** Delayed links of a managed cluster lead to advice, whose plans open. */
+import { expect, screenshotPath, test } from './support'
+import { command } from './support/command'
+import { accessibilityOf, goTo, openCluster } from './support/story'
+
+test('advice on the election timeout opens its plan', { tag: '@variant' }, async ({ quorate }) => {
+  test.setTimeout(120_000)
+  const { page } = quorate
+  await command(quorate, 'cluster', 'create', 'shop', '--shards', '3')
+  await command(quorate, 'cluster', 'fault', 'delay', 'n1', 'n2', '30ms')
+  await openCluster(page, 'shop')
+  await goTo(page, 'Health')
+  const panel = page.getByRole('region', { name: 'Tuning' })
+  await expect(async () => {
+    await panel.getByRole('button', { name: 'Get advice' }).press('Enter')
+    await expect(panel).toContainText('Replayed for 2 minutes', { timeout: 10_000 })
+  }).toPass({ timeout: 80_000 })
+  await panel.getByRole('switch', { name: 'Rebalance automatically' }).press('Space')
+  await expect(panel).toContainText('Automatic rebalancing is on')
+  await panel.scrollIntoViewIfNeeded()
+  await page.screenshot({ path: screenshotPath('tuning') })
+  expect((await accessibilityOf(page)).violations).toEqual([])
+
+  await panel.getByRole('button', { name: 'Plan it' }).first().press('Enter')
+  await expect(page.getByRole('dialog').getByRole('button', { name: 'Change the options' })).toBeEnabled()
+  await page.screenshot({ path: screenshotPath('tuning-plan') })
+})
