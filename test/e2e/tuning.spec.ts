@@ -7,7 +7,7 @@ test('advice on the election timeout opens its plan', { tag: '@variant' }, async
   test.setTimeout(120_000)
   const { page } = quorate
   await command(quorate, 'cluster', 'create', 'shop', '--shards', '3')
-  await command(quorate, 'cluster', 'fault', 'delay', 'n1', 'n2', '30ms')
+  await command(quorate, 'cluster', 'fault', 'slow', 'n1', 'n2', '--latency', '30ms')
   await openCluster(page, 'shop')
   await goTo(page, 'Health')
   const panel = page.getByRole('region', { name: 'Tuning' })
