@@ -52,8 +52,15 @@ export interface EngineMetric {
   readonly unit: 'count' | 'rate' | 'bytes' | 'bytes-per-second' | 'ms' | 'share'
   /** How member values are aggregated into the cluster's value. */
   readonly whole: 'sum' | 'highest' | 'lowest'
-  /** The value at which a resource runs out. The outlook forecasts it. */
-  readonly exhausted?: { readonly kind: 'memory' | 'transaction-ids'; readonly at: number }
+  /** Set if it measures a resource that runs out. The outlook forecasts it. */
+  readonly exhausted?: {
+    readonly kind: 'memory' | 'transaction-ids'
+    readonly at: number
+    /** The rule by which writes are refused then, or just before. */
+    readonly rule: string
+    /** A member is meant to reach the limit if this one of its `extras` has the prefix. */
+    readonly unless?: { readonly extra: string; readonly prefix: string }
+  }
   /** The anomaly detectors watch it as this kind of metric. */
   readonly watchedAs?: SignalName
   /** The alert rule that applies to it. */

@@ -85,7 +85,7 @@ it('lists every kind of limit, soonest first', async () => {
           },
         ],
       },
-      metrics: [{ name: 'x.memory', unit: 'share', exhausted: { kind: 'memory', at: 1 } }],
+      metrics: [{ name: 'x.memory', unit: 'share', exhausted: { kind: 'memory', at: 1, rule: 'x.full' } }],
       hosts: [{ name: 'db1', diskShare: value('host-disk-share') }],
     }),
   )
@@ -95,6 +95,27 @@ it('lists every kind of limit, soonest first', async () => {
     'The disk of db1 is full: in about 30 h (between 18 h and 43 h).',
     'The certificate of n1 expires: in 29 d.',
   ])
+})
+
+it('takes a limit as reached when the engine refuses writes just below it', async () => {
+  const { list } = setUp({ 'x.memory': (hours) => hours / 10.01 }, (value) => ({
+    member: { metrics: { 'x.memory': value('x.memory') }, groups: [{ writesRefused: 'x.full' }] },
+    metrics: [{ name: 'x.memory', unit: 'share', exhausted: { kind: 'memory', at: 1, rule: 'x.full' } }],
+  }))
+  expect(await list()).toEqual(['n1 reaches its memory limit: already reached.'])
+})
+
+it('forecasts neither a cache that evicts nor a certificate without expiry', async () => {
+  const exhausted = { kind: 'memory', at: 1, rule: 'x.full', unless: { extra: 'policy', prefix: 'all' } }
+  const { list } = setUp({ 'x.memory': (hours) => hours / 15 }, (value) => ({
+    member: {
+      metrics: { 'x.memory': value('x.memory') },
+      extras: { policy: 'allkeys-lru' },
+      vitals: { 'certificate-ends-at': Date.UTC(9999, 11, 31) },
+    },
+    metrics: [{ name: 'x.memory', unit: 'share', exhausted }],
+  }))
+  expect(await list({ isComplete: true })).toEqual([])
 })
 
 it.each<[string, Curve, RegExp[]]>([

@@ -51,6 +51,6 @@ export function predict(clusterId: string, target: Target, read: ReadSeries, atM
   return {
     ...subject,
     trend: { ...series, fromMs: points[0]?.atMs ?? atMs, last: points.at(-1) ?? null },
-    forecast: forecast(signed, sign * series.limit, atMs),
+    forecast: sign * value >= sign * series.limit ? { kind: 'reached' } : forecast(signed, sign * series.limit, atMs),
   }
 }

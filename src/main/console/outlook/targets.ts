@@ -23,6 +23,9 @@ export interface TargetSources {
 
 type Draft = Omit<Target, 'key' | 'slot'> & { readonly slot?: string }
 
+/** A certificate that ends in the year 9999 has no expiry (RFC 5280, 4.1.2.5). */
+const NO_EXPIRY_MS = Date.UTC(9999, 0)
+
 /** A smaller lag depends on when it is sampled. */
 const LAG_UNITS = [
   { field: 'entries', metric: 'lag-entries', unit: 'count', calm: 1_000 },
@@ -59,13 +62,19 @@ function memberTargets(observation: NodeObservation, name: string, metrics: read
     Number(knownOr(storage.usedBytes, NaN)),
     Number(knownOr(storage.quotaBytes, NaN)),
   )
-  for (const { name: metric, unit, exhausted } of metrics)
-    if (exhausted)
-      add(exhausted.kind, metric, unit === 'share' ? unit : 'count', observation.metrics?.[metric] ?? NaN, exhausted.at)
+  for (const { name: metric, unit, exhausted } of metrics) {
+    if (exhausted === undefined) continue
+    const { unless } = exhausted
+    if (unless && String(observation.extras[unless.extra]).startsWith(unless.prefix)) continue
+    const value = groups[0]?.writesRefused === exhausted.rule ? exhausted.at : (observation.metrics?.[metric] ?? NaN)
+    add(exhausted.kind, metric, unit === 'share' ? unit : 'count', value, exhausted.at)
+  }
   for (const { name: slot, keptBytes, limitBytes } of groups[0]?.slots ?? [])
     add('slot', 'slot-kept-bytes', 'bytes', Number(knownOr(keptBytes, NaN)), Number(limitBytes), slot)
   const endsAtMs = memberMetricOf(observation, 'certificate-ends-at')
-  return isUnknown(endsAtMs) ? found : [...found, { kind: 'certificate', nodeId, name, series: null, value: endsAtMs }]
+  return isUnknown(endsAtMs) || endsAtMs >= NO_EXPIRY_MS
+    ? found
+    : [...found, { kind: 'certificate', nodeId, name, series: null, value: endsAtMs }]
 }
 
 /** How far back the leader's log reaches. Unknown until it has been truncated, since until then it only grows. */

@@ -78,7 +78,7 @@ export const METRICS = [
     whole: 'highest',
     rule: 'postgres.wraparound',
     // The server stops assigning IDs up to three million before wraparound.
-    exhausted: { kind: 'transaction-ids', at: 2 ** 31 - 3_000_000 },
+    exhausted: { kind: 'transaction-ids', at: 2 ** 31 - 3_000_000, rule: 'postgres.xids-exhausted' },
     translations: {
       en: {
         title: 'Transaction ID age',

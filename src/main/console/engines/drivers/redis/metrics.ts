@@ -26,7 +26,12 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
       unit: 'share',
       whole: 'highest',
       rule: 'redis.maxmemory',
-      exhausted: { kind: 'memory', at: 1 },
+      exhausted: {
+        kind: 'memory',
+        at: 1,
+        rule: 'redis.out-of-memory',
+        unless: { extra: 'maxmemory_policy', prefix: 'allkeys' },
+      },
     },
     [
       'Memory against maxmemory',
