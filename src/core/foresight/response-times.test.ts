@@ -26,5 +26,6 @@ it('suspects a busy link less often than a fixed timeout does', () => {
 it('learns the usual latency at once, and a new one only when it has lasted', () => {
   const limitAfter = (...runs: [number, number][]) => after(new UsualLatency(), ...runs).limitMs
   expect([limitAfter([2, 300]), limitAfter([3, 300]), limitAfter([3, 1e6])]).toEqual([0, 724, 2_048])
-  expect([limitAfter([1e5, 1], [1_000, 300]), limitAfter([1e5, 1], [20_000, 300])]).toEqual([2, 724])
+  expect([limitAfter([1e5, 1], [1_000, 300]), limitAfter([1e5, 1], [30_000, 300])]).toEqual([2, 724])
+  expect([limitAfter([3, 1], [7_000, 300]), limitAfter([3, 1], [7_300, 300])]).toEqual([2, 724])
 })

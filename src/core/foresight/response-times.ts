@@ -46,14 +46,24 @@ export class AdaptiveTimeout {
 
 /** Each bucket is √2 times as wide as the one before, so the last ends at about a second. */
 const BUCKETS = 21
-const LATENCY_SAMPLES = { min: 3, halvedAt: 2 ** 14 } as const
+const LATENCY_SAMPLES = {
+  min: 3,
+  halvedAt: 2 ** 14,
+  /** By how many the slow samples must outnumber the others to be learnt: an hour, at two polls a second. */
+  slowMin: 7_200,
+} as const
 
 /** The usual latency: a median, so that a member that has become slow does not soon count as usual. */
 export class UsualLatency {
   private readonly counts = new Float32Array(BUCKETS)
   private total = 0
+  private slowSurplus = 0
 
-  add(rttMs: number): void {
+  /** A sample is slow if it exceeds both `floorMs` and the limit. */
+  add(rttMs: number, floorMs = 0): void {
+    const isSlow = this.total >= LATENCY_SAMPLES.min && rttMs > floorMs && rttMs > this.limitMs
+    this.slowSurplus = Math.min(2 * LATENCY_SAMPLES.slowMin, Math.max(0, this.slowSurplus + (isSlow ? 1 : -1)))
+    if (isSlow && this.slowSurplus < LATENCY_SAMPLES.slowMin) return
     const bucket = Math.min(BUCKETS - 1, Math.max(0, Math.ceil(2 * Math.log2(rttMs))))
     this.counts[bucket] = (this.counts[bucket] ?? 0) + 1
     if (++this.total < LATENCY_SAMPLES.halvedAt) return

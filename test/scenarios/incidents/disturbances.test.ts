@@ -153,7 +153,9 @@ describe('one disturbance is one incident, within five seconds and with its caus
   ])('a link that is down for %d s and up for %d s, again and again', (downSeconds, upSeconds) => {
     const cluster = new Cluster()
     for (let i = 0; i < 4; i++) cluster.pass(downSeconds, { cut: ['n1 n3'] }).pass(upSeconds, WELL)
-    expect(cluster.pass(40).cards()).toEqual([expect.stringMatching(/^over: .*n1.*flapped 4 times\.$/)])
+    // The link counts as unstable until it has been up for 90 s.
+    expect(cluster.pass(40).cards()).toEqual([expect.stringMatching(/^open: /)])
+    expect(cluster.pass(90).cards()).toEqual([expect.stringMatching(/^over: .*n1.*flapped 4 times\.$/)])
   })
 
   test('members that fall silent together are named by what they share', () => {

@@ -293,8 +293,18 @@ describe('a planned switchover', () => {
   })
 
   test('a mark that stays on hides nothing for long', () => {
-    expect(new Standbys().pass(25, { says: { ...marked, n1: { rttMs: 900 } } }).cards()).toEqual([])
-    expect(new Standbys().pass(40, { says: { ...marked, n1: { rttMs: 900 } } }).cards()).toHaveLength(1)
+    expect(
+      new Standbys()
+        .pass(5)
+        .pass(25, { says: { ...marked, n1: { rttMs: 900 } } })
+        .cards(),
+    ).toEqual([])
+    expect(
+      new Standbys()
+        .pass(5)
+        .pass(40, { says: { ...marked, n1: { rttMs: 900 } } })
+        .cards(),
+    ).toHaveLength(1)
   })
 })
 

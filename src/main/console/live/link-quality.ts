@@ -23,7 +23,7 @@ export class LinkQuality {
     const { atMs, reachability, rttMs } = observation
     const member = this.memberOf(observation.nodeId)
     if (reachability !== 'ok') member.failedAtMs = atMs
-    else if (!isUnknown(rttMs)) member.latency.add(rttMs)
+    else if (!isUnknown(rttMs)) member.latency.add(rttMs, DEFAULT_THRESHOLDS.highLatencyMs)
     const isSilent = reachability === 'timeout' || reachability === 'tunnel-down'
     const recentOutages = member.fromConsole.add(atMs, reachability === 'ok' || (isSilent ? false : null))
     const links = observation.links.map((link) => {
