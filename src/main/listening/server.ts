@@ -1,5 +1,5 @@
 /** An HTTP server that unauthenticated clients cannot exhaust. */
-import { createServer, type RequestListener, type Server } from 'node:http'
+import { createServer, type RequestListener, type Server, type ServerResponse } from 'node:http'
 import type { Server as HttpsServer } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
@@ -7,8 +7,8 @@ import { isPostQuantumRequired, keyExchangeOptions } from '../../runtime/trust'
 
 /**
  * Maximum number of connections that have not presented the token, whether from pages or from unknown clients. A new
- * one evicts the oldest, so they cannot lock anyone out. Each holds at most one request: 8 KiB of headers and 64 KiB of
- * a body or file. This therefore also bounds their total memory.
+ * one evicts the oldest, so they cannot lock anyone out. Each holds at most two requests, each 8 KiB of headers and 64
+ * KiB of a body or file. This therefore also bounds their total memory.
  */
 const UNAUTHENTICATED_MAX = 512
 /** Accept backlog. It is below UNAUTHENTICATED_MAX, so that no connection is evicted before its request is read. */
@@ -24,6 +24,8 @@ const UNAUTHENTICATED_LIMITS = {
 /** Time without traffic in either direction. It also applies to clients that do not read their response. */
 const IDLE_TIMEOUT_MS = 10_000
 const CLOSE_TIMEOUT_MS = 1_000
+/** For each connection. A client can have read a response and sent its next request before that response closes. */
+const OPEN_RESPONSES_MAX = 2
 
 /** A certificate chain and its private key, in PEM format. */
 export interface Certificate {
@@ -60,14 +62,15 @@ export async function listen(
   const server: Server = secure ?? createServer(UNAUTHENTICATED_LIMITS)
   server.timeout = IDLE_TIMEOUT_MS
   const { protect, evictAll } = limitUnauthenticated(server)
-  const busySockets = new WeakSet<Duplex>()
+  const openResponses = new WeakMap<Duplex, Set<ServerResponse>>()
   const onRequest = (listener: RequestListener): void =>
     void server.on('request', (request, response) => {
       const { socket } = request
       // Pipelining is rejected: no client uses it, and every queued request would hold memory.
-      if (busySockets.has(socket)) return void socket.destroy()
-      busySockets.add(socket)
-      response.once('close', () => busySockets.delete(socket))
+      const open = openResponses.get(socket) ?? new Set()
+      if (open.size >= OPEN_RESPONSES_MAX) return void socket.destroy()
+      openResponses.set(socket, open.add(response))
+      response.once('close', () => open.delete(response))
       listener(request, response)
     })
   const close = async (): Promise<void> => {
