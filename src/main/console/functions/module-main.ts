@@ -28,6 +28,11 @@ function exitWith(error: unknown): never {
   process.exit(1)
 }
 process.on('uncaughtException', exitWith).on('unhandledRejection', exitWith)
+// Node's warnings about the module type of a .js file do not apply, because `load` takes both types.
+process.removeAllListeners('warning').on('warning', ({ name, message }) => {
+  if (!/^(To load an ES module|Module type of|Failed to load the ES module)/.test(message))
+    printer.log(`${name}: ${message}`)
+})
 
 async function load(source: string): Promise<{ readonly default?: unknown }> {
   try {

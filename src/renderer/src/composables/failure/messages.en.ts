@@ -274,6 +274,12 @@ export default {
     },
     'bad-start': { text: 'The node cannot start with these settings.', hint: 'Check its address and port.' },
 
+    'backlog-full': {
+      text: 'Too many events wait for this function.',
+      hint: 'Try again when they have run, or raise its concurrency.',
+    },
+    loop: { text: 'The function keeps triggering itself.', hint: 'Change its triggers, or what it calls.' },
+
     'write-failed': { text: 'Could not write the file.', hint: 'Choose another directory, or free some space.' },
     'read-failed': { text: 'Could not read the file.', hint: 'Choose a UTF-8 text file that you may read.' },
 

@@ -153,6 +153,9 @@ export default {
     },
     'bad-start': { text: '节点收到的启动参数无法使用。', hint: '请检查其监听地址和端口。' },
 
+    'backlog-full': { text: '等待该函数处理的事件过多。', hint: '请待其处理完毕后重试，或提高它的并发数。' },
+    loop: { text: '该函数在不断触发自身。', hint: '请更改它的触发器或它调用的内容。' },
+
     'write-failed': { text: '文件未能写入。', hint: '请换一个目录，或释放一些空间。' },
     'read-failed': { text: '文件未能读取。', hint: '请选择有权读取的 UTF-8 文本文件。' },
 
