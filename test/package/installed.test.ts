@@ -152,7 +152,8 @@ it('runs a JavaScript module as a function, with its own executable', async () =
   writeFileSync(file, 'export default async ({ type }, { args }) => [type, process.execPath, ...args].join(" ")')
   const added = await quorate('function', 'add', 'hook', '--on', 'http', '--', file, '--word')
   expect(added).toMatchObject({ code: 0 })
-  expect(JSON.parse((await quorate('function', 'test', 'hook', '--json')).stdout)).toMatchObject({
+  const { stdout } = await quorate('function', 'test', 'hook', '--json')
+  expect(JSON.parse(stdout), stdout).toMatchObject({
     run: { outcome: 'ok', output: expect.stringMatching(/^quorate.http \S+\/Quorate\/quorate --word\n$/) as unknown },
   })
   expect(await quorate('function', 'remove', 'hook')).toMatchObject({ code: 0 })
@@ -209,8 +210,18 @@ it.skipIf(!hasMariadb())('speaks to MariaDB', async () => {
 })
 
 it('loads the driver of every engine', async () => {
-  for (const { id } of ENGINES)
-    expect((await quorate('observe', `${id}://127.0.0.1:1`)).stderr, id).toContain('127.0.0.1:1 refuses connections')
+  // The address of Kubernetes names a context.
+  const KUBECONFIG = path.join(trial.folder, 'kubeconfig')
+  const kubeconfig = {
+    clusters: [{ name: 'closed', cluster: { server: 'https://127.0.0.1:1' } }],
+    contexts: [{ name: 'closed', context: { cluster: 'closed' } }],
+  }
+  writeFileSync(KUBECONFIG, JSON.stringify(kubeconfig), { mode: 0o644 })
+  for (const { id } of ENGINES) {
+    const address = `${id}://${id === 'k8s' ? 'closed' : '127.0.0.1:1'}`
+    const { stderr } = await trial.start(['observe', address], { env: { KUBECONFIG } }).ended
+    expect(stderr, id).toMatch(/127.0.0.1:1 (of context closed )?refuses connections/)
+  }
 })
 
 it.skipIf(!mayHaveHosts())('runs a member on a host over SSH, and sends it the Node that the user names', async () => {

@@ -213,7 +213,7 @@ export class ApiClient {
       : {
           cause,
           code: 'unreachable',
-          message: `${this.#subject} is unreachable: ${reason}.`,
+          message: `${this.#subject} ${reason.includes('ECONNREFUSED') ? 'refuses connections' : `is unreachable: ${reason}`}.`,
           hint: 'Check the network and the VPN, and that the server runs.',
         }
   }
