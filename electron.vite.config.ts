@@ -145,7 +145,7 @@ const renderer = {
     target: CHROME_TARGET,
     minify: true,
     // Kilobytes. The largest chunk is the simulator, which is loaded only by the pages that simulate.
-    chunkSizeWarningLimit: 640,
+    chunkSizeWarningLimit: 700,
     // Of the libraries and fonts that are bundled; packages carry them.
     license: { fileName: 'licences.md' },
     // Fonts and pictures stay files: the content security policy knows no data: for fonts.

@@ -143,8 +143,12 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true })
 })
 
+/** These belong to the console, not to a cluster. */
+const OF_CONSOLE = ROUTES.filter(({ path: pattern }) => /^\/(function|mesh)/.test(pattern))
 /** Those of traffic are in routes.test.ts, and those of services in engines/discovery.test.ts. */
-const WALKED = ROUTES.filter(({ path: pattern }) => !/^\/(routes|services|discovery)\b/.test(pattern))
+const WALKED = ROUTES.filter(
+  (route) => !OF_CONSOLE.includes(route) && !/^\/(routes|services|discovery)\b/.test(route.path),
+)
 
 describe.each(WALKED.map((route) => [route.method, route.path, route] as const))('%s %s', (method, pattern, route) => {
   it('needs a token', async () => {
@@ -177,8 +181,33 @@ describe.each(WALKED.map((route) => [route.method, route.path, route] as const))
         route.status ?? 200,
         undefined,
       ])
-    if (method === 'GET' && !pattern.includes('{')) expect(text).toContain(hidden.clusterId)
+    // Nothing runs out in a sandbox.
+    if (method === 'GET' && !/\{|outlook/.test(pattern)) expect(text).toContain(hidden.clusterId)
     for (const secret of [SECRET, ...Object.values(tokens)]) expect(text).not.toContain(secret)
+  })
+})
+
+describe('functions and the mesh', () => {
+  const RULE = { from: 'shop', to: 'store' }
+  let runId: string
+  beforeAll(async () => {
+    const hook = { name: 'hook', clusterId: null, on: ['http' as const], command: ['/bin/true'] }
+    value(await local.call('functions.add', hook))
+    runId = value(await local.call('functions.test', { name: 'hook', clusterId: null })).id
+  })
+  function sendAs(token: string | null, { id, method, path: pattern }: Route) {
+    const query = id === 'removeMeshRule' ? `?${new URLSearchParams(RULE).toString()}` : ''
+    const body = id === 'setMeshRule' ? { ...RULE, action: 'deny' } : {}
+    const route = pattern.replace('{name}', 'hook').replace('{id}', runId) + query
+    return request(token, method, route, method === 'POST' ? body : undefined)
+  }
+
+  it.each(OF_CONSOLE)('$method $path is only for those who may see all clusters', async (route) => {
+    expect((await sendAs(null, route)).status).toBe(401)
+    for (const token of [tokens.viewer, tokens.admin]) expect((await sendAs(token, route)).status).toBe(403)
+    const { status, json, text } = await sendAs(tokens.unlimited, route)
+    const { issues } = v.safeParse(responseSchemaOf(route), json)
+    expect([status, issues], text).toEqual([route.status ?? 200, undefined])
   })
 })
 

@@ -12,7 +12,7 @@ interface Shape extends v.GenericSchema {
 /** Add one if a new field accepts none of these. */
 const CANDIDATES = [
   ...['', 'n1', '0123abcd', '127.0.0.1:1', 'https://127.0.0.1:1', 'qrt_0123456789abcdef', '00'],
-  ...[3, 1, 0, 1_000, 0.5, false, {}],
+  ...[3, 1, 0, 1_000, 0.5, false, {}, ['true']],
 ]
 
 /** `given` has values by key. They are used wherever they fit, also for optional keys. */

@@ -10,7 +10,12 @@ const PRIMARY: Route = { name: 'orders', clusterId: 'orders', to: 'primary', lis
 const REPLICAS: Route = { ...PRIMARY, to: 'replica' }
 const WEB: Route = { ...PRIMARY, clusterId: null, service: 'web', to: 'any' }
 
-const member = (id: string, more: Partial<Destination> = {}): Destination => ({ id, name: id, address: `${id}:1`, ...more })
+const member = (id: string, more: Partial<Destination> = {}): Destination => ({
+  id,
+  name: id,
+  address: `${id}:1`,
+  ...more,
+})
 const settingsOf = (route: Route): ProxySettings => ({ route, check: 'connect', extension: {}, dropsRoot: false })
 const server = (port: number): Server => ({ backend: 'main', address: `127.0.0.1:${port}`, weight: 100 })
 
@@ -38,7 +43,9 @@ describe('balancing', () => {
   const shares = (route: Route, chosen: Destination[], fallbacks: Destination[] = []): Record<string, number> => {
     const assignments = assign(route, chosen, fallbacks)
     const all = sharesOf(route, assignments)
-    return Object.fromEntries(assignments.map(({ destination }, i) => [destination.id, Math.round((all[i] ?? NaN) * 1_000) / 10]))
+    return Object.fromEntries(
+      assignments.map(({ destination }, i) => [destination.id, Math.round((all[i] ?? NaN) * 1_000) / 10]),
+    )
   }
 
   it('weighs by latency and lag, and never drops a member that qualifies', () => {
@@ -62,17 +69,27 @@ describe('balancing', () => {
     const route = { ...WEB, split: { v2: 1, v3: 20, off: 0 } }
     const tagged = (id: string, tag: string): Destination => member(id, { tags: [tag] })
     const canaries = [tagged('a', 'v2'), tagged('b', 'v2')]
-    expect(shares(route, [member('old'), ...canaries, tagged('c', 'v3'), tagged('d', 'off')])).toEqual({ old: 79, a: 0.5, b: 0.5, c: 20 })
+    expect(shares(route, [member('old'), ...canaries, tagged('c', 'v3'), tagged('d', 'off')])).toEqual({
+      old: 79,
+      a: 0.5,
+      b: 0.5,
+      c: 20,
+    })
     expect(shares(route, [member('old'), ...canaries])).toEqual({ old: 99, a: 0.5, b: 0.5 })
     expect(shares(route, canaries)).toEqual({ a: 50, b: 50 })
-    expect(configurationOf(settingsOf(route), []).match(/rand\(\d+\) lt \d+/g)).toEqual(['rand(100) lt 1', 'rand(99) lt 20'])
+    expect(configurationOf(settingsOf(route), []).match(/rand\(\d+\) lt \d+/g)).toEqual([
+      'rand(100) lt 1',
+      'rand(99) lt 20',
+    ])
   })
 })
 
 it('a change of servers needs no reload, and any other does', () => {
   const settings = settingsOf(PRIMARY)
   expect(configurationOf(settings, [server(1)])).toContain(`description ${skeletonOf(settings)}`)
-  const changed = [{ files: { 'a.pem': 'a' } }, { server: 'ssl' }].map((extension) => skeletonOf({ ...settings, extension }))
+  const changed = [{ files: { 'a.pem': 'a' } }, { server: 'ssl' }].map((extension) =>
+    skeletonOf({ ...settings, extension }),
+  )
   expect(new Set([skeletonOf(settings), skeletonOf({ ...settings, check: 'none' }), ...changed]).size).toBe(4)
 })
 
@@ -88,11 +105,21 @@ describe('runtime commands', () => {
     ...more,
   })
   const former = parseSessions(
-    [1, 11].map((port) => `0x5a${port}: proto=tcpv4 src=127.0.0.1:9 fe=route be=main srv=127.0.0.1:${port} ts=00`).join('\n'),
+    [1, 11]
+      .map((port) => `0x5a${port}: proto=tcpv4 src=127.0.0.1:9 fe=route be=main srv=127.0.0.1:${port} ts=00`)
+      .join('\n'),
     6,
   )
   const commands = (route: Route, servers: ServerState[], wanted: Server[]): string[] => {
-    const state: ProxyState = { masterPid: 5, workerPid: 7, skeleton: '', limit: 1, traffic, servers, formerSessions: former }
+    const state: ProxyState = {
+      masterPid: 5,
+      workerPid: 7,
+      skeleton: '',
+      limit: 1,
+      traffic,
+      servers,
+      formerSessions: former,
+    }
     return serverCommands(state, wanted, settingsOf(route))
   }
 
@@ -139,5 +166,7 @@ describe("a member's address", () => {
     ['unknown:5432', {}, 'its name is unknown on here'],
     ['a"\n server evil 127.0.0.1:1', {}, 'it has no usable address'],
     ['/path/to.sock', {}, 'it has no usable address'],
-  ])('%s from %o is %o', async (address, origin, located) => expect(await addresses.locate(address, origin)).toEqual(located))
+  ])('%s from %o is %o', async (address, origin, located) =>
+    expect(await addresses.locate(address, origin)).toEqual(located),
+  )
 })

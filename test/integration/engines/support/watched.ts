@@ -29,12 +29,12 @@ export type Watched = Awaited<ReturnType<typeof watch>>
 export async function watch(target: Target) {
   const { client } = await startConsole()
   const { id: clusterId } = value(await client.call('engines.attach', { name: 'Watched', target }))
-  for (const { code } of value(await client.call('health.rules', { clusterId }))) {
+  for (const { code, enabled } of value(await client.call('health.rules', { clusterId }))) {
     value(
       await client.call('health.setRule', {
         clusterId,
         code,
-        enabled: !OF_THE_MACHINE.includes(code),
+        enabled: enabled && !OF_THE_MACHINE.includes(code),
         resolveAfterMs: RESOLVE_AFTER_MS,
       }),
     )

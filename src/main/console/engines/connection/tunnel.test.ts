@@ -18,7 +18,12 @@ it('a member behind a tunnel has timed out only if the route worked throughout i
         void setTimeout(resolve, timeoutMs, { ok: false, connectionError: timeoutError('a:1', 'status', timeoutMs) }),
     )
   const engine = { driver: async () => ({ connect: () => ({ poll }) }) } as unknown as Engine
-  const member = connectMember(engine, 'a:1', {} as ConnectionConfig, { open: () => tunnel } as unknown as Tunnels)
+  const member = connectMember(
+    engine,
+    'a:1',
+    { tls: null } as ConnectionConfig,
+    { open: () => tunnel } as unknown as Tunnels,
+  )
   const seen: unknown[] = []
   for (route of [null, lost, null, null]) {
     const asked = member.poll(1_500, [])

@@ -39,7 +39,8 @@ describe('the options of a cluster', () => {
   it('are all told with their values, the defaults as such', () => {
     const rows = optionRows(state(), true)
     expect(rows.map(({ key }) => key)).toEqual([
-      ...optionNames('raft'),
+      // This option has the row electionTimeout.
+      ...optionNames('raft').filter((name) => name !== 'electionTimeoutMs'),
       'snapshotAfterBytes',
       'trailingEntries',
       'electionTimeout',

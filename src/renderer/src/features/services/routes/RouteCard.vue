@@ -3,7 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Trash2 } from 'lucide-vue-next'
-import type { RouteState, RouteStatus, RouteTarget, Traffic } from '../../../../../contract/routes'
+import type { PastRoute, RouteState, RouteStatus, RouteTarget, Traffic } from '../../../../../contract/routes'
 import { ok } from '../../../../../core/base'
 import DeclaredBadge from '../../../components/config/DeclaredBadge.vue'
 import {
@@ -33,7 +33,7 @@ const { t } = useI18n()
 const [client, access, clusters, format] = [useConsole(), useAccess(), useClusters(), useFormat()]
 const [describe, formatMessage] = [useFailureFormatter(), useMessageFormatter()]
 
-const { result: past } = useTimedQuery(async ({ atMs }, signal) =>
+const { result: past } = useTimedQuery<PastRoute | null>(async ({ atMs }, signal) =>
   atMs === undefined ? ok(null) : client.call('routes.past', { name: props.route.name, atMs }, { signal }),
 )
 const shown = computed(() => (props.atMs === null ? props.route : past.value?.ok ? past.value.value : null))
