@@ -22,6 +22,6 @@ test('advice on the election timeout opens its plan', { tag: '@variant' }, async
   expect((await accessibilityOf(page)).violations).toEqual([])
 
   await panel.getByRole('button', { name: 'Plan it' }).first().press('Enter')
-  await expect(page.getByRole('dialog').getByRole('button', { name: 'Change the options' })).toBeEnabled()
+  await expect(page.getByRole('alertdialog').getByRole('button', { name: 'Change the options' })).toBeEnabled()
   await page.screenshot({ path: screenshotPath('tuning-plan') })
 })
