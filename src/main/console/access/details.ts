@@ -13,17 +13,20 @@ const RECORDED = [
   'auth.user operator.user replication.user service.host service.runAs',
   'target.engine target.endpoints target.via target.auth.user target.dbAuth.user',
   // Managed clusters.
-  'protocol nodes witnesses shards hosts action behaviour change kind options fault faultId settings',
+  'protocol nodes witnesses shards hosts action behaviour change kind options fault faultId settings everyMs',
   // Services and their publication.
   'address tags check.kind dns checks consul.node',
-  // The mesh.
-  'serveAs callAs from audit',
+  // Routes and the mesh.
+  'listen split maxLag fallback serveAs callAs from audit',
   // Tokens.
   'role clusters expiresAtMs',
   // Alerts and settings.
   'alertId code enabled limit notify pendingForMs resolveAfterMs members rule untilMs set silenceId receiverId severity target.kind noticeId',
   'pollIntervalMs retentionDays resumeSandboxes requirePostQuantum notifications theme language metrics',
 ].flatMap((paths) => paths.split(' '))
+
+/** Recorded as names, with nothing below them: the `service` of a member holds its shell commands. */
+const RECORDED_NAMES = ['service']
 
 const DETAILS_MAX = 32
 const CHARACTERS_MAX = 1_000
@@ -39,7 +42,8 @@ export function textAt(value: unknown, path: string): string | undefined {
 }
 
 function collect(path: string, value: unknown): Detail[] {
-  const isRecorded = RECORDED.some((each) => `${path}.`.startsWith(`${each}.`))
+  const isName = typeof value === 'string' && RECORDED_NAMES.includes(path)
+  const isRecorded = isName || RECORDED.some((each) => `${path}.`.startsWith(`${each}.`))
   if (!isRecorded && !RECORDED.some((each) => each.startsWith(`${path}.`))) return []
   // A token without a list of clusters has access to all of them.
   if (value === null) return [[path, path === 'clusters' ? 'all' : 'none']]

@@ -54,6 +54,15 @@ test('records a refused apply under the cluster of its plan', async () => {
   ])
 })
 
+test.each([
+  ['routes.add', { service: 'web', listen: '127.0.0.1:8080', callAs: 'shop' }, {}],
+  ['tuning.setRebalancing', { everyMs: 60_000 }, {}],
+  ['tuning.setRebalancing', { everyMs: null }, { everyMs: 'none' }],
+] as const)('records what %s changed: %o', async (call, input, shown) => {
+  const { records } = await request(call, { clusterId: 'c1', ...input })
+  expect(records[0].details).toEqual({ ...input, ...shown })
+})
+
 test('records no secret', async () => {
   const { records } = await request('operations.setLogins', {
     clusterId: 'c1',
