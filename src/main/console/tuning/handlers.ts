@@ -53,6 +53,9 @@ const unknownTimeout = (reason: TuningAdvice['text']): TuningAdvice => ({
 const NO_GUIDANCE = unknownTimeout(
   text('Quorate has no advice on the timeouts of this kind of cluster.', 'Quorate 对此类集群的超时设置没有建议。'),
 )
+const NOT_RUN = unknownTimeout(
+  text('Advice on a managed cluster needs the console that runs it.', '对托管集群的建议需要运行该集群的控制台。'),
+)
 const ALONE = unknownTimeout(text('A single voter has no elections to tune.', '只有一个投票成员，无需调整选举。'))
 
 function settledGroups({ managed, live }: Sources, clusterId: string): readonly LoadedGroup[] | null {
@@ -75,10 +78,12 @@ function settledGroups({ managed, live }: Sources, clusterId: string): readonly 
 
 async function delayAdvice(sources: Sources, clusterId: string, engineId: string): Promise<TuningAdvice[]> {
   const [nowMs, file] = [sources.nowMs(), sources.managed.cluster(clusterId)?.file]
+  const engine = engineOf({ engine: engineId })
+  // A console that only reads the history does not load managed clusters.
+  if (!file && !engine) return [NOT_RUN]
   const past = sources.live.lastPublishedView(clusterId) ? null : sources.recorder.past(clusterId, nowMs)
   const moment = past?.ok ? past.value : sources.live.lastPublishedView(clusterId)?.moment
-  const engine = engineOf({ engine: engineId })
-  if (!moment || (!file && !engine)) return [{ topic: 'election-timeout', verdict: 'too-early', text: TOO_EARLY }]
+  if (!moment) return [{ topic: 'election-timeout', verdict: 'too-early', text: TOO_EARLY }]
   const derivation = sources.live.lastPublished(clusterId) ?? derive(moment, moment.atMs)
   const { nodes } = derivation.topology
   const voters = nodes.filter(({ voter }) => voter)

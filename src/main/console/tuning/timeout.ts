@@ -78,6 +78,11 @@ function replayText({ durationMs, current, advised }: NonNullable<TuningAdvice['
   )
 }
 
+const MARGIN_ONLY = text(
+  'The change only adds a margin: the replay had no needless election with the present timeout.',
+  '此调整只是增加余量：回放中，当前的超时设置没有引发不必要的选举。',
+)
+
 async function inSlices<Value>(steps: Generator<undefined, Value>): Promise<Value> {
   for (;;) {
     await setImmediate()
@@ -122,6 +127,7 @@ export async function managedTimeoutAdvice(
   }
   const tried = { durationMs: REPLAYED_MS, current: await trial(currentMs), advised: await trial(advisedMs) }
   const isWorse = tried.advised.elections > tried.current.elections && tried.current.failoverMs !== null
+  const isMarginOnly = advisedMs > currentMs && tried.current.elections === 0 && tried.current.failoverMs !== null
   return isWorse
     ? {
         topic,
@@ -133,7 +139,7 @@ export async function managedTimeoutAdvice(
     : {
         topic,
         verdict: 'change',
-        text: joined(reasons, replayText(tried)),
+        text: joined(reasons, replayText(tried), ...(isMarginOnly ? [MARGIN_ONLY] : [])),
         timeout: { currentMs, advisedMs },
         replay: tried,
         action: { kind: 'election-timeout', timeoutMs: advisedMs },

@@ -4,6 +4,7 @@ import type { TimeoutGuidance, TuningAction } from '../../../contract/tuning'
 import { ok } from '../../../core/base'
 import { skewOf, type LoadedGroup } from '../../../core/foresight'
 import { slotsIn } from '../../../core/shards'
+import { openTuner } from './handlers'
 import { leaderAdvice } from './leader'
 import { Measurements, text } from './measurements'
 import { Rebalancer, type RebalancerPorts } from './rebalancer'
@@ -32,11 +33,27 @@ describe('the election timeout of a managed cluster', () => {
     expect(await advise(links(1, 1, 1))).toMatchObject({ verdict: 'fine' })
   })
   it('is raised for slow links, and replayed', { timeout: 60_000 }, async () => {
-    const { action, replay } = await advise(links(200, 200, 200))
+    const { action, replay, text: said } = await advise(links(200, 200, 200))
     expect(action).toEqual({ kind: 'election-timeout', timeoutMs: 1_800 })
     expect(replay?.advised.elections).toBe(0)
     expect(replay?.current.elections).toBeGreaterThan(0)
     expect(replay?.advised.failoverMs).toBeGreaterThan(1_000)
+    expect(said.en).not.toContain('margin')
+  })
+  it('is called a margin if the replay shows no gain', { timeout: 60_000 }, async () => {
+    expect((await advise(links(40, 40, 40))).text.en).toMatch(/^Raise .* 0 elections as now.* only adds a margin/)
+  })
+  it('is unknown, not too early, in a console that only reads the history', async () => {
+    const tuner = openTuner({
+      nowMs: () => 0,
+      document: () => ({ get: () => [] }),
+      registry: { get: () => ({ kind: 'sandbox' }) },
+      managed: { cluster: () => undefined },
+    } as never)
+    tuner.close()
+    expect(await tuner.handlers['tuning.advise']({ clusterId: 'c' }, {} as never)).toMatchObject({
+      value: { advice: [{ verdict: 'unknown' }] },
+    })
   })
 })
 
