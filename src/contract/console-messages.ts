@@ -89,6 +89,7 @@ export const CONSOLE_MESSAGES = {
   'event.shards-stopped': 'The shard change stopped: {reason}',
   'event.leadership-handed-on': 'Leadership was transferred to the most up-to-date voter.',
   'event.leadership-handed-to': 'Leadership was transferred to {name}.',
+  'event.leadership-unconfirmed': 'A transfer of leadership began, but was not confirmed in time.',
   'event.operation-done': 'Planned change by {operator}: {command} (operation {id}).',
   'event.operation-rolled-back': 'A planned change by {operator} was rolled back: {command} (operation {id}).',
   'event.operation-failed': 'A planned change by {operator} did not complete: {command} (operation {id}).',

@@ -79,6 +79,7 @@ export default {
   'event.shards-stopped': '分片的更改中止：{reason}',
   'event.leadership-handed-on': '领导权已转移给日志最新的投票成员。',
   'event.leadership-handed-to': '领导权已转移给 {name}。',
+  'event.leadership-unconfirmed': '领导权转移已经开始，但未能及时确认。',
   'event.operation-done': '{operator} 执行的计划内变更：{command}（操作 {id}）。',
   'event.operation-rolled-back': '{operator} 执行的计划内变更已回滚：{command}（操作 {id}）。',
   'event.operation-failed': '{operator} 执行的计划内变更未完成：{command}（操作 {id}）。',

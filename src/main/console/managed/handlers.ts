@@ -369,6 +369,7 @@ export function memberHandlers({
     key: ConsoleMessageKey,
     outcome: Result<unknown>,
     parameters: Record<string, string> = {},
+    unknownKey: ConsoleMessageKey = 'event.members-unknown',
   ): void => {
     const eventContext = nodeId === null ? { atMs: nowMs(), clusterId } : { atMs: nowMs(), clusterId, nodeId }
     if (outcome.ok) onEvent(consoleEvent('operation-members-changed', key, eventContext, parameters))
@@ -376,7 +377,7 @@ export function memberHandlers({
       onEvent(
         consoleEvent(
           'operation-members-changed',
-          'event.members-unknown',
+          unknownKey,
           { ...eventContext, severity: 'warning' },
           { reason: outcome.error.message },
         ),
@@ -438,6 +439,7 @@ export function memberHandlers({
         to === null ? 'event.leadership-handed-on' : 'event.leadership-handed-to',
         done,
         to === null ? {} : { name: to },
+        'event.leadership-unconfirmed',
       )
       return done
     },
