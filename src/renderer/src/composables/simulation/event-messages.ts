@@ -227,10 +227,11 @@ export function groupOfEvent(event: TraceEvent): EventGroup | null {
   }
 }
 
-/** Formats virtual time as `m:ss.mmm`. */
+/** Formats virtual time as `m:ss.mmm`, or from one hour as `h:mm:ss.mmm`. */
 export function formatVirtualTime(atMs: number): string {
   const whole = Math.max(0, Math.round(atMs))
-  const minutes = Math.floor(whole / 60_000)
+  const [hours, minutes] = [Math.floor(whole / 3_600_000), Math.floor(whole / 60_000) % 60]
+  const start = hours === 0 ? minutes : `${hours}:${String(minutes).padStart(2, '0')}`
   const seconds = String(Math.floor(whole / 1000) % 60).padStart(2, '0')
-  return `${minutes}:${seconds}.${String(whole % 1000).padStart(3, '0')}`
+  return `${start}:${seconds}.${String(whole % 1000).padStart(3, '0')}`
 }

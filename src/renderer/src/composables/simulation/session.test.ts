@@ -171,4 +171,5 @@ describe('faults', () => {
 it('time is told in minutes, seconds and milliseconds', () => {
   expect(formatVirtualTime(0)).toBe('0:00.000')
   expect(formatVirtualTime(61_234.4)).toBe('1:01.234')
+  expect(formatVirtualTime(36_300_000)).toBe('10:05:00.000')
 })
