@@ -121,6 +121,16 @@ test.each([
 
 test.each([
   [
+    'postgresql+psycopg2://report:secret@db4:5433/shop',
+    'postgresql+psycopg2://report:*@db4:5433/shop',
+    { engine: 'postgres', endpoints: ['db4:5433'], user: 'report', password: 'secret' },
+  ],
+  [
+    'mysql+pymysql://report:secret@db4/shop',
+    'mysql+pymysql://report:*@db4/shop',
+    { engine: 'mysql', endpoints: ['db4:3306'], user: 'report', password: 'secret' },
+  ],
+  [
     'jdbc:postgresql://db4:5433/shop?user=report&password=secret',
     'jdbc:postgresql://db4:5433/shop?user=report&password=*',
     { engine: 'postgres', endpoints: ['db4:5433'], user: 'report', password: 'secret' },
