@@ -52,6 +52,7 @@ describe.each(['consul', 'nomad'])('%s', (engine) => {
     const respond: Responder = (name, path, sent) => {
       const view = views[name] ?? { leader: null, term: 0, voters: [] }
       if (path === 'status/peers?stale') return [200, view.voters.map(raftAddress)]
+      if (path === 'status/leader?stale') return [200, view.leader === null ? '""' : `"${raftAddress(view.leader)}"`]
       if (sent !== TOKEN) return [403, sent === 'expired' ? 'ACL not found' : 'Permission denied']
       if (path === 'agent/self') return [200, selfOf(engine, name, view)]
       return [
@@ -113,6 +114,12 @@ describe.each(['consul', 'nomad'])('%s', (engine) => {
     ['powerless', /lacks the privilege agent:read.*policy = "read"/],
   ])('the token %s is explained', async (token, reason) => {
     expect((await (await start(token)).observe()).reasons).toMatch(reason)
+  })
+
+  test('a server without a leader is not believed that the token is invalid', async () => {
+    const { change, observe } = await start('expired')
+    change(NAMES, { leader: null })
+    expect((await observe()).reasons).toMatch(/has no leader, so it cannot verify the token/)
   })
 
   test('a client agent is refused with the address of a server', async () => {

@@ -17,7 +17,7 @@ import {
 } from '../../polling/observation-builders'
 import { createRates } from '../../polling/rates'
 import { createSessionDriver, type Session } from '../../polling/session'
-import { Api, durationMs, parseBody, tryParseBody, unusableError } from './api'
+import { Api, durationMs, isTokenRejected, parseBody, tryParseBody, unusableError } from './api'
 import {
   atSamePort,
   GROUP_ID,
@@ -85,6 +85,8 @@ export interface AgentEngine {
 }
 
 const PEERS_PATH = 'status/peers?stale'
+const LEADER_PATH = 'status/leader?stale'
+const NO_LEADER = /^""\s*$|No cluster leader/
 const peersSchema = v.nullable(v.array(v.pipe(v.string(), v.regex(/^\S{1,300}:\d+$/))))
 const autopilotSchema = v.object({
   Servers: v.array(v.object({ ID: v.string(), Name: v.string(), SerfStatus: v.string(), Healthy: v.boolean() })),
@@ -113,8 +115,16 @@ class AgentSession implements Session {
 
   async read(known: readonly KnownMember[]): Promise<MemberResponse> {
     const { spec, selfSchema, agentGrant } = this.#engine
+    const isNew = this.#peers === null
     const peers = (this.#peers ??= await this.#identify(known))
+    // Tokens are in the Raft log, which a restarted server applies only once it has a leader.
+    const isLeaderless = isNew && NO_LEADER.test((await this.#api.getWithoutToken(LEADER_PATH)).text)
     const request = await timed(() => this.#api.get('agent/self'))
+    if (isLeaderless && isTokenRejected(request.value))
+      throw unusableError(
+        `${this.#endpoint} has no leader, so it cannot verify the token.`,
+        'Wait for an election. If there is none, check that a majority of the servers run.',
+      )
     const self = parseBody(selfSchema, this.#api.expectOk(request.value, 'the privilege agent:read', agentGrant))
     const { raft } = self.stats
     if (raft === undefined)

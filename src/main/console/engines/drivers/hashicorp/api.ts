@@ -13,6 +13,8 @@ const ERROR_CHARACTERS_MAX = 160
 /** How the engines reject a token that is unknown or expired, as opposed to one that lacks a privilege. */
 const BAD_TOKEN = /ACL (token )?not found|token expired|invalid token/i
 
+export const isTokenRejected = ({ status, text }: HttpResponse): boolean => status !== 200 && BAD_TOKEN.test(text)
+
 const rejected = (message: string, hint: string): DriverError =>
   new DriverError(connectionError('auth-failed', 'auth-failed', 'auth', message, hint))
 
@@ -90,7 +92,7 @@ export class Api {
   expectOk(response: HttpResponse, privilege: string, grant: string): HttpResponse {
     if (response.status === 200) return response
     const [endpoint, { tokenVariable = '' }] = [this.#endpoint, this.#spec]
-    if (BAD_TOKEN.test(response.text))
+    if (isTokenRejected(response))
       throw rejected(
         `${endpoint} does not accept the token.`,
         'It has expired, was revoked, or belongs to another cluster. Create a new one, then authenticate again.',
