@@ -70,10 +70,6 @@ export const isTlsScheme = ({ id, tls, otherSchemes = [], addressOption }: Engin
   'scheme' in tls &&
   [id, ...otherSchemes].some((plain) => scheme === tls.scheme.replace(id, plain))
 
-/** SQLAlchemy's name of the client library, as in `mysql+pymysql://`. Other suffixes may mean TLS, so they stay. */
-const CLIENT_LIBRARY = /\+(psycopg2?|asyncpg|pg8000|pymysql|mysqldb|aiomysql|asyncmy|(mysql|mariadb)connector)$/
-const toScheme = (text = ''): string => text.toLowerCase().replace(CLIENT_LIBRARY, '')
-
 /** Splits a list into runs of hosts that share the rest of their address. Empty if the text has no scheme. */
 const splitIntoParts = (text: string, takesSockets: boolean) =>
   text
@@ -87,7 +83,7 @@ const splitIntoParts = (text: string, takesSockets: boolean) =>
       return (first ? items : []).map((each) => {
         const [hosts, path = ''] = takesSockets && isSocketFile(each) ? [each] : splitAt(each, '/')
         return {
-          scheme: toScheme(scheme),
+          scheme: scheme.toLowerCase(),
           credentials,
           hosts: splitAddresses(hosts),
           path: decodeOrKeep(path.replace(/(?<=[^/])\/+$/, '')),
@@ -114,7 +110,7 @@ function parseOptionAddress(text: string, engine: EngineSpec, option: string): A
 
 /** Parses an address, or a list of them. Returns null if the text has no scheme. */
 export function parseAddress(text: string, engines: readonly EngineSpec[]): Address | null {
-  const given = toScheme(ADDRESS.exec(text.trim())?.[1])
+  const given = ADDRESS.exec(text.trim())?.[1]?.toLowerCase() ?? ''
   const engine =
     engines.find((each) => each.id === given || isTlsScheme(each, given) || each.otherSchemes?.includes(given)) ?? null
   if (engine?.addressOption !== undefined) return parseOptionAddress(text.trim(), engine, engine.addressOption)

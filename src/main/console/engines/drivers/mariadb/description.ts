@@ -3,6 +3,8 @@ import { SPEC } from './spec'
 
 export const MARIADB: EngineSpec = {
   ...SPEC,
+  // As SQLAlchemy writes them.
+  otherSchemes: ['pymysql', 'mysqldb', 'mariadbconnector'].map((library) => `mariadb+${library}`),
   loadDiscovery: () => import('./discovery'),
   loadOperations: () => import('./operations'),
 }

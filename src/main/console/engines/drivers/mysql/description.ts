@@ -3,6 +3,8 @@ import { SPEC } from './spec'
 
 export const MYSQL: EngineSpec = {
   ...SPEC,
+  // As SQLAlchemy writes them.
+  otherSchemes: ['pymysql', 'mysqldb', 'mysqlconnector', 'aiomysql', 'asyncmy'].map((library) => `mysql+${library}`),
   loadDiscovery: () => import('./discovery'),
   loadOperations: () => import('./operations'),
 }

@@ -7,7 +7,8 @@ export const CANARY_TABLE = 'public.quorate_canary'
 
 export const POSTGRES: EngineSpec = {
   ...ENGINE,
-  otherSchemes: ['postgresql'],
+  // SQLAlchemy appends the name of its client library.
+  otherSchemes: ['', '+psycopg', '+psycopg2', '+asyncpg', '+pg8000'].map((library) => `postgresql${library}`),
   defaultUser: DEFAULTS.user,
   synonyms: { dbname: 'database', sslrootcert: 'ca', sslcert: 'certificate', sslkey: 'key' },
   options: [
