@@ -13,7 +13,7 @@ const ENDS = ['from', 'to'] as const
 const emit = defineEmits<{ saved: [change: RuleChange]; cancel: [] }>()
 const { t } = useI18n()
 const [client, describe] = [useConsole(), useFailureFormatter()]
-const draft = reactive({ from: '', to: '', action: 'deny' as MeshRule['action'], audit: false })
+const draft = reactive<MeshRule>({ from: '', to: '', action: 'deny', audit: false })
 const rule = computed(() => ({ ...draft, from: draft.from.trim(), to: draft.to.trim() }))
 const actions = computed(() =>
   (['deny', 'allow'] as const).map((value) => ({ value, text: t(`mesh.actions.${value}`) })),

@@ -24,7 +24,11 @@ const subject = computed(() => names.value.find((each) => each.label === label.v
 const to = ref<Route['to']>('primary')
 const texts = reactive({ listen: '', name: '', group: '', maxLag: '', split: '', host: '' })
 const switches = reactive({ fallback: false, http: false, check: true })
-const mesh = reactive({ role: 'none' as (typeof MESH_ROLES)[number], identity: '', callee: '' })
+const mesh = reactive<{ role: (typeof MESH_ROLES)[number]; identity: string; callee: string }>({
+  role: 'none',
+  identity: '',
+  callee: '',
+})
 const meshRoles = computed(() => MESH_ROLES.map((value) => ({ value, text: t(`mesh.form.roles.${value}`) })))
 const isCalling = computed(() => mesh.role === 'call')
 const isService = computed(() => isCalling.value || subject.value?.clusterId === null)
@@ -32,16 +36,14 @@ const subjects = computed(() => names.value.map((each) => ({ value: each.label, 
 const roles = computed(() => SERVICE_ROLES.map((value) => ({ value, text: t(`routes.roles.${value}`) })))
 
 /** The fields that are shown and filled in. */
-const given = computed(() => {
+const given = computed((): Partial<typeof texts> => {
   const hidden = [
     isService.value && !isCalling.value ? '' : 'split',
     isService.value || to.value === 'primary' ? 'maxLag' : '',
     subject.value?.needsGroup && !isCalling.value ? '' : 'group',
   ]
   const entries = Object.entries(texts).map(([key, text]) => [key, text.trim()] as const)
-  return Object.fromEntries(entries.filter(([key, text]) => text !== '' && !hidden.includes(key))) as Partial<
-    typeof texts
-  >
+  return Object.fromEntries(entries.filter(([key, text]) => text !== '' && !hidden.includes(key)))
 })
 const wasSubmitted = ref(false)
 const problems = computed(() => {
