@@ -44,6 +44,7 @@ export function openFunctions({
   const handlers = functionHandlers(functions, {
     nowMs: options.nowMs,
     holderOf: ports.holderOf,
+    pollIntervalMs: ports.pollIntervalMs,
     cluster,
     past: recorder.past,
     incident: (id) => recorder.incidents.find(id),

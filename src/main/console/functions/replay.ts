@@ -4,22 +4,23 @@ import type { RecordedEvent } from '../../../contract/history'
 import { TRIGGERS, type Trigger } from '../../../contract/triggers'
 import { fail, ok, type Result } from '../../../core/base'
 import type { ClusterMoment } from '../../../core/observation'
-import { derive, soleLeaderOf } from '../../../core/observe'
+import { derive, isWritableKind, soleLeaderOf, thresholdsFor } from '../../../core/observe'
 import { triggersOf, type Definition } from './definitions'
 import { toEnvelope, type Envelope } from './dispatcher'
-import { memberIn, type Cluster, type Occurrence } from './events'
+import { memberIn, type Cluster, type Member, type Occurrence, type View } from './events'
 import { leaderChange } from './leaders'
 import type { Occurrences } from './occurrences'
 import type { Store } from './store'
 
-/** How long before an election the history is asked for the former leader. */
-const LOOK_BACK_MS = [1, 2_000, 10_000, 60_000]
+/** Enough to go back by weeks. */
+const MOMENTS_READ_MAX = 100
 const SEARCHED_MAX = 1_000
 
 export interface ReplayPorts {
   readonly store: Pick<Store, 'latest' | 'event'>
   readonly occurrences: Occurrences
   readonly nowMs: () => number
+  readonly pollIntervalMs: () => number
   readonly cluster: (clusterId: string) => Cluster | null
   /** Newest first. */
   readonly recorded: (query: {
@@ -37,17 +38,45 @@ export interface TestRequest {
   readonly eventId?: string
 }
 
-function fromHistory(event: RecordedEvent, { occurrences, past, ...ports }: ReplayPorts): Occurrence | undefined {
-  const [found, cluster, { nodeId, atMs }] = [occurrences.ofEvent(event), ports.cluster(event.clusterId ?? ''), event]
+/** Yields recorded views, backwards from `fromMs`. Steps grow with the distance, and shrink at the history's start. */
+function* viewsBefore(clusterId: string, fromMs: number, { past, pollIntervalMs }: ReplayPorts): Generator<View> {
+  let [atMs, stepMs] = [fromMs, 1]
+  for (let read = 0; read < MOMENTS_READ_MAX && stepMs >= 1; read += 1) {
+    const moment = past(clusterId, atMs - stepMs)
+    if (!moment.ok || moment.value.observations.length === 0) {
+      stepMs = Math.floor(stepMs / 2)
+      continue
+    }
+    atMs = Math.max(...moment.value.observations.map((each) => each.atMs))
+    stepMs = Math.ceil((fromMs - atMs) / 4)
+    yield { moment: moment.value, derivation: derive(moment.value, atMs, thresholdsFor(pollIntervalMs())) }
+  }
+}
+
+/** Returns who led before an election; null if that is the same member, is not recorded, or depends on the group. */
+function formerLeader(cluster: Cluster, { atMs, nodeId }: RecordedEvent, ports: ReplayPorts): Member | null {
+  let former: Member | null = null
+  let wasLeaderless = false
+  for (const { moment, derivation } of viewsBefore(cluster.id, atMs, ports)) {
+    if (derivation.groups.filter(({ kind }) => isWritableKind(kind)).length > 1) break
+    const id: string | null = former?.id ?? soleLeaderOf(derivation)
+    if (id === null) wasLeaderless = true
+    else if (id !== nodeId) former = memberIn(moment, cluster, id)
+    else if (wasLeaderless) break
+    // A leader that has failed reports no address, while the others still name it.
+    if (former?.address) break
+  }
+  return former
+}
+
+function fromHistory(event: RecordedEvent, ports: ReplayPorts): Occurrence | undefined {
+  const [found, cluster] = [ports.occurrences.ofEvent(event), ports.cluster(event.clusterId ?? '')]
   if (found?.trigger !== 'leader.changed' || cluster === null)
     return found && { ...found, cluster, ...found.describe() }
-  const former = LOOK_BACK_MS.flatMap((ms) => {
-    const moment = past(cluster.id, atMs - ms)
-    const id = moment.ok ? soleLeaderOf(derive(moment.value, atMs - ms)) : null
-    return moment.ok && id !== null && id !== nodeId ? [memberIn(moment.value, cluster, id)] : []
+  return leaderChange(cluster, event.atMs, {
+    oldLeader: formerLeader(cluster, event, ports),
+    newLeader: ports.occurrences.member(cluster.id, event.nodeId),
   })
-  const oldLeader = former.findLast(({ id, address }) => id === former[0]?.id && address !== null) ?? former[0] ?? null
-  return leaderChange(cluster, atMs, { oldLeader, newLeader: occurrences.member(cluster.id, nodeId) })
 }
 
 /** `clusters`: those of the function. */
