@@ -2,6 +2,7 @@ export default {
   'resolve.primary.quorum': '{name} 是领导者：{voters} 个投票成员中有 {agreeing} 个认可。',
   'resolve.primary.configuration': '{name} 是当前配置中的第一个成员。',
   'resolve.primary.watchers': '哨兵指定 {name} 为主节点。',
+  'resolve.primary.unannounced': '{name} 已接替主节点，哨兵尚未宣布。',
   'resolve.primary.lock': '{name} 持有领导者锁。',
   'resolve.primary.only': '{name} 是唯一的主节点。',
   'resolve.primary.epoch': '{name} 是最新{fenceKey} {fence} 的主节点。',

@@ -10,7 +10,9 @@ import type { Registry } from './registry'
 import type { Notices } from './system'
 
 export interface FunctionsDependencies
-  extends Pick<FunctionsPorts, 'ha' | 'network' | 'viewOf' | 'pollIntervalMs'>, Pick<HandlerPorts, 'holderOf'> {
+  extends
+    Pick<FunctionsPorts, 'ha' | 'network' | 'viewOf' | 'mayLead' | 'pollIntervalMs'>,
+    Pick<HandlerPorts, 'holderOf'> {
   readonly options: ConsoleOptions
   readonly directory: DataDirectory
   readonly document: OpenDocument

@@ -365,6 +365,7 @@ export class ConsoleService {
       network: (sshConfig) => this.hosts.network(sshConfig),
       viewOf: this.live.lastPublishedView,
       pollIntervalMs: () => this.settings.get().pollIntervalMs,
+      mayLead: this.discovery.mayLead,
       holderOf: (token) => this.authenticate(token)?.name,
     })
     this.functions = functions

@@ -109,6 +109,25 @@ describe.skipIf(!haproxyInstalled())('through a route', () => {
       )
     })
 
+    test('with Sentinel: a hung primary that wakes during the failover gets no write', async () => {
+      const { redis, quorate } = await operatedSentinel()
+      await redis.noticeFailuresAfter(2_000)
+      const [{ listen }, client, old] = [
+        await addRoute(quorate, 'primary'),
+        await clientOf(quorate),
+        await redis.primary(),
+      ]
+      redis.pause(old)
+      await untilRoute(client, 'primary', (route) => (usedAddresses(route)[0] ?? old) !== old)
+      redis.resume(old)
+      const { opened, failed, lost } = await underNewConnections(
+        redisStore(async () => listen, ADMIN_PASSWORD),
+        () => redis.untilAll([old], /role:slave/, 'info', 'replication'),
+      )
+      expect(lost).toEqual([])
+      expect(failed.length).toBeLessThan(opened / 10)
+    })
+
     test('a hold ends by itself if the console is killed', async () => {
       const { quorate } = await operatedReplication()
       const { listen } = await addRoute(quorate, 'primary')

@@ -149,6 +149,24 @@ function namedByWatchers({
   return member && { member, epoch: epochOf(watcher) }
 }
 
+/** Identifies the watchers' configuration, if it names another member than the primary. */
+export function outdatedNaming(evidence: Evidence, primaryId: string | undefined): string | null {
+  const watched = namedByWatchers(evidence)
+  if (watched === undefined) return evidence.previous?.outdatedNaming ?? null
+  return watched.member.id === primaryId ? null : `${watched.member.id} ${watched.epoch}`
+}
+
+/**
+ * Returns a successor that the watchers have yet to announce. They learn of a promotion up to a second late, and
+ * complete the failover even if the former primary returns meanwhile. If they abort it, they demote the successor.
+ */
+function unannouncedSuccessor(evidence: Evidence): MemberState | undefined {
+  const { groupState, previous } = evidence
+  const successor = groupState.byId.get(previous?.last?.id ?? '')
+  if (!previous?.outdatedNaming || successor === undefined || !claimsToLead(successor)) return undefined
+  return outdatedNaming(evidence, successor.id) === previous.outdatedNaming ? successor : undefined
+}
+
 /** Members read the lock at different times. A promoted member has taken it in a later epoch than its predecessor. */
 function lockHolder({ memberStates }: GroupState): MemberState | undefined {
   const named = memberStates.filter(({ id }) =>
@@ -211,6 +229,8 @@ function followedUnseen(groupState: GroupState): MemberState | undefined {
 function promotedPrimary(evidence: Evidence): PrimaryVerdict {
   const { groupState, previous } = evidence
   const { memberStates, byId, reportedDown } = groupState
+  const successor = unannouncedSuccessor(evidence)
+  if (successor !== undefined) return chosen(successor, 'unannounced')
   const claimants = memberStates.filter((each) => claimsToLead(each) && !isOtherSource(each))
   const [watched, locked] = [namedByWatchers(evidence), lockHolder(groupState)]
   const [named, why] = watched ? [watched.member, 'watchers'] : [locked, 'lock']

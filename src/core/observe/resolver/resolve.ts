@@ -9,7 +9,7 @@ import { onlyGroupId, withoutGroups } from '../groups'
 import { message } from '../message-builders'
 import type { Thresholds } from '../types'
 import { excluded, latencyOf, memberJudge, type MemberVerdict } from './members'
-import { claimsToLead, epochOf, isSilent, primaryVerdict, type Evidence } from './primary'
+import { claimsToLead, epochOf, isSilent, outdatedNaming, primaryVerdict, type Evidence } from './primary'
 import { UNKNOWN_LAG, type Resolution, type ResolvedMember } from './types'
 
 export interface ResolverInput {
@@ -54,6 +54,7 @@ function resolveGroup(evidence: Evidence, input: ResolverInput): Resolution {
     reason,
     isStale,
     last,
+    outdatedNaming: outdatedNaming(evidence, last?.id),
     deposedIds: groupState.memberStates.filter(isDeposed).map(({ id }) => id),
   }
 }
@@ -69,7 +70,14 @@ function resolveMembership(groupState: GroupState, input: ResolverInput, previou
       : excluded('unobserved')
   })
   const isStale = groupState.memberStates.every((each) => !each.answering && isSilent(each))
-  return { members, reason: message('resolve.several-groups'), isStale, last: null, deposedIds: [] }
+  return {
+    members,
+    reason: message('resolve.several-groups'),
+    isStale,
+    last: null,
+    outdatedNaming: null,
+    deposedIds: [],
+  }
 }
 
 /** Returns the ids of the groups that a query may name. */

@@ -275,6 +275,16 @@ describe('with watchers', () => {
     expect(primaryAfter(healthy, [...promoted, ...watchers('a', 1n, { peerStatus: { a: 'up' } })])).toBe('a')
   })
 
+  it('keeps an unannounced successor when the former primary returns, until they decide otherwise', () => {
+    const promoted = [away('a'), data('b', 'b'), data('c', 'a'), ...watchers('a', 1n, { peerStatus: { a: 'down' } })]
+    const both = [data('a', 'a'), data('b', 'b'), data('c', 'a')]
+    const returned = [...both, ...watchers('a', 1n, { peerStatus: { a: 'up' } })]
+    expect(primaryAfter(healthy, promoted, returned.with(0, away('a')), returned, returned)).toBe('b')
+    expect(primaryAfter(healthy, promoted, returned, healthy)).toBe('a')
+    expect(primaryAfter(healthy, promoted, [...both, ...watchers('a', 3n)])).toBe('a')
+    expect(primaryAfter(healthy, returned, returned)).toBe('a')
+  })
+
   it('does not go back to a deposed primary that only a cut-off watcher names', () => {
     const moved = [away('a'), data('b', 'b'), data('c', 'b'), away('s1'), ...watchers('b', 2n).slice(1)]
     const minority = [data('a', 'a'), away('b'), away('c'), watcher('s1', 'a', 1n), away('s2'), away('s3')]

@@ -62,6 +62,8 @@ export interface Resolution {
   readonly isStale: boolean
   /** The last member that was the primary, and its epoch in decimal. They outlast it. */
   readonly last: { readonly id: string; readonly epoch: string | null } | null
+  /** The watchers' primary and epoch, for as long as they have not announced that `last` has replaced it. */
+  readonly outdatedNaming: string | null
   /** Members that were replaced as the primary, and have not been seen as a replica since. */
   readonly deposedIds: readonly string[]
 }

@@ -101,6 +101,11 @@ export class ClusterResolutions {
     return (this.#entries.get(clusterId)?.input ?? null) !== null
   }
 
+  /** False for a deposed primary, and for every member until the first polls are complete. */
+  mayLead(clusterId: string, memberId: string): boolean {
+    return this.#entries.get(clusterId)?.resolutions.get(null)?.deposedIds.includes(memberId) === false
+  }
+
   needsGroup(clusterId: string): boolean {
     const input = this.#entries.get(clusterId)?.input ?? null
     return input !== null && needsGroup(input)

@@ -107,6 +107,8 @@ export class Discovery implements Directory {
     return 'service' in query ? this.#services.resolve(query.service, query.tag) : this.#clusters.resolve(query)
   }
 
+  readonly mayLead: ClusterResolutions['mayLead'] = (clusterId, memberId) => this.#clusters.mayLead(clusterId, memberId)
+
   resolveAt(query: Query, atMs: number): Result<Answer, 'not-found' | 'group-needed' | 'unavailable'> {
     if (!('service' in query)) return this.#clusters.resolveAt(query, atMs)
     const instances = this.#moves.instancesAt(query.service, atMs) ?? []

@@ -65,6 +65,7 @@ function setUp(more = {}) {
       ha: { role: () => world.role, term: () => world.term, onChange: (listener) => (world.onLease = listener) },
       setIssue: (code, issue, key = code) => (issue ? world.alerts.set(key, issue) : world.alerts.delete(key)),
       onSetAside: (file) => (world.setAside = file),
+      mayLead: (_clusterId, id) => id !== world.deposedId,
       recorded: () => [],
       holderOf: (token) => `holder of ${token}`,
       ...more,
@@ -103,6 +104,15 @@ function setUp(more = {}) {
     changes: () => world.runs.map(({ event: { data } }) => `${data.oldLeader?.name ?? ''}>${data.newLeader.name}`),
   })
 }
+
+test('a deposed primary that a view shows as the leader is no change', async () => {
+  const world = setUp()
+  await world.add('leader.changed')
+  for (const id of ['n1', 'n2']) await world.lead(id)
+  world.deposedId = 'n1'
+  for (const id of ['n1', 'n2']) await world.lead(id)
+  expect(world.changes()).toEqual(['n1>n2'])
+})
 
 test('a change of leader is one event, also if it happened while the console was down', async () => {
   const world = setUp()

@@ -19,7 +19,7 @@ import {
 import { Dispatcher, LOOP, toEnvelope } from './dispatcher'
 import type { Cluster, Occurrence, View } from './events'
 import { createLauncher, type LauncherPorts } from './launcher'
-import { Leaders } from './leaders'
+import { Leaders, type LeaderPorts } from './leaders'
 import { Loops } from './loops'
 import { functionFamilies } from './metrics'
 import { Occurrences, type Found } from './occurrences'
@@ -29,7 +29,7 @@ import { Store } from './store'
 const PUBLISH_INTERVAL_MS = 200
 const [FAILED, UNAVAILABLE] = ['function-failed', 'functions-unavailable']
 
-export interface FunctionsPorts extends LauncherPorts, Omit<DefinitionsPorts, 'cluster'> {
+export interface FunctionsPorts extends LauncherPorts, Pick<LeaderPorts, 'mayLead'>, Omit<DefinitionsPorts, 'cluster'> {
   /** The database; null if nothing may be stored. */
   readonly file: string | null
   readonly nativeBinding: string | null
@@ -144,10 +144,11 @@ export class Functions {
   /** Opens the database. Throws on a disk error. */
   open(): Parts {
     if (this.#parts !== null) return this.#parts
-    const { file, nativeBinding, onSetAside, nowMs } = this.#ports
+    const { file, nativeBinding, onSetAside, nowMs, mayLead } = this.#ports
     const store = new Store(file ?? ':memory:', nativeBinding, onSetAside)
     const leaders = new Leaders({
       store,
+      mayLead,
       emit: (occurrence, options) => {
         const { trigger, cluster, subject } = occurrence
         const found = {

@@ -7,6 +7,8 @@ import type { Store } from './store'
 
 export interface LeaderPorts {
   readonly store: Pick<Store, 'leaders' | 'setLeader' | 'forgetLeaders'>
+  /** False if the resolver does not accept the member, which a single view may still show as the leader. */
+  readonly mayLead: (clusterId: string, memberId: string) => boolean
   /** Stores the event and runs `save` in the same transaction. */
   readonly emit: (occurrence: Occurrence, options: { readonly isFirst: boolean; readonly also: () => void }) => void
 }
@@ -53,10 +55,11 @@ export class Leaders {
   }
 
   observe(cluster: Cluster, view: View): void {
-    const { store, emit } = this.#ports
+    const { store, emit, mayLead } = this.#ports
     const [known, announced, confirmed] = [this.#of(cluster.id), this.#announced.get(cluster.id), new Set<string>()]
     this.#confirmed.set(cluster.id, confirmed)
     for (const [group, id] of leadersIn(view)) {
+      if (!mayLead(cluster.id, id)) continue
       const old = known.get(group)
       const leader = memberIn(view.moment, cluster, id, old?.id === id ? old.address : null)
       const also = (): void => store.setLeader(cluster.id, group, JSON.stringify(leader))
