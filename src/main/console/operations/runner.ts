@@ -182,6 +182,10 @@ export class Runner {
     })
   }
 
+  #publish(index: number, phase: 'before' | 'sent' | 'after'): void {
+    STEP_CHANNEL.publish({ id: this.#progress.plan.id, stepId: this.#procedure.steps[index]?.id, phase })
+  }
+
   #indexOf(stepId: string): number {
     return this.#procedure.steps.findIndex(({ id }) => id === stepId)
   }
@@ -215,13 +219,16 @@ export class Runner {
     try {
       this.#record({ type: 'step', index, status: 'sent' })
       await this.#session.fence.commit()
+      this.#publish(index, 'before')
       await this.#attempt(async (context) => {
         if (participant === undefined) throw new Error(`This console has no ${addition.participant}.`)
         const signal = canStop ? AbortSignal.any([context.signal, cancellation]) : context.signal
         const { plan } = progress
         await participant.run(addition, { ...context, signal, plan, cluster: this.#session.snapshot, outcome })
       }, timeoutMs)
+      this.#publish(index, 'sent')
       this.#record({ type: 'step', index, status: 'done' })
+      this.#publish(index, 'after')
       return null
     } catch (error) {
       this.#record({ type: 'step', index, status: 'failed' })
@@ -244,7 +251,6 @@ export class Runner {
     const timeoutMs = step.timeoutMs ?? STEP_TIMEOUT_MS
     let endMs = performance.now() + timeoutMs
     const leftMs = (): number => Math.min(endMs - performance.now(), this.#budgetLeftMs())
-    const publish = (phase: string): void => STEP_CHANNEL.publish({ id: progress.plan.id, stepId: step.id, phase })
     let lastError: unknown = null
     let isSent = false
     /** Polls until `isDone` gives an answer that `accepts` takes. */
@@ -267,18 +273,18 @@ export class Runner {
       if (!(await observe(() => true))) {
         await this.#announce(step, index)
         ;[isSent, lastError, endMs] = [true, null, performance.now() + timeoutMs]
-        publish('before')
+        this.#publish(index, 'before')
         try {
           await this.#attempt((context) => step.send?.(context), leftMs())
         } catch (error) {
           if (error instanceof OperationError || error instanceof AttemptTimeout || !step.isDone) throw error
           lastError = error
         }
-        publish('sent')
+        this.#publish(index, 'sent')
         if (step.isDone) await observe((isDone) => isDone)
       }
       this.#record({ type: 'step', index, status: 'done' })
-      publish('after')
+      this.#publish(index, 'after')
       return null
     } catch (error) {
       const isOverBudget = error instanceof AttemptTimeout && this.#budgetLeftMs() <= POLL_INTERVAL_MS.paused
