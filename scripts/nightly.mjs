@@ -7,6 +7,7 @@ import { ensureCurrentEngines } from './setup/engines.mjs'
 import { runStep } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'
 import { ensureNode } from './setup/node.mjs'
+import { NEEDS, wishFor } from './setup/packages.mjs'
 import { inRoot } from './setup/places.mjs'
 import { say } from './setup/say.mjs'
 import { ensureContainerRuntimes } from './setup/unpacked.mjs'
@@ -120,6 +121,7 @@ await runStep(async () => {
   }
   await ensureDependencies()
   await ensureNode(import.meta.url)
+  await wishFor(NEEDS.nightly, 'Some tests cannot run')
   const failed = []
   for (const name of asked.length > 0 ? asked : Object.keys(PARTS)) {
     const { argv, env, before, after } = PARTS[name]

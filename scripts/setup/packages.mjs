@@ -64,6 +64,7 @@ export const NEEDS = {
   deb: DEB,
   quickTests: QUICK_TESTS,
   tests: TESTS,
+  nightly: [...TESTS, command('nft', 'nftables'), command('ip', 'iproute2')],
 }
 
 /** The path of a command, or undefined. An absolute name stands for itself. */
