@@ -93,6 +93,13 @@ test.skipIf(!etcdInstalled())(
     // A function that is added later replays the failover from the history.
     await cli('function', 'add', 'late', '--on', 'leader.changed', '--', 'cat')
     expect((await cli<{ run: RunDetail }>('function', 'test', 'late')).run.input).toMatchObject({ test: true, data })
+
+    const ofCluster = async () =>
+      (await cli<FunctionsState>('function', 'list')).functions.filter((each) => each.clusters)
+    await cli('cluster', 'detach', 'orders')
+    expect(await ofCluster()).toMatchObject([{ name: 'log', clusters: ['orders'] }])
+    await cli('cluster', 'detach', 'orders', '--delete-history')
+    expect(await ofCluster()).toEqual([])
   },
 )
 

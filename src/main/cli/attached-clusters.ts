@@ -202,8 +202,8 @@ export const forgetMember = (dataDirectory: string, name: string, member: string
   })
 
 const HISTORY_RETAINED =
-  'Its history, incidents and alert rules are retained, and restored if it is attached again. To delete them, repeat this with --delete-history.'
-const HISTORY_DELETED = 'Its history, incidents and alert rules are deleted.'
+  'Its history, incidents, alert rules and functions are retained, and restored if it is attached again. To delete them, repeat this with --delete-history.'
+const HISTORY_DELETED = 'Its history, incidents, alert rules and functions are deleted.'
 
 async function detachCluster(
   client: ConsoleClient,
@@ -220,6 +220,9 @@ async function detachCluster(
     if (dependency.ok && dependency.value.on === cluster.id)
       lines.push(`${name} no longer depends on it, so its margin leaves it out.`)
   }
+  const routes = await client.call('routes.list', {})
+  for (const { name } of routes.ok ? routes.value.filter(({ clusterId }) => clusterId === cluster.id) : [])
+    lines.push(`The route ${name} no longer follows failovers. To stop it: quorate route remove ${name}`)
   const done = await client.call('engines.detach', { clusterId: cluster.id, deleteHistory })
   return done.ok
     ? clusterOutcome(lines.join('\n'), cluster, { history: deleteHistory ? 'deleted' : 'kept' })

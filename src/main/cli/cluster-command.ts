@@ -297,7 +297,10 @@ export function clusterCommand(options: ClusterCommandOptions, finish: Finish): 
     'detach <cluster>',
     'stop observing an attached cluster; its history is retained',
     (flags: Flags & { deleteHistory?: boolean }, name = '') => detach(flags.data, name, flags.deleteHistory === true),
-  ).option('--delete-history', 'delete its history, incidents and alert rules too; also works on a detached cluster')
+  ).option(
+    '--delete-history',
+    'delete its history, incidents, alert rules and functions too; also works on a detached cluster',
+  )
   addSubcommand(
     'forget <cluster> <member>',
     'stop expecting a member that its engine no longer lists',

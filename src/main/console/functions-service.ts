@@ -39,6 +39,7 @@ export function openFunctions({
     runsForCommand: runsForCommand(options.mode),
     clusters: () => registry.list(),
     cluster,
+    detached: registry.former,
     setIssue: (...args) => recorder.health.setConsoleIssue(...args),
     onSetAside: (file) => notices.raise('functions-set-aside', 'warning', 'notice.file-set-aside', { file }),
   })

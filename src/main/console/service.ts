@@ -789,6 +789,7 @@ export class ConsoleService {
     this.live.remove(clusterId)
     this.discovery.forget(clusterId)
     this.placements.forget(clusterId, keepsHistory)
+    this.functions.forget(clusterId, keepsHistory)
     if (keepsHistory) this.recorder.detach(clusterId)
     else this.recorder.forget(clusterId)
     for (const part of [
@@ -797,7 +798,6 @@ export class ConsoleService {
       this.prometheus,
       this.canaries,
       this.dependencies,
-      this.functions,
       this.operationSettings,
     ])
       part.forget(clusterId)

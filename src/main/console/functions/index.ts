@@ -40,6 +40,7 @@ export interface FunctionsPorts extends LauncherPorts, Pick<LeaderPorts, 'mayLea
   readonly pollIntervalMs: () => number
   readonly clusters: () => readonly Cluster[]
   readonly cluster: (clusterId: string) => Cluster | null
+  readonly detached: (clusterId: string) => Pick<Cluster, 'name'> | undefined
   readonly viewOf: (clusterId: string) => View | null
   readonly ha: { role(): HaRole | null; term(): number | null; onChange(listener: () => void): unknown }
   readonly setIssue: (
@@ -125,8 +126,9 @@ export class Functions {
     })
   }
 
-  /** Removes the functions of a cluster that is gone. */
-  forget(clusterId: string): void {
+  /** Removes the functions of a cluster that is gone. Those of a detached one stay as long as its history. */
+  forget(clusterId: string, keepsHistory: boolean): void {
+    if (keepsHistory) return this.#parts?.leaders.unconfirm(clusterId)
     const before = this.definitions.all()
     for (const each of before) if (each.clusterId === clusterId) this.definitions.remove(each)
     this.#guarded(() => this.#parts?.leaders.forget(clusterId))
@@ -189,7 +191,10 @@ export class Functions {
       const [last] = this.#guarded(() => parts?.store.runs({ name, limit: 1 })) ?? []
       return {
         name,
-        clusters: clusterId === null ? clusters : [this.#ports.cluster(clusterId)?.name ?? clusterId],
+        clusters:
+          clusterId === null
+            ? clusters
+            : [(this.#ports.cluster(clusterId) ?? this.#ports.detached(clusterId))?.name ?? clusterId],
         on: triggersOf(each),
         schedule,
         operations,

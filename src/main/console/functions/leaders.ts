@@ -78,8 +78,12 @@ export class Leaders {
     return this.#confirmed.get(clusterId)?.has(group) === true
   }
 
-  forget(clusterId: string): void {
+  unconfirm(clusterId: string): void {
     this.#confirmed.delete(clusterId)
+  }
+
+  forget(clusterId: string): void {
+    this.unconfirm(clusterId)
     if (this.#known.delete(clusterId)) this.#ports.store.forgetLeaders(clusterId)
   }
 

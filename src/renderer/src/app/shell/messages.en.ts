@@ -61,8 +61,8 @@ export default {
     detach: {
       title: 'Detach {name}',
       confirm: 'Detach',
-      deleteHistory: 'Also delete its history, incidents and alert rules',
-      text: 'Quorate stops polling its members and deletes the stored credentials. The cluster itself is not changed. Unless you delete them, its history, incidents and alert rules are retained for when you attach it again.',
+      deleteHistory: 'Also delete its history, incidents, alert rules and functions',
+      text: 'Quorate stops polling its members and deletes the stored credentials. The cluster itself is not changed, and any routes to it stop following failovers. Unless you delete them, its history, incidents, alert rules and functions are retained for when you attach it again.',
     },
     stop: {
       title: 'Stop {name}',
