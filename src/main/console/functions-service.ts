@@ -40,7 +40,12 @@ export function openFunctions({
     clusters: () => registry.list(),
     cluster,
     detached: registry.former,
-    setIssue: (...args) => recorder.health.setConsoleIssue(...args),
+    setIssue: (code, issue, key = code) => {
+      recorder.health.setConsoleIssue(code, issue, key)
+      // The window shows alerts by cluster, and these have none.
+      if (issue === null) notices.withdraw(key)
+      else notices.raise(key, issue.severity, issue.sentence.key, issue.sentence.parameters)
+    },
     onSetAside: (file) => notices.raise('functions-set-aside', 'warning', 'notice.file-set-aside', { file }),
   })
   recorder.subscribe(functions.onHappening)
