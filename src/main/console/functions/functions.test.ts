@@ -114,6 +114,18 @@ test('a deposed primary that a view shows as the leader is no change', async () 
   expect(world.changes()).toEqual(['n1>n2'])
 })
 
+test.each(['http', 'leader.changed'])('the example of %s has the keys of a real event', async (trigger) => {
+  const world = setUp()
+  await world.add(trigger)
+  const tested = world.call('test', { name: 'f', clusterId: null })
+  await pass()
+  await tested
+  await world.invoke()
+  for (const id of ['n1', 'n2']) await world.lead(id)
+  const [example, real] = world.runs.map(({ event }) => Object.keys(event.data).sort())
+  expect([world.runs.length, example]).toEqual([2, real])
+})
+
 test('a change of leader is one event, also if it happened while the console was down', async () => {
   const world = setUp()
   await world.lead('n1')

@@ -23,7 +23,7 @@ function oldLeaderAfter(phases) {
     nowMs: () => NOW,
     pollIntervalMs: () => 1_000,
     cluster: () => CLUSTER,
-    viewOf: () => ({ moment: past('c1', NOW).value }),
+    viewOf: () => null,
     store: { latest: () => undefined },
     recorded: () => [{ id: 1, atMs: NOW, clusterId: 'c1', nodeId: 'n3', kind: 'leader-elected', sentence }],
   }

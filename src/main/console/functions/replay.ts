@@ -8,6 +8,7 @@ import { derive, isWritableKind, soleLeaderOf, thresholdsFor } from '../../../co
 import { triggersOf, type Definition } from './definitions'
 import { toEnvelope, type Envelope } from './dispatcher'
 import { memberIn, type Cluster, type Member, type Occurrence, type View } from './events'
+import { exampleData } from './example'
 import { leaderChange } from './leaders'
 import type { Occurrences } from './occurrences'
 import type { Store } from './store'
@@ -107,7 +108,11 @@ export function testEvent(
           : []
         ).find(({ id }) => id === Number(eventId))
   const occurrence = event && fromHistory(event, ports)
-  if (occurrence) return asTest(toEnvelope(occurrence))
+  if (occurrence) {
+    // The history has only the message of an alert or an operation.
+    const example = exampleData(occurrence.trigger, definition, occurrences.leader(event.clusterId), occurrence.atMs)
+    return asTest(toEnvelope({ ...occurrence, data: { ...example, ...occurrence.data } }))
+  }
   if (eventId !== undefined)
     return fail(
       'not-found',
@@ -116,6 +121,6 @@ export function testEvent(
     )
   const cluster = clusters.find(({ id }) => id === (clusterId ?? id)) ?? null
   const [leader, [first = 'http']] = [occurrences.leader(cluster?.id ?? null), triggers]
-  const data = { message: 'This is a test.', leader, oldLeader: leader, newLeader: leader }
+  const data = exampleData(first, definition, leader, nowMs())
   return asTest(toEnvelope({ trigger: first, cluster, atMs: nowMs(), data }))
 }
