@@ -33,8 +33,9 @@ export const CONSOLE_MESSAGES = {
   'event.route-failed': 'The proxy of the route {name} failed. {detail}',
   'event.route-restarted': 'The proxy of the route {name} was not running, and was started again.',
   'event.route-repaired': 'The configuration of the route {name} had been changed, and was written again: {detail}',
-  'event.mesh-denied': 'The route {name} denied {from} to call {to}. Connections: {count}.',
-  'event.mesh-would-deny': 'At the route {name}, an audit rule would deny {from} to call {to}. Connections: {count}.',
+  'event.mesh-denied': 'The route {name} denied calls from {from} to {to}. Connections: {count}.',
+  'event.mesh-would-deny':
+    'At the route {name}, an audit rule would deny calls from {from} to {to}. Connections: {count}.',
   'event.load-started': 'A load was started: {clients} clients.',
   'event.load-stopped': 'The load was stopped.',
   'event.probe-started': 'A consistency test of the guarantee {level} was started, for {seconds} s.',

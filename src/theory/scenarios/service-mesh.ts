@@ -27,7 +27,7 @@ export default {
     'Chandramouli and Butcher, Building Secure Microservices-based Applications Using Service-Mesh Architecture, 2020',
   guess: {
     question: {
-      en: 'A rule denies blog to call web. Blog has a valid certificate of the mesh. How many of its requests does web see?',
+      en: 'A rule denies calls from blog to web. Blog has a valid certificate of the mesh. How many of its requests does web see?',
       zh: '一条规则禁止 blog 调用 web。blog 持有网格的有效证书。web 会收到它的多少个请求？',
     },
     options: [
