@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import { formatExactly } from '../core/base'
 import { ADMIN_VIEW, call, stream } from './define'
 import { clusterId } from './fields'
-import { codeSchema } from './plans'
+import { codeSchema, VERB_IDS } from './plans'
 import { commandSchema, RECEIVER_LIMITS } from './receivers'
 import { isStepTrigger, TRIGGER_NAMES, type Trigger } from './triggers'
 
@@ -99,6 +99,9 @@ export function triggerMistake({
   if (on.includes('schedule') && schedule === undefined) return ['on', 'The trigger schedule needs a cron schedule.']
   if (operations !== undefined && !on.some((each) => each.startsWith('operation.')))
     return ['operations', 'Only a function with a trigger of operations can be limited to some of them.']
+  const unknown = operations?.find((each) => !VERB_IDS.some((id) => id === each))
+  if (unknown !== undefined)
+    return ['operations', `There is no operation ${unknown}. Choose from ${VERB_IDS.join(', ')}.`]
   if (onFailure !== undefined && !on.some(isStepTrigger))
     return ['onFailure', 'Only operation.before, operation.paused and operation.after can stop an operation.']
   return null
@@ -165,6 +168,15 @@ export interface FunctionInfo extends FunctionLimits {
   readonly failed: number
   readonly lastRun: Pick<FunctionRun, 'id' | 'startedAtMs' | 'outcome'> | null
 }
+
+/** Lists the triggers, each with its schedule or its operations. */
+export const formatTriggers = ({ on, schedule, operations }: FunctionInfo): string =>
+  on
+    .map((trigger) => {
+      if (trigger === 'schedule') return `"${schedule ?? ''}"`
+      return operations && trigger.startsWith('operation.') ? `${trigger} (${operations.join(', ')})` : trigger
+    })
+    .join(', ')
 
 /** CloudEvents 1.0, in its JSON format. */
 export interface CloudEvent {

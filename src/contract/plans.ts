@@ -40,6 +40,31 @@ export interface Explanation {
   readonly advice?: Translations
 }
 
+/** The verbs of all engines. */
+export const VERB_IDS = [
+  'add',
+  'add-learner',
+  'add-witness',
+  'backup',
+  'defragment',
+  'drop-slot',
+  'failover',
+  'free-space',
+  'pause',
+  'promote',
+  'rebuild',
+  'recover',
+  'reinitialize',
+  'remove',
+  'replace',
+  'restart',
+  'restart-terms',
+  'resume',
+  'switchover',
+  'upgrade',
+] as const
+export type VerbId = (typeof VERB_IDS)[number]
+
 export interface VerbDescription {
   readonly id: string
   /** For a menu: "Switch over". */

@@ -104,9 +104,10 @@ const entrySchema = (source: Source) =>
   })
 
 function* findMistakes(entries: Readonly<Record<string, unknown>>): Iterable<KeyMistake> {
-  const { on = [], command, host, sshConfig } = entries
+  const { on = [], operations = [], command, host, sshConfig } = entries
   const isTexts = (value: unknown): value is string[] => v.is(v.array(v.string()), value)
-  const mistake = isTexts(on) ? triggerMistake({ ...entries, on: on as NewFunction['on'] }) : null
+  const mistake =
+    isTexts(on) && isTexts(operations) ? triggerMistake({ ...entries, on: on as NewFunction['on'] }) : null
   if (mistake !== null) yield [mistake[0] in entries ? mistake[0] : null, mistake[1]]
   const remote = host !== undefined && isTexts(command) ? remoteMistake(command) : null
   if (remote !== null) yield ['command', remote]

@@ -1,5 +1,12 @@
 /** Functions, their runs and their usage as text. */
-import type { FunctionInfo, FunctionRun, FunctionSettings, FunctionUsage, RunDetail } from '../../../contract/functions'
+import {
+  formatTriggers,
+  type FunctionInfo,
+  type FunctionRun,
+  type FunctionSettings,
+  type FunctionUsage,
+  type RunDetail,
+} from '../../../contract/functions'
 import { commandLine } from '../../../contract/receivers'
 import { formatBytes, formatDuration } from '../../../core/observe'
 import { localTime } from '../alerts/history-access'
@@ -11,7 +18,7 @@ const cost = (value: number): string => String(Number(value.toPrecision(6)))
 export const FUNCTION_HEADINGS = ['NAME', 'ON', 'CLUSTER', 'RUNNING', 'WAITING', 'FAILED', 'LAST RUN', 'COMMAND']
 export const functionRow = (each: FunctionInfo): string[] => [
   `${each.name}${each.isDeclared ? ' (declared)' : ''}`,
-  each.on.map((trigger) => (trigger === 'schedule' ? `"${each.schedule ?? ''}"` : trigger)).join(', '),
+  formatTriggers(each),
   each.clusters?.join(', ') ?? 'all clusters',
   ...[each.running, each.waiting, each.failed].map(String),
   each.lastRun ? `${localTime(each.lastRun.startedAtMs)} ${each.lastRun.outcome}` : '-',

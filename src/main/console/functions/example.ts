@@ -5,7 +5,7 @@ import type { Member, Occurrence } from './events'
 /** Returns made-up data with the keys of a real event. Every member in it is the present leader. */
 export function exampleData(
   trigger: Trigger,
-  { schedule = null, operations = ['switchover'] }: Definition,
+  { schedule, operations = ['switchover'] }: Definition,
   leader: Member | null,
   sinceMs: number,
 ): Occurrence['data'] {
@@ -13,7 +13,7 @@ export function exampleData(
   const change = { message, oldLeader: leader, newLeader: leader }
   const event = { message, severity: 'info', member: leader }
   if (trigger === 'http') return { caller: id, input: {}, leader }
-  if (trigger === 'schedule') return { schedule, leader }
+  if (trigger === 'schedule') return { schedule: schedule ?? null, leader }
   if (trigger === 'leader.changed') return { ...change, group: null }
   if (trigger === 'leader.lost') return { ...event, details: {}, oldLeader: leader, newLeader: null }
   if (trigger.startsWith('operation.')) {

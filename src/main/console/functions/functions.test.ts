@@ -126,6 +126,11 @@ test.each(['http', 'leader.changed'])('the example of %s has the keys of a real 
   expect([world.runs.length, example]).toEqual([2, real])
 })
 
+test('a mistyped operation is refused, because its veto would never run', async () => {
+  const added = { name: 'f', clusterId: null, on: ['operation.before'], command: ['true'], operations: ['swichover'] }
+  expect((await setUp().request('add', added)).error.message).toMatch(/no operation swichover.*switchover/)
+})
+
 test('a change of leader is one event, also if it happened while the console was down', async () => {
   const world = setUp()
   await world.lead('n1')

@@ -6,7 +6,7 @@ import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
 import type { Translations } from '../../../contract/engines'
 import type { Service } from '../../../contract/operation-settings'
 import type { Refusal } from '../../../contract/operations'
-import type { Explanation, Plan, PlanStep, Risk, VerbDescription, VerbInput } from '../../../contract/plans'
+import type { Explanation, Plan, PlanStep, Risk, VerbDescription, VerbId, VerbInput } from '../../../contract/plans'
 import type { NodeObservation } from '../../../core/observation'
 import type { Participation } from './added-step'
 
@@ -152,6 +152,7 @@ export interface VerbRequest extends VerbInput {
 }
 
 export interface Verb<Control, Facts = unknown> extends VerbDescription {
+  readonly id: VerbId
   /** Returns why the cluster does not offer the verb, or null. Pure. */
   whyNot?(cluster: ClusterSnapshot): Explanation | null
   /**

@@ -3,7 +3,7 @@
 import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Trash2 } from 'lucide-vue-next'
-import { TEST_TIMEOUT_MS, type FunctionInfo } from '../../../../contract/functions'
+import { formatTriggers, TEST_TIMEOUT_MS, type FunctionInfo } from '../../../../contract/functions'
 import { commandLine } from '../../../../contract/receivers'
 import { useConsole, useFailureFormatter, useRequest, useToasts } from '../../composables'
 import {
@@ -40,11 +40,11 @@ const {
 )
 watch([() => functions.state, view, limit], () => load(), { immediate: true })
 
-const detailsOf = ({ on, schedule, clusters, host }: FunctionInfo): string =>
+const detailsOf = (each: FunctionInfo): string =>
   [
-    on.map((each) => (each === 'schedule' ? schedule : each)).join(', '),
-    clusters?.join(', ') ?? t('functions.allClusters'),
-    host !== null && t('functions.onHost', { host }),
+    formatTriggers(each),
+    each.clusters?.join(', ') ?? t('functions.allClusters'),
+    each.host !== null && t('functions.onHost', { host: each.host }),
   ]
     .filter(Boolean)
     .join(' · ')
