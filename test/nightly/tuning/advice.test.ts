@@ -23,10 +23,7 @@ it('gives fewer elections', { timeout: 300_000 }, async () => {
       ['n2', 'n3'],
     ] as const)
       value(
-        await client.call('sandbox.addFault', {
-          clusterId,
-          fault: { ...link, from, to, latencyMs: 10, jitterMs: 220 },
-        }),
+        await client.call('sandbox.addFault', { clusterId, fault: { ...link, from, to, latencyMs: 0, jitterMs: 300 } }),
       )
   }
   const term = async (): Promise<number> => {
@@ -61,6 +58,6 @@ it('gives fewer elections', { timeout: 300_000 }, async () => {
   await delayLinks()
   const after = await countElections()
   console.log(`Elections in ${OBSERVED_MS} ms: ${before} before, ${after} with ${options.electionTimeoutMs} ms`)
-  expect(after).toBeLessThan(before)
+  expect(after).toBeLessThan(before / 5)
   expect(await tune()).toMatchObject({ verdict: 'fine' })
 })
