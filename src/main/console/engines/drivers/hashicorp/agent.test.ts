@@ -103,7 +103,7 @@ describe.each(['consul', 'nomad'])('%s', (engine) => {
     expect(margin).toMatchObject({ voters: 2, canLose: 0 })
     expect([codes, text]).toEqual([
       expect.arrayContaining(['node-failed']),
-      expect.stringContaining('n3 is no longer in the Raft'),
+      expect.stringMatching(/losing one more stops writes.*n3 is no longer in the Raft/),
     ])
   })
 

@@ -20,6 +20,7 @@ import { createSessionDriver, type Session } from '../../polling/session'
 import { Api, durationMs, isTokenRejected, parseBody, tryParseBody, unusableError } from './api'
 import {
   atSamePort,
+  droppedMembers,
   GROUP_ID,
   isLocated,
   knownMember,
@@ -189,6 +190,7 @@ class AgentSession implements Session {
           ? null
           : (servers.find(({ address }) => address === self.leaderAddress)?.id ?? NOT_REPORTED),
       members: servers.length === 0 ? NOT_REPORTED : servers.map(reportedMember),
+      ...(role === 'leader' && droppedMembers(servers, known).length > 0 && { expelsMembers: true }),
       log: buildLogObservation({
         last: positionOf(raft.last_log_index),
         committed: positionOf(raft.commit_index),

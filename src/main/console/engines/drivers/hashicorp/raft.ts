@@ -41,6 +41,10 @@ export const atSamePort = (raftAddress: string, endpoint: string): string =>
 export const peerStatusOf = (servers: readonly RaftServer[]): NonNullable<NodeObservation['peerStatus']> =>
   Object.fromEntries(servers.flatMap(({ id, status }) => (status === undefined ? [] : [[id, status]])))
 
+/** Returns the members that are no longer in the configuration; none if that is not known. */
+export const droppedMembers = (servers: readonly RaftServer[], known: readonly KnownMember[]): KnownMember[] =>
+  known.filter(({ id }) => servers.length > 0 && !servers.some((server) => server.id === id))
+
 /** What the leader reports about the others. */
 export const leaderReadings = (
   engine: string,
@@ -50,9 +54,11 @@ export const leaderReadings = (
   ...servers.flatMap(({ id, isUnhealthy }): Reading[] =>
     isUnhealthy ? [{ rule: `${engine}.unhealthy`, about: id }] : [],
   ),
-  ...known
-    .filter(({ id }) => !servers.some((server) => server.id === id))
-    .map(({ name }): Reading => ({ rule: `${engine}.dropped`, about: null, subject: name })),
+  ...droppedMembers(servers, known).map(({ name }): Reading => ({
+    rule: `${engine}.dropped`,
+    about: null,
+    subject: name,
+  })),
 ]
 
 export const vitalsOf = (request: Timed<HttpResponse>): MemberMetrics => ({

@@ -13,6 +13,7 @@ import { createSessionDriver, type Session } from '../../polling/session'
 import { Api, parseBody, tryParseBody, unusableError } from '../hashicorp/api'
 import {
   atSamePort,
+  droppedMembers,
   GROUP_ID,
   isLocated,
   knownMember,
@@ -130,7 +131,12 @@ class VaultSession implements Session {
       ),
       report: {
         ...report,
-        groups: [groupOf(own, members, health, leader, led)],
+        groups: [
+          {
+            ...groupOf(own, members, health, leader, led),
+            ...(droppedMembers(led ?? [], known).length > 0 && { expelsMembers: true }),
+          },
+        ],
         readings,
         peerStatus: peerStatusOf(led ?? []),
       },
