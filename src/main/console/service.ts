@@ -253,6 +253,7 @@ export class ConsoleService {
       foreseen: (clusterId, days) => this.outlook.issuesOf(clusterId, days),
       cluster: (clusterId) => this.registry.get(clusterId),
       detached: this.registry.former,
+      pollIntervalMs: (clusterId) => this.pollIntervalMs(clusterId),
     })
     this.recorder.health.onChange(() => this.badge.refresh())
     this.live = createLive({
@@ -619,12 +620,13 @@ export class ConsoleService {
     else options.log.warn(`${opened.error.message} ${opened.error.hint ?? ''}`)
   }
 
-  private thresholds(clusterId: string): Thresholds {
+  private pollIntervalMs(clusterId: string): number {
     const { intervalMsMin = 0 } = engineOf({ engine: this.registry.get(clusterId)?.kind ?? '' }) ?? {}
-    return this.recorder.health.thresholds(
-      clusterId,
-      thresholdsFor(Math.max(intervalMsMin, this.settings.get().pollIntervalMs)),
-    )
+    return Math.max(intervalMsMin, this.settings.get().pollIntervalMs)
+  }
+
+  private thresholds(clusterId: string): Thresholds {
+    return this.recorder.health.thresholds(clusterId, thresholdsFor(this.pollIntervalMs(clusterId)))
   }
 
   private openEngines(): Engines {

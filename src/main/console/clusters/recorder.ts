@@ -81,6 +81,7 @@ export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thre
   readonly cluster: (clusterId: string) => ClusterInfo | null
   /** Returns a detached cluster whose history was retained. */
   readonly detached?: (clusterId: string) => Pick<ClusterInfo, 'name' | 'kind' | 'engine'> | undefined
+  readonly pollIntervalMs: (clusterId: string) => number
   readonly lab: (clusterId: string) => IncidentSnapshot['lab']
   /** Returns the status of a cluster's hosts. */
   readonly hosts: (clusterId: string) => readonly HostStatus[]
@@ -245,6 +246,7 @@ export class Recorder {
       events,
       alerts: this.health.open(clusterId),
       lab,
+      ...(lab === null && { pollIntervalMs: this.dependencies.pollIntervalMs(clusterId) }),
       switchover: switchovers.phase,
       isHandingOver: progress !== undefined && isHandingOver(progress, derivation.atMs),
       changesOf: (sinceMs, untilMs) => this.anomalies.changesOf(moment, sinceMs, untilMs),

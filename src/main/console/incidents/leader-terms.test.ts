@@ -143,3 +143,29 @@ test('a primary of one group among several that learns its epoch late has taken 
     ),
   ).toHaveLength(1)
 })
+
+test.each([
+  [6, 4_000],
+  [600, 0],
+])(
+  'a leader that hangs after 1 s and is replaced after %i s counts as missing for %i ms',
+  (replacedAt, leaderlessMs) => {
+    const book = new IncidentTracker('c')
+    for (let second = 0; second <= replacedAt; second++) {
+      const atMs = NOW + second * 1_000
+      const [leader, term] = second < replacedAt ? ['n1', 1] : ['n2', 2]
+      const observations = ['n1', 'n2', 'n3'].map((id) =>
+        id === 'n1' && second > 1
+          ? unreachable(id, 'timeout', atMs)
+          : responding(id, { role: id === leader ? 'leader' : 'follower', leader, term, atMs }),
+      )
+      const moment = momentOf(
+        observations.map((each) => ({ ...each, source: { ...each.source, path: 'direct' } })),
+        undefined,
+        atMs,
+      )
+      book.step({ moment, derivation: derive(moment, atMs), events: [], alerts: [], lab: null, pollIntervalMs: 1_000 })
+    }
+    expect(book.incidents.map(({ record }) => record.cost.leaderlessMs)).toEqual([leaderlessMs])
+  },
+)

@@ -87,10 +87,12 @@ export class LeaderTermTracker {
   leaderlessPeriod: LeaderlessPeriod | null = null
   private last: LeaderTerm | null = null
   private unknownSinceMs: number | null = null
+  /** When the leader of `last` last responded; null if it has not, or has since failed without hanging. */
+  private respondedAtMs: number | null = null
 
   /** Discards the state, because events during a gap in observation are unknown. */
   reset(): void {
-    this.leaderlessPeriod = this.last = null
+    this.leaderlessPeriod = this.last = this.respondedAtMs = null
   }
 
   /** Returns the symptom of a leaderless period that is ongoing or still waits for its cause. */
@@ -104,10 +106,13 @@ export class LeaderTermTracker {
     }
     const [before, reportedTerm] = [this.last, currentTerm(snapshot)]
     const now = state === 'no-quorum' ? null : reportedTerm
+    const hungSinceMs = this.hungSinceMs(snapshot)
     this.last = now ?? before
+    if (this.last?.leaderId !== before?.leaderId) this.respondedAtMs = null
     const hasEnded = now === null ? state === 'no-quorum' : before !== null && !isSameTerm(before, now)
     if (hasEnded && this.leaderlessPeriod?.filled !== null) {
-      const missedSinceMs = leaderLastSeenMs(snapshot, before?.leaderId, now !== null)
+      const lastSeenMs = leaderLastSeenMs(snapshot, before?.leaderId, now !== null)
+      const missedSinceMs = lastSeenMs < atMs || isPlanned ? lastSeenMs : hungSinceMs
       this.leaderlessPeriod = {
         from: before,
         sinceMs: atMs,
@@ -174,6 +179,18 @@ export class LeaderTermTracker {
         ? { likelyCause: 'cause.stepped-down.primary', advice: 'advice.watch-primary' }
         : { likelyCause: 'cause.stepped-down', advice: 'advice.watch-leader' }),
     }
+  }
+
+  /**
+   * Most engines do not report their last contact with the leader. Returns the time of the first poll that it has left
+   * unanswered, or else the present.
+   */
+  private hungSinceMs({ moment, derivation: { atMs }, pollIntervalMs = Infinity }: IncidentSnapshot): number {
+    const observation = moment.observations.find(({ nodeId }) => nodeId === this.last?.leaderId)
+    if (observation?.reachability !== 'timeout')
+      this.respondedAtMs = observation?.reachability === 'ok' ? observation.atMs : null
+    const dueAtMs = (this.respondedAtMs ?? atMs) + pollIntervalMs
+    return atMs - dueAtMs < INCIDENT_LIMITS.hangMs ? Math.min(atMs, dueAtMs) : atMs
   }
 
   /** Time in which the state was unknown does not count as leaderless. */

@@ -7,6 +7,8 @@ export const INCIDENT_LIMITS = {
   causeWaitMs: 3_000,
   /** A shorter time without contact to a leader is just the interval between two heartbeats. */
   missedAfterMs: 150,
+  /** An engine replaces a hung leader within this time. One that was silent for longer was only unobserved. */
+  hangMs: 45_000,
   /** Within this time every connected member has reported a new leader. */
   newsMs: 1_200,
   /** An incident ends after this long without a symptom. The last load sample arrives meanwhile. */

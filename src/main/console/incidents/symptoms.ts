@@ -16,6 +16,8 @@ export interface IncidentSnapshot {
   readonly alerts: readonly AlertState[]
   /** Null for an attached cluster. */
   readonly lab: Pick<ManagedClusterState, 'phase' | 'nodes' | 'faults' | 'operation' | 'options'> | null
+  /** Of an attached cluster. */
+  readonly pollIntervalMs?: number
   /** The phase of a switchover that the engine marks as planned. */
   readonly switchover?: 'on-time' | 'overdue' | null
   /** An operation is moving the leadership, so a new leader belongs to no incident. */
