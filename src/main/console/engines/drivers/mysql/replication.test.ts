@@ -117,3 +117,12 @@ test('a rebuilt replica replaces its former self', async () => {
 test("no text is in MariaDB's terms", () => {
   expect(JSON.stringify([RULES, METRICS]).replaceAll('REPLICATION SLAVE', '')).not.toMatch(/maria|master|slave|galera/i)
 })
+
+test('the dump threads that a switchover leaves on the former primary are no unknown replicas', async () => {
+  const observe = attachAt(1)
+  await observe(PRIMARY, REPLICA, REPLICA)
+  const moved = { ...REPLICA, channels: [channelFrom(2)] }
+  const after = [{ ...PRIMARY, ...moved }, PRIMARY, moved]
+  await observe(...after)
+  expect((await observe(...after)).codes).toEqual([])
+})

@@ -106,6 +106,9 @@ function whyIneligible({ server, sourceIds, gap }: ServerReport, reports: Server
 const unnamed = (count: number): string[] =>
   Array.from({ length: Math.min(MEMBERS_MAX, count) }, (_, at) => `unlisted-${at + 1}`)
 
+/** A source ends the dump thread of a replica that has left only once heartbeats fail, by default 30 s apart. */
+const DUMP_THREAD_LINGERS_MS = 120_000
+
 /** Returns the connected replicas that are not members. Those that it does not name are assumed to be the members. */
 function unpolledReplicas(
   { server, replicas, replicaHosts }: ReplicationStatus,
@@ -115,7 +118,7 @@ function unpolledReplicas(
 ): PeerObservation[] {
   const ids = new Set(members.map(({ id }) => id).filter((id) => id !== server.server_uuid))
   const followers = [...ids].filter(
-    (id) => reports.get(id)?.sourceIds.includes(server.server_uuid) ?? !sourceIds.includes(id),
+    (id) => reports.get(id)?.followedAtMs?.has(server.server_uuid) ?? !sourceIds.includes(id),
   )
   const count = replicas?.filter((each) => !ids.has(each.Replica_UUID)).length ?? replicaHosts.length - followers.length
   return unnamed(count).map((id, at) => ({
@@ -224,7 +227,11 @@ export function buildReplicationResponse(
   const leads = isPrimary(status, sourceIds, context, reports)
   const errant: GtidSet = leads ? new Map() : errantOf(status, sourceIds, reports)
   const gap = leads ? null : dataGapOf(status, errant)
-  const report: ServerReport = { name, atMs, server, executed, sourceIds, isPrimary: leads, gap }
+  const followedAtMs = new Map([
+    ...[...(reports.get(id)?.followedAtMs ?? [])].filter(([, lastMs]) => atMs - lastMs < DUMP_THREAD_LINGERS_MS),
+    ...sourceIds.map((sourceId) => [sourceId, atMs] as const),
+  ])
+  const report: ServerReport = { name, atMs, server, executed, sourceIds, followedAtMs, isPrimary: leads, gap }
   reports.set(id, report)
 
   const { named, hints } = neighboursOf(status, context)

@@ -16,6 +16,8 @@ export interface ServerReport {
   readonly executed: GtidSet
   /** The UUIDs of its configured sources, even while replication is stopped. */
   readonly sourceIds: readonly string[]
+  /** When it last had each source, for as long as that may still run a dump thread for it. */
+  readonly followedAtMs?: ReadonlyMap<string, number>
   readonly isPrimary: boolean
   /** Why its data differs from its primary's. */
   readonly gap: Omit<Ineligibility, 'memberId'> | null
