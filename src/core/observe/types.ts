@@ -253,6 +253,8 @@ export interface HealthIssue {
   readonly stopsSomeWrites?: true
   /** The minimum pending time of its alert, regardless of the rule. */
   readonly pendingForMsMin?: number
+  /** The maximum, likewise. */
+  readonly pendingForMsMax?: number
 }
 
 export type LimitUnit = 'ms' | 'share' | 'entries' | 'days' | 'changes' | 'bytes' | 'count'

@@ -96,10 +96,12 @@ function stepPresent(
 ): TrackedAlert {
   const heldMs = tracked.present && tracked.wasEvaluated ? tracked.heldMs + countedMs : tracked.heldMs
   const { severity, by, sentence, cause, advice } = issue
-  // The texts of an alert are frozen once it fires.
-  const texts = tracked.alert.phase === 'pending' && { by, sentence, cause, advice }
+  // The texts of an alert are frozen once it fires, except for a forecast, which counts down.
+  const texts = (tracked.alert.phase === 'pending' || issue.code === 'runs-out') && { by, sentence, cause, advice }
   const updated: AlertState = { ...tracked.alert, ...texts, ...about(issue), severity, seenAtMs: atMs }
-  const fires = updated.phase === 'pending' && heldMs >= Math.max(rule.pendingForMs, issue.pendingForMsMin ?? 0)
+  const { pendingForMsMin = 0, pendingForMsMax = Infinity } = issue
+  const fires =
+    updated.phase === 'pending' && heldMs >= Math.max(Math.min(rule.pendingForMs, pendingForMsMax), pendingForMsMin)
   return {
     alert: fires ? { ...updated, phase: 'firing', firedAtMs: atMs } : updated,
     present: true,

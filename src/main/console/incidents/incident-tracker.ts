@@ -472,6 +472,7 @@ function refreshDiagnosis({ record, symptoms }: TrackedIncident): void {
   const worst =
     present.find(({ alert, faultId }) => faultId !== undefined || alert?.severity === 'critical') ?? present[0]
   if (worst === undefined) return
+  if (head.cause === 'runs-out' && worst.cause === head.cause) head.sentence = worst.sentence
   if (head.family === 'lie') head.advice = worst.advice
   // In a primary-standby cluster, whether a member can simply be restarted depends on which one is primary now.
   if (

@@ -25,6 +25,7 @@ function setUp(curves: Record<string, Curve>, describe: (value: (metric: string)
         clusterId: 'c',
         nodeId: 'n1',
         groups: [],
+        alarms: [],
         storage: { usedBytes: NONE, quotaBytes: NONE },
         ...member,
       }
@@ -103,6 +104,13 @@ it('takes a limit as reached when the engine refuses writes just below it', asyn
     metrics: [{ name: 'x.memory', unit: 'share', exhausted: { kind: 'memory', at: 1, rule: 'x.full' } }],
   }))
   expect(await list()).toEqual(['n1 reaches its memory limit: already reached.'])
+})
+
+it('takes a quota as reached once its alarm is raised', async () => {
+  const { list } = setUp({ 'storage-bytes': (hours) => 99.9 * hours }, (value) => ({
+    member: { storage: { usedBytes: value('storage-bytes'), quotaBytes: 1_000 }, alarms: [{ code: 'NOSPACE' }] },
+  }))
+  expect(await list()).toEqual(['n1 reaches its storage quota: already reached.'])
 })
 
 it('forecasts neither a cache that evicts nor a certificate without expiry', async () => {

@@ -33,7 +33,12 @@ const LAG_UNITS = [
   { field: 'seconds', metric: 'lag-seconds', unit: 'seconds', calm: 10 },
 ] as const
 
-function memberTargets(observation: NodeObservation, name: string, metrics: readonly EngineMetric[]): Draft[] {
+function memberTargets(
+  observation: NodeObservation,
+  name: string,
+  metrics: readonly EngineMetric[],
+  isFull: boolean,
+): Draft[] {
   const { clusterId: historyId, nodeId, storage, groups } = observation
   const found: Draft[] = []
   const add = (
@@ -55,13 +60,8 @@ function memberTargets(observation: NodeObservation, name: string, metrics: read
         ...(slot !== undefined && { slot }),
       })
   }
-  add(
-    'quota',
-    'storage-bytes',
-    'bytes',
-    Number(knownOr(storage.usedBytes, NaN)),
-    Number(knownOr(storage.quotaBytes, NaN)),
-  )
+  const quotaBytes = Number(knownOr(storage.quotaBytes, NaN))
+  add('quota', 'storage-bytes', 'bytes', isFull ? quotaBytes : Number(knownOr(storage.usedBytes, NaN)), quotaBytes)
   for (const { name: metric, unit, exhausted } of metrics) {
     if (exhausted === undefined) continue
     const { unless } = exhausted
@@ -107,8 +107,10 @@ function lagTargets(lag: FollowerLag, { clusterId: historyId, observations }: Cl
 
 export function targetsOf({ moment, derivation, metrics, hosts }: TargetSources): Target[] {
   const nameOf = (nodeId: string): string => moment.expected.find(({ id }) => id === nodeId)?.name ?? nodeId
+  // One member's alarm stops the writes of all, just below their quota.
+  const isFull = moment.observations.some(({ alarms }) => alarms.some(({ code }) => code === 'NOSPACE'))
   const drafts = [
-    ...moment.observations.flatMap((each) => memberTargets(each, nameOf(each.nodeId), metrics)),
+    ...moment.observations.flatMap((each) => memberTargets(each, nameOf(each.nodeId), metrics, isFull)),
     ...derivation.lag.flatMap((lag) => lagTargets(lag, moment)),
     ...hosts.flatMap(({ name, diskShare: value }): Draft[] => {
       const key = { nodeId: name, metric: 'host-disk-share' } as const
