@@ -81,16 +81,18 @@ export const RULES: readonly EngineRule[] = [
     source: 'Quorate',
     translations: {
       en: {
-        title: 'Writes were rolled back',
-        message: '{name} has rolled back writes within the last hour.',
-        cause: 'It held writes that had not reached a majority when another primary was elected.',
-        advice: 'Inspect the folder rollback in its dbPath with bsondump. Write with w: majority to prevent this.',
+        title: 'Oplog entries were rolled back',
+        message: '{name} has rolled back oplog entries within the last hour.',
+        cause: 'They had not reached a majority when another primary was elected. They may be only no-op entries.',
+        advice:
+          'Any lost documents are in the folder rollback in its dbPath, for bsondump. Writes acknowledged with w: majority are never lost.',
       },
       'zh-CN': {
-        title: '写入被回滚',
-        message: '{name} 在过去一小时内回滚了写入。',
-        cause: '选出另一个主节点时，它持有尚未复制到多数成员的写入。',
-        advice: '请用 bsondump 检查其 dbPath 下的 rollback 目录。以 w: majority 写入可避免此问题。',
+        title: 'oplog 条目被回滚',
+        message: '{name} 在过去一小时内回滚了 oplog 条目。',
+        cause: '选出另一个主节点时，这些条目尚未复制到多数成员。它们可能只是空操作条目。',
+        advice:
+          '如有文档丢失，它们位于其 dbPath 下的 rollback 目录，可用 bsondump 查看。以 w: majority 确认的写入不会丢失。',
       },
     },
   },
