@@ -43,6 +43,7 @@ export const MONGODB: EngineSpec = {
     minMs: 10_000,
     maxMs: 120_000,
     stepMs: 1_000,
+    reportedAs: 'electionTimeoutMillis',
     settings: (timeoutMs) => [`c = rs.conf(); c.settings.electionTimeoutMillis = ${timeoutMs}; rs.reconfig(c)`],
     text: {
       en: 'MongoDB calls an election after 10 s without the primary by default, and notes that network latency prolongs it.',

@@ -162,7 +162,7 @@ function metricsOf({ status: { myState, optimes }, server, rates }: Details) {
 const optimeLabel = (optime: Optime | undefined): string | undefined =>
   optime && `${optime.ts.seconds}:${optime.ts.counter}, term ${optime.t}`
 
-function extrasOf({ status: { optimes, syncSourceHost }, server }: Details, own: MemberConfig | undefined) {
+function extrasOf({ status: { optimes, syncSourceHost }, server, config }: Details, own: MemberConfig | undefined) {
   return Object.fromEntries(
     Object.entries({
       appliedOpTime: optimeLabel(optimes.appliedOpTime),
@@ -170,6 +170,7 @@ function extrasOf({ status: { optimes, syncSourceHost }, server }: Details, own:
       lastCommittedOpTime: optimeLabel(optimes.lastCommittedOpTime),
       syncSourceHost: syncSourceHost || undefined,
       rbid: server?.repl?.rbid,
+      electionTimeoutMillis: config.settings.electionTimeoutMillis,
       priority: own?.priority,
       hidden: own?.hidden,
       secondaryDelaySecs: own && delaySecondsOf(own),

@@ -81,7 +81,7 @@ export type MemberStatus = Status['members'][number]
 
 export const configSchema = v.object({
   config: v.object({
-    settings: v.object({ replicaSetId: v.optional(v.instance(ObjectId)) }),
+    settings: v.object({ replicaSetId: v.optional(v.instance(ObjectId)), electionTimeoutMillis: count }),
     members: listOf(
       v.object({
         host: name,
