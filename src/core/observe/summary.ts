@@ -362,6 +362,8 @@ function summaryWithoutQuorum(input: SummaryInput, { outage }: StartTimes): Loca
   const { groupState, margin } = input
   const lacksReaders = typeof groupState.rule === 'object' && margin.agreeing >= groupState.rule.write
   const forMs = groupState.nowMs - (outage?.sinceMs ?? groupState.nowMs)
+  const isNoneReady =
+    typeof groupState.rule === 'object' && groupState.voters.every(({ group }) => group?.writesRefused !== undefined)
   const [failure, refusal] = [failureClause(input), refusalMessages(input)]
   return (
     splitBrainMessage(input) ??
@@ -371,7 +373,7 @@ function summaryWithoutQuorum(input: SummaryInput, { outage }: StartTimes): Loca
         : forMs > 0
           ? message('writes.stopped-for', { forMs })
           : message('writes.stopped'),
-      ...(refusal.length > 0 && !lacksMajority(groupState) ? refusal : [outageMessage(input)]),
+      ...(refusal.length > 0 && (!lacksMajority(groupState) || isNoneReady) ? refusal : [outageMessage(input)]),
       ...input.issues.flatMap((issue) => (issue.code === 'dependency-down' ? [issue.sentence] : [])),
       ...partitionMessages(input, failure),
       ...clauseAsMessages(failure),

@@ -120,6 +120,7 @@ test('a server that is cut off does not count, and its cached leases are ignored
   expect(JSON.stringify(seen.issues)).toContain('etcd, etcd-readiness')
   cutOff(servers[0])
   await vi.waitFor(async () => expect(await look()).toMatchObject({ writes: 'refused' }))
+  expect((await look()).sentence).toMatch(/is not ready: .*etcd/)
 })
 
 test('with rights in one namespace, its leases are shown and the missing privilege is named', async () => {
