@@ -23,7 +23,7 @@ test.skipIf(!etcdInstalled())(
     const { folder, cli, attempt, serve, write, lines } = functionsWorkplace()
     const [etcd] = await Promise.all([EtcdTestCluster.start(), serve()])
     onTestFinished(() => etcd.close())
-    await cli('cluster', 'attach', `etcd://${etcd.endpoints.join()}`, 'orders')
+    await cli('cluster', 'attach', etcd.endpoints.join(), 'orders')
     await cli('cluster', 'mode', 'orders', 'operate')
     await cli(
       'function',

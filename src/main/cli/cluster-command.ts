@@ -36,6 +36,7 @@ import {
 import { shardsCommand } from './shards/command'
 import { parseHostArgument, sshOptions, withCommonOptions, type CommonOptions } from './ssh-options'
 import { ADDRESSES_HELP, EXAMPLE_ADDRESS, readTarget, withTargetOptions, type TargetFlags } from './target'
+import { withDetectedEngine } from './detect-address'
 import { placeCommand } from './place-command'
 import { listCommand } from './status-command'
 
@@ -282,7 +283,9 @@ export function clusterCommand(options: ClusterCommandOptions, finish: Finish): 
     addSubcommand(
       'attach <address> [cluster]',
       'let the running console observe an existing cluster',
-      async (flags: Flags & TargetFlags, text = '', name) => {
+      async (flags: Flags & TargetFlags, typed = '', name) => {
+        const detected = await withDetectedEngine(typed, flags, flags.data, options.environment)
+        const text = detected.ok ? detected.value : typed
         const { sshConfig: _ofHost, ...ofAddress } = flags
         const read = await readTarget(text, text.includes('://') ? flags : ofAddress, options.environment)
         if (!read.ok) return failed(read.error)

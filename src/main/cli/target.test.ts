@@ -52,3 +52,15 @@ test.each([
   expect(target).toMatchObject({ error: { message: expect.stringContaining(words) as string } })
   expect(JSON.stringify(target)).not.toContain('cret')
 })
+
+test('a JDBC address is read, and no text with a password is taken for a name', () => {
+  expect(parseTarget('jdbc:mysql://a:3306/shop?user=quorate', {})).toMatchObject({
+    value: { target: { engine: 'mysql' } },
+  })
+  for (const text of [
+    'jdbc:mysql://a?password=sesame',
+    'jdbc:mysql:replication://u:sesame@a',
+    'host=a password=sesame',
+  ])
+    expect(JSON.stringify(parseTarget(text, {}))).not.toContain('sesame')
+})

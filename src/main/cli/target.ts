@@ -92,6 +92,8 @@ export function parseTarget(
   const address = parseAddress(text, ENGINES)
   if (address === null) {
     if (text.trim() === '') return usageError('The target is empty.', EXAMPLE)
+    // As a name, it would be repeated in the error.
+    if (/(password|token)=|:\/\/[^/]*:[^/]*@/i.test(text)) return CREDENTIALS_IN_TARGET_ERROR
     const given = Object.keys(options)[0]
       ?.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
       .replace('password', 'password-file')

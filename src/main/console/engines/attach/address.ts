@@ -109,7 +109,8 @@ function parseOptionAddress(text: string, engine: EngineSpec, option: string): A
 }
 
 /** Parses an address, or a list of them. Returns null if the text has no scheme. */
-export function parseAddress(text: string, engines: readonly EngineSpec[]): Address | null {
+export function parseAddress(typed: string, engines: readonly EngineSpec[]): Address | null {
+  const text = typed.replace(/^\s*jdbc:/i, '')
   const given = ADDRESS.exec(text.trim())?.[1]?.toLowerCase() ?? ''
   const engine =
     engines.find((each) => each.id === given || isTlsScheme(each, given) || each.otherSchemes?.includes(given)) ?? null
