@@ -13,10 +13,11 @@ type Described = Pick<MetricAnomaly, 'kind' | 'value' | 'usual'>
 
 const DIGITS = [4, 6, 9, 12, 17]
 
-/** Returns a format with enough significant digits to show that the value is outside its range. */
+/** Returns a format with enough significant digits to tell the value and the ends of its range apart. */
 function distinguishing({ value, usual }: Described): (number: number) => string {
   const round = (number: number, digits = 17): number => Number(number.toPrecision(digits))
-  const digits = DIGITS.find((each) => [usual.low, usual.high].every((end) => round(end, each) !== round(value, each)))
+  const numbers = [...new Set([value, usual.low, usual.high])]
+  const digits = DIGITS.find((each) => new Set(numbers.map((number) => round(number, each))).size === numbers.length)
   return (number) => String(round(number, digits))
 }
 
