@@ -258,7 +258,7 @@ test('an outage goes on over a restart of the console', () => {
   cluster.restart(2_000)
   expect(cluster.pass(10).cards()).toEqual([expect.stringContaining('n1, n2 stopped responding. There is no leader.')])
   expect(cluster.pass(10, { ...WELL, leader: 'n3', term: 5 }).incidents()).toMatchObject([
-    { cost: { leaderlessMs: 19_460 } },
+    { cost: { leaderlessMs: 19_500 } },
   ])
 })
 

@@ -65,6 +65,7 @@ export class Watching {
   private start(): [Recorder, Live] {
     const { directory } = this
     const recorder = new Recorder({
+      pollIntervalMs: () => 500,
       directory: { path: directory, historyFile: `${directory}/history.db`, isReadOnly: false },
       notices: createNotices(nowMs, quiet),
       settings: () => SETTINGS_DEFAULTS,
