@@ -9,7 +9,7 @@ import type { ApiObject } from './objects'
 
 const LIMITS = {
   /** Objects per page. Only one page is in memory in full. */
-  pageSize: 250,
+  pageSize: 500,
   pagesMax: 1_000,
   /** The server ends each watch after this time, so one that lasts longer has been dropped silently. */
   watchSeconds: 60,
