@@ -164,7 +164,14 @@ test.each([
         undefined,
         atMs,
       )
-      book.step({ moment, derivation: derive(moment, atMs), events: [], alerts: [], lab: null, pollIntervalMs: 1_000 })
+      book.step({
+        moment,
+        derivation: { ...derive(moment, atMs), ...(second === 4 && { state: 'unknown' }) },
+        events: [],
+        alerts: [],
+        lab: null,
+        pollIntervalMs: 1_000,
+      })
     }
     expect(book.incidents.map(({ record }) => record.cost.leaderlessMs)).toEqual([leaderlessMs])
   },

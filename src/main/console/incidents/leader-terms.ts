@@ -100,13 +100,13 @@ export class LeaderTermTracker {
     const { atMs, state } = snapshot.derivation
     // With several groups, the derivation names the leader of the worst group, which may change at any time.
     if (countWritableGroups(snapshot.derivation) !== 1) return null
+    const hungSinceMs = this.hungSinceMs(snapshot)
     if (state === 'unknown') {
       this.unknownSinceMs ??= atMs
       if ((this.leaderlessPeriod?.filled ?? null) === null) return null
     }
     const [before, reportedTerm] = [this.last, currentTerm(snapshot)]
     const now = state === 'no-quorum' ? null : reportedTerm
-    const hungSinceMs = this.hungSinceMs(snapshot)
     this.last = now ?? before
     if (this.last?.leaderId !== before?.leaderId) this.respondedAtMs = null
     const hasEnded = now === null ? state === 'no-quorum' : before !== null && !isSameTerm(before, now)
@@ -124,7 +124,7 @@ export class LeaderTermTracker {
         isWait: false,
       }
     }
-    if (state !== 'unknown') this.excludeUnknownTime(now, atMs)
+    if (state !== 'unknown') this.excludeUnknownTime(now, atMs, hungSinceMs)
     const { leaderlessPeriod: period } = this
     if (period === null) return null
     if (period.filled === null)
@@ -189,15 +189,18 @@ export class LeaderTermTracker {
     const observation = moment.observations.find(({ nodeId }) => nodeId === this.last?.leaderId)
     if (observation?.reachability !== 'timeout')
       this.respondedAtMs = observation?.reachability === 'ok' ? observation.atMs : null
+    // If nobody responds, the console may be the one that is cut off.
+    else if (!moment.observations.some(({ reachability }) => reachability === 'ok')) this.respondedAtMs = null
     const dueAtMs = (this.respondedAtMs ?? atMs) + pollIntervalMs
     return atMs - dueAtMs < INCIDENT_LIMITS.hangMs ? Math.min(atMs, dueAtMs) : atMs
   }
 
-  /** Time in which the state was unknown does not count as leaderless. */
-  private excludeUnknownTime(now: LeaderTerm | null, atMs: number): void {
+  /** Time in which the state was unknown does not count as leaderless, unless the leader hung throughout. */
+  private excludeUnknownTime(now: LeaderTerm | null, atMs: number, hungSinceMs: number): void {
     const { leaderlessPeriod: period, unknownSinceMs } = this
     this.unknownSinceMs = null
-    if (unknownSinceMs === null || period?.filled !== null) return
+    if (unknownSinceMs === null || period?.filled !== null || (hungSinceMs < atMs && hungSinceMs <= unknownSinceMs))
+      return
     if (period.sinceMs < unknownSinceMs) period.countedMs += Math.max(0, unknownSinceMs - period.missedSinceMs)
     period.missedSinceMs = atMs
     period.isPartlySeen ||= atMs - unknownSinceMs > INCIDENT_LIMITS.aftermathMs
