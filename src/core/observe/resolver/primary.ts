@@ -149,11 +149,13 @@ function namedByWatchers({
   return member && { member, epoch: epochOf(watcher) }
 }
 
-/** Identifies the watchers' configuration, if it names another member than the primary. */
+/** Identifies the watchers' configuration, for as long as it names the member that this primary has replaced. */
 export function outdatedNaming(evidence: Evidence, primaryId: string | undefined): string | null {
-  const watched = namedByWatchers(evidence)
-  if (watched === undefined) return evidence.previous?.outdatedNaming ?? null
-  return watched.member.id === primaryId ? null : `${watched.member.id} ${watched.epoch}`
+  const { previous } = evidence
+  const [watched, last, known] = [namedByWatchers(evidence), previous?.last, previous?.outdatedNaming ?? null]
+  const naming = watched === undefined ? known : `${watched.member.id} ${watched.epoch}`
+  const isOutdated = primaryId === last?.id ? naming === known : watched?.member.id === last?.id
+  return isOutdated ? naming : null
 }
 
 /**
@@ -163,8 +165,7 @@ export function outdatedNaming(evidence: Evidence, primaryId: string | undefined
 function unannouncedSuccessor(evidence: Evidence): MemberState | undefined {
   const { groupState, previous } = evidence
   const successor = groupState.byId.get(previous?.last?.id ?? '')
-  if (!previous?.outdatedNaming || successor === undefined || !claimsToLead(successor)) return undefined
-  return outdatedNaming(evidence, successor.id) === previous.outdatedNaming ? successor : undefined
+  return successor && claimsToLead(successor) && outdatedNaming(evidence, successor.id) !== null ? successor : undefined
 }
 
 /** Members read the lock at different times. A promoted member has taken it in a later epoch than its predecessor. */

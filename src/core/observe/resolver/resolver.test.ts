@@ -285,6 +285,11 @@ describe('with watchers', () => {
     expect(primaryAfter(healthy, returned, returned)).toBe('a')
   })
 
+  it('follows their announcement also if it comes before the poll of the promoted replica', () => {
+    const announced = [...healthy.slice(0, 3), ...watchers('b', 2n)]
+    expect(primaryAfter(healthy, announced, announced, announced.with(1, data('b', 'b')))).toBe('b')
+  })
+
   it('does not go back to a deposed primary that only a cut-off watcher names', () => {
     const moved = [away('a'), data('b', 'b'), data('c', 'b'), away('s1'), ...watchers('b', 2n).slice(1)]
     const minority = [data('a', 'a'), away('b'), away('c'), watcher('s1', 'a', 1n), away('s2'), away('s3')]
