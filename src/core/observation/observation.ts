@@ -8,6 +8,7 @@
 import type { CanaryResult, DependencyStatus, Ineligibility } from './availability'
 import type { PlacementObservation, ShardObservation } from './shards'
 import type { MemberLocation } from './location'
+import type { Manager } from './manager'
 import type { MemberMetricName } from './member-metrics'
 
 /** Why a quantity is not known. */
@@ -504,6 +505,8 @@ export interface NodeObservation {
   readonly canary?: CanaryResult
   /** Added by the console if the cluster depends on another. */
   readonly dependency?: DependencyStatus
+  /** Drivers report the one whose mark they see. The console puts the cluster's on every member, also one that is down. */
+  readonly manager?: Manager
   readonly groups: readonly GroupObservation[]
   /** The member reported more groups, which are omitted to keep the message small. */
   readonly hasMoreGroups?: true
