@@ -95,6 +95,8 @@ export interface ConnectionConfig {
   /** Opens tunnels to other ports of the member's host. */
   readonly tunnels?: Tunnels
   readonly options?: Target['options']
+  /** Only for the steps of a run, and the canary. Without it, clients send only reads (`connection/read-only.ts`). */
+  readonly mayChange?: boolean
   /**
    * Call it when the member closes a connection that was to stay open between polls. The member is then polled at once.
    */

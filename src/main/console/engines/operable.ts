@@ -24,7 +24,7 @@ export async function operableCluster(current: () => Attachment, source: ViewSou
     verbs: () => Promise.resolve(verbs),
     view: source.view,
     observe: () => source.pollAll().then(source.view),
-    openControl: (memberId, { operator, replication }) => {
+    openControl: (memberId, { operator, replication }, mayChange) => {
       const { observed, target } = current()
       const endpoint = observed.expected.find(({ id }) => id === memberId)?.endpoint
       if (operations === undefined || !endpoint) throw new Error('The member has no address for commands.')
@@ -36,6 +36,7 @@ export async function operableCluster(current: () => Attachment, source: ViewSou
         dbAuth: target?.dbAuth,
         monitoringAuth,
         replication,
+        mayChange,
       })
       const close = control.close.bind(control)
       return Object.assign(control, {

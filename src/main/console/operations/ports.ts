@@ -29,8 +29,11 @@ export interface OperableCluster {
   observe(): Promise<ClusterView>
   /** Returns each member's last successful observation. */
   lastResponses?(): readonly NodeObservation[]
-  /** Returns what `Context.control` gives to the verbs, without connecting. Throws if it may not get the logins. */
-  openControl(memberId: string, logins: Logins): { close(): void }
+  /**
+   * Returns what `Context.control` gives to the verbs, without connecting. Throws if it may not get the logins. Without
+   * `mayChange`, it refuses to send anything but reads.
+   */
+  openControl(memberId: string, logins: Logins, mayChange: boolean): { close(): void }
   /** Returns why no operation can start now, apart from other runs, or null. */
   whyBusy?(): Explanation | null
 }

@@ -21,6 +21,8 @@ export class Session {
   readonly #logins: Logins
   readonly #shell: OperationsPorts['shell']
   readonly #controls = new Map<string, { close(): void }>()
+  /** Whether the open connections are those of a run. */
+  #mayChange = false
   /** Ends each attempt in progress. */
   readonly #attempts = new Set<() => void>()
 
@@ -46,12 +48,12 @@ export class Session {
 
   /**
    * Runs `work`. After `timeoutMs`, or without the fence, it throws AttemptTimeout, and `work` gets no further
-   * connection or shell.
+   * connection or shell. Without the `services` of a run, its connections are read-only.
    */
   async attempt<Value>(
     work: (context: Context<unknown>) => Value | Promise<Value>,
     timeoutMs: number,
-    services: RunServices = preflightServices(),
+    services?: RunServices,
   ): Promise<Value> {
     const controller = new AbortController()
     const { signal } = controller
@@ -60,12 +62,12 @@ export class Session {
       signal.throwIfAborted()
     }
     const context: Context<unknown> = {
-      ...services,
+      ...(services ?? preflightServices()),
       signal,
       observe: () => this.cluster.observe(),
       control: (memberId) => {
         throwIfOver()
-        return this.#control(memberId)
+        return this.#control(memberId, services !== undefined)
       },
       shell: async (memberId, script) => {
         throwIfOver()
@@ -127,12 +129,15 @@ export class Session {
     return expected.find(({ endpoint }) => endpoint === planned)?.id ?? memberId
   }
 
-  #control(memberId: string): unknown {
+  #control(memberId: string, mayChange: boolean): unknown {
     // The login for changes goes only to the members that the plan names.
     if (!this.snapshot.moment.expected.some(({ id }) => id === memberId))
       throw new Error(`${memberId} is not a member in this plan.`)
+    if (mayChange !== this.#mayChange) this.close()
+    this.#mayChange = mayChange
     const control =
-      this.#controls.get(memberId) ?? fenced(this.cluster.openControl(this.#ownId(memberId), this.#logins), this.fence)
+      this.#controls.get(memberId) ??
+      fenced(this.cluster.openControl(this.#ownId(memberId), this.#logins, mayChange), this.fence)
     this.#controls.set(memberId, control)
     return control
   }
