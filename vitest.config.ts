@@ -3,6 +3,9 @@ import vue from '@vitejs/plugin-vue'
 import { runnerImport, type Plugin } from 'vite'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import { preferCurrentEngines } from './scripts/setup/engines.mjs'
+
+preferCurrentEngines()
 
 const UNIT = ['src/{core,contract,wire,runtime,main,preload,sim,theory}/**/*.test.ts', 'test/scenarios/**/*.test.ts']
 /**

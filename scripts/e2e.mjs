@@ -3,6 +3,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import path from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { ensureDependencies } from './setup/dependencies.mjs'
+import { preferCurrentEngines } from './setup/engines.mjs'
 import { runStep, warn } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'
 import { ensureNode } from './setup/node.mjs'
@@ -39,6 +40,7 @@ async function runPlaywright(projects, electron, extra) {
   rmSync(RESULTS, { recursive: true, force: true })
   mkdirSync(RESULTS, { recursive: true })
   const screen = process.platform === 'linux' ? await startDisplay(prefix) : null
+  preferCurrentEngines()
   const env = {
     ...process.env,
     ...(electron === null ? {} : desktopEnvironment(electron)),

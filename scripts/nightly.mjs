@@ -3,7 +3,7 @@
 import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { ensureDependencies } from './setup/dependencies.mjs'
-import { ensureCurrentEngines } from './setup/engines.mjs'
+import { CI_ENGINES, ensureCurrentEngines } from './setup/engines.mjs'
 import { runStep } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'
 import { ensureNode } from './setup/node.mjs'
@@ -60,6 +60,10 @@ const PARTS = {
   operations: { argv: byEngine('operations'), env: {} },
   verbs: { argv: byEngine('verbs'), env: {} },
   'current-engines': { argv: vitest('--project=engines'), env: CURRENT, before: ensureCurrentEngines },
+  'old-engines': {
+    argv: vitest('--project=engines', '--project=integration', '--project=together', 'etcd', 'nats', 'patroni'),
+    env: { ENGINE_VERSIONS: 'debian' },
+  },
   damage: { argv: vitest('test/integration/damage.test.ts'), env: { DAMAGE_CASES: '1000' } },
   properties: { argv: vitest('src/', 'test/integration/wal'), env: { PROPERTY_SEED: String(Date.now() % 2 ** 31) } },
   disturbances: { argv: vitest('--project=nightly', 'disturbances'), env: {} },
@@ -121,7 +125,8 @@ await runStep(async () => {
   }
   await ensureDependencies()
   await ensureNode(import.meta.url)
-  await wishFor(NEEDS.nightly, 'Some tests cannot run')
+  await wishFor(NEEDS.tests, 'Some tests cannot run')
+  await ensureCurrentEngines(CI_ENGINES)
   const failed = []
   for (const name of asked.length > 0 ? asked : Object.keys(PARTS)) {
     const { argv, env, before, after } = PARTS[name]

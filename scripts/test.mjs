@@ -118,7 +118,7 @@ const quickTests = ({ endToEnd, electron }) => ({
 })
 const longTests = ({ endToEnd, canTestPackage }) => ({
   'Integration tests, side by side': () => vitest('together', ['together']),
-  'Real engines': () => ensureCurrentEngines(CI_ENGINES).then(() => vitest('engines', ['engines'])),
+  'Real engines': () => vitest('engines', ['engines']),
   'Integration tests, one at a time': () => vitest('integration', ['integration']),
   'The installed package': () => (canTestPackage() ? vitest('package', ['package']) : SKIPPED),
   'End-to-end tests': () => endToEnd(`--grep-invert=@pictures|@variant|${MAIN_JOB}`),
@@ -130,6 +130,7 @@ const longTests = ({ endToEnd, canTestPackage }) => ({
  */
 const QUICK = {
   needs: NEEDS.quickTests,
+  engines: [],
   lanes: (tools) => [
     STATIC_CHECKS,
     { ...quickTests(tools), 'Short simulations': () => campaigns([0, CAMPAIGN.quickShare]) },
@@ -137,6 +138,7 @@ const QUICK = {
 }
 const FULL = {
   needs: NEEDS.tests,
+  engines: CI_ENGINES,
   lanes: (tools) => [
     { 'Campaigns of the simulator': () => campaigns([CAMPAIGN.quickShare, 1]) },
     SIMULATOR,
@@ -144,10 +146,10 @@ const FULL = {
   ],
 }
 
-async function runSuite({ needs, lanes }) {
+async function runSuite({ needs, engines, lanes }) {
   const { canTestPackage, prepareBuild, prepareDesktop, prepareTests } = await import('./setup/steps.mjs')
   const { runEndToEnd } = await import('./e2e.mjs')
-  const missing = await prepareTests(needs)
+  const missing = [...(await prepareTests(needs)), ...(await ensureCurrentEngines(engines))]
   const electron = await prepareDesktop().catch((error) => (warn(error), null))
   await prepareBuild()
   mkdirSync(results('.'), { recursive: true })

@@ -1,14 +1,34 @@
-// Current versions of the engines, from conda-forge. Debian's own are in packages.mjs.
-import { existsSync } from 'node:fs'
+// Current versions of the engines, from conda-forge or from their makers' packages. Debian's own are in packages.mjs.
+import { existsSync, rmSync } from 'node:fs'
 import path from 'node:path'
 import { findCommand } from './packages.mjs'
-import { cacheDirectory } from './places.mjs'
+import { cacheDirectory, inRoot } from './places.mjs'
 import { run } from './run.mjs'
 import { say, withProgress } from './say.mjs'
 
-const INSTALL_TIMEOUT_MS = 900_000
+const INSTALL_TIMEOUT_MS = 1_200_000
+
+// A source returns the commands that put a package's programs into PREFIX/bin.
+const condaForge = (name, version, prefix) => [
+  ['micromamba', 'create', '-q', '-y', '-p', prefix, '-c', 'conda-forge', `${name}=${version}`],
+]
+
+/** The version is also pinned in go/NAME/go.mod. `go install` would reject etcd, for its `replace` directives. */
+const goModule = (name, _version, prefix) => [
+  ['go', 'build', '-C', inRoot('scripts/setup/go', name), '-ldflags=-s -w', '-o', `${prefix}/bin/${name}`, 'tool'],
+]
+
+/** With the system's Python, because the user `postgres` cannot run one in root's home. */
+const patroniFromPyPi = (_name, version, prefix) => [
+  ['/usr/bin/python3', '-m', 'venv', `${prefix}/venv`],
+  [`${prefix}/venv/bin/pip`, 'install', '-q', `patroni[etcd3]==${version}`, 'psycopg[binary]==3.3.11'],
+  ['install', '-D', '-t', `${prefix}/bin`, `${prefix}/venv/bin/patroni`, `${prefix}/venv/bin/patronictl`],
+]
 
 export const CURRENT_VERSIONS = {
+  etcd: '3.7.4',
+  'nats-server': '2.15.3',
+  patroni: '4.1.5',
   mongodb: '8.3.7',
   'mysql-server': '9.6.0',
   'kubernetes-server': '1.34.3',
@@ -22,8 +42,18 @@ export const CURRENT_VERSIONS = {
   vault: '2.0.1',
 }
 
-/** Debian has no package of these, so test:full installs them too. */
-export const CI_ENGINES = ['consul', 'kubernetes-server', 'mongodb', 'mysql-server', 'vault']
+/** Debian's versions of these are years old, and conda-forge has no newer ones. All tests use the makers' instead. */
+const FROM_MAKERS = { etcd: goModule, 'nats-server': goModule, patroni: patroniFromPyPi }
+
+/** What test:full installs: those, and the engines of which Debian has no package. */
+export const CI_ENGINES = [
+  ...Object.keys(FROM_MAKERS),
+  'consul',
+  'kubernetes-server',
+  'mongodb',
+  'mysql-server',
+  'vault',
+]
 
 /** Tests that run as root start some servers as other users, who cannot enter root's cache. */
 const prefixOf = (name) =>
@@ -38,18 +68,34 @@ export function currentPrograms(name) {
   return existsSync(folder) ? folder : null
 }
 
-/** Installs what is missing. Without micromamba it says so, and the tests take Debian's versions. */
-export async function ensureCurrentEngines(names = Object.keys(CURRENT_VERSIONS)) {
-  const missing = names.filter((name) => currentPrograms(name) === null)
-  if (missing.length > 0 && findCommand('micromamba') === undefined)
-    return say.note(`micromamba is missing, so the current ${missing.join(', ')} cannot be tested.`)
-  for (const name of missing) {
-    const spec = `${name}=${CURRENT_VERSIONS[name]}`
-    const { code, text } = await withProgress(`Installing ${spec} from conda-forge`, () =>
-      run('micromamba', ['create', '-q', '-y', '-p', prefixOf(name), '-c', 'conda-forge', spec], {
-        timeoutMs: INSTALL_TIMEOUT_MS,
-      }),
-    )
-    if (code !== 0) say.note(`${spec} was not installed: ${text.trim().split('\n').at(-1)}`)
+/** Puts the makers' engines before Debian's on this process's PATH, unless `ENGINE_VERSIONS=debian`. */
+export function preferCurrentEngines() {
+  if (process.env.ENGINE_VERSIONS === 'debian') return
+  const folders = Object.keys(FROM_MAKERS).flatMap((name) => currentPrograms(name) ?? [])
+  process.env.PATH = [...new Set([...folders, ...(process.env.PATH ?? '').split(path.delimiter)])].join(path.delimiter)
+}
+
+/** Returns why it failed, or null. */
+async function install(name) {
+  const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS: '-buildvcs=false', PIP_DISABLE_PIP_VERSION_CHECK: '1' }
+  for (const [command, ...args] of (FROM_MAKERS[name] ?? condaForge)(name, CURRENT_VERSIONS[name], prefixOf(name))) {
+    if (findCommand(command) === undefined) return `${command} is missing.`
+    const { code, text } = await run(command, args, { env, timeoutMs: INSTALL_TIMEOUT_MS })
+    if (code !== 0) return text.trim().split('\n').at(-1)
   }
+  return null
+}
+
+/** Installs what is missing, and returns what still is. Tests of that take Debian's version, or skip. */
+export async function ensureCurrentEngines(names = Object.keys(CURRENT_VERSIONS)) {
+  const missing = []
+  for (const name of names.filter((each) => currentPrograms(each) === null)) {
+    const spec = `${name} ${CURRENT_VERSIONS[name]}`
+    const failure = await withProgress(`Installing ${spec}`, () => install(name))
+    if (failure === null) continue
+    rmSync(prefixOf(name), { recursive: true, force: true })
+    say.note(`${spec} was not installed: ${failure}`)
+    missing.push(spec)
+  }
+  return missing
 }

@@ -39,6 +39,7 @@ const TESTS = [
   command('pgbouncer', 'pgbouncer'),
   command('patroni', 'patroni'),
   command('/usr/lib/python3/dist-packages/etcd', 'python3-etcd'),
+  command('/usr/share/doc/python3-venv', 'python3-venv'),
   command('redis-server', 'redis-server'),
   command('redis-sentinel', 'redis-sentinel'),
   command('rabbitmq-server', 'rabbitmq-server'),
@@ -52,6 +53,8 @@ const TESTS = [
   command('promtool', 'promtool', 'prometheus'),
   command('prometheus', 'prometheus'),
   command('sshd', 'openssh-server'),
+  command('nft', 'nftables'),
+  command('ip', 'iproute2'),
   command('nginx', 'nginx-light'),
   command('haproxy', 'haproxy'),
   command('dig', 'bind9-dnsutils'),
@@ -64,7 +67,6 @@ export const NEEDS = {
   deb: DEB,
   quickTests: QUICK_TESTS,
   tests: TESTS,
-  nightly: [...TESTS, command('nft', 'nftables'), command('ip', 'iproute2')],
 }
 
 /** The path of a command, or undefined. An absolute name stands for itself. */

@@ -3,7 +3,7 @@ import fs from 'node:fs'
 import path from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { built } from './support/built'
-import { EtcdTestCluster, etcdInstalled } from './support/etcd-cluster'
+import { EtcdTestCluster, etcdInstalled, etcdVersion } from './support/etcd-cluster'
 import { freePorts } from './support/ports'
 import { quorate, run } from './support/quorate'
 import { until } from './support/until'
@@ -80,7 +80,7 @@ describe.skipIf(!etcdInstalled())('quorate observe etcd://', () => {
     const told = parse(stdout)
     expect(code).toBe(0)
     expect(told.version).toBe(1)
-    expect(told.cluster.engine).toBe('etcd 3.4.23')
+    expect(told.cluster.engine).toBe(`etcd ${etcdVersion()}`)
     expect(told.nodes).toHaveLength(3)
     const leader = told.nodes.find((node) => node.groups[0]?.role === 'leader')
     for (const node of told.nodes) {

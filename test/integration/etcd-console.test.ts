@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { Target } from '../../src/contract/engines'
 import { derivationOf, eventsOf, leaderOf, startConsole, untilState, value } from './support/console'
-import { EtcdTestCluster, etcdInstalled } from './support/etcd-cluster'
+import { EtcdTestCluster, etcdInstalled, etcdVersion } from './support/etcd-cluster'
 import { temporaryFolder } from './support/folders'
 import { until } from './support/until'
 
@@ -19,7 +19,7 @@ describe.skipIf(!etcdInstalled())('an attached etcd', () => {
   test('probing tells each step, and attaches nothing', async () => {
     const { client } = await startConsole()
     const report = value(await client.call('engines.probe', { target: target() }))
-    expect(report).toMatchObject({ reachable: true, engine: 'etcd 3.4.23' })
+    expect(report).toMatchObject({ reachable: true, engine: `etcd ${etcdVersion()}` })
     expect(report.membersFound.map((member) => member.name).sort()).toEqual(['n1', 'n2', 'n3'])
     expect(report.observations).toHaveLength(3)
     expect(

@@ -3,7 +3,7 @@ import { isUnknown, type NodeObservation } from '../../src/core/observation'
 import { derive } from '../../src/core/observe'
 import { engineOf, ObservedCluster } from '../../src/main/console/engines'
 import { present } from '../../src/core/base'
-import { EtcdTestCluster, etcdInstalled } from './support/etcd-cluster'
+import { EtcdTestCluster, etcdInstalled, etcdVersion } from './support/etcd-cluster'
 import { until } from './support/until'
 
 const ETCD = present(engineOf({ engine: 'etcd' }), 'etcd is known')
@@ -58,7 +58,7 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
       expect(leader).toBeDefined()
       for (const each of observations) {
         expect(group(each).leaderId).toBe(leader?.nodeId)
-        expect(each.version).toBe('3.4.23')
+        expect(each.version).toBe(etcdVersion())
         expect(each.rttMs).toBeGreaterThan(0)
         expect(group(each).fence).toMatchObject({ kind: 'raft-term' })
         expect(group(each).log.committed).toMatchObject({ unit: 'entries' })

@@ -11,6 +11,9 @@ import { freePorts } from './ports'
 import { until } from './until'
 import { installed } from '../engines/support/servers'
 
+export const etcdVersion = (): string | undefined =>
+  /Version: (\S+)/.exec(spawnSync('etcd', ['--version'], { encoding: 'utf8' }).stdout)?.[1]
+
 export interface EtcdFiles {
   readonly ca: string
   readonly serverCertificate: string
