@@ -1,17 +1,9 @@
 /** The steps that stop one member, start it, and wait until it has caught up. */
 import type { Service } from '../../../../contract/operation-settings'
-import type { Explanation } from '../../../../contract/plans'
 import { isDown } from '../../../../core/observation'
 import { waitUntil } from '../../time/wait'
-import {
-  memberName,
-  OperationError,
-  text,
-  type ClusterSnapshot,
-  type Context,
-  type ShellResult,
-  type Step,
-} from '../verb'
+import { CHECK_COMMANDS, commandFailure } from '../command-failure'
+import { memberName, OperationError, text, type ClusterSnapshot, type Context, type Step } from '../verb'
 import { CatchUp, observationOf, responds } from './readiness'
 
 /** systemd waits as long before it kills a service. */
@@ -22,23 +14,6 @@ const CATCH_UP_TIMEOUT_MS = 600_000
 const POLL_INTERVAL_MS = 100
 /** Behind a proxy, a stopped member does not refuse connections. It counts as stopped after this long a silence. */
 const SILENCE_MS = 5_000
-const OUTPUT_CHARACTERS_MAX = 400
-
-const CHECK_COMMANDS = text(
-  'Check the member’s log, and its host commands: quorate cluster service.',
-  '请检查该成员的日志及其主机命令（quorate cluster service）。',
-)
-
-function commandFailure(command: string, host: string, { exitCode, output }: ShellResult): Explanation {
-  const tail = output.trim().slice(-OUTPUT_CHARACTERS_MAX).replace(/\s+/g, ' ')
-  return {
-    message: text(
-      `On ${host}, \`${command}\` exited with ${exitCode}${tail ? `: ${tail}` : '.'}`,
-      `在 ${host} 上，\`${command}\` 的退出码为 ${exitCode}${tail ? `：${tail}` : '。'}`,
-    ),
-    advice: CHECK_COMMANDS,
-  }
-}
 
 export interface MemberRestart<Control> {
   readonly memberId: string
@@ -65,7 +40,8 @@ export function stopAndStart<Control>(
     let failure: Error | null = null
     context.shell(memberId, service.start).then(
       (result) =>
-        (failure = result.exitCode === 0 ? null : new OperationError(commandFailure(service.start, host, result))),
+        (failure =
+          result.exitCode === 0 ? null : new OperationError(commandFailure({ name, service }, result, service.start))),
       (error: Error) => (failure = error),
     )
     const wait = { timeoutMs: START_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS, signal: context.signal }
@@ -95,7 +71,9 @@ export function stopAndStart<Control>(
         const result = await context.shell(memberId, service.stop)
         // Some commands fail if the member is not running.
         if (result.exitCode !== 0 && !(await isRefusing(context)))
-          throw new OperationError(commandFailure(service.stop, host, result), { hadNoEffect: await isUp(context) })
+          throw new OperationError(commandFailure({ name, service }, result, service.stop), {
+            hadNoEffect: await isUp(context),
+          })
         context.remember(stoppedAt, String(Date.now()))
       },
       async undo(context) {

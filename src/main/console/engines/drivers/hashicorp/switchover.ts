@@ -3,6 +3,7 @@ import type { Translations } from '../../../../../contract/engines'
 import type { Refusal } from '../../../../../contract/operations'
 import type { Explanation } from '../../../../../contract/plans'
 import { knownOr, type ClusterMoment } from '../../../../../core/observation'
+import { bystandersCondition, namesOf } from '../../../operations/members'
 import {
   memberName,
   OperationError,
@@ -71,12 +72,10 @@ function lagOf(moment: ClusterMoment, leader: Member, { id }: Member): bigint | 
 const isReady = (moment: ClusterMoment, leader: Member, member: Member): boolean =>
   (lagOf(moment, leader, member) ?? Infinity) <= LAG_ENTRIES_MAX
 
-const namesOf = (members: readonly Member[]): string => members.map(({ name }) => name).join(', ')
-
-const notReady = (members: readonly Member[], leader: Member): Explanation => ({
+const notReady = (names: string, leader: Member): Explanation => ({
   message: text(
-    `Not following ${leader.name}, or too far behind: ${namesOf(members)}.`,
-    `以下成员未跟随 ${leader.name}，或落后过多：${namesOf(members)}。`,
+    `Not following ${leader.name}, or too far behind: ${names}.`,
+    `以下成员未跟随 ${leader.name}，或落后过多：${names}。`,
   ),
   advice: text('Bring them back, or wait until they have caught up.', '请先恢复这些成员，或等待它们追上。'),
 })
@@ -97,7 +96,7 @@ function conditionsOf(
       text: text('A successor follows the leader, and has caught up', '继任者正在跟随领导者，且已追上'),
       timeoutMs: OBSERVE_TIMEOUT_MS,
       check: async (context) =>
-        (await lagging(context, successors)).length < successors.length ? null : notReady(successors, leader),
+        (await lagging(context, successors)).length < successors.length ? null : notReady(namesOf(successors), leader),
     },
     {
       code: 'privileges',
@@ -116,18 +115,11 @@ function conditionsOf(
               ),
             },
     },
-    {
-      code: 'bystanders-respond',
+    bystandersCondition((context) => lagging(context, others), {
       text: text('The other voters follow the leader', '其他投票成员正在跟随领导者'),
-      canWaive: true,
       timeoutMs: OBSERVE_TIMEOUT_MS,
-      async check(context) {
-        const behind = await lagging(context, others)
-        // Unknown, so that it can be waived.
-        if (behind.length > 0) throw new OperationError(notReady(behind, leader))
-        return null
-      },
-    },
+      describe: (names) => notReady(names, leader).message,
+    }),
   ]
 }
 

@@ -3,6 +3,7 @@ import type { Refusal } from '../../../../../../contract/operations'
 import type { Explanation } from '../../../../../../contract/plans'
 import { present } from '../../../../../../core/base'
 import { isUnknown, type ExpectedMember } from '../../../../../../core/observation'
+import { bystandersCondition, mayBystandersHang, noResponse } from '../../../../operations/members'
 import {
   OperationError,
   text,
@@ -19,7 +20,6 @@ export type Member = ExpectedMember
 export type EtcdStep = Step<EtcdControl>
 export type EtcdCondition = Condition<EtcdControl>
 
-const BYSTANDERS = 'bystanders-respond'
 /** Allows for a login and two reads that each time out. */
 export const CHECK_TIMEOUT_MS = 10_000
 const UNTIL_ACCEPTED = { timeoutMs: 12_000, intervalMs: 250 }
@@ -81,10 +81,7 @@ export const findLeader = (context: EtcdContext, voters: readonly Member[]): Pro
 export async function whyBehind(context: EtcdContext, { id, name }: Member): Promise<Explanation | null> {
   const status = await (async () => context.control(id).status())().catch((error: unknown) => {
     if (error instanceof OperationError) throw error
-    throw new OperationError({
-      message: text(`${name} does not respond.`, `${name} 没有响应。`),
-      advice: text('Check that it runs and can be reached, and try again.', '请确认它正在运行且可以连接，然后重试。'),
-    })
+    throw noResponse(name)
   })
   if (status.header.member_id !== id)
     return {
@@ -161,8 +158,8 @@ export async function whyTooFew(
 }
 
 /** Returns the bystanders whose state a step must observe. */
-export const awaited = (bystanders: readonly Member[], { waive }: VerbRequest): readonly Member[] =>
-  waive.includes(BYSTANDERS) ? [] : bystanders
+export const awaited = (bystanders: readonly Member[], request: VerbRequest): readonly Member[] =>
+  mayBystandersHang(request) ? [] : bystanders
 
 /**
  * Sends a change of the membership to the leader. etcd declines it until the members have been connected for 5 s, and
@@ -216,23 +213,12 @@ export const permitted = (leader: Member): EtcdCondition => ({
       ),
 })
 
-export const bystandersRespond = (bystanders: readonly Member[]): EtcdCondition => ({
-  code: BYSTANDERS,
-  text: text('The other voters respond, and are caught up', '其他投票成员均有响应且已追上'),
-  canWaive: true,
-  timeoutMs: CHECK_TIMEOUT_MS,
-  async check(context) {
-    const missing = namesOf(without(bystanders, ...(await caughtUp(context, bystanders))))
-    if (missing === '') return null
-    throw new OperationError({
-      message: text(`Not responding, or behind: ${missing}.`, `以下成员没有响应或已落后：${missing}。`),
-      advice: text(
-        `Bring them back, or go on without them: --waive ${BYSTANDERS}`,
-        `请恢复这些成员，或在没有它们的情况下继续：--waive ${BYSTANDERS}`,
-      ),
-    })
-  },
-})
+export const bystandersRespond = (bystanders: readonly Member[]): EtcdCondition =>
+  bystandersCondition(async (context) => without(bystanders, ...(await caughtUp(context, bystanders))), {
+    text: text('The other voters respond, and are caught up', '其他投票成员均有响应且已追上'),
+    timeoutMs: CHECK_TIMEOUT_MS,
+    describe: (names) => text(`Not responding, or behind: ${names}.`, `以下成员没有响应或已落后：${names}。`),
+  })
 
 /** For a step that must not hit the leader. */
 export async function whyLeading(context: EtcdContext, { id, name }: Member): Promise<Explanation | null> {

@@ -1,7 +1,7 @@
 /** What operations read of a server, and what follows from it. */
 import * as v from 'valibot'
+import { askOrFail, askOrNull } from '../../../../operations/members'
 import { OperationError, text } from '../../../../operations/verb'
-import { withTimeoutOr } from '../../../../time/with-timeout'
 import { latestPerDomain, parseGtids, parseGtidsOrEmpty, sequenceIn, type Gtid } from '../gtid'
 import { containsGtid } from '../promotion'
 import {
@@ -16,7 +16,6 @@ import {
 import type { MariadbContext, MariadbControl } from './control'
 import { isUnknown } from '../../../../../../core/observation'
 
-const RESPONSE_TIMEOUT_MS = 2_000
 const { count, flag, name } = FIELDS
 
 const settingsSchema = v.object({
@@ -115,30 +114,11 @@ export function wrongServerError(member: Member, id: string): OperationError {
 /** Returns the ways of reading that tolerate a member that does not respond. */
 export function tolerantReaders<Read>(read: (context: MariadbContext, member: Member) => Promise<Read>) {
   /** Resolves to null if the member does not respond in time. */
-  const stateOrNull = (
-    context: MariadbContext,
-    member: Member,
-    timeoutMs = RESPONSE_TIMEOUT_MS,
-  ): Promise<Read | null> =>
-    withTimeoutOr(
-      read(context, member).catch((error: unknown) => {
-        // A response that cannot be parsed is no silence.
-        if (error instanceof OperationError || error instanceof v.ValiError) throw error
-        return null
-      }),
-      timeoutMs,
-      null,
-    )
+  const stateOrNull = (context: MariadbContext, member: Member, timeoutMs?: number): Promise<Read | null> =>
+    askOrNull(context, member, () => read(context, member), timeoutMs)
 
-  /** Throws an OperationError if the member does not respond in time. */
-  async function stateOrFail(context: MariadbContext, member: Member): Promise<Read> {
-    const state = await stateOrNull(context, member)
-    if (state !== null) return state
-    throw new OperationError({
-      message: text(`${member.name} does not respond.`, `${member.name} 没有响应。`),
-      advice: text('Check that it runs and can be reached, and try again.', '请确认它正在运行且可以连接，然后重试。'),
-    })
-  }
+  const stateOrFail = (context: MariadbContext, member: Member): Promise<Read> =>
+    askOrFail(context, member, () => read(context, member))
 
   /** Returns those that respond. */
   async function readServers(context: MariadbContext, members: readonly Member[]): Promise<(Member & Read)[]> {

@@ -1,6 +1,7 @@
 /** What switchover and failover share: promoting a replica, and making the others follow it. */
 import type { Translations } from '../../../../../../contract/engines'
 import type { Explanation } from '../../../../../../contract/plans'
+import { bystandersCondition, silentAmong } from '../../../../operations/members'
 import { OperationError, text, type Condition, type Step } from '../../../../operations/verb'
 import { isReplicating } from '../channels'
 import { formatGtids } from '../gtid'
@@ -20,7 +21,6 @@ export interface Takeover {
   readonly siblings: readonly Replica[]
 }
 
-const BYSTANDERS = 'bystanders-respond'
 /** Short, because its undo comes before writes resume. */
 const DETACH_TIMEOUT_MS = 3_000
 const FOLLOW_TIMEOUT_MS = 20_000
@@ -221,23 +221,7 @@ export async function whyDiverged(
 export const bystandersRespond = (
   bystanders: readonly Member[],
   read: (context: MariadbContext, member: Member) => Promise<unknown> = stateOrNull,
-): Condition<MariadbControl> => ({
-  code: BYSTANDERS,
-  text: text('The other members respond', '其他成员均有响应'),
-  canWaive: true,
-  async check(context) {
-    const states = await Promise.all(bystanders.map((each) => read(context, each)))
-    const silent = namesOf(bystanders.filter((_, i) => states[i] === null))
-    if (silent === '') return null
-    throw new OperationError({
-      message: text(`No response from ${silent}.`, `${silent} 没有响应。`),
-      advice: text(
-        `Bring them back, or go on without them: --waive ${BYSTANDERS}`,
-        `请恢复这些成员，或在没有它们的情况下继续：--waive ${BYSTANDERS}`,
-      ),
-    })
-  },
-})
+): Condition<MariadbControl> => bystandersCondition((context) => silentAmong(bystanders, (each) => read(context, each)))
 
 /** `bystanders` are all members but the old and the new primary; `servers` those that responded. */
 export function takeoverWarnings(

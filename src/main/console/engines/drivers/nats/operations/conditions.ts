@@ -1,6 +1,7 @@
 /** What must hold before a leader steps down. NATS chooses the successor, so every replica in its reach must be fit. */
 import * as v from 'valibot'
 import type { Explanation } from '../../../../../../contract/plans'
+import { bystandersCondition } from '../../../../operations/members'
 import { OperationError, text, type Condition, type Context } from '../../../../operations/verb'
 import { retry } from '../../../../time/wait'
 import { memberIdFromName } from '../../../polling/membership'
@@ -20,7 +21,6 @@ export interface Group extends GroupName {
   readonly hasNamesake: boolean
 }
 
-const BYSTANDERS = 'bystanders-respond'
 /** A leader hands over to no replica that it has not heard for three heartbeats. */
 const OUT_OF_REACH_MS = 3_000
 const CATCHING_UP = { timeoutMs: 2_000, intervalMs: 50 }
@@ -165,21 +165,8 @@ export const conditionsOf = (group: Group): Condition<NatsControl>[] => [
     timeoutMs: CHECK_TIMEOUT_MS,
     check: (context) => whyDenied(context, group),
   },
-  {
-    code: BYSTANDERS,
+  bystandersCondition(async (context) => (await survey(context, group)).away.map((name) => ({ name })), {
     text: text('The leader hears all replicas', '领导者能收到所有副本的响应'),
-    canWaive: true,
     timeoutMs: CHECK_TIMEOUT_MS,
-    async check(context) {
-      const away = (await survey(context, group)).away.join(', ')
-      if (away === '') return null
-      throw new OperationError({
-        message: text(`No response from ${away}.`, `${away} 没有响应。`),
-        advice: text(
-          `Bring them back, or go on without them: --waive ${BYSTANDERS}`,
-          `请恢复这些服务器，或在没有它们的情况下继续：--waive ${BYSTANDERS}`,
-        ),
-      })
-    },
-  },
+  }),
 ]

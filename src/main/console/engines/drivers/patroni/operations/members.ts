@@ -2,11 +2,12 @@
  * What all verbs read from the members: who leads, and who streams. The DCS is never taken as evidence of streaming.
  */
 import type { Explanation } from '../../../../../../contract/plans'
+import { bystandersCondition } from '../../../../operations/members'
 import { OperationError, text, type ClusterSnapshot, type Condition } from '../../../../operations/verb'
 import { retry } from '../../../../time/wait'
 import { isNeverSynchronous } from '../promotion'
 import { acceptsWrites, lockHolderOf, walEndOf, type Cluster, type MemberStatus } from '../responses'
-import { ask, namesOf, type Member, type PatroniContext, type PatroniControl } from './control'
+import { ask, type Member, type PatroniContext, type PatroniControl } from './control'
 
 /** PostgreSQL truncates application_name. */
 const APPLICATION_NAME_MAX = 63
@@ -181,24 +182,14 @@ export async function haveCaughtUp(
 export const othersRespond = (
   members: readonly Member[],
   consequence: Explanation['message'],
-): Condition<PatroniControl> => ({
-  code: 'bystanders-respond',
-  text: text('The other members respond', '其他成员有响应'),
-  canWaive: true,
-  timeoutMs: CHECK_TIMEOUT_MS,
-  async check(context) {
-    const statuses = await readStatuses(context, members)
-    const names = namesOf(members.filter(({ id }) => !statuses.has(id)))
-    if (names === '') return null
-    throw new OperationError({
-      message: text(`No response from ${names}.`, `${names} 没有响应。`),
-      advice: text(
-        `Repair that first, or waive this condition. ${consequence.en}`,
-        `请先修复，或豁免此条件。${consequence['zh-CN']}`,
-      ),
-    })
-  },
-})
+): Condition<PatroniControl> =>
+  bystandersCondition(
+    async (context) => {
+      const statuses = await readStatuses(context, members)
+      return members.filter(({ id }) => !statuses.has(id))
+    },
+    { timeoutMs: CHECK_TIMEOUT_MS, consequence },
+  )
 
 /** The failures that the cluster tolerates while one working member is away, and afterwards. */
 export function toleranceWithoutOne({ derivation }: ClusterSnapshot): { during: number | null; after: number | null } {

@@ -3,9 +3,10 @@ import type { Translations } from '../../../../../../contract/engines'
 import type { Explanation } from '../../../../../../contract/plans'
 import { isUnknown } from '../../../../../../core/observation'
 import { formatBytes } from '../../../../../../core/observe'
+import { commandFailure } from '../../../../operations/command-failure'
 import { OperationError, text, type ClusterSnapshot, type Procedure, type Verb } from '../../../../operations/verb'
 import type { PostgresControl } from './control'
-import { asOwner, commandFailure, hostOf, runWithPreamble, type Host } from './host'
+import { asOwner, hostOf, runWithPreamble, type Host } from './host'
 import {
   CANDIDATE_READY,
   CHECK_TIMEOUT_MS,

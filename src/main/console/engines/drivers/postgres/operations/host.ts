@@ -1,13 +1,11 @@
 /** The shell commands on a server's host. Each appears verbatim in the plan. */
 import * as v from 'valibot'
 import type { Service } from '../../../../../../contract/operation-settings'
-import type { Explanation } from '../../../../../../contract/plans'
 import { shellQuote } from '../../../../../ssh/shell'
-import { OperationError, text, type ShellResult } from '../../../../operations/verb'
+import { commandFailure } from '../../../../operations/command-failure'
+import { OperationError, type ShellResult } from '../../../../operations/verb'
 import { lsn } from '../queries'
 import type { Named, PgContext } from './server'
-
-const OUTPUT_CHARACTERS_MAX = 400
 
 export interface Host extends Named {
   readonly service: Service
@@ -32,22 +30,6 @@ export const asOwner = (script: string): string => `pg ${shellQuote(script)}`
 /** Runs lines that use `pg`. */
 export const runWithPreamble = (context: PgContext, host: Host, lines: string): Promise<ShellResult> =>
   context.shell(host.id, `${host.preamble}\n${lines}`)
-
-const CHECK_SERVICE = text(
-  'Correct the member’s host commands with quorate cluster service.',
-  '请用 quorate cluster service 更正该成员的主机命令。',
-)
-
-export function commandFailure({ name, service }: Host, { exitCode, output }: ShellResult): Explanation {
-  const tail = output.trim().slice(-OUTPUT_CHARACTERS_MAX).replace(/\s+/g, ' ')
-  return {
-    message: text(
-      `The command for ${name} on ${service.host} ended with exit code ${exitCode}${tail ? `: ${tail}` : '.'}`,
-      `在 ${service.host} 上为 ${name} 运行的命令以退出码 ${exitCode} 结束${tail ? `：${tail}` : '。'}`,
-    ),
-    advice: CHECK_SERVICE,
-  }
-}
 
 /** Returns the output, or throws if the command failed. */
 export function outputOf(host: Host, result: ShellResult): string {

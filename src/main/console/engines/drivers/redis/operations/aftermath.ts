@@ -1,11 +1,11 @@
 /** The steps that follow a promotion, with or without Sentinel. */
 import type { Translations } from '../../../../../../contract/engines'
+import { askOrNull } from '../../../../operations/members'
 import { OperationError, text, type Step } from '../../../../operations/verb'
 import { isMasterLinkUp, isPrimary } from '../info'
 import { sharesHistory, type Roles, type Server } from './candidate'
 import type { RedisContext, RedisControl } from './control'
 import { namesOf } from './group'
-import { askOrNull } from './members'
 import type { Fields } from '../fields'
 
 /** Allows for a full resynchronization. */

@@ -1,6 +1,7 @@
 /** The primary and the replica of a switchover: their choice, their conditions, and the catching up. */
 import type { Translations } from '../../../../../../contract/engines'
 import type { Explanation } from '../../../../../../contract/plans'
+import { askOrFail, askOrNull } from '../../../../operations/members'
 import {
   OperationError,
   text,
@@ -18,7 +19,6 @@ import { replicasOf } from '../server'
 import { isFailingOver } from '../switchover'
 import type { RedisContext, RedisControl } from './control'
 import type { Group, Member } from './group'
-import { askOrFail, askOrNull } from './members'
 
 /** A replica acknowledges every second. */
 const ACK_AGE_SECONDS_MAX = 3

@@ -1,11 +1,12 @@
 /** The switchover of a Redis Cluster shard. CLUSTER FAILOVER pauses and drains the primary by itself. */
+import { askOrFail } from '../../../../operations/members'
 import { text, type Condition, type VerbRequest } from '../../../../operations/verb'
 import { retry } from '../../../../time/wait'
 import type { ClusterNode } from '../cluster'
 import { candidateReady, catchUp, primaryCanFollow, whyNotReady, type Handover, type Roles } from './candidate'
 import type { RedisControl } from './control'
 import type { Group } from './group'
-import { askOrFail, bystandersRespond, permitted, PROBES } from './members'
+import { bystandersRespond, permitted, PROBES } from './members'
 import { failOver, GOSSIP, isPromoted, MANUAL_FAILOVER_MS, primariesVote, readNodes, settleShard } from './shard'
 
 const EXPECTED_PAUSE_MS = 300

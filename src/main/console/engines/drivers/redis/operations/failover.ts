@@ -1,6 +1,7 @@
 /** The verb `failover`: replaces the failed primary of a Redis Cluster shard. The other primaries always vote. */
 import type { Explanation } from '../../../../../../contract/plans'
 import { present } from '../../../../../../core/base'
+import { askOrFail, askOrNull } from '../../../../operations/members'
 import {
   memberName,
   OperationError,
@@ -17,7 +18,7 @@ import { isMasterLinkUp, isPrimary } from '../info'
 import { offsetOf } from './candidate'
 import type { RedisContext, RedisControl } from './control'
 import { groupsOf, noCandidate, selectGroup, type Group, type Member } from './group'
-import { askOrFail, askOrNull, bystandersRespond, permitted, PROBES } from './members'
+import { bystandersRespond, permitted, PROBES } from './members'
 import { failOver, isPromoted, MANUAL_FAILOVER_MS, primariesVote, readNodes, settleShard } from './shard'
 
 const FENCED = 'old-primary-fenced'

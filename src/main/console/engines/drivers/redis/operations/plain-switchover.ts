@@ -1,4 +1,5 @@
 /** A switchover without Sentinel. FAILOVER pauses, drains and swaps the roles by itself, so it outlives the console. */
+import { mayBystandersHang } from '../../../../operations/members'
 import { OperationError, text, type Step, type VerbRequest } from '../../../../operations/verb'
 import { retry } from '../../../../time/wait'
 import { splitEndpoint } from '../../../connection/transport'
@@ -18,7 +19,7 @@ import {
   type Server,
 } from './candidate'
 import type { RedisControl } from './control'
-import { bystandersRespond, holdsForAll, mayBystandersHang, permitted, PROBES } from './members'
+import { bystandersRespond, holdsForAll, permitted, PROBES } from './members'
 
 /** The primary waits for the replica's next acknowledgement, which comes every second. */
 const PAUSE = { expectedMs: 1_000, capMs: 30_000 }

@@ -1,9 +1,10 @@
 /** SENTINEL FAILOVER takes no target, so the candidate gets the lowest replica-priority for the duration. */
+import { askOrFail } from '../../../../operations/members'
 import { text, type Condition, type Step, type VerbRequest } from '../../../../operations/verb'
 import { numericField } from '../fields'
 import type { Roles, Server } from './candidate'
 import type { RedisContext, RedisControl } from './control'
-import { askOrFail, holdsForAll } from './members'
+import { holdsForAll } from './members'
 import { prefers, readView, type Sentinels } from './sentinels'
 
 /** Sentinels read the priorities every 10 s. */

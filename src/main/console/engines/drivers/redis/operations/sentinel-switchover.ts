@@ -4,6 +4,7 @@
  * promote the candidate by themselves.
  */
 import type { Explanation } from '../../../../../../contract/plans'
+import { askOrNull, mayBystandersHang } from '../../../../operations/members'
 import { OperationError, text, type Step, type VerbRequest } from '../../../../operations/verb'
 import { sleep } from '../../../../time/wait'
 import { splitEndpoint } from '../../../connection/transport'
@@ -33,7 +34,7 @@ import {
   type Roles,
 } from './candidate'
 import type { RedisContext, RedisControl } from './control'
-import { askOrNull, bystandersRespond, holdsForAll, mayBystandersHang, permitted, PROBES } from './members'
+import { bystandersRespond, holdsForAll, permitted, PROBES } from './members'
 import { preferCandidate, priorityChanges, prioritiesUnchanged, restorePriorities } from './priorities'
 import {
   entryOf,

@@ -1,5 +1,6 @@
 /** What the sentinels know about a primary, and what must hold before they are asked to replace it. */
 import type { Explanation } from '../../../../../../contract/plans'
+import { askOrFail, askOrNull } from '../../../../operations/members'
 import { OperationError, text, type Condition } from '../../../../operations/verb'
 import { errorReplyOf } from '../connection'
 import { addressOf, numericField, parseRecords, type Fields } from '../fields'
@@ -7,7 +8,6 @@ import { hasFlag } from '../sentinel'
 import type { Roles, Server } from './candidate'
 import type { RedisContext, RedisControl } from './control'
 import type { Group, Member } from './group'
-import { askOrFail, askOrNull } from './members'
 
 export interface Sentinels {
   readonly master: string

@@ -1,4 +1,5 @@
 /** What the switchover and the failover of a Redis Cluster shard share. */
+import { askOrFail, askOrNull } from '../../../../operations/members'
 import { OperationError, text, type Condition, type Step, type VerbRequest } from '../../../../operations/verb'
 import { retry } from '../../../../time/wait'
 import { isFailing, parseNodes, slotOwners, type ClusterNode } from '../cluster'
@@ -7,7 +8,7 @@ import { isPrimary } from '../info'
 import { follows, SETTLE_TIMEOUT_MS } from './aftermath'
 import type { RedisContext, RedisControl } from './control'
 import type { Member } from './group'
-import { askOrFail, askOrNull, holdsForAll } from './members'
+import { holdsForAll } from './members'
 
 /** Redis gives up a manual failover after this time. */
 export const MANUAL_FAILOVER_MS = 5_000

@@ -1,0 +1,94 @@
+/** Requests to members that may hang, and the condition on those that an operation does not act on. */
+import * as v from 'valibot'
+import type { Translations } from '../../../contract/engines'
+import { withTimeoutOr } from '../time/with-timeout'
+import { joined, OperationError, text, type Condition, type Context, type VerbRequest } from './verb'
+
+const RESPONSE_TIMEOUT_MS = 2_000
+const BYSTANDERS = 'bystanders-respond'
+
+interface Member {
+  readonly id: string
+  readonly name: string
+}
+
+export const namesOf = (members: readonly Pick<Member, 'name'>[]): string => members.map(({ name }) => name).join(', ')
+
+export const noResponse = (name: string): OperationError =>
+  new OperationError({
+    message: text(`${name} does not respond.`, `${name} 没有响应。`),
+    advice: text('Check that it runs and can be reached, and try again.', '请确认它正在运行且可以连接，然后重试。'),
+  })
+
+/**
+ * Resolves to null if the member does not respond in time. A rejection or a malformed response is no silence, and is
+ * thrown. The request is not cancelled.
+ */
+export const askOrNull = <Control, Value>(
+  context: Context<Control>,
+  { id }: Pick<Member, 'id'>,
+  ask: (control: Control) => Promise<Value>,
+  timeoutMs = RESPONSE_TIMEOUT_MS,
+): Promise<Value | null> =>
+  withTimeoutOr(
+    (async () => ask(context.control(id)))().catch((error: unknown) => {
+      if (error instanceof OperationError || error instanceof v.ValiError || context.signal.aborted) throw error
+      return null
+    }),
+    timeoutMs,
+    null,
+  )
+
+/** Throws an OperationError if the member does not respond in time. */
+export async function askOrFail<Control, Value>(
+  context: Context<Control>,
+  member: Member,
+  ask: (control: Control) => Promise<Value>,
+): Promise<Value> {
+  const response = await askOrNull(context, member, async (control) => ({ value: await ask(control) }))
+  if (response === null) throw noResponse(member.name)
+  return response.value
+}
+
+export const mayBystandersHang = ({ waive }: VerbRequest): boolean => waive.includes(BYSTANDERS)
+
+interface BystanderOptions extends Partial<Pick<Condition<unknown>, 'text' | 'timeoutMs'>> {
+  /** Replaces "No response from …". */
+  readonly describe?: (names: string) => Translations
+  /** What a waiver means. */
+  readonly consequence?: Translations
+}
+
+/** Unknown, and so waivable, while `findMissing` returns a member. */
+export const bystandersCondition = <Control>(
+  findMissing: (context: Context<Control>) => Promise<readonly Pick<Member, 'name'>[]>,
+  { describe, consequence, ...overrides }: BystanderOptions = {},
+): Condition<Control> => ({
+  code: BYSTANDERS,
+  text: text('The other members respond', '其他成员均有响应'),
+  canWaive: true,
+  ...overrides,
+  async check(context) {
+    const names = namesOf(await findMissing(context))
+    if (names === '') return null
+    throw new OperationError({
+      message: describe?.(names) ?? text(`No response from ${names}.`, `${names} 没有响应。`),
+      advice: joined(
+        consequence,
+        text(
+          `Bring them back, or go on without them: --waive ${BYSTANDERS}`,
+          `请恢复这些成员，或在没有它们的情况下继续：--waive ${BYSTANDERS}`,
+        ),
+      ),
+    })
+  },
+})
+
+/** Returns the members for which `read` resolves to null. */
+export async function silentAmong<Each>(
+  members: readonly Each[],
+  read: (member: Each) => Promise<unknown>,
+): Promise<Each[]> {
+  const responses = await Promise.all(members.map((each) => read(each)))
+  return members.filter((_, i) => responses[i] === null)
+}
