@@ -7,7 +7,14 @@ import { Server } from 'ssh2'
 import { describe, expect, it, test } from 'vitest'
 import { seededRandom } from '../../../core/base'
 import { temporaryFolder } from '../../../../test/integration/support/folders'
-import { generateKnownHosts, makeServerKeys, pick, HOST_ENDPOINTS, type ServerKey } from './generated.fixture'
+import {
+  generateKnownHosts,
+  makeServerKeys,
+  pick,
+  withLastField,
+  HOST_ENDPOINTS,
+  type ServerKey,
+} from './generated.fixture'
 import { fingerprint, typeForAlgorithm } from './keys'
 import { knownHostsName, type HostEndpoint } from './names'
 import { parseKnownHosts } from './parse'
@@ -37,6 +44,11 @@ describe('the key of a host', () => {
     }
     expect(checkHostKey(find([`db1 ${ed25519.text}`]), otherEd25519.key)).toEqual(changed)
     expect(checkHostKey(find([`db1 ${ed25519.text}`]), rsa.key)).toEqual(changed)
+  })
+
+  it('is new if the known one has 31 bytes, because OpenSSH skips that line', () => {
+    const short = withLastField(otherEd25519.key, (field) => field.subarray(1)).toString('base64')
+    expect(checkHostKey(find([`db1 ssh-ed25519 ${short}`]), ed25519.key)).toEqual({ kind: 'new' })
   })
 
   it('is revoked, whatever else the file says', () => {

@@ -1,8 +1,9 @@
 /** Generates random known_hosts files, as left by users, OpenSSH and corruption. */
-import { utils } from 'ssh2'
-import type { Random } from '../../../core/base'
+import { present, type Random } from '../../../core/base'
 import { hashName } from './hashed-names'
+import { fieldsOf } from './keys'
 import { knownHostsName, type HostEndpoint } from './names'
+import PAIRS from './test-keys.json'
 
 /** A key pair of a server. */
 export interface ServerKey {
@@ -14,19 +15,22 @@ export interface ServerKey {
   readonly key: Buffer
 }
 
-/** Returns new keys: two of type ssh-ed25519, one of ecdsa-sha2-nistp256, and one of ssh-rsa. */
+/** Returns fixed keys, so that a seed decides a test: two of ssh-ed25519, one of ecdsa-sha2-nistp256, one of ssh-rsa. */
 export function makeServerKeys(): readonly [ServerKey, ServerKey, ServerKey, ServerKey] {
-  const read = (pair: ReturnType<typeof utils.generateKeyPairSync>): ServerKey => {
+  const read = (index: number): ServerKey => {
+    const pair = present(PAIRS[index], 'there are four keys')
     const text = pair.public.trim()
     return { privateKey: pair.private, text, key: Buffer.from(text.split(' ')[1] as string, 'base64') }
   }
-  const { generateKeyPairSync: generate } = utils
-  return [
-    read(generate('ed25519')),
-    read(generate('ed25519')),
-    read(generate('ecdsa', { bits: 256 })),
-    read(generate('rsa', { bits: 1024 })),
-  ]
+  return [read(0), read(1), read(2), read(3)]
+}
+
+/** Returns the key with its last field changed, in a well-formed message. */
+export function withLastField(key: Buffer, change: (field: Buffer) => Buffer): Buffer {
+  const last = present(fieldsOf(key)?.at(-1), 'a key has fields')
+  const [changed, length] = [change(last), Buffer.alloc(4)]
+  length.writeUInt32BE(changed.length)
+  return Buffer.concat([key.subarray(0, -last.length - 4), length, changed])
 }
 
 /** The hosts that appear in generated files. */
@@ -62,12 +66,11 @@ function generateLine(random: Random, key: string): string {
   )
 }
 
+const generateSalt = (random: Random): Buffer<ArrayBuffer> =>
+  Buffer.from(Array.from({ length: 20 }, () => random.integer(0, 256)))
+
 function generateNames(random: Random): string {
-  if (random.next() < 0.3)
-    return hashName(
-      knownHostsName(pick(random, HOST_ENDPOINTS)),
-      Buffer.from(Array.from({ length: 20 }, () => random.integer(0, 256))),
-    )
+  if (random.next() < 0.3) return hashName(knownHostsName(pick(random, HOST_ENDPOINTS)), generateSalt(random))
   return Array.from({ length: random.integer(1, 4) }, () => generatePattern(random)).join(',')
 }
 
@@ -93,7 +96,8 @@ function generatePattern(random: Random): string {
 function generateNoise(random: Random, key: string): string {
   const [type = '', base64 = ''] = key.split(' ')
   const name = knownHostsName(pick(random, HOST_ENDPOINTS))
-  const hash = hashName(name)
+  const hash = hashName(name, generateSalt(random))
+  const bytes = Buffer.from(base64, 'base64')
   return pick(random, [
     '',
     '  ',
@@ -105,6 +109,8 @@ function generateNoise(random: Random, key: string): string {
     `${name} ${base64}`,
     `${name} ${type} ${base64.slice(0, random.integer(0, base64.length))}`,
     `${name} ${type} ${base64}=`,
+    `${name} ${type} ${withLastField(bytes, (field) => field.subarray(0, -1)).toString('base64')}`,
+    `${name} ${type} ${Buffer.concat([bytes, Buffer.alloc(4)]).toString('base64')}`,
     `${name} ssh-unknown ${base64}`,
     `${name} ssh-ed25519 ${base64}`,
     `${name} rsa-sha2-512 ${base64}`,

@@ -16,13 +16,27 @@ export function fieldsOf(bytes: Buffer): readonly Buffer[] | null {
   return at === bytes.length ? fields : null
 }
 
-/** Returns the type of a key, such as `ssh-ed25519`, or null if the bytes are not a complete key. */
+const ED25519_BYTES = 32
+const RSA_MODULUS_MIN = 2n ** 1023n
+/** The length of an uncompressed point, by curve. */
+const POINT_BYTES: Readonly<Record<string, number>> = { nistp256: 65, nistp384: 97, nistp521: 133 }
+
+/** Checks the fields after the type, as OpenSSH does. RSA has an exponent and a modulus, ECDSA a curve and a point. */
+function isWellFormed(type: string, [first, second, ...more]: readonly Buffer[]): boolean {
+  if (first === undefined) return false
+  if (type === 'ssh-ed25519') return first.length === ED25519_BYTES && second === undefined
+  if (!/^(ssh-rsa|ecdsa-sha2-nistp\d+)$/.test(type)) return true
+  if (second === undefined || more.length > 0) return false
+  if (type === 'ssh-rsa') return BigInt(`0x0${second.toString('hex')}`) >= RSA_MODULUS_MIN
+  const curve = first.toString('latin1')
+  return type === `ecdsa-sha2-${curve}` && second.length === POINT_BYTES[curve]
+}
+
+/** Returns the type of a key, such as `ssh-ed25519`, or null if the bytes are not a well-formed key. */
 export function keyType(key: Buffer): string | null {
-  const fields = fieldsOf(key) ?? []
-  const type = fields[0]?.toString('latin1') ?? ''
-  // RSA keys have an exponent and a modulus, ECDSA keys a curve and a point.
-  const fieldsMin = /^(ssh-rsa|ecdsa-)/.test(type) ? 3 : 2
-  return fields.length >= fieldsMin ? type : null
+  const [name, ...fields] = fieldsOf(key) ?? []
+  const type = name?.toString('latin1') ?? ''
+  return isWellFormed(type, fields) ? type : null
 }
 
 /** Returns `SHA256:...`, as `ssh-keygen -lf` prints it. */
