@@ -131,6 +131,8 @@ export interface EngineSpec extends EngineDescription {
    * request is an HTTP `path`, or Latin-1 bytes to `send` (empty if the server speaks first).
    */
   readonly greeting: ({ readonly path: string } | { readonly send: string }) & { readonly pattern: RegExp }
+  /** The newest release series that was tested, by product: the engine first, then its forks. */
+  readonly testedUpTo: Readonly<Record<string, string>>
   /** Alias schemes for `id://`. */
   readonly otherSchemes?: readonly string[]
   /**

@@ -4,6 +4,7 @@ import type { OperableCluster } from '../operations/ports'
 import { restartVerb } from '../operations/restart'
 import type { Attachment } from './attach/attachment'
 import { untrustedHostError } from './connection/errors'
+import { untestedVersionWarnings } from './versions'
 
 export interface ViewSource {
   readonly info: OperableCluster['info']
@@ -22,6 +23,7 @@ export async function operableCluster(current: () => Attachment, source: ViewSou
     info: source.info,
     monitoringUser: record.target.auth?.user ?? null,
     verbs: () => Promise.resolve(verbs),
+    warnings: (snapshot) => untestedVersionWarnings(engine, snapshot),
     view: source.view,
     observe: () => source.pollAll().then(source.view),
     openControl: (memberId, { operator, replication }, mayChange) => {

@@ -167,7 +167,8 @@ export async function makePlan(
     if ('code' in own) return own
     const operation = { cluster: snapshot, verb: verb.id, input: resolved.input }
     const additions = additionsTo(own, operation, ports.participants?.() ?? [])
-    const procedure = withAdditions(own, additions)
+    const warnings = [...(cluster.warnings?.(snapshot) ?? []), ...(own.warnings ?? [])]
+    const procedure = withAdditions({ ...own, warnings }, additions)
     const basis = { snapshot, request, facts, ...(additions.length > 0 && { additions }) }
     const asked = [
       ...electionConditions(ports, info.id),

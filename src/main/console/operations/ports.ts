@@ -9,7 +9,7 @@ import type { Explanation, Plan } from '../../../contract/plans'
 import type { Log } from '../../../contract/ports'
 import type { NodeObservation } from '../../../core/observation'
 import type { Participant } from './participants'
-import type { ShellResult, Verb } from './verb'
+import type { ClusterSnapshot, ShellResult, Verb } from './verb'
 
 export interface Logins {
   /** Null: the monitoring login is used. */
@@ -23,6 +23,8 @@ export interface OperableCluster {
   /** The user that polls the members; null without a login. */
   readonly monitoringUser: string | null
   verbs(): Promise<readonly Verb<unknown>[]>
+  /** Returns the warnings of every plan, whatever its verb. */
+  warnings?(snapshot: ClusterSnapshot): Plan['warnings']
   /** Returns the view from the last polls. */
   view(): ClusterView
   /** Polls all members, and returns the view. */

@@ -10,6 +10,7 @@ export const DOCKER: EngineSpec = {
   defaultPort: 2376,
   defaultSocket: DEFAULT_SOCKET,
   fields: ['ca', 'certificate', 'key', 'serverName'],
+  testedUpTo: { Docker: '20.10' },
   greeting: { path: '/_ping', pattern: /^HTTP\/1\.\d 200 [^]*\r\nServer: Docker\//i },
   // The managers replicate over another port, and go on if a forwarded socket file breaks.
   isSidePort: true,

@@ -12,6 +12,7 @@ export const ETCD: EngineSpec = {
   tls: { scheme: 'etcds' },
   defaultPort: 2379,
   fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
+  testedUpTo: { etcd: '3.7' },
   greeting: { path: '/version', pattern: /"etcdserver"\s*:\s*"/ },
   needsPassword: true,
   rules: RULES,

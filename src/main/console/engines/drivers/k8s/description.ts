@@ -18,6 +18,7 @@ export const KUBERNETES: EngineSpec = {
       usual: 'host:6443,host:6443',
     },
   ],
+  testedUpTo: { Kubernetes: '1.34' },
   greeting: { path: '/version', pattern: /"gitVersion":|"kind":\s*"Status"/ },
   // Only the driver can make a connection, so it runs the whole connection test.
   isSeedName: () => true,

@@ -37,6 +37,7 @@ export const SPEC: EngineSpec = {
     'ssl-cert': 'certificate',
     'ssl-key': 'key',
   },
+  testedUpTo: { MariaDB: '10.11' },
   // The first packet holds protocol 10 and a version, or error 1040, 1129 or 1130, with which a server rejects a
   // client.
   greeting: { send: '', pattern: /^.{4}(\n\d[ -~]*MariaDB|\xff[\cPij]\cD(?!.*(MySQL server|'mysqladmin)))/s },

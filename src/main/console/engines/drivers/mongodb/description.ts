@@ -25,6 +25,7 @@ export const MONGODB: EngineSpec = {
   ],
   translateParameters,
   isSeedName,
+  testedUpTo: { MongoDB: '8.3' },
   greeting: { send: IS_MASTER, pattern: /^.{12}\xdd\cG\0\0.*maxWireVersion\0/s },
   rules: RULES,
   metrics: METRICS,

@@ -22,6 +22,7 @@ export const SPEC: EngineSpec = {
     },
   ],
   synonyms: { ...MARIADB.synonyms, allowPublicKeyRetrieval: PUBLIC_KEY, 'get-server-public-key': PUBLIC_KEY },
+  testedUpTo: { MySQL: '9.6' },
   // Protocol 10 and a version, or error 1129 or 1130, which name the server.
   greeting: {
     send: '',

@@ -9,6 +9,7 @@ export const NATS: EngineSpec = {
   fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
   startsPlain: true,
   forgetsMembers: true,
+  testedUpTo: { NATS: '2.15' },
   // The client port sends INFO first, and the monitoring port responds to the request. Both include the server ID.
   greeting: { path: '/varz', pattern: /"server_id":\s*"N[A-Z2-7]{55}"/ },
   rules: RULES,

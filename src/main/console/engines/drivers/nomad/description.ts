@@ -4,6 +4,7 @@ import { PRODUCT } from './product'
 
 export const NOMAD: EngineSpec = {
   ...describeServers(PRODUCT),
+  testedUpTo: { Nomad: '1.11' },
   // It needs neither a token nor a leader.
   greeting: { path: '/v1/regions', pattern: /^HTTP\/1\.\d 200 [^]*\r\n\r\n\[\s*"[\w.-]+"/ },
   rules: agentRules('nomad', 'Nomad'),

@@ -37,6 +37,7 @@ export const PATRONI: EngineSpec = {
       usual: '',
     },
   ],
+  testedUpTo: { Patroni: '4.1' },
   greeting: { path: '/patroni', pattern: /"patroni"\s*:\s*\{/ },
   exported: PROMETHEUS_SERIES,
   rules: [...RULES, ...POSTGRES.rules.filter(({ code }) => !NOT_UNDER_PATRONI.includes(code))],

@@ -19,6 +19,7 @@ export const POSTGRES: EngineSpec = {
       usual: 'refuse',
     },
   ],
+  testedUpTo: { PostgreSQL: '18' },
   greeting: { send: SSL_REQUEST, pattern: /^[SN]$/ },
   startsPlain: true,
   forgetsMembers: true,

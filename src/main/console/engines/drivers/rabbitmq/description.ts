@@ -11,6 +11,7 @@ export const RABBITMQ: EngineSpec = {
   fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
   needsPassword: true,
   isSidePort: true,
+  testedUpTo: { RabbitMQ: '4.2' },
   greeting: { path: '/api/overview', pattern: /realm="RabbitMQ Management"/ },
   rules: RULES,
   exported: PROMETHEUS_SERIES,

@@ -21,6 +21,7 @@ export const REDIS: EngineSpec = {
     },
   ],
   secondPassword: { en: 'Password of the sentinels, if it differs', 'zh-CN': '哨兵的密码（如有不同）' },
+  testedUpTo: { Redis: '8.8', Valkey: '9.1' },
   greeting: {
     send: 'PING\r\n',
     pattern: /^(\+PONG|-(NOAUTH|NOPERM|DENIED|LOADING|BUSY|MASTERDOWN|MISCONF|ERR max number of clients))/,

@@ -9,6 +9,7 @@ export const ZOOKEEPER: EngineSpec = {
   otherSchemes: ['zk'],
   defaultPort: 2181,
   fields: ['ca', 'certificate', 'key', 'serverName'],
+  testedUpTo: { ZooKeeper: '3.8' },
   greeting: { send: 'srvr', pattern: /^(Zookeeper version: |This ZooKeeper instance is not|srvr is not executed)/ },
   rules: RULES,
   sharedRules: [
