@@ -1,5 +1,6 @@
 /** What the user allows operations to do on a cluster: its mode, the logins for changes, and the host commands. */
 import * as v from 'valibot'
+import type { Manager } from '../core/observation'
 import { call } from './define'
 import { loginSchema, passwordFile } from './engines'
 import { clusterId, nodeId } from './fields'
@@ -8,6 +9,21 @@ import { RECEIVER_LIMITS } from './receivers'
 export const MODES = ['read-only', 'operate'] as const
 /** Attached clusters start `read-only`, and managed ones in `operate`. */
 export type Mode = (typeof MODES)[number]
+
+export const MANAGER_CHARACTERS_MAX = 64
+/** The name of a manager, `none` to ignore all marks, or `auto` to go by them. */
+export const managerSettingSchema = v.pipe(
+  v.string(),
+  v.trim(),
+  v.maxLength(MANAGER_CHARACTERS_MAX, `A manager's name has at most ${MANAGER_CHARACTERS_MAX} characters.`),
+  v.check((name) => /^[^\p{C}\p{Zl}\p{Zp}]+$/u.test(name), 'Give the name of a manager on one line, or none, or auto.'),
+  v.transform((name) => (/^(auto|none)$/i.test(name) ? name.toLowerCase() : name)),
+)
+
+export interface ManagerStatus {
+  readonly setting: string
+  readonly manager: Manager | null
+}
 
 const line = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(4_096))
 
@@ -54,6 +70,8 @@ const login = v.exactOptional(v.nullable(newLoginSchema))
 export const operationSettingsContract = {
   'operations.settings': call<OperationSettings>('read')(v.object({ clusterId }), []),
   'operations.setMode': settingsCall(v.object({ clusterId, mode: v.picklist(MODES) }), []),
+  'operations.manager': call<ManagerStatus>('read')(v.object({ clusterId }), []),
+  'operations.setManager': call<ManagerStatus>('admin')(v.object({ clusterId, manager: managerSettingSchema }), []),
   'operations.setLogins': settingsCall(v.object({ clusterId, operator: login, replication: login }), []),
   /** Null removes the member's commands. */
   'operations.setService': settingsCall(

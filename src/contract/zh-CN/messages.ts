@@ -1,5 +1,6 @@
 import type { MessageKey } from '../../core/observe'
 import claims from './availability-messages'
+import managers from './manager-messages'
 import domains from './domain-messages'
 import foresight from './foresight-messages'
 import resolver from './resolver-messages'
@@ -36,7 +37,7 @@ export default {
   'waits.quorums': '写入需要 {voters} 个成员中的 {write} 个，读取需要 {read} 个，但请求只能到达 {agreeing} 个。',
   'waits.view': '响应的成员都未获得上一视图的多数。',
   'waits.standbys': '{leader} 的每次提交都要等待 {count} 个备库，而能确认的有 {present} 个。',
-  'waits.primary.manual': '没有主节点，也不会自动提升备库。',
+  'waits.primary.manual': '没有主节点，Quorate 也未发现自动故障转移。',
   'waits.primary.automatic': '没有主节点，备库尚未接管。',
   'waits.primary.unattached':
     '已接入的成员中没有主节点。{name} 收不到其复制源 {source} 的数据，而该复制源尚未接入：请添加 Quorate 能访问到它的地址。',
@@ -59,7 +60,7 @@ export default {
   'margin.standbys.awaited': '{count} 个备库在跟随；每次提交都要等待 {names}。',
   'margin.standbys.none': '它没有备库。',
   'margin.standbys.unasked': '它还向 {names} 复制，但其地址未知。',
-  'margin.failover.manual': '故障转移需手动进行。',
+  'margin.failover.manual': 'Quorate 未发现自动故障转移。',
   'margin.failover.paused': '自动故障转移已暂停。',
   'margin.more': '{troubleKey}；还可失去 {canLose} 个。',
   'margin.none': '{troubleKey}；再失去一个就会停止写入。',
@@ -142,6 +143,7 @@ export default {
   'group.noun.meta': '元数据组',
   'group.noun.watchers': '监视者',
   ...claims,
+  ...managers,
   ...domains,
   ...foresight,
   ...resolver,
@@ -317,7 +319,8 @@ export default {
   'advice.compare-members': '请比较各成员的版本及其成员名单。',
   'advice.see-engine': '按照该引擎手册处理此告警。',
   'advice.restore-standbys': '恢复一个备库。只有在接受数据丢失风险时，才减少同步备库的数量。',
-  'advice.promote': '重新启动主节点。若已无法恢复，先确保它不再启动，再提升进度最靠前的备库。',
+  'advice.promote':
+    '重新启动主节点。若已无法恢复，先确保它不再启动、且没有其他程序在执行故障转移，再提升进度最靠前的备库。',
   'advice.attach-source': '确认复制源正在运行，然后选择“添加成员地址”，或在命令行同时给出两者的地址。',
   'advice.watch-failover': '等待故障转移。若迟迟没有发生，请检查负责切换的组件，以及是否有备库适合接管。',
   'advice.stop-old-primary': '立即停止向旧主节点写入。保留其数据副本，再通过回退或重建将它改为新主节点的备库。',

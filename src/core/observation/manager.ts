@@ -4,6 +4,8 @@ export interface Manager {
   readonly name: string
   /** True: it promotes a replica when the primary fails. False: it only fixes the roles, as a Helm chart does. */
   readonly failsOver: boolean
+  /** It fails over only if that is enabled, which the members do not show. */
+  readonly isOptIn?: true
   readonly source: 'detected' | 'declared'
   /** Its own command for moving the primary, with placeholders in capitals. */
   readonly command?: string

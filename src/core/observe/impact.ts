@@ -1,6 +1,6 @@
 /** Answers "what if these failure domains go down now?" for several clusters, which may depend on each other. */
 import { nameKey, present } from '../base'
-import { DOMAIN_LEVELS, type ClusterMoment, type DomainLevel, type MemberLocation } from '../observation'
+import { DOMAIN_LEVELS, managerOf, type ClusterMoment, type DomainLevel, type MemberLocation } from '../observation'
 import { dependencyIn, hasFailsafe } from './dependency'
 import type { DerivationState } from './derivation-state'
 import { deriveOnlyGroup } from './derive'
@@ -216,7 +216,11 @@ function impactOn(all: Clusters, cluster: Cluster, outage: Outage): Omit<Cluster
   const total = countOf(effects.map(({ cohort }) => cohort))
   const deciding = effects.flatMap((each) => (each.effect === effect ? [each.cohort] : []))
   const count = countOf(deciding) || total
-  const why = message(`impact.${cluster.isPaused ? 'paused' : effect}`, { name: cluster.dependency?.name ?? '' })
+  const manager = managerOf(cluster.moment.observations)?.name
+  const why = message(`impact.${cluster.isPaused ? 'paused' : effect}`, {
+    name: cluster.dependency?.name ?? '',
+    ...(manager !== undefined && { manager }),
+  })
   const [first] = deciding
   const sentences = [
     ...(lost.length > 0 ? [membersMessage('impact.loses', lost)] : []),

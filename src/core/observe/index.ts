@@ -41,3 +41,4 @@ export {
   renderMessage,
   formatTimeOfDay,
 } from './messages'
+export { withoutManagerName } from './manager'

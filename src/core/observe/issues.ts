@@ -8,6 +8,7 @@ import { engineIssues } from './engine-issues'
 import { isCutBetween, isCutFromLeader, linkIssues } from './link-issues'
 import { lacksMajority } from './margin'
 import { notObservedIssues } from './not-observed'
+import { deferringToManager } from './manager'
 import { failoverModeOf, primaryIssues, primaryOutageDiagnosis } from './primary'
 import { ineligibilityIssues, ineligibleMembers } from './promotion'
 import { CONSOLE, dataLossMessage, message } from './message-builders'
@@ -483,7 +484,7 @@ const ALL_DETECTORS = [
  */
 export function issuesOf(input: IssueInput, about: 'members' | 'group' | 'both'): HealthIssue[] {
   if (input.state === 'stopped') return []
-  return ALL_DETECTORS.filter(
-    (find) => about === 'both' || GROUP_DETECTORS.includes(find) === (about === 'group'),
-  ).flatMap((find) => find(input))
+  return ALL_DETECTORS.filter((find) => about === 'both' || GROUP_DETECTORS.includes(find) === (about === 'group'))
+    .flatMap((find) => find(input))
+    .map((issue) => deferringToManager(issue, input.groupState))
 }

@@ -11,6 +11,7 @@ import {
 } from './group-state'
 import { isWritableKind } from './groups'
 import { domainsAt, type FailureDomain } from './location'
+import { managerIn } from './manager'
 import { agreeingVoters, candidatesIn, reliableVoters, spareWithout } from './margin'
 import { failoverModeOf } from './primary'
 import { ineligibleMembers } from './promotion'
@@ -32,6 +33,8 @@ export const OUTCOME_OF_EFFECT = {
   none: 'unaffected',
   continues: 'keeps-quorum',
   election: 'leader-change',
+  manager: 'leader-change',
+  'manager-opt-in': 'unknown',
   'state-unknown': 'unknown',
   unobserved: 'unknown',
   'depends-on-unplaced': 'unknown',
@@ -41,6 +44,7 @@ export const OUTCOME_OF_EFFECT = {
   watchers: 'needs-promotion',
   'already-stopped': 'stops-writes',
   quorum: 'stops-writes',
+  'fixed-roles': 'stops-writes',
   standbys: 'stops-writes',
   'no-successor': 'stops-writes',
   primaries: 'stops-writes',
@@ -79,6 +83,14 @@ export function lostLeaderOf(groupState: GroupState, gone: Gone): MemberState | 
 export const successorsOf = (groupState: GroupState, gone: Gone): MemberState[] =>
   candidatesIn(groupState, reliableVoters(groupState, gone)).filter(({ group }) => group?.role !== 'witness')
 
+/** The effect of losing a primary that the engine does not replace, if a standby could be promoted. */
+function effectWithoutElection(groupState: GroupState, hasSuccessor: boolean): Effect {
+  const manager = failoverModeOf(groupState) === 'manual' ? managerIn(groupState) : null
+  if (manager === null) return 'manual'
+  if (!manager.failsOver) return 'fixed-roles'
+  return !hasSuccessor ? 'ineligible' : manager.isOptIn ? 'manager-opt-in' : 'manager'
+}
+
 function effectOnPrimary(groupState: GroupState, gone: Gone, hasWatchers: boolean): Effect {
   const left = reliableVoters(groupState, gone)
   const primary = primaryOf(groupState)
@@ -97,14 +109,14 @@ function effectOnPrimary(groupState: GroupState, gone: Gone, hasWatchers: boolea
   const isAutomatic = failoverModeOf(groupState) === 'automatic'
   const hasSuccessor =
     successorsOf(groupState, gone).length > 0 && agreeingVoters(groupState).size - left.size <= canLoseMax
-  if (hasSuccessor && isAutomatic) {
-    if (!hasWatchers) return 'watchers'
-    // The new primary waits for as many standbys as the old one.
-    return left.size - 1 < (waitsFor?.count ?? 0) ? 'standbys' : 'election'
-  }
+  // The new primary waits for as many standbys as the old one.
+  const lacksStandbys = left.size - 1 < (waitsFor?.count ?? 0)
+  if (hasSuccessor && isAutomatic) return !hasWatchers ? 'watchers' : lacksStandbys ? 'standbys' : 'election'
   const ineligible = ineligibleMembers(groupState)
   const isPromotable = (id: string): boolean => OVERRIDABLE.includes(ineligible.get(id)?.reason ?? 'priority')
-  return [...left].some(isPromotable) ? (isAutomatic ? 'ineligible' : 'manual') : 'no-successor'
+  if (![...left].some(isPromotable)) return 'no-successor'
+  const effect = isAutomatic ? 'ineligible' : effectWithoutElection(groupState, hasSuccessor)
+  return effect === 'manager' && lacksStandbys ? 'standbys' : effect
 }
 
 /** The next view needs more than half of the weight. Members that cannot be polled are assumed to stay. */
@@ -145,7 +157,9 @@ export function effectOnGroup({ groupState, state }: Cohort, gone: Gone, hasWatc
   }
   const effect = effectOnPrimary(groupState, gone, hasWatchers)
   if ((effect !== 'no-successor' && effect !== 'ineligible') || !mayRelyOnUnobserved(groupState, gone)) return effect
-  return failoverModeOf(groupState) === 'automatic' ? 'unobserved' : 'manual'
+  return failoverModeOf(groupState) === 'automatic' || managerIn(groupState)?.failsOver
+    ? 'unobserved'
+    : effectWithoutElection(groupState, false)
 }
 
 /**
@@ -198,7 +212,7 @@ export function criticalDomainsOf(
   const found: CriticalDomain[] = []
   const covered = new Set<string>()
   const stops = ({ effect }: CohortEffect): boolean =>
-    stopsWrites(effect) && effect !== 'manual' && effect !== 'already-stopped'
+    stopsWrites(effect) && effect !== 'manual' && effect !== 'fixed-roles' && effect !== 'already-stopped'
   const candidatesAt = (level: DomainLevel) => {
     const domains = [...domainsAt(level, members)]
     return level === 'region' && domains.length === 1 ? [] : domains

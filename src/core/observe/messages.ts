@@ -2,6 +2,7 @@
  * The English template of every message, for the CLI, notifications and logs, and as the UI's English catalogue. A bar
  * separates singular from plural.
  */
+import { MANAGER_MESSAGES_EN } from './manager-messages'
 import { AVAILABILITY_MESSAGES_EN } from './availability-messages'
 import { DOMAIN_MESSAGES_EN } from './domain-messages'
 import { FORESIGHT_MESSAGES_EN } from './foresight-messages'
@@ -49,7 +50,7 @@ export const ENGLISH_MESSAGES = {
   'waits.view': 'No responding member has a majority of the last view.',
   'waits.standbys':
     'Every commit of {leader} waits for {count} standby, and {present} can confirm. | Every commit of {leader} waits for {count} standbys, and {present} can confirm.',
-  'waits.primary.manual': 'No member is primary, and nothing promotes a standby.',
+  'waits.primary.manual': 'No member is primary, and Quorate sees no automatic failover.',
   'waits.primary.automatic': 'No member is primary, and no standby has taken over yet.',
   'waits.primary.unattached':
     'No attached member is primary. {name} receives nothing from its source {source}, which is not attached: add the address at which Quorate can reach it.',
@@ -79,7 +80,7 @@ export const ENGLISH_MESSAGES = {
   'margin.standbys.none': 'It has no standby.',
   'margin.standbys.unasked':
     'It replicates to {names}, whose address is unknown. | It replicates to {names}, whose addresses are unknown.',
-  'margin.failover.manual': 'Failover is manual.',
+  'margin.failover.manual': 'Quorate sees no automatic failover.',
   'margin.failover.paused': 'Automatic failover is paused.',
   'margin.more': '{troubleKey}; can lose {canLose} more.',
   'margin.none': '{troubleKey}; losing one more stops writes.',
@@ -137,6 +138,7 @@ export const ENGLISH_MESSAGES = {
   'state.behind.last-seen': 'This console is lagging. Its data is {forMs} old; the cluster was last seen {lastKey}.',
 
   ...AVAILABILITY_MESSAGES_EN,
+  ...MANAGER_MESSAGES_EN,
   ...DOMAIN_MESSAGES_EN,
   ...FORESIGHT_MESSAGES_EN,
   ...RESOLVER_MESSAGES_EN,
@@ -336,7 +338,7 @@ export const ENGLISH_MESSAGES = {
   'advice.restore-standbys':
     'Bring a standby back. Lower the number of synchronous standbys only if you accept the risk of loss.',
   'advice.promote':
-    'Start the primary again. If it is lost, make sure that it stays down, then promote the standby that is furthest ahead.',
+    'Start the primary again. If it is lost, make sure that it stays down and that no other program fails over, then promote the standby that is furthest ahead.',
   'advice.attach-source':
     'Check that the source runs. Then choose “Add a member’s address”, or specify the addresses of both on the command line.',
   'advice.watch-failover':

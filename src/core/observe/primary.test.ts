@@ -46,7 +46,7 @@ test('standbys follow directly or through each other', () => {
   expect(seen([member('n1', 'n1'), member('n2', 'n1'), member('n3', 'n2')])).toMatchObject({
     state: 'quorate',
     codes: [],
-    text: 'Writes go on. n1 leads (timeline 2). 2 standbys follow; can lose 2. Failover is manual.',
+    text: 'Writes go on. n1 leads (timeline 2). 2 standbys follow; can lose 2. Quorate sees no automatic failover.',
   })
 })
 
@@ -62,7 +62,7 @@ test('without its primary nothing is written, however many standbys answer', () 
   expect(seen([unreachable('n1', 'refused'), member('n2', null), member('n3', 'n1')])).toMatchObject({
     state: 'no-quorum',
     codes: ['node-failed', 'no-leader'],
-    text: 'Writes have stopped. No member is primary, and nothing promotes a standby. n1 refuses connections.',
+    text: 'Writes have stopped. No member is primary, and Quorate sees no automatic failover. n1 refuses connections.',
   })
 })
 

@@ -3,6 +3,7 @@
  * elections.
  */
 import { isUnknown, type GroupObservation } from '../observation'
+import { managerIn, managerMessage } from './manager'
 import { candidatesAmong, unpolledStandbys } from './margin'
 import { membersMessage, epochParameters, message } from './message-builders'
 import {
@@ -37,6 +38,16 @@ const standbyCount = (groupState: GroupState): number =>
 /** Returns the failover mode that the primary reports, or any standby if the primary is gone. */
 export const failoverModeOf = (groupState: GroupState): NonNullable<GroupObservation['failover']> =>
   (primaryOf(groupState) ?? groupState.memberStates.find(({ group }) => group !== null))?.group?.failover ?? 'automatic'
+
+/** The engine's own failover comes before a manager's. */
+function failoverMessages(groupState: GroupState): LocalizedMessage[] {
+  const [failover, manager] = [failoverModeOf(groupState), managerIn(groupState)]
+  if (manager !== null && failover === 'manual') return [managerMessage(manager)]
+  return [
+    ...(failover === 'automatic' || groupState.voters.length === 1 ? [] : [message(`margin.failover.${failover}`)]),
+    ...(manager === null ? [] : [message('manager.present', { manager: manager.name })]),
+  ]
+}
 
 function unpolledStandbyMessages(groupState: GroupState): LocalizedMessage[] {
   const unpolled = unpolledStandbys(groupState)
@@ -73,15 +84,16 @@ export function standbyMessages(
 ): LocalizedMessage[] {
   const [count, failover, others] = [
     standbyCount(groupState),
-    failoverModeOf(groupState),
+    failoverMessages(groupState),
     unpolledStandbyMessages(groupState),
   ]
-  if (groupState.voters.length === 1) return others.length > 0 ? others : [message('margin.standbys.none')]
+  if (groupState.voters.length === 1)
+    return [...(others.length > 0 ? others : [message('margin.standbys.none')]), ...failover]
   return [
     ...(limited === null
       ? [standbyMarginMessage(groupState, canLose)]
       : [message('margin.follow', { count }), ...limited]),
-    ...(failover === 'automatic' ? [] : [message(`margin.failover.${failover}`)]),
+    ...failover,
     ...others,
   ]
 }
@@ -117,9 +129,12 @@ export function primaryOutageDiagnosis(
       advice: 'advice.attach-source',
     }
   const isManual = failoverModeOf(groupState) !== 'automatic'
+  const manager = isManual ? managerIn(groupState) : null
   return {
     code: 'no-leader',
-    sentence: message(`waits.primary.${isManual ? 'manual' : 'automatic'}`),
+    sentence: manager
+      ? message('waits.primary.manager', { manager: manager.name })
+      : message(`waits.primary.${isManual ? 'manual' : 'automatic'}`),
     cause: 'cause.primary-gone',
     advice: isManual ? 'advice.promote' : 'advice.watch-failover',
   }

@@ -269,6 +269,8 @@ export interface EngineLimit {
   readonly stopsWrites?: true
   /** While the rule is violated, the cluster rejects some writes, such as those to one database. */
   readonly stopsSomeWrites?: true
+  /** Its advice is to promote a member or make one writable, so a cluster with a manager gets other advice. */
+  readonly advisesPromotion?: true
   /**
    * The shared issue that is suppressed while this rule is enabled. The rule has the engine's own cause and advice for
    * it.

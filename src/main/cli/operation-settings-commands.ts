@@ -1,13 +1,15 @@
-/** `quorate cluster mode`, `operator` and `service`: what operations may do on a cluster. */
+/** `quorate cluster mode`, `manager`, `operator` and `service`: what operations may do on a cluster. */
 import path from 'node:path'
 import { Argument, Command } from 'commander'
 import * as v from 'valibot'
 import { needsApproval } from '../../contract/approvals'
 import type { ClusterInfo } from '../../contract/clusters'
 import {
+  managerSettingSchema,
   MODES,
   serviceArguments,
   serviceSchema,
+  type ManagerStatus,
   type Mode,
   type NewLogin,
   type OperationSettings,
@@ -76,6 +78,32 @@ const runMode = (name: string, mode: Mode | undefined, flags: Flags): Promise<Ou
       mode: settings.value.mode,
     })
   })
+
+function describeManager(cluster: string, { setting, manager }: ManagerStatus): string {
+  if (setting === 'none') return `${cluster} is declared to have no manager: Quorate ignores the marks of any.`
+  if (manager === null) return `Quorate detects no manager of ${cluster}.`
+  const effect = manager.failsOver ? `fails over${manager.isOptIn ? ' if that is enabled' : ''}` : 'fixes the roles'
+  return `${cluster} is managed by ${manager.name} (${manager.source}), which ${effect}.`
+}
+
+async function runManager(name: string, manager: string | undefined, flags: Flags): Promise<Outcome> {
+  const { issues } = v.safeParse(v.optional(managerSettingSchema), manager)
+  if (issues) return usageError(issues[0].message, 'For example: quorate cluster manager CLUSTER Orchestrator')
+  return withCluster(
+    flags,
+    name,
+    { kind: 'attached', savesChanges: manager !== undefined },
+    async (client, cluster) => {
+      const clusterId = cluster.id
+      const status = await (manager === undefined
+        ? client.call('operations.manager', { clusterId })
+        : client.call('operations.setManager', { clusterId, manager }))
+      return status.ok
+        ? clusterOutcome(describeManager(cluster.name, status.value), cluster, { ...status.value })
+        : failed(status.error)
+    },
+  )
+}
 
 async function runCritical(name: string, mark: string | undefined, flags: CriticalFlags): Promise<Outcome> {
   if (mark === 'off' && flags.approval === true)
@@ -249,6 +277,11 @@ export function operationSettingsCommands(
     command('mode', 'show or set whether Quorate may change a cluster; attached ones start read-only', 'a cluster')
       .addArgument(new Argument('[mode]', 'default: show it').choices(MODES))
       .action(async (name: string, mode: Mode | undefined, flags: Flags) => finish(await runMode(name, mode, flags))),
+    command('manager', 'show or declare the operator, failover manager or hosted service that decides the roles')
+      .argument('[manager]', 'its name, none to ignore all marks, or auto to detect it; default: show it')
+      .action(async (name: string, manager: string | undefined, flags: Flags) =>
+        finish(await runManager(name, manager, flags)),
+      ),
     command(
       'critical',
       'show or set whether `apply` needs the name of a cluster to pause writes or lose data',

@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import { loginSchema, TOKEN_USER, type Login } from '../../contract/engines'
 import { clusterName } from '../../contract/fields'
 import { RULE_SET_NAMES } from '../../contract/health'
-import { MODES, serviceSchema } from '../../contract/operation-settings'
+import { managerSettingSchema, MODES, serviceSchema } from '../../contract/operation-settings'
 import { domainName } from '../../contract/placement'
 import { LABEL_SELECTOR, PROMETHEUS_URL, prometheusSourceSchema } from '../../contract/prometheus'
 import { nameKey } from '../../core/base'
@@ -147,6 +147,10 @@ const cluster = (source: Source) =>
       critical: optional(v.boolean(), 'Dangerous operations require typing its name.'),
       approval: optional(v.boolean(), "An operation requires approval by somebody other than the plan's author."),
       mode: optional(v.picklist(MODES), 'Whether operations may change it. Default: read-only.'),
+      manager: optional(
+        managerSettingSchema,
+        'The program that decides its roles: a name, none or auto. Default: auto.',
+      ),
       operator: optional(operatorLogin(source), 'The login for changes. Default: the one that polls.'),
       replication: optional(login(source), 'The login that a demoted primary replicates as.'),
       members: optional(v.record(v.string(), member(source)), 'Settings of members, by name or id.'),
@@ -170,6 +174,7 @@ const cluster = (source: Source) =>
       critical: keys.critical ?? false,
       approval: keys.approval ?? false,
       mode: keys.mode ?? 'read-only',
+      manager: keys.manager ?? 'auto',
       operator: keys.operator ?? null,
       replication: keys.replication ?? null,
       members: Object.entries(keys.members ?? {}),

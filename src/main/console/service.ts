@@ -36,7 +36,7 @@ import { formatInEnglish } from './messages'
 import { DrainGuard } from './drain-guard'
 import { impactHandlers, impactSubjectOf, Placements, placementsSchema } from './placement'
 import { Dependencies, dependenciesSchema } from './dependencies'
-import { canFire, engineOf, Engines } from './engines'
+import { canFire, declaredManager, engineOf, Engines } from './engines'
 import { openDiscovery, type Discovery } from './discovery/handlers'
 import type { Functions } from './functions'
 import { openFunctions } from './functions-service'
@@ -48,7 +48,7 @@ import { reportingInvalidData } from './system/stored-data-notices'
 import { createLive, createSleepDetector, type Live, type ClusterUpdate, type SleepDetector } from './live'
 import { MetricsEndpoint } from './metrics'
 import { Approvals, approvalsSchema, Operations } from './operations'
-import { OperationSettingsStore, operationSettingsSchema } from './operation-settings'
+import { detectedManagersSchema, OperationSettingsStore, operationSettingsSchema } from './operation-settings'
 import { type ConsoleOptions, isReadOnly, runsForCommand } from './options'
 import type { Outlook } from './outlook'
 import { openOutlook } from './outlook/handlers'
@@ -329,6 +329,10 @@ export class ConsoleService {
     this.operationSettings = new OperationSettingsStore({
       ...options,
       stored: this.document('operation-settings.json', operationSettingsSchema, []),
+      detected: this.document('managers.json', detectedManagersSchema, []),
+      declaredManager,
+      polled: () =>
+        waitForFirstPolls({ registry: this.registry, live: this.live, nowMs, startedAtMs: this.startedAtMs }),
       cluster: this.registry.get,
       members: (clusterId) => attached(clusterId)?.observed.expected ?? [],
       network: (sshConfig) => this.hosts.network(sshConfig),
@@ -640,7 +644,9 @@ export class ConsoleService {
       kubernetes: this.kubernetes,
       onObservation: (observation) => {
         this.placements.observe(observation)
-        this.live.observe(this.dependencies.annotate(this.canaries.annotate(observation)))
+        this.live.observe(
+          this.dependencies.annotate(this.canaries.annotate(this.operationSettings.managers.annotate(observation))),
+        )
       },
       onExpected: (clusterId, expected) => this.placements.expect(clusterId, expected),
       onAttached: ({ id, name, isDeclared }) => {

@@ -12,7 +12,7 @@ import { hasEnded, type Pod } from './objects'
 import { forwardPort } from './port-forward'
 
 /** A member's pod. */
-export interface PodReference {
+export interface PodReference extends Pick<Pod, 'labels' | 'owner'> {
   readonly context: string
   readonly namespace: string
   readonly name: string
@@ -87,7 +87,7 @@ export class PodTunnels {
     const [scope, backend] = [this.#scope, this.#find(to)]
     if (scope === null || backend === null) return null
     const { pod, port, isGone } = backend
-    const { namespace, name, uid, addresses, isTerminating } = pod
+    const { namespace, name, uid, addresses, isTerminating, labels, owner } = pod
     const [location, stableHost] = [scope.cluster.locationOf(pod), stableHostOf(pod)]
     return {
       context: scope.context,
@@ -100,6 +100,8 @@ export class PodTunnels {
       port,
       addresses,
       stableHost,
+      labels,
+      owner,
     }
   }
 

@@ -3,6 +3,7 @@ import { toPublicJson } from '../../core/base'
 import {
   clientAddressOf,
   isUnknown,
+  managerOf,
   type ReportedValue,
   type ClusterMoment,
   type Epoch,
@@ -303,6 +304,7 @@ export function publicObservation(
   moment: ClusterMoment,
   derivation: ClusterDerivation,
 ): object {
+  const manager = managerOf(moment.observations)
   const dependency = moment.observations.find((each) => each.dependency)?.dependency
   return {
     version: JSON_VERSION,
@@ -315,6 +317,7 @@ export function publicObservation(
       ...publicSummary(derivation),
       ...(derivation.isReadOnly && { isReadOnly: true }),
       ...(dependency && { dependsOn: dependency }),
+      ...(manager && { manager }),
     },
   }
 }

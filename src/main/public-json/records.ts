@@ -43,7 +43,7 @@ export function publicAlert(alert: AlertState, cluster: string | null) {
     by,
     sentence: formatInEnglish(alert.sentence),
     cause: formatMessageKey(alert.cause),
-    advice: formatMessageKey(alert.advice),
+    advice: formatInEnglish({ key: alert.advice, parameters: alert.sentence.parameters }),
     acknowledged,
     silencedUntilMs,
   }

@@ -18,7 +18,7 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
   test('a replica hangs, the primary dies, and the promoted replica silently stops waiting for the other', async () => {
     const watched = await watch(cluster.target(3))
     await watched.untilSaid(
-      /^Writes go on\. \S+ leads .*last writer 1.* 2 standbys follow; can lose 2\. Failover is manual\.$/,
+      /^Writes go on\. \S+ leads .*last writer 1.* 2 standbys follow; can lose 2\. Quorate sees no automatic failover\.$/,
     )
     await watched.untilWell()
 
@@ -46,7 +46,7 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
 
     sinceMs = Date.now()
     await cluster.servers.kill('m1')
-    await watched.untilSaid(/^Writes have stopped.*No member is primary, and nothing promotes a standby\./)
+    await watched.untilSaid(/^Writes have stopped.*No member is primary, and Quorate sees no automatic failover\./)
     await watched.untilFiring('no-leader')
     await cluster.sql(3, 'SET GLOBAL rpl_semi_sync_slave_enabled = 0')
     await cluster.follow(3, 2)

@@ -34,7 +34,7 @@ describe.skipIf(!installed('postgresql', program('postgres')))('PostgreSQL', () 
       }),
     )
     await watched.untilSaid(
-      /^Writes go on\. p1 leads .*timeline 1.* 2 standbys follow; can lose 1\. Failover is manual\.$/,
+      /^Writes go on\. p1 leads .*timeline 1.* 2 standbys follow; can lose 1\. Quorate sees no automatic failover\.$/,
     )
     await watched.untilWell()
 
@@ -84,7 +84,9 @@ describe.skipIf(!installed('postgresql', program('postgres')))('PostgreSQL', () 
 
     sinceMs = Date.now()
     await cluster.servers.kill('p1')
-    await watched.untilSaid(/^Writes have stopped.*No member is primary, and nothing promotes a standby\. p1 .*refus/)
+    await watched.untilSaid(
+      /^Writes have stopped.*No member is primary, and Quorate sees no automatic failover\. p1 .*refus/,
+    )
     await watched.untilFiring('no-leader')
     await cluster.sql('p2', `select pg_create_physical_replication_slot('p3')`)
     await cluster.set('p3', { primary_conninfo: cluster.conninfo('p2') })

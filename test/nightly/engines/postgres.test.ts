@@ -41,7 +41,7 @@ story(
       ...cluster.target(),
       endpoints: [...cluster.target().endpoints, `127.0.0.2:${cluster.port('p1')}`],
     })
-    const { moment } = await watched.untilSaid(/2 standbys follow; can lose 2\. Failover is manual\.$/)
+    const { moment } = await watched.untilSaid(/2 standbys follow; can lose 2\. Quorate sees no automatic failover\.$/)
     await cluster.sql('p2', 'select pg_wal_replay_pause()')
     await cluster.sql('p1', WRITE)
     const { derivation } = await watched.untilSeen(

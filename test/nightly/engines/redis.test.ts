@@ -78,7 +78,9 @@ describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
   test('a replica is cut off, min-replicas-to-write stops writes, and nothing replaces a dead primary', async () => {
     const { redis, primary, replica } = await replicated()
     const watched = await watch(targetAt(replica.replace('127.0.0.1', 'localhost')))
-    expect((await watched.untilWell()).sentence).toMatch(/2 standbys follow; can lose 2\. Failover is manual\.$/)
+    expect((await watched.untilWell()).sentence).toMatch(
+      /2 standbys follow; can lose 2\. Quorate sees no automatic failover\.$/,
+    )
     expect(await labelOf(watched)).toMatch(/^Redis [\d.]+$/)
 
     await redis.cli(replica, 'config', 'set', 'masterauth', 'stale')
@@ -95,7 +97,7 @@ describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
     await watched.untilWell()
 
     await redis.kill(primary)
-    await watched.untilSaid(/^Writes have stopped.*nothing promotes a standby/)
+    await watched.untilSaid(/^Writes have stopped.*Quorate sees no automatic failover/)
   })
 
   test('FAILOVER is a planned switchover, and the new primary reports the fork point', async () => {

@@ -98,6 +98,7 @@ export function exportCluster(cluster: StoredCluster, variables: Variables): Map
     critical: info.critical || null,
     approval: (info.critical && info.approval) || null,
     mode: operations?.mode === 'operate' ? operations.mode : null,
+    manager: operations?.manager === 'auto' ? null : (operations?.manager ?? null),
     operator: login('operator'),
     replication: login('replication'),
     members: exportMembers(cluster),

@@ -17,6 +17,7 @@ export const CONFIGURING_CALLS = [
   'dependencies.set',
   'placement.set',
   'operations.setMode',
+  'operations.setManager',
   'operations.setLogins',
   'operations.setService',
   'prometheus.set',

@@ -30,6 +30,7 @@ export const DOCUMENTS = [
   'discovery.json',
   'functions.json',
   'ha.json',
+  'managers.json',
   'mesh-authorities.json',
   'mesh-declared.json',
   'mesh-keys.json',

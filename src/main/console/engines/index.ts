@@ -38,6 +38,7 @@ export { draftFromAddress, exampleAddress, describeAddressFormats, parseAddress,
 export { withActualEngine } from './attach/actual-engine'
 export { detectEngineAtHost, findEnginesOnHost } from './attach/handlers'
 export type { CanaryConnection, Engine } from './engine'
+export { declaredManager } from './managers/known'
 export { canFire } from './applicable-rules'
 export { ObservedCluster } from './polling/observed-cluster'
 export { loadTls } from './connection/tls'

@@ -97,7 +97,13 @@ function stepPresent(
   const heldMs = tracked.present && tracked.wasEvaluated ? tracked.heldMs + countedMs : tracked.heldMs
   const { severity, by, sentence, cause, advice } = issue
   // The texts of an alert are frozen once it fires, except for a forecast, which counts down.
-  const texts = (tracked.alert.phase === 'pending' || issue.code === 'runs-out') && { by, sentence, cause, advice }
+  const hasOtherManager = sentence.parameters['manager'] !== tracked.alert.sentence.parameters['manager']
+  const texts = (tracked.alert.phase === 'pending' || hasOtherManager || issue.code === 'runs-out') && {
+    by,
+    sentence,
+    cause,
+    advice,
+  }
   const updated: AlertState = { ...tracked.alert, ...texts, ...about(issue), severity, seenAtMs: atMs }
   const { pendingForMsMin = 0, pendingForMsMax = Infinity } = issue
   const fires =

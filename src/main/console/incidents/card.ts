@@ -1,6 +1,6 @@
 /** Builds the card of an incident from its record. */
 import { INCIDENT_PART_KINDS, type Incident, type IncidentCost } from '../../../contract/incidents'
-import type { LocalizedMessage } from '../../../core/observe'
+import { withoutManagerName, type LocalizedMessage } from '../../../core/observe'
 import { incidentMessage, type IncidentRecord, type BaseIncidentRecord } from './incident-record'
 import { INCIDENT_LIMITS } from './limits'
 
@@ -116,7 +116,8 @@ function dependentsOf(owner: IncidentRecord): Pick<Incident, 'dependents'> {
  * of its dependents does.
  */
 export function toIncidentCard(record: IncidentRecord): Incident {
-  const { id, clusterId, head, faultIds, cost, times, unseenMs, partOf } = record
+  const { id, clusterId, head, faultIds, cost, times, unseenMs, partOf, manager } = record
+  const defers = manager !== undefined && head.advice === 'advice.promote'
   const others = record.dependents?.map((each) => each.kept) ?? []
   const all = [record, ...others]
   const what = [
@@ -127,6 +128,7 @@ export function toIncidentCard(record: IncidentRecord): Incident {
     record.isOverdue ? incidentMessage('incident.switchover-overdue') : null,
     ...describeWrites(record),
     describeRequests(cost),
+    manager === undefined ? null : { key: 'manager.present', parameters: { manager } },
     describeUnobservedTime(record),
     ...describeDependents(record),
     unseenMs > 0 ? incidentMessage('incident.unseen', { forMs: unseenMs }) : null,
@@ -152,7 +154,9 @@ export function toIncidentCard(record: IncidentRecord): Incident {
     likelyCause: head.likelyCause,
     advice: record.losses?.some(({ finding }) => finding.verdict === 'lost')
       ? 'advice.save-former-primary'
-      : head.advice,
+      : defers
+        ? 'advice.manager.unnamed'
+        : withoutManagerName(head.advice),
     cost: costOf(record),
     parts: parts.sort((one, other) => one.atMs - other.atMs),
     isSilenced: all.every(({ isSilenced }) => isSilenced),

@@ -57,6 +57,8 @@ const baseRecordSchema = v.object({
     advice: v.string(),
     stopsWrites: flag,
   }),
+  /** The name of the cluster's manager, if it has a primary. */
+  manager: v.optional(v.string()),
   /** The symptom keys, alerts and faults that the incident has had. */
   keys: texts,
   alertIds: texts,

@@ -8,6 +8,7 @@
 import type { IncidentPartKind } from '../../../contract/incidents'
 import type { LoadSample } from '../../../contract/load'
 import { isOperationInProgress } from '../../../contract/managed-change'
+import { managerOf } from '../../../core/observation'
 import { formatGroupNames, leaderOf, WRITABLE_GROUPS_SUFFIX, type ClusterEvent } from '../../../core/observe'
 import {
   disruptsQuorum,
@@ -364,6 +365,7 @@ export class IncidentTracker {
         !symptoms.some((symptom) => symptom.isConfirmed && (symptom.isPresent || !symptom.alert))
     if (stallsWithoutElection(snapshot)) record.cost.hasNoElections = true
     if (snapshot.derivation.rule === 'primary') record.cost.hasPrimary = true
+    if (record.cost.hasPrimary) record.manager = managerOf(snapshot.moment.observations)?.name
     refreshDiagnosis(incident)
     recordStoppedGroups(incident, snapshot)
     recordWriteRefusal(incident, snapshot, this.leaderTerms.leaderlessPeriod?.filled === null)

@@ -5,9 +5,11 @@ import type { ClusterInfo } from '../../../contract/clusters'
 import { loginSchema, type Login } from '../../../contract/engines'
 import { clusterId as clusterIdSchema, nodeId as nodeIdSchema } from '../../../contract/fields'
 import {
+  managerSettingSchema,
   MODES,
   serviceArguments,
   serviceSchema,
+  type ManagerStatus,
   type NewLogin,
   type OperationSettings,
   type operationSettingsContract,
@@ -20,7 +22,10 @@ import type { Handlers } from '../../../wire/handlers'
 import type { SshConnectionPool } from '../../ssh'
 import type { Logins, OperationsPorts } from '../operations/ports'
 import { isUnsaved, sealSecret, storedSecretSchema, unsealSecret } from '../stored-secret'
+import { Managers, type ManagerPorts } from './managers'
 import { runScript, sshError } from './shell'
+
+export { detectedManagersSchema } from './managers'
 
 const storedLoginSchema = v.object({ user: loginSchema.entries.user, password: storedSecretSchema })
 type StoredLogin = v.InferOutput<typeof storedLoginSchema>
@@ -29,6 +34,7 @@ export const operationSettingsSchema = v.array(
   v.object({
     clusterId: clusterIdSchema,
     mode: v.picklist(MODES),
+    manager: v.exactOptional(managerSettingSchema),
     operator: v.nullable(storedLoginSchema),
     replication: v.nullable(storedLoginSchema),
     services: v.array(v.object({ nodeId: nodeIdSchema, service: serviceSchema })),
@@ -38,11 +44,14 @@ type Stored = v.InferOutput<typeof operationSettingsSchema>[number]
 type Saved = Result<OperationSettings, 'not-found' | 'internal'>
 
 export interface DeclaredOperationSettings extends Logins, Pick<OperationSettings, 'mode'> {
+  readonly manager: string
   /** By member name or id. */
   readonly members: readonly (readonly [string, { readonly service?: Service }])[]
 }
 
-export interface OperationSettingsPorts {
+export interface OperationSettingsPorts extends ManagerPorts {
+  /** Resolves once every cluster has been polled, or has had its time. */
+  readonly polled: () => Promise<void>
   readonly stored: { get(): readonly Stored[]; set(all: Stored[]): Result<null> }
   readonly secrets: SecretStore
   readonly cluster: (clusterId: string) => Pick<ClusterInfo, 'name' | 'isManaged'> | null | undefined
@@ -53,11 +62,16 @@ export interface OperationSettingsPorts {
 }
 
 const NO_CLUSTER = fail('not-found', 'There is no such cluster.', 'It may have been removed.')
-const MANAGED = fail('invalid-input', 'A managed cluster needs no logins or host commands.', 'Name an attached one.')
+const MANAGED = fail(
+  'invalid-input',
+  'A managed cluster needs no logins, host commands or manager.',
+  'Name an attached one.',
+)
 /** A dialog would not show the command as it runs. */
 const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}]/u
 
 export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' | 'logins' | 'shell'> {
+  readonly managers: Managers
   readonly #ports: OperationSettingsPorts
   /** Null: it could not be read. */
   readonly #passwords = new WeakMap<StoredLogin, string | null>()
@@ -66,6 +80,7 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
 
   constructor(ports: OperationSettingsPorts) {
     this.#ports = ports
+    this.managers = new Managers(ports, (clusterId) => this.#managerSetting(clusterId))
   }
 
   readonly handlers = {
@@ -75,6 +90,14 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
       return this.#ports.cluster(clusterId) ? ok(this.settings(clusterId)) : NO_CLUSTER
     },
     'operations.setMode': ({ clusterId, mode }) => this.#save(clusterId, { mode }),
+    'operations.manager': ({ clusterId }) => this.#managerStatus(clusterId),
+    'operations.setManager': async ({ clusterId, manager }) => {
+      if (this.#ports.cluster(clusterId)?.isManaged) return MANAGED
+      const saved = this.#save(clusterId, { manager })
+      if (!saved.ok) return saved
+      if (manager === 'auto') this.managers.redetect(clusterId)
+      return this.#managerStatus(clusterId)
+    },
     'operations.setLogins': async ({ clusterId, operator, replication }, { caller }) => {
       if (this.#ports.cluster(clusterId)?.isManaged) return MANAGED
       const seal = (login: NewLogin | null) => login && this.#seal(login, caller.channel === 'terminal')
@@ -138,9 +161,20 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
   }
 
   forget(clusterId: string): void {
+    this.managers.forget(clusterId)
     const { stored } = this.#ports
     const others = stored.get().filter((each) => each.clusterId !== clusterId)
     if (others.length < stored.get().length) stored.set(others)
+  }
+
+  #managerSetting(clusterId: string): string {
+    return (this.#declared.get(clusterId) ?? this.#find(clusterId)).manager ?? 'auto'
+  }
+
+  async #managerStatus(clusterId: string): Promise<Result<ManagerStatus, 'not-found'>> {
+    const setting = this.#managerSetting(clusterId)
+    if (setting === 'auto') await this.#ports.polled()
+    return this.#ports.cluster(clusterId) ? ok({ setting, manager: this.managers.of(clusterId) }) : NO_CLUSTER
   }
 
   #fromDeclared(clusterId: string, { mode, operator, replication, members }: DeclaredOperationSettings): Stored {

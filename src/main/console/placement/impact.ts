@@ -4,6 +4,7 @@ import type { DerivationInput } from '../../../contract/groups'
 import type { operationsContract } from '../../../contract/operations'
 import type { Impact, placementContract } from '../../../contract/placement'
 import { ok } from '../../../core/base'
+import { managerOf } from '../../../core/observation'
 import { domainsOf, impactOf, type ImpactSubject, type LocalizedMessage } from '../../../core/observe'
 import type { CallContext, Handlers } from '../../../wire/handlers'
 import type { Placements } from './placements'
@@ -39,6 +40,9 @@ export function impactHandlers(
     return clusters.list().map(({ id }) => impactSubjectOf(ports, id))
   }
   const offersSwitchover = async (clusterId: string, context: CallContext): Promise<boolean> => {
+    const { observations } = ports.live.view(clusterId).moment
+    // Without an election, a switchover would bypass the manager.
+    if (managerOf(observations) && observations.some(({ groups }) => groups[0]?.failover === 'manual')) return false
     const verbs = await ports.verbsOf({ clusterId }, context)
     return verbs.ok && verbs.value.some(({ id, whyNot }) => id === SWITCHOVER && whyNot === null)
   }

@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import type { ClusterInfo } from '../../../contract/clusters'
 import { groupId } from '../../../contract/fields'
+import { managerSettingSchema } from '../../../contract/operation-settings'
 import { lookUpCluster } from '../../../core/base'
 import { withStaleness } from '../../../core/observe'
 import { publicImpact, unmatchedNames, withSiteClusters } from '../../public-json/impact'
@@ -27,6 +28,13 @@ export function requireCluster<Cluster extends Pick<ClusterInfo, 'id' | 'name'>>
 
 export const clusterNamed = async (call: Call, name: string): Promise<ClusterInfo> =>
   requireCluster(await call('clusters.list', {}), name)
+
+const MANAGER_STATUS = {
+  setting: v.string(),
+  manager: v.nullable(
+    v.looseObject({ name: v.string(), failsOver: v.boolean(), source: v.picklist(['detected', 'declared']) }),
+  ),
+}
 
 export const CLUSTER_ROUTES = [
   route({
@@ -63,6 +71,27 @@ export const CLUSTER_ROUTES = [
         withStaleness(derivation, Date.now(), thresholds),
       )
     },
+  }),
+  route({
+    id: 'getManager',
+    method: 'GET',
+    path: '/clusters/{name}/manager',
+    summary: 'The program that decides the roles, as `quorate cluster manager`',
+    through: 'operations.manager',
+    response: MANAGER_STATUS,
+    handle: async ({ call, parameter }) =>
+      call('operations.manager', { clusterId: (await clusterNamed(call, parameter)).id }),
+  }),
+  route({
+    id: 'setManager',
+    method: 'POST',
+    path: '/clusters/{name}/manager',
+    summary: 'Declare that program',
+    through: 'operations.setManager',
+    body: { manager: described(managerSettingSchema, 'Its name, none or auto.') },
+    response: MANAGER_STATUS,
+    handle: async ({ call, parameter, body }) =>
+      call('operations.setManager', { ...body, clusterId: (await clusterNamed(call, parameter)).id }),
   }),
   route({
     id: 'getImpact',

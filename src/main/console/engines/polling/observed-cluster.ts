@@ -7,6 +7,7 @@ import {
   type ExpectedMember,
   type NodeObservation,
 } from '../../../../core/observation'
+import { withPodManager } from '../managers/pod-marks'
 import { discountingOwnLoad } from './console-load'
 import { isDialable, sanitizePollResult } from './sanitize'
 import type { ObservationIdentity, ConnectionConfig, MemberResponse, PollResult, Engine, MemberClient } from '../engine'
@@ -311,9 +312,10 @@ export class ObservedCluster {
     const reported = isSuspected ? { ...own, isSuspected } : own
     const pod = podAtEndpoint(this.#options.tunnels, target.endpoint)
     if (pod !== null && reported.reachability === 'ok') this.#preferPodName(target.endpoint, reported.nodeId, pod)
-    const observation = pod?.location.host
-      ? { ...reported, location: { ...reported.location, ...pod.location } }
-      : reported
+    const observation = withPodManager(
+      pod?.location.host ? { ...reported, location: { ...reported.location, ...pod.location } } : reported,
+      pod,
+    )
     // An unidentified endpoint that does not respond counts as a member only while no member is known.
     const counts = this.expected.some((member) => member.id === observation.nodeId)
     if (!this.#closed && counts && isEvidence)

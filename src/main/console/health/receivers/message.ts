@@ -55,7 +55,7 @@ function annotationsOf(
   const format = (...messages: LocalizedMessage[]): string => notificationText(messages, language)
   return {
     summary: sentence ? format(sentence) : '',
-    description: format(...explanation.map((key) => ({ key, parameters: {} }))),
+    description: format(...explanation.map((key) => ({ key, parameters: sentence?.parameters ?? {} }))),
     ...(situation && { situation: format(situation) }),
     ...(details.length > 0 && { details: format(...details) }),
   }

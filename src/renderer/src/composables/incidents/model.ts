@@ -1,4 +1,5 @@
 /** Limits for evaluating incidents at the time bar's moment. In this file `viewMs` is null while live. */
+import { withoutManagerName } from '../../../../core/observe'
 import { alertMembersOf, type AlertState } from '../../../../contract/health'
 import type { Incident, IncidentPart } from '../../../../contract/incidents'
 
@@ -70,7 +71,7 @@ export function standaloneAlertIncidents(
       alertIds: [alert.id],
       what: [alert.sentence],
       likelyCause: alert.cause,
-      advice: alert.advice,
+      advice: withoutManagerName(alert.advice),
       cost: { leaderlessMs: 0, leaderlessSinceMs: null, requests: null },
       parts: [],
       counts: { fault: 0, member: 0, election: 0, link: 0, alert: 0, unseen: 0 },

@@ -22,6 +22,8 @@ export function adviceByCluster(
   rules: readonly EngineRule[],
 ): ReadonlyMap<string, readonly Advice[]> {
   const advice = alerts.flatMap((alert) => {
+    // Its advice is left to the cluster's manager.
+    if ('manager' in alert.sentence.parameters) return []
     const own = rules.find(({ code }) => code === alert.code)?.verb
     const verb = own ?? sharedVerbOf(alert)
     return verb === undefined ? [] : [{ verb, alert, isShared: own === undefined }]

@@ -9,6 +9,7 @@ import DeclaredNote from '../../components/config/DeclaredNote.vue'
 import { Button, FailureNotice, Field, LoadingState, Notice, Panel, Switch } from '../../ui'
 import HostCommands from './HostCommands.vue'
 import LoginDialog from './LoginDialog.vue'
+import ManagerPanel from './ManagerPanel.vue'
 
 const props = defineProps<{ clusterId: string }>()
 const LOGINS = ['operator', 'replication'] as const
@@ -72,6 +73,7 @@ const { run: setApproval, failure: approvalFailure } = useRequest((_signal, appr
         </div>
       </Panel>
       <HostCommands :cluster-id="clusterId" :services="settings.services" :disabled="isLocked" />
+      <ManagerPanel :cluster-id="clusterId" :disabled="isLocked" />
       <LoginDialog
         v-if="edited"
         :cluster-id="clusterId"

@@ -31,6 +31,7 @@ import { ignoreErrnos, ignoreServerError, openClient, type Client } from './conn
 import { MARIADB_DIALECT, otherServerError } from './dialect'
 import { MARIADB } from './description'
 import { buildGaleraResponse } from './galera'
+import { ManagerMarks } from './manager-marks'
 import { buildReplicationResponse } from './replication'
 import { versionOf, type PollContext } from './server'
 import { sharedReportsFor, upstreamOf, type ServerReport, type ServerReports } from './topology'
@@ -47,6 +48,7 @@ class MariadbSession implements Session {
   readonly #activity = new ActivityTracker()
   readonly #lockTestSql = commitLockTestSql(`quorate-${randomUUID()}`)
   readonly #isWeightDue = createRefreshSchedule('rarely')
+  readonly #marks = new ManagerMarks()
   #client: Client | null = null
   #reports: ServerReports = new Map()
   #position: string | null = null
@@ -105,6 +107,7 @@ class MariadbSession implements Session {
       v.nullable(replicasSchema),
       await ignoreErrnos([ACCESS_DENIED], client.query(QUERIES.replicas)),
     )
+    await this.#marks.refresh((sql) => client.query(sql))
     const isIdle = this.#isIdle(server, server.gtid_binlog_pos)
     // Galera has no XA.
     const isCommitLocked = await this.#isCommitLocked(client, isIdle && galera === null)
@@ -128,7 +131,7 @@ class MariadbSession implements Session {
     )
     const repoll =
       pendingUpdate ?? (this.#needsAnotherPoll(server.server_id, before, baseContext.known) && Promise.resolve())
-    return { ...result, ...(repoll && { pendingUpdate: repoll }) }
+    return { ...this.#marks.annotate(result, sources ?? []), ...(repoll && { pendingUpdate: repoll }) }
   }
 
   async #readGalera(client: Client, galera: GaleraStatus, baseContext: BasePollContext): Promise<MemberResponse> {

@@ -87,7 +87,7 @@ const FIRST: Played = [{ ...WRITABLE, gtid_slave_pos: '' }]
 test('a primary names its replicas, and a replica its source', () => {
   expect(deriveFrom(primary(), replica(2), replica(3))).toMatchObject({
     codes: [],
-    text: 'Writes go on. db1 leads (last writer 1). 2 standbys follow; can lose 2. Failover is manual.',
+    text: 'Writes go on. db1 leads (last writer 1). 2 standbys follow; can lose 2. Quorate sees no automatic failover.',
   })
   expect(primary().members?.map(({ id, addresses }) => [id, ...addresses])).toEqual([
     ['1'],

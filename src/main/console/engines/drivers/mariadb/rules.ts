@@ -79,6 +79,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'mariadb.source-unreachable',
+    advisesPromotion: true,
     verb: 'failover',
     severity: 'warning',
     limit: null,
@@ -407,6 +408,7 @@ export const RULES: readonly EngineRule[] = [
   {
     ...WRITE_REJECTION,
     code: 'mariadb.read-only',
+    advisesPromotion: true,
     translations: {
       en: {
         title: 'The server is read-only',

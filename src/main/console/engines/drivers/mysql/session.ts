@@ -10,6 +10,7 @@ import type { Session } from '../../polling/session'
 import { ActivityTracker } from '../mariadb/activity'
 import { openClient, type Client as OpenClient } from '../mariadb/connection'
 import { otherServerError } from '../mariadb/dialect'
+import { ManagerMarks } from '../mariadb/manager-marks'
 import { versionOf, type PollContext } from '../mariadb/server'
 import { sharedReportsFor } from '../mariadb/topology'
 import { DIALECT } from './dialect'
@@ -32,6 +33,7 @@ export class MysqlSession implements Session {
   readonly #open: () => Promise<Client>
   readonly #activity = new ActivityTracker()
   readonly #rates = createRates<'mysql.rows-changed' | 'mysql.conflicts'>()
+  readonly #marks = new ManagerMarks()
   #client: Client | null = null
   #reports: ServerReports = new Map()
   #transactions: bigint | null = null
@@ -94,11 +96,12 @@ export class MysqlSession implements Session {
     // A primary would pass for a single server.
     if (isReplication && threads === null && replicas === null && channels.length === 0)
       this.#lacks('a privilege to see replicas', `SELECT (${THREAD_COLUMNS}) ON performance_schema.threads`)
+    if (isReplication) await this.#marks.refresh(query)
     const response = isReplication
       ? buildReplicationResponse({ ...status, replicas, replicaHosts, isInGroup }, context, this.#reports)
       : buildGroupResponse(status, group, context, this.#reports)
     const repoll = pendingUpdate ?? (this.#hasNewBasis(known) && Promise.resolve())
-    return { ...response, ...(repoll && { pendingUpdate: repoll }) }
+    return { ...this.#marks.annotate(response, channels), ...(repoll && { pendingUpdate: repoll }) }
   }
 
   close(): void {

@@ -195,7 +195,7 @@ test.each([[{ nofailover: true }], [{ failover_priority: 0 }]])(
     })
     const [look, standbys] = [await known(), all({ ...V4, tags }, { store })]
     expect(await look({ ...standbys, 'p2:8008': member(primary(V4), { store }) })).toMatchObject({
-      text: expect.stringContaining('Failover is manual.') as string,
+      text: expect.stringContaining('Quorate sees no automatic failover.') as string,
       margin: { canLose: 0 },
       codes: [],
     })

@@ -20,7 +20,7 @@ import { onLoopback, NOW, deriveFrom, HEALTHY, type Servers } from './derivation
 
 test('an idle standby that has caught up has no time lag, which is not 0', () => {
   expect(deriveFrom(HEALTHY)).toMatchObject({
-    text: 'Writes go on. p1 leads (timeline 1). 2 standbys follow; can lose 1. Failover is manual.',
+    text: 'Writes go on. p1 leads (timeline 1). 2 standbys follow; can lose 1. Quorate sees no automatic failover.',
     codes: [],
     lag: [
       { name: 'p2', bytes: 0n, seconds: 0.005794, sync: 'sync' },
@@ -214,7 +214,7 @@ test('an archiver is named, has no address to find, and lags by what it has flus
     answers: [answer],
   } = deriveFrom(onLoopback({ ...P1, senders: [...P1.senders, ARCHIVER] }, P2, P3))
   expect([text, codes, answer?.strangers]).toEqual([
-    expect.stringMatching(/can lose 1\. Failover is manual\. barman_receive_wal archives the log\.$/),
+    expect.stringMatching(/can lose 1\. Quorate sees no automatic failover\. barman_receive_wal archives the log\.$/),
     [],
     [],
   ])

@@ -9,6 +9,7 @@ import {
   type Reading,
 } from '../../../../../core/observation'
 import type { MemberResponse } from '../../engine'
+import { detectedManager } from '../../managers/known'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { buildLogObservation, NOT_REPORTED, buildObservation } from '../../polling/observation-builders'
 import { splitEndpoint } from '../../connection/transport'
@@ -187,6 +188,7 @@ export function buildMemberResponse(
       groups: [{ ...groupOf(status, self, leaderId, downstreams), ...writes.verdict }],
       storage: { usedBytes, inUseBytes: NOT_REPORTED, quotaBytes: unknown('not-supported') },
       clientAddress: poll.endpoint,
+      ...(status.manager !== null && { manager: detectedManager(status.manager) }),
       ...peerStatusOf([...downstreams, { member: upstream, liveness: upstreamLiveness(poll, id, upstream) }]),
       readings: [
         ...writes.readings,

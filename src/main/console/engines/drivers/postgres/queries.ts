@@ -3,6 +3,7 @@
  * numbers are strings.
  */
 import * as v from 'valibot'
+import { MANAGER, MANAGER_NAMES } from './manager-marks'
 
 /** Limit on the WAL senders, and on the slots, read from one server. */
 const ROWS_MAX = 256
@@ -115,14 +116,6 @@ const SESSIONS = `select count(*) filter (where backend_type = 'client backend')
   ${ms(`min(xact_start) filter (where backend_type = 'client backend' and pid <> pg_backend_pid())`)} as "transactionSinceMs"
   from pg_stat_activity`
 
-/** The program that decides which server is the primary, recognised by its sessions, library or settings. */
-const MANAGER = `case when exists(select from pg_stat_activity where application_name ~ '^Patroni') then 'Patroni'
-  when current_setting('shared_preload_libraries') ~ 'pgautofailover' then 'pg_auto_failover'
-  when exists(select from pg_stat_activity where application_name = 'repmgr')
-    and current_setting('shared_preload_libraries') ~ 'repmgr' then 'repmgrd'
-  when current_setting('cnpg.cluster_name', true) <> '' then 'CloudNativePG'
-  when current_setting('primary_slot_name') ~ '^stolon_' then 'Stolon' end`
-
 /**
  * The last checkpoint has an old timeline until the next one completes, so it is used only for a standby that has no
  * later WAL segment. Slot columns added in version 13 are read through `to_jsonb`.
@@ -194,7 +187,7 @@ export const statusSchema = v.pipe(
     syncNames: text,
     versionNumber: number,
     statusIntervalMs: number,
-    manager: v.nullish(name, null),
+    manager: v.fallback(v.nullish(v.picklist(MANAGER_NAMES), null), null),
     /** The values in effect in the monitoring session. */
     settings: rows(v.object({ name: v.picklist(OVERRIDABLE), value: name, source: name })),
     /** A null database or role means all of them. `isWriter`: the role owns an object, or may modify a table. */

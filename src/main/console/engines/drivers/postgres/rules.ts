@@ -301,6 +301,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'postgres.upstream-away',
+    advisesPromotion: true,
     severity: 'warning',
     limit: null,
     pendingForMs: 30_000,

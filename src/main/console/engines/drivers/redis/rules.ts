@@ -186,6 +186,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'redis.cluster-down',
+    advisesPromotion: true,
     verb: 'failover',
     severity: 'critical',
     limit: null,

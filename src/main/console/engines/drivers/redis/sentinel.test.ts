@@ -27,7 +27,7 @@ describe('plain replication', () => {
     expect(await attached(at(27_002), replication())()).toMatchObject({
       label: 'Redis 7.0.15',
       codes: [],
-      text: 'Writes go on. 127.0.0.1:27001 leads. 2 standbys follow; can lose 2. Failover is manual.',
+      text: 'Writes go on. 127.0.0.1:27001 leads. 2 standbys follow; can lose 2. Quorate sees no automatic failover.',
     })
   })
 
@@ -57,7 +57,7 @@ describe('plain replication', () => {
       new Map([[at(27_002), server(withFields(REPLICA, { master_link_status: 'down' }))]]),
     )()
     expect(seen.text).toBe(
-      'Writes have stopped. No member is primary, and nothing promotes a standby. 127.0.0.1:27001 refuses connections.',
+      'Writes have stopped. No member is primary, and Quorate sees no automatic failover. 127.0.0.1:27001 refuses connections.',
     )
   })
 

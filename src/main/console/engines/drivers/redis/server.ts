@@ -45,6 +45,7 @@ import {
   type PollContext,
 } from './info'
 import { HEARTBEAT_MS, peerStatusOf, livenessAfter } from './liveness'
+import { managerIn } from './manager-marks'
 import { isFailingOver } from './switchover'
 import { diskBlockers, writeBlockersOf, memoryBlockers, blockerReading, writeVerdictOf } from './write-availability'
 
@@ -162,6 +163,7 @@ export function buildServerObservation(
   return buildObservation({
     ...observation,
     ...locationFromTags({ zone: info.get('availability_zone') }),
+    ...managerIn(info),
     ...(isFailingOver(info) && { isSwitchingOver: true }),
     rttMs: timing.rttMs,
     version: versionOf(info),

@@ -1,0 +1,33 @@
+/** Messages about a cluster's manager: their parameters and English templates. */
+export const MANAGER_MESSAGE_PARAMETERS = {
+  'manager.present': ['manager'],
+  'manager.fails-over': ['manager'],
+  'manager.opt-in': ['manager'],
+  'manager.fixes-roles': ['manager'],
+  'waits.primary.manager': ['manager'],
+  'impact.manager': ['manager'],
+  'impact.manager-opt-in': ['manager'],
+  'impact.fixed-roles': ['manager'],
+  'advice.manager.fails-over': ['manager'],
+  'advice.manager.command': ['manager', 'command'],
+  'advice.manager.fixes-roles': ['manager'],
+  'advice.manager.unnamed': [],
+} as const
+
+export const MANAGER_MESSAGES_EN = {
+  'manager.present': '{manager} manages the cluster.',
+  'manager.fails-over': '{manager} manages failover.',
+  'manager.opt-in': '{manager} manages failover, if that is enabled there.',
+  'manager.fixes-roles': '{manager} fixes the roles, and Quorate sees no automatic failover.',
+  'waits.primary.manager': 'No member is primary. {manager} decides the roles.',
+  'impact.manager': 'Writes pause until {manager} has failed over.',
+  'impact.manager-opt-in': 'Writes resume only if failover is enabled in {manager}, which Quorate cannot see.',
+  'impact.fixed-roles': '{manager} fixes the roles, so writes stop until the primary is back.',
+  'advice.manager.fails-over': 'Check the primary, and the status and log of {manager}. Change roles only through it.',
+  'advice.manager.command':
+    'Check the primary, and the status and log of {manager}. Change roles only through it, as with: {command}',
+  'advice.manager.fixes-roles':
+    'Restore the primary. {manager} fixes the roles, so clients may not follow a change that is made by hand.',
+  'advice.manager.unnamed':
+    'Check the primary, and the status and log of the cluster’s manager. Change roles only through that.',
+} satisfies Readonly<Record<keyof typeof MANAGER_MESSAGE_PARAMETERS, string>>

@@ -1,0 +1,30 @@
+/** What is said of a cluster whose roles another program decides. */
+import { managerOf, type Manager } from '../observation'
+import type { GroupState } from './group-state'
+import { message } from './message-builders'
+import type { HealthIssue, LocalizedMessage } from './types'
+
+export const managerIn = ({ memberStates }: GroupState): Manager | null =>
+  managerOf(memberStates.flatMap(({ observation }) => observation ?? []))
+
+export const managerMessage = ({ name, failsOver, isOptIn }: Manager): LocalizedMessage =>
+  message(`manager.${!failsOver ? 'fixes-roles' : isOptIn ? 'opt-in' : 'fails-over'}`, { manager: name })
+
+/** Replaces advice to promote a member, or to make one writable, by a referral to the manager. */
+export function deferringToManager(issue: HealthIssue, groupState: GroupState): HealthIssue {
+  const promotes =
+    issue.advice === 'advice.promote' || groupState.thresholds.engineRules?.[issue.code]?.advisesPromotion
+  const manager = promotes ? managerIn(groupState) : null
+  if (manager === null) return issue
+  const { name, failsOver, command } = manager
+  const { key, parameters } = issue.sentence
+  return {
+    ...issue,
+    sentence: message(key, { ...parameters, manager: name, ...(command !== undefined && { command }) }),
+    advice: `advice.manager.${!failsOver ? 'fixes-roles' : command === undefined ? 'fails-over' : 'command'}`,
+  }
+}
+
+/** For the card of an incident, whose advice has no parameters. */
+export const withoutManagerName = (advice: string): string =>
+  advice.startsWith('advice.manager.') ? 'advice.manager.unnamed' : advice
