@@ -4,7 +4,8 @@ import path from 'node:path'
 import { build } from 'rolldown'
 import type { TestProject } from 'vitest/node'
 
-const root = path.resolve(import.meta.dirname, '../../..')
+/** `QUORATE_TEST_CHECKOUT` names another checkout to build, such as one without a fix. */
+const root = path.resolve(process.env['QUORATE_TEST_CHECKOUT'] ?? path.join(import.meta.dirname, '../../..'))
 
 /** A build of the parts that need no window, from today's sources, laid out as `out/` is. */
 export interface Built {

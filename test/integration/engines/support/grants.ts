@@ -13,3 +13,11 @@ export function grantsOf(engine: string, pattern: RegExp, password: string): str
   if (grants.length === 0) throw new Error(`The guide has no grant for ${engine} that matches ${String(pattern)}.`)
   return grants.map((line) => line.replace(/(?<=['>])PASSWORD/, password))
 }
+
+/** The same for a page of the reference, such as `operations/redis`. */
+export const grantsOfReference = (page: string, password: string): string[] =>
+  (
+    readFileSync(path.join(import.meta.dirname, `../../../../docs/reference/${page}.md`), 'utf8').match(
+      /^(ACL |CREATE |GRANT |db\.).*/gm,
+    ) ?? []
+  ).map((line) => line.replace(/(?<=['>])PASSWORD/, password))

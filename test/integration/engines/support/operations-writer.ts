@@ -4,12 +4,13 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { onTestFinished } from 'vitest'
 import { until } from '../../support/until'
 
-const CLIENTS = 3
-/** Between two writes of a client, and after a failure. */
-const PACE_MS = { write: 5, retry: 20 }
+/** The waits between two writes of a client and after a failure, and the age at which it replaces its connection. */
+const PACE = { clients: 3, writeMs: 5, retryMs: 20, reconnectMs: Infinity }
 const PATIENCE_MS = 90_000
 
 export interface WriteConnection {
+  /** Whom it leads to, if the store knows. */
+  readonly member?: string
   /** Resolves once the engine has acknowledged the write. */
   write(key: string): Promise<unknown>
   /** Must make a write in flight fail. */
@@ -32,12 +33,20 @@ export interface WriteReport {
   readonly longestPauseMs: number
 }
 
+export interface Write {
+  readonly key: string
+  readonly member: string | undefined
+  /** When it was acknowledged, by `performance.now()`. */
+  readonly atMs: number
+}
+
 export class Writer {
+  readonly writes: Write[] = []
   readonly #store: Store
-  readonly #acknowledged: string[] = []
+  readonly #pace: typeof PACE
   readonly #connections = new Set<WriteConnection>()
   /** By client: when its last acknowledged write was sent. */
-  readonly #sentAtMs = Array.from({ length: CLIENTS }, () => 0)
+  readonly #sentAtMs: number[]
   readonly #clients: Promise<unknown>
   #lastAcknowledgedAtMs = Infinity
   #longestPauseMs = 0
@@ -47,13 +56,16 @@ export class Writer {
   /** Resolves once every client has written. It stops with the test at the latest. */
   static async start(store: Store): Promise<Writer> {
     const writer = new Writer(store)
-    onTestFinished(() => writer.#stop())
+    onTestFinished(() => writer.stop())
     await writer.untilWriting()
     return writer
   }
 
-  private constructor(store: Store) {
+  /** It writes until `stop` or `finish`. */
+  constructor(store: Store, pace = PACE) {
     this.#store = store
+    this.#pace = pace
+    this.#sentAtMs = Array.from({ length: pace.clients }, () => 0)
     this.#clients = Promise.all(this.#sentAtMs.map((_, client) => this.#run(client)))
   }
 
@@ -68,16 +80,19 @@ export class Writer {
   /** Waits until writes succeed, stops, and looks for every acknowledged key. */
   async finish(): Promise<WriteReport> {
     await this.untilWriting()
-    await this.#stop()
-    const held = new Set(await this.#store.readAll())
+    await this.stop()
+    return this.report(new Set(await this.#store.readAll()))
+  }
+
+  report(held: ReadonlySet<string>): WriteReport {
     return {
-      acknowledged: this.#acknowledged.length,
-      lost: this.#acknowledged.filter((key) => !held.has(key)).length,
+      acknowledged: this.writes.length,
+      lost: this.writes.filter(({ key }) => !held.has(key)).length,
       longestPauseMs: Math.round(this.#longestPauseMs),
     }
   }
 
-  async #stop(): Promise<void> {
+  async stop(): Promise<void> {
     this.#isStopped = true
     await Promise.all([...this.#connections].map((connection) => this.#close(connection)))
     await this.#clients
@@ -90,16 +105,20 @@ export class Writer {
   async #run(client: number): Promise<void> {
     const prefix = randomBytes(4).toString('hex')
     let connection: WriteConnection | null = null
+    let connectedAtMs = 0
     for (let count = 0; !this.#isStopped; count += 1) {
       try {
-        if (connection === null) this.#connections.add((connection = await this.#store.connect()))
-        else await this.#write(client, connection, `${prefix}-${count}`)
-        await delay(PACE_MS.write)
+        if (connection === null || performance.now() - connectedAtMs > this.#pace.reconnectMs) {
+          if (connection !== null) await this.#close(connection)
+          this.#connections.add((connection = await this.#store.connect()))
+          connectedAtMs = performance.now()
+        } else await this.#write(client, connection, `${prefix}-${count}`)
+        await delay(this.#pace.writeMs)
       } catch (error) {
         this.#lastError = error
         if (connection !== null) await this.#close(connection)
         connection = null
-        await delay(PACE_MS.retry)
+        await delay(this.#pace.retryMs)
       }
     }
     if (connection !== null) await this.#close(connection)
@@ -108,7 +127,7 @@ export class Writer {
   async #write(client: number, connection: WriteConnection, key: string): Promise<void> {
     const sentAtMs = performance.now()
     await connection.write(key)
-    this.#acknowledged.push(key)
+    this.writes.push({ key, member: connection.member, atMs: performance.now() })
     this.#sentAtMs[client] = sentAtMs
     this.#longestPauseMs = Math.max(this.#longestPauseMs, performance.now() - this.#lastAcknowledgedAtMs)
     this.#lastAcknowledgedAtMs = performance.now()

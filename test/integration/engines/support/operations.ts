@@ -58,7 +58,50 @@ export const blockersOf = (plan: Plan | undefined): string[] =>
     status === 'met' || isWaived ? [] : `${code}: ${status}`,
   )
 
-export class OperatedConsole {
+/** The commands that operate one cluster. */
+export abstract class Commands<Result extends Reply = Reply> {
+  protected abstract readonly cluster: string
+
+  abstract cli(...argv: readonly string[]): Promise<Result>
+
+  /** Like `cli`, and fails unless the exit code is 0. */
+  async succeed(...argv: readonly string[]): Promise<Result> {
+    const reply = await this.cli(...argv)
+    expect(reply.code, `quorate ${argv.join(' ')}\n${outputOf(reply)}`).toBe(0)
+    return reply
+  }
+
+  /** `argv` is the verb and its arguments. */
+  plan(...argv: readonly string[]): Promise<Result> {
+    return this.cli('plan', this.cluster, ...argv)
+  }
+
+  /** Plans until the plan can be applied: a cluster takes a moment to settle after a start or a change. */
+  async readyPlan(...argv: readonly string[]): Promise<Plan> {
+    let last = ''
+    return until('a plan that can be applied', PATIENCE_MS, async () => {
+      const reply = await this.plan(...argv)
+      last = JSON.stringify(reply.plan?.conditions.filter(({ status }) => status !== 'met')) || outputOf(reply)
+      if (reply.code === 2) throw new Error('usage error')
+      return reply.code === 0 && reply.plan
+    }).catch((cause: unknown) => {
+      throw new Error(`Cannot plan ${argv.join(' ')}: ${last}`, { cause })
+    })
+  }
+
+  apply({ id }: Plan): Promise<Result> {
+    return this.cli('apply', id, '--yes')
+  }
+
+  /** Plans and applies, and fails unless the run is done. */
+  async perform(...argv: readonly string[]): Promise<Run> {
+    const { run } = await this.succeed('apply', (await this.readyPlan(...argv)).id, '--yes')
+    return present(run, 'apply prints its run')
+  }
+}
+
+export class OperatedConsole extends Commands {
+  protected readonly cluster = CLUSTER
   readonly #folder = temporaryFolder()
   readonly #killFile = path.join(this.#folder, 'kill-at')
   readonly dataDirectory = path.join(this.#folder, 'data')
@@ -75,6 +118,7 @@ export class OperatedConsole {
   }
 
   private constructor(setup: Setup) {
+    super()
     this.#setup = setup
   }
 
@@ -120,41 +164,6 @@ export class OperatedConsole {
     const ended = await quorate([...argv, '--json', '--data', this.dataDirectory], '', false, this.#setup.env).ended
     const { plan, run } = (ended.stdout.startsWith('{') ? JSON.parse(ended.stdout) : {}) as Partial<Reply>
     return { ...ended, plan, run }
-  }
-
-  /** Like `cli`, and fails unless the exit code is 0. */
-  async succeed(...argv: readonly string[]): Promise<Reply> {
-    const reply = await this.cli(...argv)
-    expect(reply.code, `quorate ${argv.join(' ')}\n${outputOf(reply)}`).toBe(0)
-    return reply
-  }
-
-  /** `argv` is the verb and its arguments. */
-  plan(...argv: readonly string[]): Promise<Reply> {
-    return this.cli('plan', CLUSTER, ...argv)
-  }
-
-  /** Plans until the plan can be applied: a cluster takes a moment to settle after a start or a change. */
-  async readyPlan(...argv: readonly string[]): Promise<Plan> {
-    let last = ''
-    return until('a plan that can be applied', PATIENCE_MS, async () => {
-      const reply = await this.plan(...argv)
-      last = JSON.stringify(reply.plan?.conditions.filter(({ status }) => status !== 'met')) || outputOf(reply)
-      if (reply.code === 2) throw new Error('usage error')
-      return reply.code === 0 && reply.plan
-    }).catch((cause: unknown) => {
-      throw new Error(`Cannot plan ${argv.join(' ')}: ${last}`, { cause })
-    })
-  }
-
-  apply({ id }: Plan): Promise<Reply> {
-    return this.cli('apply', id, '--yes')
-  }
-
-  /** Plans and applies, and fails unless the run is done. */
-  async perform(...argv: readonly string[]): Promise<Run> {
-    const { run } = await this.succeed('apply', (await this.readyPlan(...argv)).id, '--yes')
-    return present(run, 'apply prints its run')
   }
 
   /** Applies the plan, and resolves once the console has been killed at that point. `restart` starts the next one. */

@@ -1,0 +1,58 @@
+/** What the bed needs to know of an engine. */
+import { randomUUID } from 'node:crypto'
+import type { Socket } from 'node:net'
+import path from 'node:path'
+import { built } from '../integration/support/built'
+import type { Database } from './database'
+import type { Host } from './host'
+
+/** The first starts as the primary. */
+export const MEMBERS = ['n1', 'n2', 'n3'] as const
+/** Of every login. */
+export const PASSWORD = 'bed-sesame'
+
+/** Returns rows separated by newlines and columns by tabs, or JSON where the engine has documents. */
+export type Query = (statement: string) => Promise<string>
+/** Further lines for a member's option file, or further flags where it has none. */
+export type Settings = (member: string) => readonly string[]
+
+export interface Engine {
+  readonly name: string
+  /** For applications. */
+  readonly port: number
+  /** Where Quorate polls a member, if that is another port. */
+  readonly apiPort?: number
+  /** What host commands stop and start. */
+  readonly service: string
+  readonly serviceOptions?: { readonly pgdata: string; readonly binDir: string }
+  /** Besides the members. */
+  readonly hosts?: readonly string[]
+  readonly users: {
+    readonly monitor?: string
+    readonly database?: string
+    readonly operator?: string
+    readonly replication?: string
+  }
+  isInstalled(): boolean
+  /** As for `quorate cluster attach`. */
+  address(db: Database): string
+  /** Resolves once the other members follow the first. */
+  start(db: Database, settings: Settings): Promise<void>
+  logIn(socket: Socket, as: 'admin' | 'app'): Promise<Query>
+  /** Returns the member at the other end, and whether it claims to be the primary. */
+  identify(query: Query, db: Database): Promise<{ readonly member: string; readonly isPrimary: boolean }>
+  /** Returns the primary that a member's sentinel names. The usual client of other engines tries each member. */
+  lookUp?(db: Database, member: string, from: Host): Promise<string>
+  write(query: Query, key: string): Promise<unknown>
+  keys(query: Query): Promise<string[]>
+}
+
+/** Returns a function that copies `folder` to a host's volume. `create` makes it, once in this process. */
+export function template(folder: string, create: (host: Host) => Promise<unknown>): (host: Host) => Promise<void> {
+  const original = path.join(built.directory, randomUUID())
+  let created: Promise<unknown> | undefined
+  return async (host) => {
+    await (created ??= create(host).then(() => host.run(`mv ${folder} ${original}`)))
+    await host.run(`cp -a ${original} ${folder}`)
+  }
+}

@@ -1,0 +1,63 @@
+/** A replica set without access control. A statement is a command in JSON, on `admin` unless it has `$db`. */
+import { on } from 'node:events'
+import path from 'node:path'
+import { deserialize, serialize } from 'bson'
+import { hasMongodb } from '../../integration/engines/support/mongodb'
+import { programsOf } from '../../integration/engines/support/versions'
+import { MEMBERS, type Engine } from '../engine'
+import { DATA } from '../host'
+
+const OP_MSG = { code: 2013, headerBytes: 21 }
+const HELLO = '{"hello":1}'
+const FLAGS = [
+  ...`--replSet rs --bind_ip_all --dbpath ${DATA} --wiredTigerCacheSizeGB 0.25 --oplogSize 64 --quiet`.split(' '),
+  '--setParameter=diagnosticDataCollectionEnabled=false',
+  '--setParameter=shutdownTimeoutMillisForSignaledShutdown=100',
+]
+
+export const mongodb: Engine = {
+  name: 'mongodb',
+  port: 27017,
+  service: 'mongod',
+  users: {},
+  isInstalled: hasMongodb,
+  address: (db) => `mongodb://${db.endpoints()}`,
+  async start(db, settings) {
+    for (const host of db.hosts)
+      await host.serve('mongod', [path.join(programsOf('mongodb') ?? '', 'mongod'), ...FLAGS, ...settings(host.name)])
+    for (const member of MEMBERS) await db.until(member, HELLO, /"ok":1/)
+    const members = MEMBERS.map((member, _id) => ({ _id, host: db.endpoint(member) }))
+    const timings = { electionTimeoutMillis: 5_000, heartbeatIntervalMillis: 1_000 }
+    await db.query('n1', JSON.stringify({ replSetInitiate: { _id: 'rs', members, settings: timings } }))
+    for (const member of MEMBERS) await db.until(member, HELLO, /"(secondary|isWritablePrimary)":true/)
+    await db.until('n1', '{"replSetStepUp":1}', /"ok":1/)
+    await db.until('n1', HELLO, /"isWritablePrimary":true/)
+  },
+  async logIn(socket) {
+    const chunks = on(socket, 'data')
+    return async (statement) => {
+      const command = JSON.parse(statement)
+      const request = Buffer.concat([
+        Buffer.alloc(OP_MSG.headerBytes),
+        serialize({ ...command, $db: command.$db ?? 'admin' }),
+      ])
+      request.writeInt32LE(request.length, 0)
+      request.writeInt32LE(OP_MSG.code, 12)
+      socket.write(request)
+      let bytes = Buffer.alloc(0)
+      while (bytes.length < 4 || bytes.length < bytes.readInt32LE(0))
+        bytes = Buffer.concat([bytes, ...(await chunks.next()).value])
+      const reply = deserialize(bytes.subarray(OP_MSG.headerBytes))
+      if (reply['ok'] !== 1 || 'writeErrors' in reply || 'writeConcernError' in reply)
+        throw new Error(JSON.stringify(reply))
+      return JSON.stringify(reply)
+    }
+  },
+  async identify(query, { bed }) {
+    const { me, isWritablePrimary } = JSON.parse(await query(HELLO))
+    return { member: bed.nameOf(me), isPrimary: isWritablePrimary }
+  },
+  // With the default write concern, a majority.
+  write: (query, _id) => query(JSON.stringify({ insert: 'written', documents: [{ _id }], $db: 'shop' })),
+  keys: async (query) => JSON.parse(await query('{"distinct":"written","key":"_id","$db":"shop"}')).values,
+}

@@ -1,0 +1,171 @@
+/**
+ * MariaDB and MySQL with asynchronous replication, and Group Replication. Every `my.cnf` has `read_only`, and the
+ * primary is made writable at run time, unless its settings say `read_only=0`.
+ */
+import path from 'node:path'
+import { createConnection } from 'mysql2/promise'
+import { grantsOf, grantsOfReference } from '../../integration/engines/support/grants'
+import { hasMariadb } from '../../integration/engines/support/mariadb'
+import { hasMysql } from '../../integration/engines/support/mysql'
+import { programsOf } from '../../integration/engines/support/versions'
+import type { Database } from '../database'
+import { MEMBERS, PASSWORD, template, type Engine, type Settings } from '../engine'
+import { DATA, type Host } from '../host'
+
+const REPLICAS = MEMBERS.slice(1)
+const MYSQLD = path.join(programsOf('mysql-server') ?? '', 'mysqld')
+const SMALL = `user=root datadir=${DATA}/db innodb-buffer-pool-size=16M innodb-use-native-aio=OFF skip-name-resolve`
+const SMALL_MARIADB = `${SMALL} innodb-log-file-size=8M key-buffer-size=128K aria-pagecache-buffer-size=1M`
+const SMALL_MYSQL = `${SMALL} innodb-redo-log-capacity=8M innodb-log-buffer-size=1M innodb-doublewrite=OFF innodb-log-writer-threads=OFF mysqlx=OFF`
+const COPIER = `SOURCE_USER = 'copier', SOURCE_PASSWORD = '${PASSWORD}'`
+const SCHEMA = [
+  ...['root', 'app', 'copier'].map((user) => `CREATE USER ${user} IDENTIFIED BY '${PASSWORD}';`),
+  'GRANT ALL ON *.* TO root WITH GRANT OPTION;',
+  'GRANT REPLICATION SLAVE ON *.* TO copier;',
+  'CREATE DATABASE shop;',
+  'CREATE TABLE shop.written (id VARCHAR(32) PRIMARY KEY);',
+  'GRANT ALL ON shop.* TO app;',
+]
+
+const asFlags = (options: string): string => options.replace(/\S+/g, '--$&')
+
+const installMariadb = template('db', async (host) => {
+  const grants = [
+    ...grantsOf('MariaDB', /^CREATE USER quorate |^GRANT .* TO quorate;/, PASSWORD),
+    ...grantsOfReference('operations/mariadb', PASSWORD),
+  ]
+  await host.run(`mariadb-install-db --no-defaults ${asFlags(SMALL_MARIADB)} --skip-test-db`)
+  await host.run(
+    `mariadbd --no-defaults ${asFlags(SMALL_MARIADB)} --bootstrap`,
+    ['FLUSH PRIVILEGES;', ...SCHEMA, ...grants, ''].join('\n'),
+  )
+})
+
+const installMysql = template('db', async (host) => {
+  const grants = [...grantsOf('MySQL', /^(CREATE|GRANT) /, PASSWORD), ...grantsOfReference('engines/mysql', PASSWORD)]
+  host.write('users.sql', [...SCHEMA, ...grants].join('\n'))
+  await host.run(
+    `${MYSQLD} --no-defaults ${asFlags(SMALL_MYSQL)} --initialize-insecure --skip-log-bin --init-file=${DATA}/users.sql; rm db/auto.cnf`,
+  )
+})
+
+async function startServers(
+  db: Database,
+  program: string,
+  install: (host: Host) => Promise<void>,
+  settings: Settings,
+): Promise<void> {
+  for (const [at, host] of db.hosts.entries()) {
+    const options = `server-id=${at + 1} report-host=${host.address} bind-address=0.0.0.0 socket=/tmp/mysql.sock pid-file=${DATA}/pid log-bin=log relay-log=relay read_only=1`
+    await install(host)
+    host.write('my.cnf', ['[mysqld]', ...options.split(' '), ...settings(host.name), ''].join('\n'))
+    await host.serve(db.engine.service, [program, `--defaults-file=${DATA}/my.cnf`])
+  }
+  for (const member of MEMBERS) await db.until(member, 'SELECT 1', /1/)
+}
+
+const startMysql = (db: Database, settings: Settings): Promise<void> =>
+  startServers(db, MYSQLD, installMysql, (member) => [
+    ...SMALL_MYSQL.split(' '),
+    'gtid-mode=ON',
+    'enforce-gtid-consistency=ON',
+    ...settings(member),
+  ])
+
+async function untilReplicating(db: Database): Promise<void> {
+  await db.query('n1', "SET GLOBAL read_only = 0; INSERT INTO shop.written VALUES ('first')")
+  for (const member of REPLICAS) await db.until(member, 'SELECT id FROM shop.written', /first/)
+}
+
+export const mariadb: Engine = {
+  name: 'mariadb',
+  port: 3306,
+  service: 'mariadbd',
+  users: { monitor: 'quorate', operator: 'quorate_operator', replication: 'copier' },
+  isInstalled: hasMariadb,
+  address: (db) => `mariadb://${db.endpoints()}`,
+  async start(db, settings) {
+    await startServers(db, 'mariadbd', installMariadb, (member) => [
+      ...SMALL_MARIADB.split(' '),
+      'log-slave-updates',
+      ...settings(member),
+    ])
+    const source = `MASTER_HOST = '${db.bed.host('n1').address}', ${COPIER.replaceAll('SOURCE', 'MASTER')}`
+    for (const member of REPLICAS)
+      await db.query(
+        member,
+        `CHANGE MASTER TO ${source}, MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1; START SLAVE`,
+      )
+    await untilReplicating(db)
+  },
+  async logIn(stream, as) {
+    const connection = await createConnection({
+      stream,
+      user: as === 'app' ? 'app' : 'root',
+      password: PASSWORD,
+      multipleStatements: true,
+      typeCast: (field) => field.string('utf8'),
+    })
+    connection.on('error', () => undefined)
+    return async (statement) => {
+      const rows = [(await connection.query(statement))[0]].flat(2) as object[]
+      return rows.flatMap((row) => ('affectedRows' in row ? [] : Object.values(row).join('\t'))).join('\n')
+    }
+  },
+  async identify(query) {
+    const [member = '', isPrimary] = (await query('SELECT @@hostname, NOT @@read_only')).split('\t')
+    return { member, isPrimary: isPrimary === '1' }
+  },
+  write: (query, key) => query(`INSERT INTO shop.written VALUES ('${key}')`),
+  keys: async (query) => (await query('SELECT id FROM shop.written')).split('\n'),
+}
+
+export const mysql: Engine = {
+  ...mariadb,
+  name: 'mysql',
+  service: 'mysqld',
+  isInstalled: hasMysql,
+  address: (db) => `mysql://${db.endpoints()}?sslMode=required`,
+  async start(db, settings) {
+    await startMysql(db, settings)
+    const source = `SOURCE_HOST = '${db.bed.host('n1').address}', ${COPIER}, SOURCE_SSL = 1, SOURCE_AUTO_POSITION = 1`
+    for (const member of REPLICAS)
+      await db.query(
+        member,
+        `SET GLOBAL super_read_only = 1; CHANGE REPLICATION SOURCE TO ${source}, SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 1000; START REPLICA`,
+      )
+    await untilReplicating(db)
+  },
+}
+
+const GROUP_PORT = 33061
+
+export const mysqlGroup: Engine = {
+  ...mysql,
+  name: 'mysql-group',
+  async start(db, settings) {
+    const group = `group-name=aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa group-seeds=${db.endpoints(GROUP_PORT)} communication-stack=XCOM recovery-use-ssl=ON start-on-boot=OFF`
+    await startMysql(db, (member) => [
+      'plugin-load-add=group_replication.so',
+      ...`${group} local-address=${db.endpoint(member, GROUP_PORT)}`
+        .split(' ')
+        .map((option) => `group-replication-${option}`),
+      ...settings(member),
+    ])
+    for (const member of MEMBERS) {
+      await db.query(
+        member,
+        `CHANGE REPLICATION SOURCE TO ${COPIER} FOR CHANNEL 'group_replication_recovery';
+        SET PERSIST group_replication_start_on_boot = ON;
+        SET GLOBAL group_replication_bootstrap_group = ${member === 'n1'}; START GROUP_REPLICATION;
+        SET GLOBAL group_replication_bootstrap_group = OFF`,
+      )
+    }
+    await db.until(
+      'n1',
+      "SELECT COUNT(*) FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE'",
+      /3/,
+    )
+    await untilReplicating(db)
+  },
+}

@@ -1,0 +1,89 @@
+/** A primary with two asynchronous standbys, each with a slot. */
+import path from 'node:path'
+import pg from 'pg'
+import { grantsOf, grantsOfReference } from '../../integration/engines/support/grants'
+import { program } from '../../integration/engines/support/postgres'
+import { installed } from '../../integration/engines/support/servers'
+import { PASSWORD, template, type Engine } from '../engine'
+import { asUser, DATA } from '../host'
+
+export const FOLDERS = { pgdata: `${DATA}/pg`, binDir: path.dirname(program('postgres')) }
+export const HBA = [
+  'local all all trust',
+  'host all,replication postgres,app all trust',
+  'host all,replication all all scram-sha-256',
+]
+export const PARAMETERS = {
+  unix_socket_directories: '/tmp',
+  shared_buffers: '8MB',
+  autovacuum: 'off',
+  wal_log_hints: 'on',
+  wal_retrieve_retry_interval: '500ms',
+}
+export const SCHEMA = `create table written (id text); create role app login; grant insert on written to app;
+  ${grantsOf('PostgreSQL', /^CREATE ROLE quorate /, PASSWORD).join('')}`
+export const STREAMING = `select count(*) from pg_stat_replication where state = 'streaming' and replay_lsn = pg_current_wal_lsn()`
+
+const initdb = template('pg', (host) =>
+  host.run(
+    `chown postgres .; ${asUser('postgres')} ${program('initdb')} -D pg -A trust --no-sync --wal-segsize=1 --locale=C -E UTF8`,
+  ),
+)
+
+export const postgresClient: Pick<Engine, 'port' | 'logIn' | 'identify' | 'write' | 'keys'> = {
+  port: 5432,
+  async logIn(socket, as) {
+    const stream = () => Object.assign(socket, { connect: () => process.nextTick(() => socket.emit('connect')) })
+    const types = { getTypeParser: () => String }
+    const client = new pg.Client({ stream, types, user: as === 'app' ? 'app' : 'postgres', database: 'postgres' })
+    await client.on('error', () => undefined).connect()
+    return async (text) =>
+      [await client.query({ text, rowMode: 'array' })]
+        .flat()
+        .flatMap(({ rows }) => rows.map((row) => row.join('\t')))
+        .join('\n')
+  },
+  async identify(query, { bed }) {
+    const [address = '', isReadOnly] = (
+      await query(`select inet_server_addr(), current_setting('transaction_read_only')`)
+    ).split('\t')
+    return { member: bed.nameOf(address), isPrimary: isReadOnly === 'off' }
+  },
+  write: (query, key) => query(`insert into written values ('${key}')`),
+  keys: async (query) => (await query('select id from written')).split('\n'),
+}
+
+export const postgres: Engine = {
+  ...postgresClient,
+  name: 'postgres',
+  service: 'postgres',
+  serviceOptions: FOLDERS,
+  users: { monitor: 'quorate', operator: 'quorate_operator' },
+  isInstalled: () => installed('postgresql', program('postgres')),
+  address: (db) => `postgres://${db.endpoints()}`,
+  async start(db, settings) {
+    const primary = db.bed.host('n1')
+    for (const host of db.hosts) {
+      await (host === primary
+        ? initdb(host)
+        : host.run(
+            `${program('pg_basebackup')} -d 'host=${primary.address} user=postgres passfile=${DATA}/.pgpass' -D pg -R -C -S ${host.name} -c fast --no-sync --no-manifest`,
+          ))
+      const parameters = Object.entries({
+        ...PARAMETERS,
+        listen_addresses: '*',
+        cluster_name: host.name,
+        wal_keep_size: '64MB',
+      })
+      host.write(
+        'pg/postgresql.conf',
+        [...parameters.map(([name, value]) => `${name} = '${value}'`), ...settings(host.name), ''].join('\n'),
+      )
+      host.write('pg/pg_hba.conf', `${HBA.join('\n')}\n`)
+      await host.serve('postgres', [program('postgres'), '-D', FOLDERS.pgdata], { user: 'postgres', stopSignal: 'INT' })
+      await db.until(host.name, 'select 1', /1/)
+    }
+    await db.query('n1', SCHEMA + grantsOfReference('operations/postgres', PASSWORD).join('\n'))
+    await db.until('n1', STREAMING, /2/)
+  },
+}

@@ -1,0 +1,88 @@
+/** Redis with a sentinel on each host, which call it `shop`. Settings that begin with `sentinel` are theirs. */
+import path from 'node:path'
+import { Redis } from 'ioredis'
+import { grantsOf, grantsOfReference } from '../../integration/engines/support/grants'
+import { redisInstalled } from '../../integration/engines/support/redis-servers'
+import { chosenPrograms } from '../../integration/engines/support/versions'
+import { MEMBERS, PASSWORD, type Engine } from '../engine'
+import { DATA } from '../host'
+
+const PORT = 6379
+export const SENTINEL_PORT = 26379
+const [SERVER_OPERATOR = '', SENTINEL_OPERATOR = ''] = grantsOfReference('operations/redis', PASSWORD)
+
+const usersOf = (monitor: RegExp, operator: string): string[] =>
+  [...grantsOf('Redis', monitor, PASSWORD), operator].map((line) => line.replace('ACL SETUSER', 'user'))
+
+const serverFile = (): string[] => [
+  `port ${PORT}`,
+  'save ""',
+  'appendonly yes',
+  `masterauth ${PASSWORD}`,
+  'repl-diskless-sync-delay 0',
+  ...usersOf(/^ACL .*\+psubscribe/, SERVER_OPERATOR),
+]
+
+const sentinelFile = (primary: string): string[] => [
+  `port ${SENTINEL_PORT}`,
+  `sentinel monitor shop ${primary} ${PORT} 2`,
+  `sentinel auth-pass shop ${PASSWORD}`,
+  'sentinel down-after-milliseconds shop 5000',
+  'sentinel failover-timeout shop 10000',
+  ...usersOf(/^ACL .*\+sentinel\|/, SENTINEL_OPERATOR),
+]
+
+export const sentinel: Engine = {
+  name: 'sentinel',
+  port: PORT,
+  service: 'redis-server',
+  users: { monitor: 'quorate', operator: 'quorate-operator' },
+  isInstalled: redisInstalled,
+  address: (db) => `redis://${db.endpoints(SENTINEL_PORT)}`,
+  async start(db, settings) {
+    const { address } = db.bed.host('n1')
+    async function serve(member: string, program: string, lines: readonly string[]): Promise<void> {
+      const host = db.bed.host(member)
+      const own = settings(member).filter((line) => line.startsWith('sentinel') === (program === 'redis-sentinel'))
+      host.write(
+        `${program}.conf`,
+        [`bind ${host.address} 127.0.0.1`, `requirepass ${PASSWORD}`, ...lines, ...own, ''].join('\n'),
+      )
+      await host.serve(program, [path.join(chosenPrograms('redis-server') ?? '', program), `${DATA}/${program}.conf`])
+    }
+    for (const member of MEMBERS) {
+      await serve(member, 'redis-server', [...serverFile(), member === 'n1' ? '' : `replicaof ${address} ${PORT}`])
+      await db.until(member, 'info replication', /role:master|master_link_status:up/)
+    }
+    for (const member of MEMBERS) await serve(member, 'redis-sentinel', sentinelFile(address))
+    for (const member of MEMBERS) await db.until(member, 'info sentinel', /slaves=2,sentinels=3/, SENTINEL_PORT)
+  },
+  async logIn(socket) {
+    class Connector {
+      check = () => true
+      connect = () => Promise.resolve(socket)
+      disconnect = () => socket.destroy()
+    }
+    const client = new Redis({
+      Connector: Connector as never,
+      password: PASSWORD,
+      protocol: 2,
+      lazyConnect: true,
+      retryStrategy: null,
+      enableReadyCheck: false,
+      disableClientInfo: true,
+    })
+    await client.on('error', () => undefined).connect()
+    return async (statement) => [await client.call(...(statement.split(' ') as [string]))].flat(3).join('\n')
+  },
+  identify: async (query, { bed }) => ({
+    member: bed.nameOf((await query('config get bind')).split(/\s/)[1] ?? ''),
+    isPrimary: (await query('role')).startsWith('master'),
+  }),
+  lookUp: (db, member, from) =>
+    db.inSession(member, { port: SENTINEL_PORT, from, as: 'app' }, async (query) =>
+      db.bed.nameOf((await query('sentinel get-master-addr-by-name shop')).replace('\n', ':')),
+    ),
+  write: (query, key) => query(`sadd written ${key}`),
+  keys: async (query) => (await query('smembers written')).split('\n'),
+}
