@@ -48,3 +48,11 @@ export interface DependencyStatus {
   /** It is degraded. */
   readonly isAtRisk?: true
 }
+
+/**
+ * A route to the primary that does not lead there. `failed`: its proxy does not start. `unknown`: the console cannot
+ * reach that.
+ */
+export type RouteFault =
+  | { readonly name: string; readonly kind: 'empty' | 'failed' | 'unknown' }
+  | { readonly name: string; readonly kind: 'astray'; readonly member: string }

@@ -19,6 +19,7 @@ import { withoutSupersededIssues } from './engine-issues'
 import { onlyGroupId } from './groups'
 import { buildDerivationState } from './advance-state'
 import { consoleBehindMessage } from './message-builders'
+import { withRouteFaults } from './route-faults'
 import { overviewWithShardTerms, withShardTerms } from './shards/summary'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import { topologyOf } from './topology'
@@ -98,8 +99,11 @@ export function derive(
   const before: DerivationState = 'respondedAtMs' in prior ? prior : buildDerivationState(prior, thresholds)
   const asOfMs = Math.min(nowMs, moment.atMs)
   const ranking = groupRankingOf(moment, thresholds, before)
-  if (ranking !== null) return withStaleness(deriveMultiGroup(ranking, asOfMs, thresholds, before), nowMs, thresholds)
-  return withStaleness(asCluster(deriveOnlyGroup(moment, asOfMs, thresholds, before)), nowMs, thresholds)
+  const derived =
+    ranking === null
+      ? asCluster(deriveOnlyGroup(moment, asOfMs, thresholds, before))
+      : deriveMultiGroup(ranking, asOfMs, thresholds, before)
+  return withStaleness(withRouteFaults(derived, moment), nowMs, thresholds)
 }
 
 /**

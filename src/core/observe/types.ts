@@ -216,6 +216,7 @@ export type IssueCode =
   | 'cannot-take-over'
   | 'canary-refused'
   | 'canary-failed'
+  | 'route-down'
   | 'dependency-down'
   | 'transaction-in-doubt'
   | 'saga-stuck'

@@ -9,6 +9,7 @@ const COMMON_RULES = [
   'high-latency',
   'link-unstable',
   'certificate-expiry',
+  'route-down',
   'runs-out',
   'anomaly',
   'dependency-down',

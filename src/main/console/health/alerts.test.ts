@@ -124,6 +124,7 @@ describe('one alert', () => {
       'quorum-lost',
       'quota',
       'replication-lag',
+      'route-down',
       'runs-out',
       'saga-stuck',
       'slow-disk',
