@@ -28,6 +28,10 @@ export const verbInputSchema = v.strictObject({
   file: v.exactOptional(line(4_096)),
   /** An SSH host, as `ssh` knows it. */
   host: v.exactOptional(line(1_024)),
+  /** Options of a managed cluster: `forwarding=on snapshot-after=5000`. */
+  set: v.exactOptional(line(1_024)),
+  /** A resharding: `add`, `remove 2`, `move 0-41,300 to 2`, `balance`, `continue` or `undo`. */
+  change: v.exactOptional(line(8_192)),
 })
 export type VerbInput = v.InferOutput<typeof verbInputSchema>
 export type InputName = keyof VerbInput
@@ -50,6 +54,7 @@ export const VERB_IDS = [
   'drop-slot',
   'failover',
   'free-space',
+  'options',
   'pause',
   'promote',
   'rebuild',
@@ -57,6 +62,7 @@ export const VERB_IDS = [
   'reinitialize',
   'remove',
   'replace',
+  'reshard',
   'restart',
   'restart-terms',
   'resume',
@@ -154,6 +160,10 @@ export interface Plan {
   readonly needsConfirmation: boolean
   /** Somebody other than its author must approve it. */
   readonly needsApproval?: true
+  /** One call has checked, planned and applied it, as `cluster member remove` does. Any approval was that call's. */
+  readonly isDirect?: true
+  /** Once it has begun, only a request rolls it back: a failure leaves it as it is, and the next console resumes it. */
+  readonly isPersistent?: true
 }
 
 /**

@@ -4,7 +4,7 @@ import type { ManagedClusterState } from '../../contract/managed'
 import { ok } from '../../core/base'
 import { optionsOf, type ProtocolOptions } from '../../core/protocols'
 import { describeOptions, describePlan } from './options-command'
-import { parseAssignments } from './protocol-options'
+import { parseAssignments } from '../../contract/option-values'
 
 describe('options as they are set', () => {
   it('may be several, and say nothing of those that are left out', () => {

@@ -18,7 +18,7 @@ import type { ConsoleClient } from '../../wire/client'
 import { EXIT, EXIT_CODES_HELP } from './exit-codes'
 import { dataOption } from './flags'
 import { failed, printed, type Outcome, type Finish } from './outcome'
-import { parseAssignments } from './protocol-options'
+import { parseAssignments } from '../../contract/option-values'
 import { withManagedCluster, waitForOperation } from './managed-clusters'
 import { formatColumns } from './columns'
 

@@ -1,6 +1,8 @@
 /** Parsers for option values: delays, fractions, bandwidths, integers and partitions. */
 import { fail, nameKey, ok, parseDuration, type Result } from '../../core/base'
 
+export { parseInteger } from '../../contract/option-values'
+
 type Parsed = Result<number, 'usage'>
 const invalidValue = (what: string, text: string, example: string): Parsed =>
   fail('usage', `${text} is not a valid ${what}.`, `For example: ${example}`)
@@ -26,12 +28,6 @@ export function parseBandwidth(text: string): Parsed {
   const match = /^(\d+(?:\.\d+)?)([kM])?$/.exec(text.replace('K', 'k'))
   if (match === null) return invalidValue('bandwidth in bytes per second', text, '64k or 1M')
   return ok(Number(match[1]) * (match[2] === 'k' ? 1_000 : match[2] === 'M' ? 1_000_000 : 1))
-}
-
-export function parseInteger(text: string, low: number, high: number, what: string): Parsed {
-  const value = Number(text)
-  if (/^\d+$/.test(text) && value >= low && value <= high) return ok(value)
-  return fail('usage', `${text} is not a valid ${what}.`, `Give a whole number from ${String(low)} to ${String(high)}.`)
 }
 
 /** Parses "n1,n2/n3": slashes separate groups, commas separate members. A node in no group is isolated. */

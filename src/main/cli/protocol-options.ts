@@ -1,9 +1,8 @@
-/** Protocol options as flags of `quorate cluster up` and as assignments of `quorate cluster options --set`. */
+/** Protocol options as flags of `quorate cluster up`. */
 import { Option } from 'commander'
-import * as v from 'valibot'
-import { optionSchema } from '../../contract/fields'
-import { fail, nameKey, ok, type Result } from '../../core/base'
-import type { OptionDescription, OptionValue, ProtocolName } from '../../core/machine'
+import { parseEach } from '../../contract/option-values'
+import { fail, ok, type Result } from '../../core/base'
+import type { ProtocolName } from '../../core/machine'
 import {
   countsMembers,
   OPTION_NAMES,
@@ -15,7 +14,6 @@ import {
   type OptionName,
   type ProtocolOptions,
 } from '../../core/protocols'
-import { parseInteger } from './parse-values'
 
 /** Unparsed values, keyed by the attribute names that `flagOf` produces. */
 export type ProtocolFlags = Readonly<Record<string, unknown>>
@@ -69,55 +67,4 @@ export function parseProtocolOptions(
       ? 'Leave them out.'
       : `Leave it out, or choose ${supportingProtocols.join(' or ')}.`,
   )
-}
-
-/** Parses assignments such as `reads=lease`, `forwarding=on`, `snapshot-after=5000` and `prefer=n2,n1`. */
-export function parseAssignments(assignments: readonly string[]): Result<ProtocolOptions, 'usage'> {
-  const typed: (readonly [OptionName, string])[] = []
-  for (const text of assignments) {
-    const [, key = '', value = ''] = /^([^=]*)=(.*)$/.exec(text) ?? []
-    const name = OPTION_NAMES.find((each) => OPTIONS[each].notation === key)
-    if (name === undefined)
-      return fail(
-        'usage',
-        `${text} sets no option.`,
-        `Give ${OPTION_NAMES.map((each) => `${OPTIONS[each].notation}=${valuesOf(OPTIONS[each])}`).join(', ')}.`,
-      )
-    typed.push([name, value])
-  }
-  return parseEach(typed)
-}
-
-const valuesOf = (option: OptionDescription): string =>
-  option.kind === 'choice'
-    ? option.choices.join('|')
-    : { switch: 'on|off', number: '<number>', members: '<members>' }[option.kind]
-
-function parseEach(
-  typed: readonly (readonly [OptionName, string])[],
-  nodes?: number,
-): Result<ProtocolOptions, 'usage'> {
-  const parsed: [OptionName, OptionValue][] = []
-  for (const [name, text] of typed) {
-    const value = parseValue(OPTIONS[name], text, nodes)
-    if (!value.ok) return value
-    parsed.push([name, value.value])
-  }
-  return ok(Object.fromEntries(parsed))
-}
-
-function parseValue(option: OptionDescription, text: string, nodes?: number): Result<OptionValue, 'usage'> {
-  if (option.kind === 'number' && countsMembers(option))
-    return parseInteger(text, 1, nodes ?? option.max, `number of members for --${option.notation}`)
-  if (option.kind === 'number') return parseInteger(text, option.min, option.max, `number of ${option.unit}`)
-  const names = text.trim() === '' ? [] : text.split(',').map(nameKey)
-  const value =
-    option.kind === 'members' ? names : option.kind === 'switch' ? ({ on: true, off: false }[text] ?? text) : text
-  const parsed = v.safeParse(optionSchema(option), value)
-  if (parsed.success) return ok(parsed.output)
-  const hint =
-    option.kind === 'members'
-      ? `Give up to ${String(option.max)} names of members, each once, the first choice first: n2,n1.`
-      : `Give ${valuesOf(option)}.`
-  return fail('usage', `${text} is not a valid value for ${option.notation}.`, hint)
 }

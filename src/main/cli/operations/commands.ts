@@ -42,6 +42,8 @@ interface PlanFlags extends Flags {
   readonly slot?: string
   readonly file?: string
   readonly host?: string
+  readonly set?: readonly string[]
+  readonly change?: string
 }
 
 const usageError = (message: string, hint: string): Outcome => failed({ code: 'usage', message, hint })
@@ -129,7 +131,11 @@ async function plan(cluster: string, verb: string | undefined, member: string | 
   const given = { member, to, group, all, maxPauseMs: maxPause?.value, acceptLoss, peerUrl, slot, file, host }
   const input = v.safeParse(
     verbInputSchema,
-    Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)),
+    Object.fromEntries(
+      Object.entries({ ...given, set: flags.set?.join(' '), change: flags.change }).filter(
+        ([, value]) => value !== undefined,
+      ),
+    ),
   )
   if (!input.success)
     return usageError(`The value of ${v.getDotPath(input.issues[0]) ?? ''} is empty or too long.`, 'See --help.')
@@ -263,6 +269,8 @@ export const planCommand = (dataDirectory: string, finish: Finish): Command =>
     .option('--slot <name>', 'a replication slot')
     .option('--file <path>', 'the file of a backup')
     .option('--host <host>', 'the SSH host of a new member of a managed cluster')
+    .option('--set <option=value...>', 'options: the new values')
+    .option('--change <change>', 'reshard: add, "remove GROUP", "move SLOTS to GROUP", balance, continue or undo')
     .action(async (cluster: string, verb: string | undefined, member: string | undefined, flags: PlanFlags) =>
       finish(await plan(cluster, verb?.toLowerCase(), member, flags)),
     )

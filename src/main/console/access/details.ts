@@ -9,6 +9,7 @@ const RECORDED = [
   // Clusters, members and operations.
   'name nodeId to group rack zone region critical approval on host endpoint via deleteHistory mode id verb waive reason',
   'input.member input.to input.group input.all input.slot input.file input.maxPauseMs input.acceptLoss',
+  'input.set input.change',
   // Logins and host commands.
   'auth.user operator.user replication.user service.host service.runAs',
   'target.engine target.endpoints target.via target.auth.user target.dbAuth.user',

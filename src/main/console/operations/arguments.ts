@@ -18,6 +18,8 @@ const SPELLINGS: Readonly<Record<InputName, string>> = {
   slot: '--slot NAME',
   file: '--file PATH',
   host: '--host HOST',
+  set: '--set OPTION=VALUE',
+  change: '--change CHANGE',
 }
 
 const badArgument = (message: Translations, advice?: Translations): Refusal => ({

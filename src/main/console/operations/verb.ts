@@ -136,6 +136,8 @@ export interface Procedure<Control> {
   readonly loss?: Translations
   readonly undo: Translations
   readonly warnings?: readonly Translations[]
+  /** See `Plan.isPersistent`. */
+  readonly isPersistent?: true
   readonly conditions: readonly Condition<Control>[]
   readonly steps: readonly Step<Control>[]
   /**
@@ -153,6 +155,8 @@ export interface VerbRequest extends VerbInput {
 
 export interface Verb<Control, Facts = unknown> extends VerbDescription {
   readonly id: VerbId
+  /** A run of this verb does not block it, but fails when it starts. */
+  readonly supersedes?: VerbId
   /** Returns why the cluster does not offer the verb, or null. Pure. */
   whyNot?(cluster: ClusterSnapshot): Explanation | null
   /**

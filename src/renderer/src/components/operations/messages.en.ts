@@ -27,6 +27,8 @@ export default {
         peerUrl: 'Peer URL',
         file: 'File',
         host: 'SSH host',
+        set: 'Options',
+        change: 'Change',
         maxPauseMs: 'Longest write pause',
       },
       placeholders: {
@@ -37,6 +39,8 @@ export default {
         peerUrl: 'For example https://10.0.0.4:2380',
         file: 'Absolute path on the console’s machine',
         host: 'For example db4, or db4=10.0.0.8',
+        set: 'For example forwarding=on snapshot-after=5000',
+        change: 'add, remove 2, move 0-41 to 2, balance, continue or undo',
         maxPauseMs: 'Optional; for example 2s',
       },
       invalidPause: 'Enter 1ms to 10m with a unit, such as 500ms or 5s.',

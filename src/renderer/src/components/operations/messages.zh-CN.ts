@@ -26,6 +26,8 @@ export default {
         peerUrl: '对等 URL',
         file: '文件',
         host: 'SSH 主机',
+        set: '选项',
+        change: '变更',
         maxPauseMs: '写入暂停上限',
       },
       placeholders: {
@@ -36,6 +38,8 @@ export default {
         peerUrl: '例如 https://10.0.0.4:2380',
         file: '控制台所在机器上的绝对路径',
         host: '例如 db4 或 db4=10.0.0.8',
+        set: '例如 forwarding=on snapshot-after=5000',
+        change: 'add、remove 2、move 0-41 to 2、balance、continue 或 undo',
         maxPauseMs: '可选；例如 2s',
       },
       invalidPause: '请输入 1ms 到 10m 之间带单位的时长，例如 500ms 或 5s。',

@@ -6,7 +6,18 @@ import type { TopologyNode } from '../../../../core/observe/types'
 type Inputs = VerbDescription['inputs']
 const PAUSE_MS_MAX = 600_000
 /** In the order of the form. */
-export const TEXTS = ['member', 'to', 'group', 'slot', 'peerUrl', 'file', 'host', 'maxPauseMs'] as const
+export const TEXTS = [
+  'member',
+  'to',
+  'group',
+  'slot',
+  'peerUrl',
+  'file',
+  'host',
+  'set',
+  'change',
+  'maxPauseMs',
+] as const
 export const SWITCHES = ['all', 'acceptLoss'] as const
 export type TextName = (typeof TEXTS)[number]
 
