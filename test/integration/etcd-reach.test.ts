@@ -362,13 +362,14 @@ describe.skipIf(!etcdInstalled())('etcd with users', () => {
   })
 
   test('endpoints of two clusters are not one', async () => {
-    const other = await EtcdTestCluster.start({ members: 1 })
+    // Both without users: a current etcd reveals its cluster's id only after a login.
+    const clusters = await Promise.all([1, 1].map((members) => EtcdTestCluster.start({ members })))
     const outcome = await outcomeOf({
-      ...target('s3cret-root'),
+      ...target(''),
       auth: null,
-      endpoints: [...etcd.endpoints, ...other.endpoints],
+      endpoints: clusters.flatMap((each) => each.endpoints),
     })
     expect(outcome.code).toBe('different-clusters')
-    await other.close()
+    await Promise.all(clusters.map((each) => each.close()))
   })
 })
