@@ -5,7 +5,7 @@
  */
 import { existsSync } from 'node:fs'
 import path from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { utf8Decode } from '../../src/core/base'
 import { formatInEnglish } from '../../src/main/console/messages'
 import { runHere } from './support/command-here'
@@ -77,4 +77,34 @@ test('a data folder of df58afe2 with alerts and further kinds of cluster', async
     expect(await get('greeting', '--cluster', name), name).toBe('hello\n')
   }
   expect(await get('note', '--cluster', 'Chain', '--consistency', 'causal', '--session', 'reader')).toBe('kept\n')
+})
+
+/** Its console was killed during a second switchover of `cache`, a Redis that no longer runs. */
+test('a data folder of 3dedc59e with routes, functions, tokens and an interrupted operation', async () => {
+  const folder = unpackDataDirectory('3dedc59e')
+  restoreLogSizes(folder)
+  const behindMs = Date.now() - Date.parse('2026-12-28T09:28Z')
+  const { client } = await startConsole(folder, { nowMs: () => Date.now() - behindMs })
+  const print = async (command: string) => (await runHere(...command.split(' '), '--data', folder)).stdout
+  onTestFinished(async () => void (await print('route remove db')))
+  for (const [command, expected] of Object.entries({
+    'cluster mode cache': /operate/,
+    'cluster place cache': /6391 +db1 +- +a/,
+    'route list': /db .*6393/,
+    'route mesh': /deny/,
+    'service list': /web .*6394/,
+    'function list': /note .*leader\.changed/,
+    'token list': /kim +operator/,
+    'alerts receivers': /6395/,
+    'alerts silences': /New disks/,
+    audit: /Kernel update/,
+    'operations cache': /299ab667 .*interrupted[^]*9e85cef3 .*done/,
+    'operations show 299ab667': /done +3\. Pause writes/,
+    'data get greeting --cluster demo --timeout 40': /^hello$/m,
+  }))
+    expect.soft(await print(command), command).toMatch(expected)
+  expect((await runHere('audit', 'verify', '--data', folder)).code).toBe(0)
+  const { notices } = value(await client.call('system.status', {}))
+  // Nothing listens at the receiver's address.
+  expect(notices.map(({ id }) => id).filter((id) => !id.startsWith('receiver-'))).toEqual(['interrupted-299ab667'])
 })

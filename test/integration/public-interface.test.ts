@@ -8,10 +8,11 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from 'vitest'
 import { etcdInstalled } from './support/etcd-cluster'
-import { describeBehaviour, describeCommands } from './support/public-interface'
+import { describeBehaviour, describeCommands, describeSchemas } from './support/public-interface'
 
 const SNAPSHOTS = path.join(import.meta.dirname, 'data', 'interface')
 const { RECORD_INTERFACE: release, CHECKOUT: checkout } = process.env
+const sources = checkout ?? path.join(import.meta.dirname, '..', '..')
 
 const promisedOf = (kind: string): ReadonlySet<string> =>
   new Set(
@@ -32,7 +33,11 @@ function compare(kind: string, lines: readonly string[]): void {
 }
 
 test('every command and flag remains', async () => {
-  compare('commands', await describeCommands(checkout ?? path.join(import.meta.dirname, '..', '..')))
+  compare('commands', await describeCommands(sources))
+})
+
+test('every key of the configuration file and route of the API remains', () => {
+  compare('schemas', describeSchemas(sources))
 })
 
 test.skipIf(!etcdInstalled())('every exit code, JSON key, HTTP route and metric remains', async () => {

@@ -12,6 +12,7 @@ import { built } from './built'
 import { runHere } from './command-here'
 import { EtcdTestCluster } from './etcd-cluster'
 import { temporaryFolder } from './folders'
+import { freePorts } from './ports'
 import { until } from './until'
 
 /** Lists commands under all their names, with flags and choices. Hidden ones are included. */
@@ -35,6 +36,40 @@ export async function describeCommands(checkout: string): Promise<string[]> {
   const lines = describe(parse.mock.contexts[0] as Command, 'quorate')
   parse.mockRestore()
   return lines
+}
+
+/** Lists the fields and enumerated values of a JSON Schema, however its alternatives and references are arranged. */
+function fieldsOf(schema: unknown, at: string, root: unknown, seen: readonly string[] = []): string[] {
+  if (typeof schema !== 'object' || schema === null) return []
+  return Object.entries(schema).flatMap(([key, value]: [string, never]) => {
+    if (key === 'enum' || key === 'const') return [value].flat().map((each) => `${at} = ${JSON.stringify(each)}`)
+    if (key === 'properties')
+      return Object.entries(value).flatMap(([name, each]) => [
+        `${at}.${name}`,
+        ...fieldsOf(each, `${at}.${name}`, root, seen),
+      ])
+    if (key === 'name') return `${at} ${String(value)}`
+    if (key !== '$ref') return fieldsOf(value, key === 'items' ? `${at}[]` : at, root, seen)
+    const target = String(value)
+      .split('/')
+      .slice(1)
+      .reduce((parent, name) => (parent as Record<string, unknown>)[name], root)
+    return seen.includes(value) ? [] : fieldsOf(target, at, root, [...seen, value])
+  })
+}
+
+/** Lists the keys of the configuration file, and the routes of the HTTP API with their parameters and bodies. */
+export function describeSchemas(checkout: string): string[] {
+  const read = (file: string): unknown => JSON.parse(readFileSync(path.join(checkout, file), 'utf8'))
+  const config = read('resources/quorate.schema.json')
+  const api = read('docs/reference/openapi.json') as { paths: Record<string, Record<string, Record<string, unknown>>> }
+  const routes = Object.entries(api.paths).flatMap(([route, methods]) =>
+    Object.entries(methods).flatMap(([method, { parameters, requestBody }]) => [
+      `${method} ${route}`,
+      ...fieldsOf([parameters, requestBody], `${method} ${route} takes`, api),
+    ]),
+  )
+  return [...fieldsOf(config, 'yaml ', config), ...routes]
 }
 
 /** A command line. `=> TEXT` repeats it until its output contains the text. Uppercase words are placeholders. */
@@ -66,6 +101,9 @@ const WITHOUT_CONSOLE = steps(`
   hosts --ssh-config SSH_CONFIG --json
   completion bash
   completion nonsense
+  config check MISSING
+  restore MISSING DATA
+  anomalies MISSING
 `)
 
 /** These run with --data. */
@@ -115,6 +153,13 @@ const WITH_CONSOLE = steps(`
   alerts receivers add --webhook http://127.0.0.1:1/ --json
   alerts receivers --json
   alerts receivers remove nonsense --json
+  plan demo --json
+  plan demo nonsense --json
+  plan demo switchover --json
+  apply PLAN --yes --json
+  operations show PLAN --json
+  operations demo --json
+  apply 00000000 --yes --json
   sandbox member add --learner --json
   sandbox member remove n4 --json
   sandbox fault kill n1
@@ -133,6 +178,35 @@ const WITH_CONSOLE = steps(`
   observe orders --json => "leader"
   status --json
   sandbox list --json
+  cluster mode orders --json
+  cluster mode orders nonsense
+  cluster operator orders --json
+  cluster critical orders --json
+  cluster canary orders --json
+  cluster place orders n1 --host db1 --zone a --json
+  impact db1 --json
+  apply PLAN --json --yes
+  resolve orders --json
+  resolve orders --role replica --json
+  resolve nonsense --json
+  discovery --json
+  service register web 127.0.0.1:1 --ttl 30s --json
+  service list --json
+  service deregister web --json
+  route add orders --to primary --listen ROUTE_PORT --name db --json
+  route list --json => "serving"
+  route remove db --json
+  route mesh --json
+  function add note --on leader.changed --json DATA -- true
+  function list --json
+  function triggers --json
+  function remove note --json
+  token create kim --role operator --json
+  token list --json
+  token revoke kim --json
+  site list --json
+  approve --json
+  audit verify --json
   sandbox detach orders --json
   sandbox remove demo
   sandbox remove demo --yes --json
@@ -194,11 +268,14 @@ const SETTLE_MS = 20_000
 export async function describeBehaviour(promised: ReadonlySet<string>, checkout?: string): Promise<string[]> {
   const cliEntry = checkout === undefined ? built.cliEntry : path.join(checkout, 'out', 'main', 'cli.js')
   const data = temporaryFolder()
-  const etcd = await EtcdTestCluster.start({ members: 1 })
+  // Which positions are unknown depends on etcd's version, so this is Debian's, as in the recordings.
+  vi.stubEnv('PATH', `/usr/bin${path.delimiter}${process.env['PATH']}`)
+  const etcd = await EtcdTestCluster.start({ members: 1 }).finally(() => vi.unstubAllEnvs())
   onTestFinished(() => etcd.close())
   const placeholders: Record<string, string[]> = {
     ...writeInputs(temporaryFolder()),
     DATA: ['--data', data],
+    ROUTE_PORT: (await freePorts(1)).map(String),
     ETCD_URL: [`etcd://${etcd.endpoints[0]}`],
   }
   const lines: string[] = []
@@ -212,6 +289,7 @@ export async function describeBehaviour(promised: ReadonlySet<string>, checkout?
       const { code, stdout, stderr } = await (isHere ? runHere(...argv) : start(cliEntry, argv).ended)
       if (/unknown (command|option)/.test(stderr) && !command.endsWith('nonsense')) return []
       const keys = stdout.startsWith('{') ? keysOf(JSON.parse(stdout)) : []
+      if (keys.includes('.plan.id')) placeholders['PLAN'] = [(JSON.parse(stdout) as { plan: { id: string } }).plan.id]
       const own = [`exit ${label} = ${code}`, ...keys.map((key) => `key ${label} ${key}`)]
       const mayRepeat = awaited !== '' || label === WRITE_WITHOUT_QUORUM
       const isSettled = !mayRepeat || performance.now() > endMs || expected.every((line) => own.includes(line))
