@@ -43,7 +43,12 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     const operated = await operatedPatroni({ restLogin: REST_LOGIN })
     const { cluster, quorate, store, leader, second, third } = operated
     const writer = await Writer.start(store)
-    expect(outputOf(await quorate.plan('pause'))).toContain('restapi.authentication')
+    const denied = await quorate.apply(await quorate.readyPlan('pause'))
+    expect([denied.run?.state, outputOf(denied)]).toEqual([
+      'rolled-back',
+      expect.stringContaining('restapi.authentication'),
+    ])
+    expect(cluster.stored('config')).not.toContain('pause')
     const login = ['--user', REST_LOGIN.user, '--password-file', quorate.file(REST_LOGIN.password)]
     await quorate.succeed('cluster', 'operator', CLUSTER, ...login)
 

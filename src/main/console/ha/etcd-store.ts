@@ -14,7 +14,7 @@ const STORE_BYTES_MAX = 256 * 1024 * 1024
 export const openEtcdStore: OpenStore = async (endpoint, settings) => {
   const tls = await loadTls(settings.tls, Date.now())
   if (!tls.ok) throw new Error(tls.error.message)
-  return new EtcdStore(new EtcdEndpoint(endpoint, { tls: tls.value, tunnel: null }), settings)
+  return new EtcdStore(new EtcdEndpoint(endpoint, { tls: tls.value, tunnel: null, mayChange: true }), settings)
 }
 
 class EtcdStore implements Store {

@@ -35,7 +35,9 @@ export function etcdStore(etcd: EtcdTestCluster, hasAuth = false): Store {
   const deadline = (): number => Date.now() + CALL_TIMEOUT_MS
   return {
     async connect() {
-      const channels = etcd.endpoints.map((endpoint) => new EtcdEndpoint(endpoint, { tls: tls ?? null, tunnel: null }))
+      const channels = etcd.endpoints.map(
+        (endpoint) => new EtcdEndpoint(endpoint, { tls: tls ?? null, tunnel: null, mayChange: true }),
+      )
       const close = (): void => {
         for (const each of channels) each.close()
       }

@@ -137,7 +137,7 @@ export class ReplicaSet {
   }
 
   #open(name: string, auth: Login | null): Client {
-    return new Client(new MemberConnection(name, { tls: this.#tls, tunnel: null, auth }))
+    return new Client(new MemberConnection(name, { tls: this.#tls, tunnel: null, mayChange: true, auth }))
   }
 
   #findPrimary(among: readonly string[]): Promise<string> {

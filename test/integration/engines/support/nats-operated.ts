@@ -20,7 +20,12 @@ function natsStore(nats: Nats): Store {
   return {
     async connect() {
       const endpoint = nats.endpointOf(NAMES[connections++ % NAMES.length] ?? '')
-      const connection = new MemberConnection(endpoint, { tls: null, tunnel: null, auth: { user: APP, password: APP } })
+      const connection = new MemberConnection(endpoint, {
+        tls: null,
+        tunnel: null,
+        mayChange: true,
+        auth: { user: APP, password: APP },
+      })
       const client = new ProtocolClient(connection)
       const ready = client.info.then(() => client.logIn())
       ready.catch(() => undefined)

@@ -10,6 +10,8 @@ import { POLL_RESPONSE_BYTES_MAX, CHAIN_LENGTH_MAX } from '../limits'
 import { tlsOptionsOf } from './tls'
 import { splitEndpoint } from './transport'
 import { responseTooLargeError, DriverError } from './errors'
+import { assertMaySend } from './read-only'
+import { backoffIn, type Backoff } from '../polling/backoff'
 
 export interface HttpResponse {
   readonly status: number
@@ -33,6 +35,8 @@ export interface HttpClientOptions {
   readonly token?: string
   /** Sent with each request. */
   readonly headers?: Readonly<Record<string, string>>
+  /** Matches `METHOD /path` of the requests that change nothing. Default: every GET. */
+  readonly reads?: RegExp
 }
 
 /** A slow request delays no other while fewer than this many are in flight. */
@@ -54,17 +58,21 @@ export class HttpClient {
   readonly #agent: HttpAgent
   readonly #socketPath: string | undefined
   readonly #options: HttpClientOptions
+  readonly #mayChange: boolean
+  /** By path. */
+  readonly #backoffs = new Map<string, Backoff>()
   #onClosed: ConnectionConfig['onClosed']
 
   constructor(
     endpoint: string,
-    { tls, tunnel, onClosed }: Pick<ConnectionConfig, 'tls' | 'tunnel' | 'onClosed'>,
+    { tls, tunnel, onClosed, mayChange = false }: Pick<ConnectionConfig, 'tls' | 'tunnel' | 'onClosed' | 'mayChange'>,
     options: HttpClientOptions = {},
   ) {
     this.#endpoint = endpoint
     this.#isSecure = tls !== null
     this.#socketPath = tunnel?.file ?? (isSocketFile(endpoint) ? endpoint : undefined)
     this.#options = options
+    this.#mayChange = mayChange
     this.#onClosed = onClosed
     this.#agent =
       tls === null
@@ -90,7 +98,7 @@ export class HttpClient {
       readonly method?: 'POST' | 'PATCH' | 'PUT'
     },
   ): Promise<HttpResponse> {
-    const { auth, token, headers, bytesMax = POLL_RESPONSE_BYTES_MAX } = this.#options
+    const { auth, token, headers, reads = /^GET /, bytesMax = POLL_RESPONSE_BYTES_MAX } = this.#options
     const options = {
       ...splitEndpoint(this.#endpoint),
       path,
@@ -105,6 +113,8 @@ export class HttpClient {
       },
       ...(auth && { auth: `${auth.user}:${auth.password}` }),
     }
+    const line = `${options.method} ${path}`
+    assertMaySend({ mayChange: this.#mayChange }, reads.test(line), line)
     const request = (this.#isSecure ? httpsRequest : httpRequest)(options)
     let timer: NodeJS.Timeout | undefined
     const received = new Promise<Omit<HttpResponse, 'text'> & { readonly body: Buffer; readonly isPacked: boolean }>(
@@ -160,9 +170,11 @@ export class HttpClient {
     return { ...head, text: (isPacked ? decompress(body, bytesMax) : body).toString('utf8') }
   }
 
-  /** Like `get`, for an optional request: resolves to null on any failure. */
-  tryGet(path: string, timeoutMs: number): Promise<HttpResponse | null> {
-    return timeoutMs <= 0 ? Promise.resolve(null) : this.get(path, timeoutMs).catch(() => null)
+  /** Like `get`, for an optional request: resolves to null on any failure, and for a while after a timeout. */
+  async tryGet(path: string, timeoutMs: number): Promise<HttpResponse | null> {
+    const backoff = backoffIn(this.#backoffs, path)
+    if (timeoutMs <= 0 || backoff.isWaiting) return null
+    return backoff.track(() => this.get(path, timeoutMs), timeoutMs / 2).catch(() => null)
   }
 
   close(): void {

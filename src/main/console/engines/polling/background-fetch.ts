@@ -2,6 +2,7 @@
  * Fetches a resource that may be large or slow. It runs in the background, so that no poll waits for it. The longer a
  * fetch takes, the less often it runs.
  */
+import { Backoff } from './backoff'
 
 /** Idle time per millisecond of fetching, so that a member spends at most a tenth of its time on the resource. */
 const IDLE_FACTOR = 9
@@ -54,6 +55,7 @@ export class BackgroundFetch<Value> {
   inFlight: Promise<void> | null = null
   readonly #read: () => Promise<Value>
   readonly #idleMsMin: () => number
+  readonly #backoff = new Backoff()
   #dueAtMs = 0
   #startedAtMs = 0
   #lastDurationMs = Infinity
@@ -68,6 +70,11 @@ export class BackgroundFetch<Value> {
   /** True until the first fetch has ended. */
   get isNew(): boolean {
     return this.latest === null && this.failure === null
+  }
+
+  /** True if the last fetch was given up. */
+  get hasTimedOut(): boolean {
+    return this.failure?.name === 'AbortError'
   }
 
   /** True if the running fetch is overdue, so the last result may be stale. */
@@ -91,16 +98,19 @@ export class BackgroundFetch<Value> {
   /** Starts a fetch if one is due, and resolves when that fetch ends. Never rejects. */
   async refresh(): Promise<void> {
     const startedAtMs = performance.now()
-    if (this.inFlight !== null || (startedAtMs < this.#dueAtMs && !this.#isForced)) return
+    const isDue = startedAtMs >= this.#dueAtMs && !this.#backoff.isWaiting
+    if (this.inFlight !== null || (!isDue && !this.#isForced)) return
     this.#isForced = false
     this.#startedAtMs = startedAtMs
     this.inFlight = this.#read()
       .then(
         (value) => {
           ;[this.latest, this.failure] = [{ value, requestedAtMs: startedAtMs }, null]
+          this.#backoff.reset()
         },
         (error: unknown) => {
           this.failure = error instanceof Error ? error : new Error(String(error))
+          if (this.hasTimedOut) this.#backoff.recordTimeout(performance.now() - startedAtMs)
         },
       )
       .finally(() => {

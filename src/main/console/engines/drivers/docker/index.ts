@@ -47,12 +47,14 @@ class ManagerSession implements Session {
   #isLeaderless = false
   /** Counts the lists received, so that a late error cannot override a newer list. */
   #listings = 0
+  #isUnanswered = false
 
   constructor(connection: MemberConnection) {
     this.#endpoint = connection.endpoint
     this.#http = connection.httpClient()
     this.#requestInfo = oneAtATime(this.#http, '/info')
-    this.#awaitListError = oneAtATime(this.#http, MANAGERS_PATH)
+    // With a backoff of its own: it waits until the daemon gives up.
+    this.#awaitListError = oneAtATime(connection.httpClient(), MANAGERS_PATH)
   }
 
   async read(known: readonly KnownMember[]): Promise<MemberResponse> {
@@ -121,16 +123,21 @@ class ManagerSession implements Session {
     return this.#info
   }
 
-  /** A request to a lost leader hangs even after the election, so each poll sends its own. */
+  /** A request to a lost leader hangs even after the election, so a later poll sends its own. */
   async #readListing(waitMs: number): Promise<Listing> {
-    const response = await this.#http.tryGet(MANAGERS_PATH, waitMs)
-    if (response === null) {
+    const endMs = performance.now() + waitMs
+    let response = await this.#http.tryGet(MANAGERS_PATH, waitMs)
+    const wasUnanswered = this.#isUnanswered
+    this.#isUnanswered = response === null
+    if (response === null && wasUnanswered) {
       const startedAfter = this.#listings
-      void this.#awaitListError().then((late) => {
+      const awaited = this.#awaitListError().then((late) => {
         if (late !== null && late.status >= 500 && startedAfter === this.#listings) this.#isLeaderless = true
+        return late?.status === 200 ? late : null
       })
-      return this.#isLeaderless ? 'leaderless' : 'waiting'
+      response = await withTimeoutOr(awaited, endMs - performance.now(), null)
     }
+    if (response === null) return this.#isLeaderless ? 'leaderless' : 'waiting'
     this.#isLeaderless = response.status >= 500
     if (this.#isLeaderless) return response.text.includes('needs to be unlocked') ? 'locked' : 'leaderless'
     this.#listings += 1

@@ -27,6 +27,7 @@ import {
   type EtcdStatus,
   type MemberList,
 } from './protocol'
+import { assertMaySend } from '../../connection/read-only'
 
 export type CallOutcome<Value> =
   | { readonly ok: true; readonly value: Value }
@@ -38,6 +39,10 @@ export const isStaleToken = ({ details }: ServiceError): boolean =>
 export const isAuthDisabled = ({ details }: ServiceError): boolean => details.includes('authentication is not enabled')
 
 export const isLearnerRejection = ({ details }: ServiceError): boolean => details.includes('not supported for learner')
+
+const READS = new Set(
+  [METHODS.status, METHODS.memberList, METHODS.authenticate, METHODS.range, METHODS.roleList].map(({ path }) => path),
+)
 
 const CHANNEL_OPTIONS: ChannelOptions = {
   // Connect directly: no proxy from the environment, no shared subchannels, no implicit retries.
@@ -69,13 +74,18 @@ export class EtcdEndpoint {
   readonly endpoint: string
   readonly #tls: TlsMaterial | null
   readonly #tunnel: Tunnel | null
+  readonly #mayChange: boolean
   #client: Client
   #isWatched = false
 
-  constructor(endpoint: string, { tls, tunnel }: Pick<ConnectionConfig, 'tls' | 'tunnel'>) {
+  constructor(
+    endpoint: string,
+    { tls, tunnel, mayChange = false }: Pick<ConnectionConfig, 'tls' | 'tunnel' | 'mayChange'>,
+  ) {
     this.endpoint = endpoint
     this.#tls = tls
     this.#tunnel = tunnel
+    this.#mayChange = mayChange
     this.#client = this.#createClient()
   }
 
@@ -97,6 +107,11 @@ export class EtcdEndpoint {
       channelCredentials(this.#tls),
       options,
     )
+  }
+
+  #clientFor(path: string): Client {
+    assertMaySend({ mayChange: this.#mayChange }, READS.has(path), path)
+    return this.#client
   }
 
   /** True if the connection is established, so that a call's duration is an RTT and includes no handshake. */
@@ -151,7 +166,7 @@ export class EtcdEndpoint {
   /** Streams the member's database, followed by its SHA-256. Throws a ServiceError if the call fails. */
   async *snapshot(token: string | null): AsyncGenerator<Buffer> {
     const { path, requestSerialize, responseDeserialize } = METHODS.snapshot
-    const stream = this.#client.makeServerStreamRequest(
+    const stream = this.#clientFor(path).makeServerStreamRequest(
       path,
       requestSerialize,
       responseDeserialize,
@@ -174,7 +189,7 @@ export class EtcdEndpoint {
   ): AsyncGenerator<unknown> {
     const metadata = metadataOf(token)
     metadata.set('hasleader', 'true')
-    const stream = this.#client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, metadata)
+    const stream = this.#clientFor(path).makeBidiStreamRequest(path, requestSerialize, responseDeserialize, metadata)
     const cancel = (): void => stream.on('error', () => undefined).cancel()
     signal.addEventListener('abort', cancel)
     stream.write(request)
@@ -207,7 +222,7 @@ export class EtcdEndpoint {
     // With this header, a member without a leader fails the call immediately instead of waiting for an election.
     if (method === METHODS.authenticate) metadata.set('hasleader', 'true')
     const outcome = await new Promise<CallOutcome<object>>((resolve) => {
-      this.#client.makeUnaryRequest(
+      this.#clientFor(method.path).makeUnaryRequest(
         method.path,
         method.requestSerialize,
         method.responseDeserialize,

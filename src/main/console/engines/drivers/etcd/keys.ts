@@ -39,7 +39,7 @@ export const openCanary: NonNullable<Driver['openCanary']> = async (
   { endpoint },
   access,
 ): Promise<CanaryConnection> => {
-  const channel = new EtcdEndpoint(endpoint, access)
+  const channel = new EtcdEndpoint(endpoint, { ...access, mayChange: true })
   let token = await logIn(channel, access.auth).catch((error: unknown) => {
     channel.close()
     throw error

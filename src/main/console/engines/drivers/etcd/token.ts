@@ -1,4 +1,5 @@
 /** The auth token of one endpoint: requested once and cached until the member rejects it. Never logged. */
+import { status as Code } from '@grpc/grpc-js'
 import type { ConnectionConfig } from '../../engine'
 import type { KnownMember } from '../../polling/membership'
 import { withTunnel } from '../../connection/tunnel'
@@ -7,6 +8,7 @@ import { EtcdEndpoint, isLearnerRejection, type CallOutcome } from './endpoint'
 import { classifyGrpcError } from './grpc-errors'
 import { AUTHENTICATE_RETRY_MS, AUTHENTICATE_TIMEOUT_MS } from './limits'
 import { withTimeoutOr } from '../../../time/with-timeout'
+import { Backoff } from '../../polling/backoff'
 
 export type TokenState =
   | { readonly kind: 'not-needed' }
@@ -26,6 +28,8 @@ export class TokenHolder {
   known: readonly KnownMember[] = []
   readonly #endpoint: EtcdEndpoint
   readonly #access: ConnectionConfig
+  /** The member goes on hashing the password after the deadline. */
+  readonly #backoff = new Backoff()
   #state: TokenState
   #pending: Promise<TokenState> | null = null
   #lastTriedMs = Number.NEGATIVE_INFINITY
@@ -52,7 +56,11 @@ export class TokenHolder {
   async get(deadlineMs: number): Promise<TokenState> {
     if (this.#state.kind !== 'none' || this.#access.auth === null) return this.#state
     const now = Date.now()
-    if (this.#pending === null && Math.abs(now - this.#lastTriedMs) >= AUTHENTICATE_RETRY_MS) {
+    if (
+      this.#pending === null &&
+      !this.#backoff.isWaiting &&
+      Math.abs(now - this.#lastTriedMs) >= AUTHENTICATE_RETRY_MS
+    ) {
       this.#lastTriedMs = now
       this.#pending = this.#authenticate(this.#access.auth).finally(() => {
         this.#pending = null
@@ -66,6 +74,9 @@ export class TokenHolder {
     const authenticate = (endpoint: EtcdEndpoint) =>
       endpoint.authenticate(user, password, Date.now() + AUTHENTICATE_TIMEOUT_MS)
     const direct = await authenticate(this.#endpoint)
+    if (direct.ok) this.#backoff.reset()
+    else if (direct.error.code === Code.DEADLINE_EXCEEDED && this.#endpoint.connected)
+      this.#backoff.recordTimeout(AUTHENTICATE_TIMEOUT_MS)
     const response =
       !direct.ok && isLearnerRejection(direct.error)
         ? ((await this.#authenticateAtVoter(authenticate)) ?? direct)

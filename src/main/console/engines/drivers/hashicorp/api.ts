@@ -13,6 +13,12 @@ const ERROR_CHARACTERS_MAX = 160
 /** How the engines reject a token that is unknown or expired, as opposed to one that lacks a privilege. */
 const BAD_TOKEN = /ACL (token )?not found|token expired|invalid token/i
 
+/** Not every GET: Vault issues credentials that way. */
+const READS = new RegExp(
+  '^(PUT /v1/sys/capabilities-self|GET /v1/(agent/self|acl/token/self|operator/autopilot/health|status/(leader|peers)|' +
+    'sys/(health|leader|ha-status|seal-status|storage/raft/autopilot/state)))($|\\?)',
+)
+
 export const isTokenRejected = ({ status, text }: HttpResponse): boolean => status !== 200 && BAD_TOKEN.test(text)
 
 const rejected = (message: string, hint: string): DriverError =>
@@ -49,9 +55,11 @@ export class Api {
     this.#endpoint = connection.endpoint
     this.#token = token.trim()
     this.#isMalformed = !/^[!-~]*$/.test(this.#token)
-    this.#anonymous = connection.httpClient()
+    this.#anonymous = connection.httpClient({ reads: READS })
     this.#authorized =
-      this.#token === '' ? this.#anonymous : connection.httpClient({ headers: { [`x-${spec.id}-token`]: this.#token } })
+      this.#token === ''
+        ? this.#anonymous
+        : connection.httpClient({ reads: READS, headers: { [`x-${spec.id}-token`]: this.#token } })
   }
 
   getWithoutToken(path: string): Promise<HttpResponse> {

@@ -25,7 +25,7 @@ const WRITE = `INSERT INTO ${CANARY_TABLE} (id, written_at) VALUES (1, UTC_TIMES
 export const canaryOf =
   (dialect: Dialect): NonNullable<Driver['openCanary']> =>
   async ({ endpoint }, access): Promise<CanaryConnection> => {
-    const connection = new MemberConnection(endpoint, access)
+    const connection = new MemberConnection(endpoint, { ...access, mayChange: true })
     const client = new Client(connection, dialect)
     const close = (): void => {
       client.close()

@@ -14,6 +14,8 @@ import {
   type ConnectionError,
 } from '../../connection/errors'
 import { identifyServer, MARIADB_DIALECT, otherServerError, type Dialect, type ServerIdentity } from './dialect'
+import { assertMaySend } from '../../connection/read-only'
+import { isRead } from './read-only'
 
 /** The fields that mysql2 adds to an error. */
 export type MysqlError = Error & {
@@ -186,7 +188,8 @@ export class Client {
     return this.#failure === null
   }
 
-  query(sql: string): Promise<unknown> {
+  async query(sql: string): Promise<unknown> {
+    assertMaySend(this.#transport.access, isRead(sql), 'A statement')
     this.queryCount += 1
     return this.#wait((done) => this.#connection.query(sql, done))
   }

@@ -3,10 +3,24 @@ import type { Socket } from 'node:net'
 import { deserialize, serialize, type Document } from 'bson'
 import { DriverError, responseTooLargeError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
+import { assertMaySend } from '../../connection/read-only'
 
 const OP_MSG = 2013
 /** The offsets in a message: its length is at 0, and its only section is one document. */
 const AT = { requestId: 4, responseTo: 8, opCode: 12, document: 21 } as const
+
+const READS = [
+  'hello',
+  'buildInfo',
+  'saslStart',
+  'saslContinue',
+  'authenticate',
+  'connectionStatus',
+  'serverStatus',
+  'replSetGetStatus',
+  'replSetGetConfig',
+  'currentOp',
+]
 
 export const CODES = { unauthorized: 13, commandNotFound: 59 } as const
 
@@ -61,6 +75,8 @@ export class Client {
 
   /** Throws a `CommandError` if the server rejects the command. */
   async command(command: Document, database = 'admin'): Promise<Document> {
+    const [name = ''] = Object.keys(command)
+    assertMaySend(this.connection.access, READS.includes(name), name)
     if (this.#failure !== null) throw this.#failure
     const id = (this.#requestId = (this.#requestId + 1) % 2 ** 31)
     this.#socket.write(encodeMessage({ ...command, $db: database }, id))

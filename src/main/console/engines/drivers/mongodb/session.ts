@@ -28,6 +28,7 @@ import {
   type Hello,
 } from './responses'
 import { RollbackDetector } from './rollbacks'
+import { backoffOf } from '../../polling/backoff'
 
 /** Without its largest sections. The oplog section waits for a lock, which must not make the member appear hung. */
 const SERVER_STATUS = {
@@ -170,8 +171,10 @@ export class MemberSession implements Session {
   }
 
   async #refreshSample(state: number): Promise<void> {
+    const backoff = backoffOf(this.#client.connection.access, 'serverStatus')
+    if (backoff.isWaiting) return
     try {
-      const server = v.parse(serverStatusSchema, await this.#client.command(SERVER_STATUS))
+      const server = v.parse(serverStatusSchema, await backoff.track(() => this.#client.command(SERVER_STATUS)))
       const { insert = NaN, update = NaN, delete: deleted = NaN, query = NaN } = server.opcounters ?? {}
       const rates = this.#ratesOf({ writes: insert + update + deleted, reads: query })
       this.#sample = { server, isServerStatusDenied: false, rates }

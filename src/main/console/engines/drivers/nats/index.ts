@@ -105,13 +105,15 @@ class ServerSession implements Session {
     const [self, isLameDuck] = [varz.server_name ?? varz.server_id, source.isLameDuck === true]
     const hasJetStream = varz.jetstream?.config !== undefined
     if (hasJetStream) await withTimeoutOr(this.#jsz.refresh(), endMs - performance.now(), undefined)
-    if (this.#jsz.failure !== null) throw this.#jsz.failure
+    // A new session would repeat the request at once.
+    if (this.#jsz.failure !== null && !this.#jsz.hasTimedOut) throw this.#jsz.failure
     const isOff = !hasJetStream || this.#jsz.latest?.value.disabled === true
     // A cluster may have servers that never had JetStream.
     if (isOff && !known.some(({ name }) => name === self))
       throw new DriverError(jetStreamDisabledError(connection.endpoint))
     // JetStream can hang, for example on a dead disk, while VARZ still responds.
-    const jsz = isOff || this.#jsz.isHung ? undefined : this.#jsz.latestWithin(JSZ_MAX_AGE_MS)?.value
+    const jsz =
+      isOff || this.#jsz.isHung || this.#jsz.hasTimedOut ? undefined : this.#jsz.latestWithin(JSZ_MAX_AGE_MS)?.value
     const {
       groups = [],
       readings = [],

@@ -15,10 +15,12 @@ import {
 } from '../../connection/errors'
 import { infoSchema, type ServerInfo } from './responses'
 import { IDENTITY } from './identity'
+import { assertMaySend } from '../../connection/read-only'
 
 const CONTROL_LINE_BYTES_MAX = 64 * 1024
 const CRLF = '\r\n'
 const MESSAGE = /^(H?)MSG +(\S+)(?: +\S+){1,3} +(\d{1,12})$/
+const READS = /^\$SYS\.REQ\.(SERVER\.[^.\s]+\.(VARZ|JSZ)|ACCOUNT\.PING\.STATZ|USER\.INFO)$/
 
 export class ProtocolClient {
   /** The server's initial INFO message. */
@@ -86,7 +88,8 @@ export class ProtocolClient {
   }
 
   /** Returns null if the subject has no responder in the user's account, or the user lacks permission. */
-  request(subject: string, body: string): Promise<string | null> {
+  async request(subject: string, body: string): Promise<string | null> {
+    assertMaySend(this.#connection.access, READS.test(subject), subject)
     const reply = `${this.#inbox}.${(this.#requests += 1)}`
     this.#socket.write(`PUB ${subject} ${reply} ${Buffer.byteLength(body)}${CRLF}${body}${CRLF}`)
     return this.#waitFor(reply)

@@ -32,6 +32,7 @@ export const varzSchema = v.object({
   server_id: name,
   server_name: v.optional(name),
   version: name,
+  system_account: v.optional(name),
   now: name,
   port: count,
   connect_urls: listOf(name, ADDRESSES_MAX),

@@ -18,46 +18,41 @@ import { PATRONI } from './description'
 import { buildMemberResponse } from './observation'
 import {
   apiEndpointOf,
-  parseCluster,
-  parseHistory,
   lockHolderOf,
   parseMemberStatus,
-  parseSettings,
   acceptsWrites,
   walEndOf,
   type Cluster,
   type History,
   type MemberStatus,
-  type Settings,
 } from './responses'
 import { createSwitchoverDetector } from './switchover'
 import { identifySelf, dcsUnreachableForMs, type ApiPollResult } from './poll-result'
+import { DcsReader, type Sighting } from './dcs-reader'
+import { Backoff } from '../../polling/backoff'
 
 /** `/cluster` makes the member read the DCS. */
 const DCS_INTERVAL_MS = 2_000
-const DCS_TIMEOUT_MS = 5_000
 /** How long a poll waits for the DCS, so that a member does not appear hung because its DCS or its leader is. */
 const DCS_WAIT_MS = 300
+const FIRST_DCS_WAIT_MS = 1_000
 const LEADER_TIMEOUT_MS = 500
 const TOO_OLD = /^[01]\./
 
-const fetchOrNull = <Value>(
-  http: HttpClient,
-  path: string,
-  parse: (text: string) => Value,
-  timeoutMs = DCS_TIMEOUT_MS,
-): Promise<Value | null> =>
+const fetchWalEnd = (http: HttpClient): Promise<bigint | null> =>
   http
-    .get(path, timeoutMs)
-    .then(({ status, text }) => (status === 200 ? parse(text) : null))
+    .tryGet('/patroni', LEADER_TIMEOUT_MS)
+    .then((response) => (response?.status === 200 ? walEndOf(parseMemberStatus(response.text)) : null))
     .catch(() => null)
 
 export class ApiSession implements Session {
   readonly #connection: MemberConnection
   readonly #http: HttpClient
   readonly #onResult: (result: ApiPollResult) => void
+  readonly #dcs: DcsReader
+  readonly #firstWaitMs: number
+  readonly #leaderBackoff = new Backoff()
   #cluster: Cluster | null = null
-  #settings: Settings | null = null
   #history: History = []
   #lag: bigint | undefined
   #dcsDueAtMs = 0
@@ -69,9 +64,15 @@ export class ApiSession implements Session {
   readonly #isSwitchingOver = createSwitchoverDetector()
 
   /** `onResult` receives the raw data behind each report. */
-  constructor(connection: MemberConnection, onResult: (result: ApiPollResult) => void) {
+  constructor(
+    connection: MemberConnection,
+    onResult: (result: ApiPollResult) => void,
+    firstWaitMs = FIRST_DCS_WAIT_MS,
+  ) {
     this.#connection = connection
     this.#http = connection.httpClient()
+    this.#dcs = new DcsReader(connection.endpoint, this.#http)
+    this.#firstWaitMs = firstWaitMs
     this.#onResult = onResult
   }
 
@@ -103,7 +104,7 @@ export class ApiSession implements Session {
       own.replication.map(({ sync_state }) => sync_state).join(),
     ]
     // A member also appears cut off from the DCS if loop_wait was raised since the settings were read.
-    const seemsCutOffFromDcs = dcsUnreachableForMs({ own, dateMs, settings: this.#settings }) !== null
+    const seemsCutOffFromDcs = dcsUnreachableForMs({ own, dateMs, settings: this.#dcs.settings }) !== null
     if (this.#isDcsDue(...changeKeys) || seemsCutOffFromDcs) this.#needsDcsRead = true
     // The settings determine whether commits wait, so a primary reads them more often.
     if (
@@ -113,11 +114,17 @@ export class ApiSession implements Session {
       (acceptsWrites(own) && this.#needsDcsRead)
     )
       this.#needsSettingsRead = true
+    let pendingUpdate: Promise<void> | undefined
     if ((this.#needsDcsRead || this.#needsDcsEveryPoll(own)) && performance.now() >= this.#dcsDueAtMs) {
-      // The first report must list the members if this member has recently seen the DCS.
-      const hasSeenDcs = !own.cluster_unlocked || (own.pause && !seemsCutOffFromDcs)
-      const waitMs = this.#dcsDueAtMs === 0 && hasSeenDcs ? DCS_TIMEOUT_MS : DCS_WAIT_MS
-      await withTimeoutOr(this.#readDcs(own, known), waitMs, undefined)
+      // The first report should list the members.
+      const isFirst = this.#dcsDueAtMs === 0
+      const reading = this.#readDcs({ own, dateMs, atMs: performance.now() }, known)
+      const isLate = await withTimeoutOr(
+        reading.then(() => false),
+        isFirst ? this.#firstWaitMs : DCS_WAIT_MS,
+        true,
+      )
+      if (isFirst && isLate) pendingUpdate = reading
     }
     const partialResult = {
       ...timing,
@@ -127,7 +134,7 @@ export class ApiSession implements Session {
       dateMs,
       certificateEndsAtMs,
       cluster: this.#cluster,
-      settings: this.#settings,
+      settings: this.#dcs.settings,
     }
     const result: ApiPollResult = {
       ...partialResult,
@@ -137,11 +144,11 @@ export class ApiSession implements Session {
       walBytesPerSecond: this.#ratesOf({ wal: Number(walEndOf(own) ?? NaN) }).wal,
     }
     this.#onResult(result)
-    return buildMemberResponse(result)
+    return { ...buildMemberResponse(result), ...(pendingUpdate && { pendingUpdate }) }
   }
 
   get #exceedsMaximumLag(): boolean {
-    return (this.#lag ?? 0n) > (this.#settings?.maximum_lag_on_failover ?? Infinity)
+    return (this.#lag ?? 0n) > (this.#dcs.settings?.maximum_lag_on_failover ?? Infinity)
   }
 
   /**
@@ -159,20 +166,19 @@ export class ApiSession implements Session {
     )
   }
 
-  async #readDcs(own: MemberStatus, known: readonly KnownMember[]): Promise<void> {
-    const withSettings = this.#needsSettingsRead || this.#settings === null
+  async #readDcs(seen: Sighting, known: readonly KnownMember[]): Promise<void> {
+    const { own } = seen
+    const withSettings = this.#needsSettingsRead || this.#dcs.settings === null
     const lacksForkPoint =
       acceptsWrites(own) && own.timeline !== 1n && !this.#history.some(([timeline]) => timeline + 1n === own.timeline)
     this.#dcsDueAtMs = Infinity
     this.#needsDcsRead = this.#needsSettingsRead = false
-    const [cluster, settings, history] = await Promise.all([
-      fetchOrNull(this.#http, '/cluster', parseCluster),
-      withSettings ? fetchOrNull(this.#http, '/config', parseSettings) : null,
-      lacksForkPoint && withSettings ? fetchOrNull(this.#http, '/history', parseHistory) : null,
-    ])
-    this.#cluster = cluster
-    this.#settings = settings ?? this.#settings
-    this.#history = history?.slice(-1) ?? this.#history
+    const cluster = (this.#cluster = await this.#dcs.readCluster(seen).catch(() => null))
+    if (cluster === null) this.#needsSettingsRead ||= withSettings
+    else if (withSettings) {
+      await this.#dcs.readSettings(seen).catch(() => null)
+      if (lacksForkPoint) this.#history = (await this.#dcs.readHistory(seen).catch(() => this.#history)).slice(-1)
+    }
     this.#lag =
       cluster === null
         ? undefined
@@ -196,16 +202,17 @@ export class ApiSession implements Session {
     const api = lockHolder && apiEndpointOf(lockHolder)
     if (
       stored === undefined ||
+      this.#leaderBackoff.isWaiting ||
       !api ||
       !isDialable(api) ||
-      stored <= (this.#settings?.maximum_lag_on_failover ?? Infinity)
+      stored <= (this.#dcs.settings?.maximum_lag_on_failover ?? Infinity)
     )
       return stored
-    const fetchWalEnd = (http: HttpClient): Promise<bigint | null> =>
-      fetchOrNull(http, '/patroni', (text) => walEndOf(parseMemberStatus(text)), LEADER_TIMEOUT_MS)
     const leader = this.#connection.openSibling(api)
     const ahead = await fetchWalEnd(leader.httpClient())
     leader.close()
+    if (ahead === null) this.#leaderBackoff.recordTimeout(DCS_INTERVAL_MS)
+    else this.#leaderBackoff.reset()
     const behind = ahead === null ? null : await fetchWalEnd(this.#http)
     return ahead === null || behind === null ? stored : ahead > behind ? ahead - behind : 0n
   }

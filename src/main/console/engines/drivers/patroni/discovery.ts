@@ -187,7 +187,10 @@ async function locate(
       const http = new HttpClient(
         host,
         { tls: tls.ok ? tls.value : null, tunnel },
-        { auth: dcs.hasApiV2 ? dcs.auth : null },
+        {
+          auth: dcs.hasApiV2 ? dcs.auth : null,
+          reads: /^(GET \/v2\/keys\/|POST \/v3\/(auth\/authenticate|kv\/range)$)/,
+        },
       )
       return readPrefix(http, dcs, prefix)
         .catch((error: unknown) =>

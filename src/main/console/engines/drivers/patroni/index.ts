@@ -11,7 +11,8 @@ export const connect: Driver['connect'] = (endpoint, access) => new PatroniMembe
 
 /** A failed database login is reported as a failed step. The cluster can still be attached. */
 export const testConnection: Driver['testConnection'] = async (endpoint, access, greeting, deadlineMs) => {
-  const { steps, outcome } = await apiDriver().testConnection(endpoint, access, greeting, deadlineMs)
+  const driver = apiDriver(undefined, (deadlineMs - Date.now()) / 2)
+  const { steps, outcome } = await driver.testConnection(endpoint, access, greeting, deadlineMs)
   const address = outcome.ok ? outcome.response.report.clientAddress : undefined
   if (address === undefined || access.dbAuth === undefined) return { steps, outcome }
   const database = new DatabaseConnection(address, access)

@@ -21,8 +21,8 @@ const PEERS_MAX = 3
  */
 const ROLE_TTL_MS = 10_000
 
-export const apiDriver = (onResult: (result: ApiPollResult) => void = () => undefined) =>
-  createSessionDriver(PATRONI, (line) => new ApiSession(line, onResult))
+export const apiDriver = (onResult: (result: ApiPollResult) => void = () => undefined, firstWaitMs?: number) =>
+  createSessionDriver(PATRONI, (line) => new ApiSession(line, onResult, firstWaitMs))
 
 /** Connects to the REST API of another member. `poll` rejects unless that member responds. */
 function connectPeer(endpoint: string, access: ConnectionConfig) {

@@ -16,7 +16,7 @@ export async function openCanary(
   { endpoint }: { readonly endpoint: string },
   access: ConnectionConfig,
 ): Promise<CanaryConnection> {
-  const transport = new MemberConnection(endpoint, access)
+  const transport = new MemberConnection(endpoint, { ...access, mayChange: true })
   const connect = (): Promise<PgConnection> =>
     openPgConnection(transport).catch((error: unknown) => {
       transport.close()

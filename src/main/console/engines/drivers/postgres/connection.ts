@@ -15,6 +15,8 @@ import {
   type ConnectionError,
 } from '../../connection/errors'
 import { SSL_REQUEST, ENGINE, DEFAULTS } from './constants'
+import { assertMaySend } from '../../connection/read-only'
+import { isRead } from './read-only'
 
 const MESSAGE_CHARACTERS_MAX = 200
 /** Limit per login or query. A few bytes of a message can make `pg` copy everything that it has received. */
@@ -157,6 +159,7 @@ export async function openPgConnection(transport: MemberConnection): Promise<PgC
   return {
     pid: 'processID' in client ? client.processID : null,
     query: async (text) => {
+      assertMaySend(transport.access, isRead(text), 'A statement')
       messages = 0
       return [await client.query({ text, rowMode: 'array' })].flat().at(-1)?.rows
     },

@@ -12,7 +12,7 @@ const EXPIRY_SECONDS = 3_600
 const WRITE_REJECTION_CODES = ['OOM', 'MISCONF', 'NOREPLICAS', 'LOADING', 'BUSY', 'CLUSTERDOWN']
 
 export const openCanary: NonNullable<Driver['openCanary']> = async ({ endpoint }, access) => {
-  const transport = new MemberConnection(endpoint, access)
+  const transport = new MemberConnection(endpoint, { ...access, mayChange: true })
   const connection = await logIn(transport).catch((error: unknown) => {
     transport.close()
     throw error instanceof ErrorReply ? new DriverError(classifyErrorReply(transport, error)) : error

@@ -4,6 +4,7 @@ import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import { AbstractConnector, Redis } from 'ioredis'
 import type { MemberConnection } from '../../connection/member-connection'
+import { assertMaySend } from '../../connection/read-only'
 
 /**
  * Limit on array items that a member has announced but not yet sent. ioredis allocates memory for all of them
@@ -13,6 +14,22 @@ const PENDING_ITEMS_MAX = 20_000
 const LINE_BYTES_MAX = 4_096
 /** The first line of a RESP2 value, or a prefix of it. */
 const RESP_HEADER = /^([+\-:][^\r]*|[$*](-1|\d{1,9})|[$*]-?$)(\r\n?)?$/
+
+/** The commands that change nothing beyond their own connection; with their subcommands, if only some are reads. */
+const READS = new Map<string, readonly string[] | null>([
+  ...['auth', 'hello', 'ping', 'info', 'role', 'time', 'psubscribe', 'punsubscribe'].map(
+    (name) => [name, null] as const,
+  ),
+  ['acl', ['dryrun']],
+  ['client', ['id', 'info', 'list']],
+  ['cluster', ['info', 'nodes']],
+  ['config', ['get']],
+  ['pubsub', ['numsub']],
+  ['sentinel', ['masters', 'master', 'replicas', 'sentinels', 'ckquorum', 'myid', 'get-master-addr-by-name']],
+])
+
+const isRead = ([name = '', subcommand = '']: readonly string[]): boolean =>
+  READS.has(name) && (READS.get(name)?.includes(subcommand) ?? true)
 
 /** Returns a validator for the byte stream of one connection. It throws on invalid RESP2 or an oversized array. */
 function createRespValidator(): (chunk: Buffer) => void {
@@ -134,10 +151,12 @@ export async function openRedisConnection(
   })
   return {
     isOpen: () => socket.readyState === 'open',
-    call: (...command) =>
-      client.call(command[0], command.slice(1)).catch((error: unknown) => {
+    call: async (...command) => {
+      assertMaySend(transport.access, isRead(command), command[0].toUpperCase())
+      return client.call(command[0], command.slice(1)).catch((error: unknown) => {
         if (error instanceof Error && error.name === 'ReplyError') throw new ErrorReply(command, error.message)
         throw failure instanceof Error ? failure : new Error('the connection closed before the response was complete')
-      }),
+      })
+    },
   }
 }

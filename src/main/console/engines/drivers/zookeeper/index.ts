@@ -21,6 +21,7 @@ import {
   type Configuration,
   type SrvrStatus,
 } from './four-letter-words'
+import { backoffOf } from '../../polling/backoff'
 
 /** `mntr` has 500 lines. */
 const MONITOR_INTERVAL_MS = 1_500
@@ -122,7 +123,7 @@ class ServerSession implements Session {
   }
 
   /** Sends a four-letter word. The server closes the connection after its response. */
-  #sendCommand(command: string): Promise<string> {
+  #sendCommand(command: 'srvr' | 'conf' | 'mntr'): Promise<string> {
     const socket = this.#connection.openSocket()
     const chunks: Buffer[] = []
     socket.write(command)
@@ -140,10 +141,12 @@ class ServerSession implements Session {
     })
   }
 
-  /** Returns '' for a command that is not in the whitelist. */
+  /** Returns '' for a command that is not in the whitelist, or has recently timed out. */
   async #sendIfAllowed(command: 'conf' | 'mntr'): Promise<string> {
     if (performance.now() - (this.#deniedAtMs.get(command) ?? -Infinity) < DENIED_RETRY_MS) return ''
-    const response = await this.#sendCommand(command)
+    const backoff = backoffOf(this.#connection.access, command)
+    if (backoff.isWaiting) return ''
+    const response = await backoff.track(() => this.#sendCommand(command))
     if (isNotWhitelisted(response)) this.#deniedAtMs.set(command, performance.now())
     else this.#deniedAtMs.delete(command)
     return isNotWhitelisted(response) ? '' : response

@@ -1,5 +1,4 @@
 /** What must hold before a leader steps down. NATS chooses the successor, so every replica in its reach must be fit. */
-import * as v from 'valibot'
 import type { Explanation } from '../../../../../../contract/plans'
 import { bystandersCondition } from '../../../../operations/members'
 import { OperationError, text, type Condition, type Context } from '../../../../operations/verb'
@@ -8,6 +7,7 @@ import { memberIdFromName } from '../../../polling/membership'
 import { inactiveMsOf, type ReportedGroup } from '../raft-groups'
 import type { NatsControl, Reply } from './control'
 import type { GroupName } from './group-name'
+import { ACCOUNT_SUBJECT, isDenied, readLogin } from './login'
 
 export type NatsContext = Context<NatsControl>
 
@@ -25,11 +25,6 @@ export interface Group extends GroupName {
 const OUT_OF_REACH_MS = 3_000
 const CATCHING_UP = { timeoutMs: 2_000, intervalMs: 50 }
 const CHECK_TIMEOUT_MS = 10_000
-/** The server rejects this body last of all, just before it would step down. */
-const INVALID_BODY = '-'
-const INVALID_BODY_ERROR = /^(bad request|invalid JSON)/
-const ACCOUNT_SUBJECT = '$SYS.REQ.ACCOUNT.PING.STATZ'
-const accountSchema = v.object({ account_statz: v.strictTuple([v.object({ acc: v.string() })]) })
 
 export const controlOf = (context: NatsContext, server: string): NatsControl =>
   context.control(memberIdFromName(server))
@@ -133,16 +128,17 @@ export function explainRejection(
   }
 }
 
+/** A permission that cannot be read shows in the first step, whose rejection changes nothing. */
 async function whyDenied(context: NatsContext, group: Group): Promise<Explanation | null> {
   const control = controlOf(context, group.leader)
-  const reply = await control.request(group.subject, INVALID_BODY)
-  if (!INVALID_BODY_ERROR.test(reply?.error?.description ?? '')) return explainRejection(group, control.user, reply)
+  const { system_account: systemAccount } = await control.varz()
+  const login = await readLogin(control, systemAccount)
+  if (login !== null) {
+    const needed = group.account ?? systemAccount
+    const isElsewhere = needed !== undefined && !login.account.includes(needed)
+    return isElsewhere || isDenied(login, group.subject) ? explainRejection(group, control.user, null) : null
+  }
   if (!group.hasNamesake) return null
-  const { output, success } = v.safeParse(
-    accountSchema,
-    (await control.request(ACCOUNT_SUBJECT, '{"include_unused":true}'))?.data,
-  )
-  if (success) return output.account_statz[0].acc === group.account ? null : explainRejection(group, control.user, null)
   throw new OperationError({
     message: text(
       'Several accounts have a group of this name, and the account of the login for changes is unknown.',
@@ -161,7 +157,10 @@ export const conditionsOf = (group: Group): Condition<NatsControl>[] => [
   },
   {
     code: 'privileges',
-    text: text('The login for changes may send the request', '用于变更的账号有权发送该请求'),
+    text: text(
+      'The login for changes lacks no permission that can be read',
+      '就可读取的权限而言，用于变更的账号没有缺失',
+    ),
     timeoutMs: CHECK_TIMEOUT_MS,
     check: (context) => whyDenied(context, group),
   },

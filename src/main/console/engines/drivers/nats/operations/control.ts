@@ -13,7 +13,7 @@ import { joinHostPort } from '../../../polling/membership'
 import { jszQuery, openMonitoringSource, type MonitoringSource } from '../monitoring-source'
 import { ProtocolClient } from '../protocol-client'
 import { reportedGroups, type ReportedGroup } from '../raft-groups'
-import { jszSchema, varzSchema } from '../responses'
+import { jszSchema, varzSchema, type Varz } from '../responses'
 import type { GroupName } from './group-name'
 
 const RESPONSE_TIMEOUT_MS = 2_000
@@ -59,13 +59,17 @@ export class NatsControl {
     return reportedGroups(jsz, self).find(({ groupId }) => groupId === id)
   }
 
+  async varz(): Promise<Varz> {
+    return parseWithSchema(varzSchema, await this.#read('VARZ'))
+  }
+
   /**
    * Sends one request on a new connection. Returns null if the user may not publish it, or nobody serves it in the
    * user's account. Throws an OperationError if the login fails.
    */
   async request(subject: string, body: string): Promise<Reply | null> {
     // The cluster may be attached at its monitoring ports.
-    const { port } = parseWithSchema(varzSchema, await this.#read('VARZ'))
+    const { port } = await this.varz()
     const isMonitoringPort = (await this.#reader?.source)?.monitoringPort === this.#root.port
     const connection = this.#root.openSibling(
       isMonitoringPort ? joinHostPort(this.#root.host, port) : this.#root.endpoint,

@@ -4,7 +4,8 @@ import { OperationError, text, type Condition, type Context } from '../../../../
 import type { HttpClient } from '../../../connection/http-client'
 import { MemberConnection } from '../../../connection/member-connection'
 import type { ConnectionConfig } from '../../../engine'
-import { parseCluster, parseHistory, parseMemberStatus, parseSettings } from '../responses'
+import { DcsReader, type Sighting } from '../dcs-reader'
+import { parseMemberStatus } from '../responses'
 import type { Cluster, History, MemberStatus, Settings } from '../responses'
 
 const READ_TIMEOUT_MS = 4_000
@@ -31,7 +32,7 @@ export interface Answer {
 
 export interface PatroniControl {
   status(): Promise<MemberStatus>
-  /** Makes the member read the DCS. */
+  /** Makes the member read the DCS, if that is safe. */
   cluster(): Promise<Cluster>
   settings(): Promise<Settings>
   history(): Promise<History>
@@ -49,21 +50,24 @@ export function openControl(endpoint: string, access: ConnectionConfig): Patroni
     if (isClosed) throw new Error('the connection is closed')
     return clients[name]
   }
-  const read = async <Value>(path: string, parse: (body: string) => Value): Promise<Value> => {
-    const { status, text: body } = await client('reads')
-      .get(path, READ_TIMEOUT_MS)
+  const get: HttpClient['get'] = (path, timeoutMs) =>
+    client('reads')
+      .get(path, timeoutMs)
       .catch((cause: NodeJS.ErrnoException) => {
         const why = cause.code === 'ABORT_ERR' ? 'timeout' : cause.message
         throw new Error(`${endpoint} does not answer GET ${path} (${why})`, { cause })
       })
-    if (status !== 200) throw new Error(`${endpoint} answers GET ${path} with the status ${status}`)
-    return parse(body)
+  const look = async (): Promise<Sighting> => {
+    const { status, text: body, dateMs } = await get('/patroni', READ_TIMEOUT_MS)
+    if (status !== 200) throw new Error(`${endpoint} answers GET /patroni with the status ${status}`)
+    return { own: parseMemberStatus(body), dateMs, atMs: performance.now() }
   }
+  const dcs = new DcsReader(endpoint, { get })
   return {
-    status: () => read('/patroni', parseMemberStatus),
-    cluster: () => read('/cluster', parseCluster),
-    settings: () => read('/config', parseSettings),
-    history: () => read('/history', parseHistory),
+    status: async () => (await look()).own,
+    cluster: async () => dcs.readCluster(await look()),
+    settings: async () => dcs.readSettings(await look()),
+    history: async () => dcs.readHistory(await look()),
     async send({ method, path, body }) {
       const request = { method, body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }
       const { status, text: answer } = await client('changes').get(path, CHANGE_TIMEOUT_MS, request)
@@ -138,18 +142,15 @@ export async function ask<Value>({ name }: Member, read: () => Promise<Value>): 
 
 export const namesOf = (members: readonly Member[]): string => members.map(({ name }) => name).join(', ')
 
-/** Patroni checks access first, and then rejects an empty patch, which could change nothing anyway. */
-const ACCESS_PROBE: Change = { method: 'PATCH', path: '/config', body: {} }
-
+/** Patroni checks access only for changes, so the first one finds out. Its rejection changes nothing. */
 export const mayChange = (members: readonly Member[]): Condition<PatroniControl> => ({
   code: 'privileges',
-  text: text(`The REST API of ${namesOf(members)} accepts changes`, `${namesOf(members)} 的 REST API 接受变更`),
+  text: text(
+    `The REST API of ${namesOf(members)} responds; only the first request shows whether it accepts changes`,
+    `${namesOf(members)} 的 REST API 有响应；是否接受变更要到首个请求时才能得知`,
+  ),
   async check(context) {
-    const denials = await Promise.all(
-      members.map(async (member) =>
-        whyDenied(member, await ask(member, () => context.control(member.id).send(ACCESS_PROBE))),
-      ),
-    )
-    return denials.find((each) => each !== null) ?? null
+    await Promise.all(members.map((member) => ask(member, () => context.control(member.id).status())))
+    return null
   },
 })

@@ -15,6 +15,7 @@ export type RedisContext = Context<RedisControl>
 /** Commands without an argument that could be invalid. */
 const ALWAYS_VALID = ['+client|unpause', '+config|rewrite']
 const UNKNOWN_COMMAND = /^ERR unknown (sub)?command/i
+const UNKNOWN_TO_DRYRUN = /^ERR Command .* not found/
 
 /** Connects on demand, and again after the connection broke: a failover disconnects all clients. */
 class Link {
@@ -87,8 +88,8 @@ export class RedisControl {
   }
 
   /**
-   * Returns why the user cannot run all of the commands, or null, without running any. Each must have an invalid
-   * argument, which the server checks after the permission. `ALWAYS_VALID` ones are tested only by ACL DRYRUN.
+   * Returns why the user cannot run all of the commands, or null. A plan asks only ACL DRYRUN. Where that is unavailable,
+   * a run sends the commands, so each must have an invalid argument, which the server checks after the permission.
    */
   async whyDenied(commands: readonly Command[]): Promise<Explanation | null> {
     const missing = []
@@ -112,10 +113,12 @@ export class RedisControl {
   }
 
   async #isDenied(command: Command): Promise<boolean> {
-    if (ALWAYS_VALID.includes(aclRuleFor(command))) {
-      const verdict = this.#commands.call('acl', 'dryrun', this.#user, ...command)
-      return (await errorReplyOf(verdict)) === null && (await verdict) !== 'OK'
-    }
+    const verdict = this.#commands.call('acl', 'dryrun', this.#user, ...command)
+    const failure = await errorReplyOf(verdict)
+    if (failure === null) return (await verdict) !== 'OK'
+    if (failure.code === 'NOAUTH') throw failure
+    if (UNKNOWN_TO_DRYRUN.test(failure.message)) throw new ErrorReply(command, 'ERR unknown command')
+    if (!this.#access.mayChange || ALWAYS_VALID.includes(aclRuleFor(command))) return false
     const reply = await errorReplyOf(this.#commands.call(...command))
     if (reply !== null && (reply.code === 'NOAUTH' || UNKNOWN_COMMAND.test(reply.message))) throw reply
     return reply?.code === 'NOPERM'

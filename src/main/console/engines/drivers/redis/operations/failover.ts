@@ -18,7 +18,7 @@ import { isMasterLinkUp, isPrimary } from '../info'
 import { offsetOf } from './candidate'
 import type { RedisContext, RedisControl } from './control'
 import { groupsOf, noCandidate, selectGroup, type Group, type Member } from './group'
-import { bystandersRespond, permitted, PROBES } from './members'
+import { bystandersRespond, permitted, PROBES, testingPermissions } from './members'
 import { failOver, isPromoted, MANUAL_FAILOVER_MS, primariesVote, readNodes, settleShard } from './shard'
 
 const FENCED = 'old-primary-fenced'
@@ -195,7 +195,7 @@ export const FAILOVER: Verb<RedisControl, readonly Replica[]> = {
     const service = request.waive.includes(FENCED) ? undefined : cluster.services[primary.id]
     const check = (context: RedisContext): Promise<Explanation | null> =>
       whyNotFailed(context, primary, [candidate, ...siblings])
-    return {
+    return testingPermissions(['stop-primary'], {
       summary: text(
         `${candidate.name} replaces the failed primary ${primary.name}.`,
         `${candidate.name} 将取代故障的主节点 ${primary.name}。`,
@@ -258,6 +258,6 @@ export const FAILOVER: Verb<RedisControl, readonly Replica[]> = {
         settleShard(candidate, { replicas: siblings, others: group.others }, request),
       ],
       guard: async (context, { id }) => (id === 'settle' ? null : check(context)),
-    }
+    })
   },
 }

@@ -7,9 +7,11 @@ import {
   mayBystandersHang,
   silentAmong,
 } from '../../../../operations/members'
-import { joined, text, type Condition, type VerbRequest } from '../../../../operations/verb'
+import { joined, text, type Condition, type Procedure, type VerbRequest } from '../../../../operations/verb'
 import type { Command, RedisContext, RedisControl } from './control'
 import type { Member } from './group'
+
+const PRIVILEGES = 'privileges'
 
 /** True if `holds` for all members, apart from those that do not respond where the user has allowed that. */
 export async function holdsForAll<Each extends Member>(
@@ -41,8 +43,11 @@ export const PROBES = {
 } as const satisfies Record<string, Command>
 
 export const permitted = (needs: readonly (readonly [Member, ...Command[]])[]): Condition<RedisControl> => ({
-  code: 'privileges',
-  text: text('The login for changes may run the commands', '用于变更的账号有权执行这些命令'),
+  code: PRIVILEGES,
+  text: text(
+    'The login for changes lacks no permission that can be read',
+    '就可读取的权限而言，用于变更的账号没有缺失',
+  ),
   async check(context): Promise<Explanation | null> {
     const denials = await Promise.all(
       needs.map(([member, ...commands]) => askOrFail(context, member, (control) => control.whyDenied(commands))),
@@ -50,5 +55,17 @@ export const permitted = (needs: readonly (readonly [Member, ...Command[]])[]): 
     const all = denials.filter((denial) => denial !== null)
     if (all.length === 0) return null
     return { message: joined(...all.map(({ message }) => message)), advice: joined(...all.map(({ advice }) => advice)) }
+  },
+})
+
+/** Tests the permissions that a plan could not read before any of `firstSteps` is sent, while nothing has changed. */
+export const testingPermissions = (
+  firstSteps: readonly string[],
+  procedure: Procedure<RedisControl>,
+): Procedure<RedisControl> => ({
+  ...procedure,
+  async guard(context, step) {
+    const condition = procedure.conditions.find(({ code }) => code === PRIVILEGES && firstSteps.includes(step.id))
+    return (await condition?.check(context)) ?? (await procedure.guard?.(context, step)) ?? null
   },
 })

@@ -9,6 +9,7 @@ import { groupsOf, namesOf, noCandidate, selectGroup, type Group, type Member } 
 import { plainSwitchover } from './plain-switchover'
 import { sentinelSwitchover } from './sentinel-switchover'
 import { inspectSentinels, type Sentinels } from './sentinels'
+import { testingPermissions } from './members'
 
 interface Facts {
   readonly roles: Roles
@@ -91,7 +92,7 @@ export const SWITCHOVER: Verb<RedisControl, Facts | null> = {
           ? clusterSwitchover(roles, group, request)
           : plainSwitchover(roles, request)
     const { canLose } = cluster.derivation.margin
-    return {
+    return testingPermissions(['prefer', 'catch-up'], {
       ...procedure,
       summary: text(
         `${candidate.name} becomes the primary, and ${primary.name} its replica.`,
@@ -102,6 +103,6 @@ export const SWITCHOVER: Verb<RedisControl, Facts | null> = {
       tolerates: { during: 0, after: canLose },
       undo: text(`Switch over to ${primary.name} again.`, `再切换回 ${primary.name} 即可。`),
       warnings: [...warnings, ...(procedure.warnings ?? [])],
-    }
+    })
   },
 }

@@ -1,0 +1,14 @@
+import { isSqlRead, type SqlReads } from '../../connection/sql-reads'
+
+const READS: SqlReads = {
+  quoted: /(?<![\w$])\$\$[^]*?\$\$|\be'(?:[^'\\]|\\.|'')*'|'[^']*'|"[^"]*"|--.*|\/\*[^*]*\*\//g,
+  session: /^set (transaction read only$|local (search_path|\w+_timeout) )/,
+  changingFunctions: new RegExp(
+    '^(set_config|setval|nextval|lo_|dblink|query_to_|txid_current\\b|pg_(promote|reload|rotate|terminate|cancel|create|' +
+      'drop|copy|switch|sync|log|notify|import|file_|backup_|st(art|op)_backup|wal_replay|replication_|(try_)?advisory|' +
+      'current_xact_id\\b|\\w*reset))',
+  ),
+}
+
+/** True for queries in a read-only transaction. */
+export const isRead = (sql: string): boolean => sql.startsWith('set transaction read only;') && isSqlRead(sql, READS)
