@@ -102,22 +102,59 @@ export function whyInconsistent(
   return route.sshConfig !== undefined && route.host === undefined ? 'An SSH configuration needs a host.' : null
 }
 
-/**
- * How a proxy asks a member whether it is still the primary. All texts are Latin-1 bytes. A reply that is complete and
- * not `deposed` passes, so an error such as a refused login takes nobody out.
- */
-export interface RoleCheck {
+/** A request that a proxy repeats. All texts are Latin-1 bytes. */
+export interface CheckRequest {
+  /** Sent first on each connection. */
+  readonly login?: string
   readonly send: string
   /** The reply is complete once it contains one of these. */
   readonly complete: readonly string[]
+  /** Replies are lines, and the connection serves the next request. Otherwise the peer closes it after the reply. */
+  readonly staysOpen?: true
+  readonly intervalMs: number
+}
+
+/**
+ * How a proxy asks a member whether it is still the primary. A reply that is complete and not `deposed` passes, so an
+ * error such as a refused login takes nobody out.
+ */
+export interface RoleCheck extends CheckRequest {
   readonly deposed: readonly string[]
   /** Sent before the connection is closed. */
   readonly farewell?: string
   /** It goes to the endpoint that the console polls, instead of the client address. */
   readonly isAtEndpoint?: true
   readonly hasTls?: boolean
-  readonly intervalMs: number
 }
+
+/** How a proxy learns whom the engine's failover manager has made the primary. */
+export interface AuthorityCheck {
+  /** The members of which a majority decides. Without them, the reply to the role check says who holds the lock. */
+  readonly watchers?: { readonly ids: readonly string[]; readonly request: CheckRequest }
+  /** Lua patterns that read a reply. */
+  readonly vote: {
+    /** Captures the part about this cluster, to which the others apply. Without it, the reply names nobody. */
+    readonly section: string
+    /** Captures a number that rises with each failover. */
+    readonly epoch: string
+    /** Captures the primary's host and port. Default: the reply names its sender. */
+    readonly address?: string
+    /** If all match, the reply names nobody. */
+    readonly abstains?: readonly string[]
+    /** If all match, the address is outdated, and the reply agrees with those of the same epoch. */
+    readonly switching?: readonly string[]
+  }
+}
+
+/** Returns the Lua pattern that matches this text. */
+export const literalPattern = (text: string): string => text.replace(/[$%()*+.?[\]^-]/g, '%$&')
+
+/**
+ * Why a route follows a failover only while a console runs.
+ * - `no-authority`: the engine has none that a proxy can ask.
+ * - `authority-unheard`: the checks do not pass from the proxy's host.
+ */
+export type ConsoleNeed = 'no-authority' | 'authority-unheard' | 'no-lua' | 'no-check'
 
 export const ROUTE_ERRORS = [
   'no-haproxy',
@@ -165,11 +202,16 @@ export interface RouteStatus extends Route {
   readonly reasons: readonly LocalizedMessage[]
   /** The console cannot see the cluster, so the last answer stands. */
   readonly isStale: boolean
+  /** For a route to the primary, if known: whom its proxy follows by itself, or why it needs a console. */
+  readonly failover?: 'watchers' | 'lock' | ConsoleNeed
   readonly targets: readonly RouteTarget[]
   readonly traffic: Traffic | null
   /** HAProxy's master process, and its configuration file, on the proxy's host. */
   readonly proxy: { readonly pid: number; readonly file: string } | null
 }
+
+export const needsConsole = ({ failover }: Pick<RouteStatus, 'failover'>): boolean =>
+  failover !== undefined && failover !== 'watchers' && failover !== 'lock'
 
 /** Where the resolver led a route at a past moment. The shares follow from the readings of then. */
 export type PastRoute = Pick<RouteStatus, 'clusterId' | 'reasons' | 'isStale' | 'targets'>

@@ -4,6 +4,7 @@ import * as v from 'valibot'
 import { LISTEN_RULE, parseLagLimit, serviceName } from '../../contract/discovery'
 import {
   isRouteName,
+  needsConsole,
   parseListen,
   parseSplit,
   ROUTE_LIMITS,
@@ -40,7 +41,7 @@ interface AddFlags
 type Work = (client: ConsoleClient, nameOf: (clusterId: string | null) => string | null) => Promise<Result<Outcome>>
 
 const NO_CONSOLE =
-  '! No console is running, so no route follows a change, and those of a configuration file are not listed.\n'
+  '! No console is running, so a route follows a change only if its proxy asks the engine itself. Those of a configuration file are not listed.\n'
 const SLOW = { timeoutMs: ROUTE_LIMITS.changeTimeoutMs }
 
 async function withConsole(data: string, isReadOnly: boolean, work: Work): Promise<Outcome> {
@@ -69,11 +70,14 @@ const targetsOf = ({ targets }: RouteStatus): string =>
     .join(', ')
 const placeOf = ({ listen, host }: Route): string => (host === undefined ? listen : `${listen} on ${host}`)
 
-function warningsOf({ name, state, problem, targets, reasons }: RouteStatus): string[] {
+function warningsOf({ name, state, problem, targets, reasons, failover }: RouteStatus): string[] {
   return [
     ...(problem ? [`${problem.message} ${problem.hint ?? ''}`] : []),
     ...(state === 'stopped' ? ['Its proxy does not run. The window or `quorate serve` starts it.'] : []),
     ...(state === 'empty' ? reasons.map(formatInEnglish) : []),
+    ...(failover && needsConsole({ failover })
+      ? [formatInEnglish({ key: `route.failover.${failover}`, parameters: {} })]
+      : []),
     ...targets.flatMap((each) =>
       each.problem === null ? [] : `The proxy does not use ${each.name}: ${each.problem}.`,
     ),

@@ -26,8 +26,8 @@ import {
   Routes,
   sshHost,
   storedRoutesSchema,
-  type Check,
   type Place,
+  type PrimaryChecks,
   type ProxyHost,
   type Resolution,
   type RoutesPorts,
@@ -78,27 +78,49 @@ function resolutionOf(answer: Answer, route: Route, { engines, managed }: Routes
     const measured = { lagShare: lagShareOf(each, query), ...(latencyMs !== null && { latencyMs }) }
     return { id, name, address, tags, endpoint, origin: originOf(id), ...measured }
   })
-  return { destinations: isStale && endpoints.length === 0 ? null : destinations, reasons: [reason], isStale }
+  const others = answer.excluded.map(({ id, name, address }) => ({
+    id,
+    name,
+    address: address ?? '',
+    origin: originOf(id),
+  }))
+  return { destinations: isStale && endpoints.length === 0 ? null : destinations, others, reasons: [reason], isStale }
 }
 
-function primaryCheckOf({ engine, observed, target }: AttachedCluster): Check | null {
-  const access = engine.roleCheck && observed.connectionConfigFor(target.endpoints[0] ?? '')
-  access?.tunnel?.close()
-  // A proxy has no client certificate.
-  return access && (target.tls?.certificate ?? null) === null ? (engine.roleCheck?.(access) ?? null) : null
+function primaryChecksOf({ engine, observed, target }: AttachedCluster): PrimaryChecks | null {
+  const accessTo = (endpoint: string) => {
+    const access = observed.connectionConfigFor(endpoint)
+    access?.tunnel?.close()
+    return access
+  }
+  const access = engine.roleCheck && accessTo(target.endpoints[0] ?? '')
+  const role = access && engine.roleCheck?.(access)
+  if (!access || !role) return null
+  const { membership, expected } = observed
+  const members = expected.flatMap(({ id, endpoint }) => {
+    const addresses = membership.members.find((each) => each.id === id)?.addresses ?? []
+    return endpoint && accessTo(endpoint) ? [[id, { endpoint, addresses }] as const] : []
+  })
+  const authority = engine.authorityCheck?.(access, membership) ?? null
+  return { role, authority, tls: role.hasTls ? access.tls : null, members: new Map(members) }
 }
 
-function checker(engines: Engines): RoutesPorts['checkOf'] {
-  // A cluster gets a new `observed` with each new login.
-  const primaryChecks = new WeakMap<AttachedCluster['observed'], Check | null>()
-  return ({ clusterId, to }) => {
-    const attached = engines.attached(clusterId ?? '')
-    if (attached === null) return 'connect'
-    const { engine, observed } = attached
-    if (!primaryChecks.has(observed)) primaryChecks.set(observed, primaryCheckOf(attached))
-    // A server that speaks first may count a connection without a handshake as an error, and then block the host.
-    const otherwise = 'send' in engine.greeting && engine.greeting.send === '' ? 'none' : 'connect'
-    return (to === 'primary' ? primaryChecks.get(observed) : null) ?? otherwise
+function checkers(engines: Engines): Pick<RoutesPorts, 'checkOf' | 'primaryChecksOf'> {
+  // A cluster gets a new `expected` with each new login or membership.
+  const known = new WeakMap<object, PrimaryChecks | null>()
+  return {
+    checkOf: ({ clusterId }) => {
+      const greeting = engines.attached(clusterId ?? '')?.engine.greeting
+      // A server that speaks first may count a connection without a handshake as an error, and then block the host.
+      return greeting && 'send' in greeting && greeting.send === '' ? 'none' : 'connect'
+    },
+    primaryChecksOf: ({ clusterId }) => {
+      const attached = engines.attached(clusterId ?? '')
+      if (attached === null) return null
+      const { expected } = attached.observed
+      if (!known.has(expected)) known.set(expected, primaryChecksOf(attached))
+      return known.get(expected) ?? null
+    },
   }
 }
 
@@ -153,7 +175,8 @@ export function openRoutes(domains: RoutesDomains): [Routes, Mesh] {
     directory: directory.file('routes'),
     hasPeers: () => ha.role() !== null,
     hostAt: hostFinder(domains.hosts),
-    checkOf: checker(domains.engines),
+    ...checkers(domains.engines),
+    witness: () => undefined,
     extend: mesh.extend,
     authority,
     resolve: (route, atMs) => {

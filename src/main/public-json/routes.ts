@@ -1,5 +1,5 @@
 /** The documented JSON of a route (docs/reference/routes.md). */
-import type { RouteStatus } from '../../contract/routes'
+import { needsConsole, type RouteStatus } from '../../contract/routes'
 import { formatInEnglish } from '../console/messages'
 import type { NameOf } from './records'
 
@@ -24,6 +24,8 @@ export const publicRoute = (route: RouteStatus, nameOf: NameOf) => ({
   error: route.problem && { ...route.problem, hint: route.problem.hint ?? null },
   reason: route.reasons.map(formatInEnglish).join(' '),
   isStale: route.isStale,
+  failover: route.failover ?? null,
+  needsConsole: route.failover === undefined ? null : needsConsole(route),
   targets: route.targets,
   traffic: route.traffic,
   proxy: route.proxy,

@@ -4,7 +4,7 @@
  * shared by all engines and implemented outside the drivers.
  */
 import type { EngineDescription, ConnectionTestStep, Target } from '../../../contract/engines'
-import type { RoleCheck } from '../../../contract/routes'
+import type { AuthorityCheck, RoleCheck } from '../../../contract/routes'
 import type { TimeoutGuidance } from '../../../contract/tuning'
 import type { NodeObservation } from '../../../core/observation'
 import type { Logins } from '../operations/ports'
@@ -12,7 +12,7 @@ import type { RestartHook } from '../operations/restart'
 import type { Verb } from '../operations/verb'
 import type { PrometheusMapping } from './prometheus-series'
 import type { EngineDiscovery } from './attach/discovery'
-import type { KnownMember } from './polling/membership'
+import type { KnownMember, Membership } from './polling/membership'
 import type { TlsMaterial } from './connection/tls'
 import type { Tunnel, Tunnels } from './ports'
 import type { ConnectionError } from './connection/errors'
@@ -152,6 +152,8 @@ export interface EngineSpec extends EngineDescription {
   loadOperations?(): Promise<{ readonly OPERATIONS: EngineOperations }>
   /** How a route's proxy checks that a member is still the primary. Null if it cannot with this login or TLS. */
   roleCheck?(access: ConnectionConfig): RoleCheck | null
+  /** How it follows a failover without a console. Null if this cluster has no authority. It needs `roleCheck`. */
+  authorityCheck?(access: ConnectionConfig, membership: Membership): AuthorityCheck | null
   /** Members are polled at a management port, which may be closed while they still serve clients. */
   readonly isSidePort?: true
   /** In `scheme://value@host` the value is a password or a token, not the user. */

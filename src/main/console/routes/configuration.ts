@@ -4,9 +4,11 @@
  */
 import { createHash } from 'node:crypto'
 import type { RoleCheck, Route } from '../../../contract/routes'
+import type { SteeringSetup } from './steering/setup'
 
 export const FRONTEND = 'route'
 export const CONNECTIONS_MAX = 8_000
+export const NOT_PRIMARY = 'it is not the primary'
 
 /** What the mesh adds to a route. */
 export interface RouteExtension {
@@ -34,6 +36,8 @@ export interface ProxySettings {
   readonly extension: RouteExtension
   /** The host's user is root, so the workers switch to `nobody`. */
   readonly dropsRoot: boolean
+  /** The proxy has a server for every member, and its script chooses one. */
+  readonly steering?: SteeringSetup
 }
 
 export interface Server {
@@ -72,8 +76,8 @@ export const serverName = ({ address, check }: Server): string =>
 function checkOptions(check: Check): string[] {
   if (check === 'none') return []
   if (check === 'connect') return ['check inter 1s fall 3 rise 1']
-  // A definite reply takes the member out within 50 ms, and a member that hangs only after three timeouts.
-  return [`check inter ${check.intervalMs} fastinter 25 downinter ${check.intervalMs} fall 3 rise 1`].concat(
+  // The interval also limits the handshake. A member that hangs is out after three timeouts.
+  return [`check inter 3s fastinter 25 downinter ${check.intervalMs} fall 3 rise 1`].concat(
     'on-marked-down shutdown-sessions',
     check.hasTls === true ? 'check-ssl verify none' : [],
   )
@@ -93,11 +97,12 @@ const hex = (text: string): string => Buffer.from(text, 'latin1').toString('hex'
 function checkRules(check: Check): string[] {
   if (typeof check === 'string') return []
   return [
+    'timeout connect 3s',
     'option tcp-check',
     'tcp-check connect default linger',
-    `tcp-check send-binary ${hex(check.send)}`,
+    `tcp-check send-binary ${hex((check.login ?? '') + check.send)}`,
     `tcp-check expect on-error "no complete reply" rbinary ${check.complete.map(hex).join('|')}`,
-    `tcp-check expect min-recv 1 on-error "it is not the primary" ! rbinary ${check.deposed.map(hex).join('|')}`,
+    `tcp-check expect min-recv 1 on-error "${NOT_PRIMARY}" ! rbinary ${check.deposed.map(hex).join('|')}`,
     ...(check.farewell === undefined ? [] : [`tcp-check send-binary ${hex(check.farewell)}`]),
   ]
 }
@@ -117,7 +122,7 @@ function switchingRules(backends: readonly Backend[]): string[] {
 const section = (heading: string, lines: readonly string[]): string => [heading, ...lines].join('\n  ')
 
 function render(settings: ProxySettings, servers: readonly Server[], description: string): string {
-  const { route, check, extension, dropsRoot } = settings
+  const { route, check, extension, dropsRoot, steering } = settings
   const backends = backendsOf(route)
   return [
     '# Written by Quorate, which reverts any change.',
@@ -126,8 +131,9 @@ function render(settings: ProxySettings, servers: readonly Server[], description
       // Otherwise a second HAProxy could share the port unnoticed.
       'noreuseport',
       'no strict-limits',
-      `maxconn ${CONNECTIONS_MAX}`,
+      `maxconn ${CONNECTIONS_MAX + 2 * (steering?.sections.length ?? 0)}`,
       'nbthread 1',
+      ...(steering?.global ?? []),
       ...(dropsRoot ? ['uid 65534', 'gid 65534'] : []),
     ]),
     section('defaults', [
@@ -154,23 +160,29 @@ function render(settings: ProxySettings, servers: readonly Server[], description
       section(`backend ${name}`, [
         ...(extension.backend ?? []),
         ...checkRules(check),
+        ...(steering ? ['default-server downinter 200'] : []),
         ...servers.flatMap((each) =>
           each.backend === name ? `server ${serverName(each)} ${serverOptions(each, settings)}` : [],
         ),
       ]),
     ),
     ...(extension.sections ?? []),
+    ...(steering?.sections ?? []),
     '',
   ].join('\n')
 }
 
-/** Identifies everything but the servers. A running HAProxy reports it as its description. */
-export const skeletonOf = (settings: ProxySettings): string =>
+/** Identifies everything but the servers and the steering. A running HAProxy reports it in its description. */
+export const skeletonOf = ({ steering: _steering, ...settings }: ProxySettings): string =>
   createHash('sha256')
     .update(JSON.stringify([render(settings, [], ''), settings.check, settings.extension.server]))
     .update(JSON.stringify(settings.extension.files ?? {}))
     .digest('hex')
     .slice(0, 16)
 
-export const configurationOf = (settings: ProxySettings, servers: readonly Server[]): string =>
-  render(settings, servers, skeletonOf(settings))
+export function configurationOf(settings: ProxySettings, servers: readonly Server[]): string {
+  const { steering } = settings
+  if (steering === undefined) return render(settings, servers, skeletonOf(settings))
+  const idle = steering.addresses.map((address) => ({ backend: 'main', address, weight: 0 }))
+  return render(settings, idle, `${skeletonOf(settings)} ${steering.id}`)
+}

@@ -3,7 +3,8 @@ import { createHash } from 'node:crypto'
 import { shellQuote } from '../../ssh'
 import { retry } from '../time/wait'
 import { RouteError, type ProxyHost } from './ports'
-import { parseProcesses, parseSessions, parseWorker, type ProxyState } from './runtime'
+import { parseProcesses, parseSessions, parseWorker, steeringIdIn, type ProxyState } from './runtime'
+import { MEMORY_FILE, primeCommand } from './steering/script'
 
 const FILE = 'haproxy.cfg'
 const RESPONSE_TIMEOUT_MS = 5_000
@@ -47,6 +48,7 @@ export class Haproxy {
   readonly #host: ProxyHost
   readonly #folder: string
   #layout: Layout | null = null
+  #hasLua: boolean | undefined
 
   /** `folder` is absolute, or relative to the user's home. */
   constructor(host: ProxyHost, folder: string) {
@@ -73,6 +75,21 @@ export class Haproxy {
 
   async requireInstalled(): Promise<void> {
     if ((await this.#host.run(FIND_PROGRAM)).exitCode === MISSING) throw this.#notInstalled()
+  }
+
+  async hasLua(): Promise<boolean> {
+    if (this.#hasLua !== undefined) return this.#hasLua
+    const { exitCode, output } = await this.#host.run(`${FIND_PROGRAM}\n"$haproxy" -vv | grep -c +LUA`)
+    if (exitCode === MISSING) throw this.#notInstalled()
+    return (this.#hasLua = /^1$/m.test(output))
+  }
+
+  /** Prepares the memory of the steering. Workers that run as `nobody` can open it, and no other file. */
+  async prime(server: string | null): Promise<void> {
+    await this.#run(
+      `${primeCommand(server)} || exit 1`,
+      `[ "$(id -u)" != 0 ] || { chown 65534 ${MEMORY_FILE} && chgrp 65534 . && chmod 710 .; }`,
+    )
   }
 
   /** Null if it does not run. Throws if it runs and does not answer. */
@@ -129,7 +146,7 @@ export class Haproxy {
         'Choose a free port above 1023, at an address of that machine.',
       )
     })
-    return this.#loaded(() => true)
+    return this.#loaded(({ steering }) => steering?.isSettled !== false)
   }
 
   /** Loads the file into a new worker, which takes over the port. Open connections stay with the former one. */
@@ -211,7 +228,9 @@ export class Haproxy {
       const processes = parseProcesses(await this.#exchange(['show proc']))
       if (processes === null) return 'It has no worker.'
       const [workerPid, ...formerPids] = processes.workers
-      const worker = parseWorker(await this.#exchange([`@!${workerPid} show info`, `@!${workerPid} show stat`]))
+      const info = await this.#exchange([`@!${workerPid} show info`])
+      const shown = ['show stat', ...(steeringIdIn(info) === undefined ? [] : ['steering show'])]
+      const worker = parseWorker(info + (await this.#exchange(shown.map((each) => `@!${workerPid} ${each}`))))
       if (worker === null) return 'It reports no statistics.'
       const former = await Promise.all(
         formerPids.map(async (pid) => parseSessions(await this.#exchange([`@!${pid} show sess`]).catch(() => ''), pid)),

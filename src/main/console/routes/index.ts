@@ -14,6 +14,7 @@ import {
   type RouteStatus,
 } from '../../../contract/routes'
 import { fail, ok, type Result } from '../../../core/base'
+import type { NodeObservation } from '../../../core/observation'
 import type { CallContext, Handlers } from '../../../wire/handlers'
 import type { Participant } from '../operations'
 import { withTimeoutOr } from '../time/with-timeout'
@@ -33,7 +34,7 @@ export {
   NO_MESH_KEYS,
   storedMeshRulesSchema,
 } from './mesh'
-export type { Destination, Place, ProxyHost, Resolution } from './ports'
+export type { Destination, Place, PrimaryChecks, ProxyHost, Resolution } from './ports'
 
 const HOME_FOLDER = '.quorate/routes'
 const TICK_MS = 1_000
@@ -164,6 +165,14 @@ export class Routes {
       for (const each of this.#orphans()) void this.#stop(each)
     if (this.#entries.size + this.#ports.proxies.get().length + this.#declared.file.length > 0)
       this.#timer = setTimeout(this.refresh, TICK_MS).unref()
+  }
+
+  /** Adds the faults of its cluster's routes. */
+  annotate(observation: NodeObservation): NodeObservation {
+    const routeFaults = [...this.#entries.values()].flatMap(({ reconciler }) =>
+      reconciler.route.clusterId === observation.clusterId ? (reconciler.lastingFault ?? []) : [],
+    )
+    return routeFaults.length === 0 ? observation : { ...observation, routeFaults }
   }
 
   reconcilerOf(name: string): Reconciler | undefined {

@@ -1,6 +1,7 @@
 /** What routes need of the rest of the console. */
 import type { Duplex } from 'node:stream'
-import type { Route, RouteErrorCode } from '../../../contract/routes'
+import type { Verification } from '../../../contract/engines'
+import type { AuthorityCheck, RoleCheck, Route, RouteErrorCode } from '../../../contract/routes'
 import type { Failure } from '../../../core/base'
 import type { LocalizedMessage } from '../../../core/observe'
 
@@ -18,13 +19,31 @@ export interface Destination {
   /** Its lag, as a part of the route's limit. */
   readonly lagShare?: number
   readonly tags?: readonly string[]
+  /** The answer has left its history. */
+  readonly isAbandoned?: boolean
 }
 
 export interface Resolution {
   /** Null while the console has no evidence. A proxy then goes on as it is. */
   readonly destinations: readonly Destination[] | null
+  /** The members that do not qualify. An address that is unknown is empty. */
+  readonly others?: readonly Destination[]
   readonly reasons: readonly LocalizedMessage[]
   readonly isStale: boolean
+}
+
+/** How a proxy finds and checks the primary of a cluster. */
+export interface PrimaryChecks {
+  readonly role: RoleCheck
+  readonly authority: AuthorityCheck | null
+  /** In PEM form. */
+  readonly tls:
+    | (Readonly<Record<'ca' | 'certificate' | 'key' | 'serverName', string | null>> & {
+        readonly verify?: Verification
+      })
+    | null
+  /** By id: where each is polled, and the addresses that it advertises. Only those that may receive the login. */
+  readonly members: ReadonlyMap<string, { readonly endpoint: string; readonly addresses: readonly string[] }>
 }
 
 /** The same cluster and group in another role, with the default lag limit. */

@@ -5,13 +5,25 @@
 import type { Route, RouteErrorCode, RouteStatus } from '../../../contract/routes'
 import { formatAddress } from '../../../contract/loopback'
 import type { Failure } from '../../../core/base'
+import type { RouteFault } from '../../../core/observation'
 import { Addresses } from './addresses'
 import { assign, type Assignment } from './balancing'
 import { configurationOf, skeletonOf, type Check, type ProxySettings, type RouteExtension } from './configuration'
 import { Haproxy } from './haproxy'
-import { failureOf, RouteError, withRole, type Destination, type Place, type ProxyHost, type Resolution } from './ports'
+import {
+  failureOf,
+  RouteError,
+  withRole,
+  type Destination,
+  type Place,
+  type PrimaryChecks,
+  type ProxyHost,
+  type Resolution,
+} from './ports'
 import { holdCommands, isSameServer, leadsTo, serverCommands, serversInUse, type ProxyState } from './runtime'
-import { statusOf, type Placement } from './status'
+import { faultOf, leadOf, statusOf, witnessOf, type Findings, type Lead, type Placement } from './status'
+import { formerSessionCommands, leadCommands, steeringOf, type Steering } from './steering'
+import { withoutBrackets } from './steering/setup'
 
 /** New connections wait at most this long. */
 export const HOLD_MS_MAX = 60_000
@@ -19,6 +31,10 @@ export const HOLD_MS_MAX = 60_000
 const HOLD_GRACE_MS = 5_000
 /** How often the file is compared, and gets the current weights. */
 const AUDIT_INTERVAL_MS = 10_000
+/** A steered proxy keeps a member that has left for this long: engines also drop one that is restarting. */
+const FORGET_MS = 60_000
+/** A fault that lasts this long is more than a move in progress. */
+const FAULT_MS = 2_000
 const START_RETRY_MS = 5_000
 /** An SSH server may ban a client that keeps failing to log in. */
 export const HOST_RETRY_MS_MAX = 30_000
@@ -35,6 +51,10 @@ export interface ReconcilerPorts {
   /** Now, or at a past moment. */
   readonly resolve: (route: Route, atMs?: number) => Resolution
   readonly checkOf: (route: Route) => Check
+  /** Null if a proxy cannot ask this cluster's members for their role. */
+  readonly primaryChecksOf: (route: Route) => PrimaryChecks | null
+  /** Reports, by member id, what the proxy's own checks find. */
+  readonly witness: (route: Route, members: Readonly<Record<string, 'up' | 'down'>>) => void
   readonly extend?: (route: Route) => RouteExtension | null
   readonly isDraining: (route: Route, memberId: string) => boolean
   readonly authority: () => Authority
@@ -51,6 +71,13 @@ export class Reconciler {
   #problem: Failure<RouteErrorCode> | null = null
   #resolution: Resolution = { destinations: null, reasons: [], isStale: true }
   #placements: readonly Placement[] = []
+  #checks: PrimaryChecks | null = null
+  #steering: Steering | null = null
+  /** When the proxy last had no server beyond the members. */
+  #matchedAtMs = performance.now()
+  #soundAtMs = performance.now()
+  /** At the end of the last pass that reached the proxy. */
+  #lastSeen: Lead | null = null
   #latenciesMs: ReadonlyMap<string, number> = new Map()
   /** The worker that this console started or adopted. */
   #workerPid: number | null = null
@@ -73,6 +100,8 @@ export class Reconciler {
 
   /** Resolves after a pass that began after this call. Never rejects: a failure is in the status. */
   sync(): Promise<void> {
+    // A pass that does not reach the proxy resolves nothing.
+    if (this.#state === undefined) this.#resolution = this.#ports.resolve(this.route)
     return (this.#next ??= this.#current.then(() => {
       this.#next = null
       return (this.#current = this.#isClosed ? Promise.resolve() : this.#guardedPass())
@@ -86,13 +115,34 @@ export class Reconciler {
   }
 
   status(): Omit<RouteStatus, 'isDeclared'> {
-    return statusOf(this.route, {
+    return statusOf(this.route, this.#findings)
+  }
+
+  /** Why a route to the primary does not lead there now; null if it does. */
+  get fault(): RouteFault | null {
+    return faultOf(this.route, this.#findings, this.#lastSeen)
+  }
+
+  get lastingFault(): RouteFault | null {
+    return performance.now() - this.#soundAtMs > FAULT_MS ? this.fault : null
+  }
+
+  /** Like `sync`, without the pause after a host was unreachable. */
+  retry(): Promise<void> {
+    this.#hostRetry.atMs = 0
+    return this.sync()
+  }
+
+  get #findings(): Findings {
+    return {
       state: this.#state,
       problem: this.#problem,
       resolution: this.#resolution,
       placements: this.#placements,
+      checks: this.#checks,
+      steering: this.#steering,
       file: this.haproxy.file,
-    })
+    }
   }
 
   get state(): ProxyState | null {
@@ -108,7 +158,7 @@ export class Reconciler {
   get isConfirmed(): boolean {
     const servers = this.#placements.flatMap(({ server }) => server ?? [])
     const states = servers.map((server) => this.#state?.servers.find((each) => isSameServer(each, server)))
-    return states.length > 0 && states.every((each) => each?.failure === null && !each.isInDoubt)
+    return states.length > 0 && states.every((each) => each?.failure === null && each.weight > 0 && !each.isInDoubt)
   }
 
   /** Returns the open connections to a member. */
@@ -136,7 +186,7 @@ export class Reconciler {
 
   /** Throws if the proxy's host cannot connect to one of these members. */
   async requireReachable(destinations: readonly Destination[]): Promise<void> {
-    const [host, check] = [this.#ports.hostAt(this.route), this.#check(this.#ports.extend?.(this.route) ?? {})]
+    const host = this.#ports.hostAt(this.route)
     const requireOne = async ({ name, origin }: Destination, address: string): Promise<void> => {
       const located = await this.#addresses.locate(address, origin)
       const dialled = typeof located === 'string' ? located : await host.dial({ host: located.ip, port: located.port })
@@ -147,6 +197,9 @@ export class Reconciler {
         "Run the proxy on a host that reaches the members' client addresses.",
       )
     }
+    const checks =
+      this.route.to === 'primary' && !(await this.haproxy.hasLua()) ? this.#ports.primaryChecksOf(this.route) : null
+    const check = this.#check(this.#ports.extend?.(this.route) ?? {}, checks)
     await Promise.all(
       destinations.flatMap((each) =>
         [...new Set([each.address, checkedEndpoint(each, check) ?? each.address])].map((at) => requireOne(each, at)),
@@ -159,6 +212,8 @@ export class Reconciler {
     try {
       await this.#pass()
       this.#hostRetry.pauseMs = 0
+      this.#lastSeen = leadOf(this.#findings)
+      if (this.fault === null) this.#soundAtMs = performance.now()
     } catch (error) {
       const problem = failureOf(error)
       if (problem.code === 'host-unreachable') {
@@ -170,6 +225,7 @@ export class Reconciler {
         this.#ports.onEvent(this.route, 'failed', problem.message)
       this.#problem = problem
     }
+    this.#ports.witness(this.route, witnessOf(this.#findings))
   }
 
   async #pass(): Promise<void> {
@@ -181,9 +237,15 @@ export class Reconciler {
     })
     this.#state = inspected
     const extension = this.#ports.extend?.(route) ?? {}
-    const settings = { route, check: this.#check(extension), extension, dropsRoot: isRoot }
-    this.#wantedSkeleton = skeletonOf(settings)
-    const isKnown = await this.#place(settings)
+    const isChecked = route.to === 'primary' && route.check !== false && !extension.upstreams
+    const checks = isChecked ? this.#ports.primaryChecksOf(route) : null
+    const isSteered = checks !== null && (await this.haproxy.hasLua())
+    const plain = { route, check: this.#check(extension, isSteered ? null : checks), extension, dropsRoot: isRoot }
+    this.#wantedSkeleton = skeletonOf(plain)
+    const isKnown = await this.#place(plain)
+    this.#steering = isSteered ? await steeringOf(checks, this.#resolution, this.#addresses, isRoot) : null
+    this.#checks = checks
+    const settings = { ...plain, ...(this.#steering && { steering: this.#steering.setup }) }
     const authority = this.#ports.authority()
     if (authority === 'watch' || (inspected === null && authority === 'change')) {
       // Another console may change the proxy meanwhile.
@@ -194,9 +256,10 @@ export class Reconciler {
     if (inspected === null && this.#problem && performance.now() - this.#startedAtMs < START_RETRY_MS) return
     const state = inspected ?? (await this.#start(settings))
     // Without evidence, the servers stay as they are. The mesh's rules and certificates need none.
-    if (isKnown) await this.#converge(state, settings)
+    if (isKnown && this.#steering) await this.#steer(state, settings, this.#steering)
+    else if (isKnown) await this.#converge(state, settings)
     else if (extension.files && state.skeleton !== this.#wantedSkeleton && !this.#isHolding)
-      await this.#reloadWithSameServers(state, settings)
+      await this.#reloadWithSameServers(state, this.#keepsChoice(state) ? settings : plain)
     else if (state.limit === 0 && !this.#isHolding) await this.#reload(state)
     else await this.#send(holdCommands(state, this.#isHolding))
     this.#problem = null
@@ -205,6 +268,7 @@ export class Reconciler {
   async #start(settings: ProxySettings): Promise<ProxyState> {
     this.#startedAtMs = performance.now()
     await this.#write(settings)
+    if (settings.steering) await this.haproxy.prime(null)
     const state = (this.#state = await this.haproxy.start(this.route.listen))
     if (this.#workerPid !== null || this.#problem) this.#ports.onEvent(this.route, 'restarted', '')
     this.#workerPid = state.workerPid
@@ -220,7 +284,8 @@ export class Reconciler {
     ]
     this.#workerPid ??= state.workerPid
     // Somebody else has reloaded it, from a file that may have been edited.
-    const isOutdated = state.skeleton !== skeletonOf(settings) || state.workerPid !== this.#workerPid
+    const isOutdated =
+      state.steering !== undefined || state.skeleton !== skeletonOf(settings) || state.workerPid !== this.#workerPid
     const sent = await this.#send(commandsFor(state))
     const isIncomplete = !servers.every((server) => sent.servers.some((each) => isSameServer(each, server)))
     const needsReload = isIncomplete || ((isOutdated || sent.limit === 0) && !this.#isHolding)
@@ -230,8 +295,53 @@ export class Reconciler {
     this.#reportTargets()
   }
 
+  /** The proxy chooses among its servers. The console keeps those up to date, and offers its answer. */
+  async #steer(state: ProxyState, settings: ProxySettings, steering: Steering): Promise<void> {
+    const offer = async (now: ProxyState): Promise<ProxyState> => {
+      const led = await this.#send([
+        ...leadCommands(now, steering, this.#resolution),
+        ...holdCommands(now, this.#isHolding),
+      ])
+      return this.#send(formerSessionCommands(led))
+    }
+    this.#workerPid ??= state.workerPid
+    const sent = await offer(state)
+    const isSame = sent.steering?.id === steering.setup.id
+    const isIncomplete = this.#placements.some(
+      ({ server }) => server && !sent.servers.some(({ name }) => leadsTo(name, server.address)),
+    )
+    const mayWrite =
+      this.#mayReplace(sent, steering) || isSame || isIncomplete || sent.skeleton !== this.#wantedSkeleton
+    const isOutdated = !isSame || sent.skeleton !== this.#wantedSkeleton || sent.workerPid !== this.#workerPid
+    const needsReload = isIncomplete || (((isOutdated && mayWrite) || sent.limit === 0) && !this.#isHolding)
+    const isDue = isSame && performance.now() - this.#written.atMs > AUDIT_INTERVAL_MS
+    if (mayWrite && (needsReload || isDue)) await this.#write(settings)
+    if (needsReload && !sent.steering) {
+      const [used] = serversInUse(sent)
+      await this.haproxy.prime(used ? withoutBrackets(used.address) : null)
+    }
+    if (needsReload) await offer(await this.#reload(sent))
+    this.#reportTargets()
+  }
+
+  /** A console with a partial view must not take members or logins from a proxy that may see more. */
+  #mayReplace(state: ProxyState, { members }: Steering): boolean {
+    if (state.steering === undefined) return true
+    const { isStale, others = [] } = this.#resolution
+    const kept = state.servers.filter(({ name }) => members.has(name)).length
+    const isPartial = isStale || others.some(({ address }) => address === '')
+    if (kept === state.servers.length || isPartial) this.#matchedAtMs = performance.now()
+    if (isStale) return false
+    if (kept === state.servers.length) return true
+    return this.#keepsChoice(state) && (members.size > kept || performance.now() - this.#matchedAtMs > FORGET_MS)
+  }
+
+  #keepsChoice({ steering }: ProxyState): boolean {
+    return steering !== undefined && this.#steering?.members.has(steering.current) === true
+  }
+
   async #reloadWithSameServers(state: ProxyState, settings: ProxySettings): Promise<void> {
-    await this.haproxy.write(configurationOf(settings, serversInUse(state)), settings.extension.files)
+    await this.haproxy.write(configurationOf(settings, serversInUse(state)), filesOf(settings))
     this.#written = { text: '', servers: '', atMs: -Infinity }
     await this.#reload(state)
   }
@@ -258,7 +368,7 @@ export class Reconciler {
       settings,
       this.#placements.flatMap(({ server }) => server ?? []),
     )
-    const wasReplaced = await this.haproxy.write(text, settings.extension.files)
+    const wasReplaced = await this.haproxy.write(text, filesOf(settings))
     if (wasReplaced && text === this.#written.text) this.#ports.onEvent(this.route, 'repaired', this.haproxy.file)
     this.#written = { text, servers: this.#serversKey, atMs: performance.now() }
   }
@@ -310,17 +420,21 @@ export class Reconciler {
   #reportTargets(): void {
     const used = this.#placements.filter(({ server }) => server !== undefined)
     const preferred = used.filter(({ server }) => server?.backend !== 'fallback')
-    const targets = (preferred.length > 0 ? preferred : used)
-      .map(({ destination }) => destination.name)
-      .sort()
-      .join(', ')
+    const steered = this.#state?.steering
+    const chosen = steered?.isOpen ? this.#steering?.members.get(steered.current) : undefined
+    const names = (preferred.length > 0 ? preferred : used).map(({ destination }) => destination.name)
+    const targets = steered ? (chosen?.name ?? '') : names.sort().join(', ')
     if (this.#reportedTargets !== null && targets !== this.#reportedTargets)
       this.#ports.onEvent(this.route, targets === '' ? 'emptied' : 'moved', targets)
     this.#reportedTargets = targets
   }
 
-  #check({ upstreams }: RouteExtension): Check {
-    return this.route.check === false ? 'none' : upstreams ? 'connect' : this.#ports.checkOf(this.route)
+  /** HAProxy's own role check, for one without Lua, has no certificates. So it sends no login over TLS. */
+  #check({ upstreams }: RouteExtension, checks: PrimaryChecks | null): Check {
+    if (this.route.check === false) return 'none'
+    if (checks && (checks.tls === null || (checks.tls.key === null && checks.role.login === undefined)))
+      return checks.role
+    return upstreams ? 'connect' : this.#ports.checkOf(this.route)
   }
 
   get #serversKey(): string {
@@ -331,6 +445,11 @@ export class Reconciler {
     return performance.now() < this.#holdsUntilMs
   }
 }
+
+const filesOf = ({ extension, steering }: ProxySettings): Record<string, string> => ({
+  ...extension.files,
+  ...steering?.files,
+})
 
 const placementKey = ({ server, destination }: Placement): string =>
   server ? `${server.backend} ${server.address}` : destination.id

@@ -1,6 +1,6 @@
 /** HAProxy's runtime API: the parsers of its responses, and the commands that change its servers. Pure. */
 import type { Traffic } from '../../../contract/routes'
-import { FRONTEND, serverName, serverOptions, type ProxySettings, type Server } from './configuration'
+import { FRONTEND, NOT_PRIMARY, serverName, serverOptions, type ProxySettings, type Server } from './configuration'
 
 export interface ServerState {
   readonly backend: string
@@ -10,12 +10,32 @@ export interface ServerState {
   readonly isDisabled: boolean
   /** Why its check has taken it out; otherwise null. */
   readonly failure: string | null
+  /** It accepts no connection, or hangs. Undefined without a result. */
+  readonly isDown?: boolean
   /** Its check has not ended yet, or has just failed. */
   readonly isInDoubt: boolean
   readonly traffic: Traffic
 }
 
+/** What the script of a steered proxy reports. */
+export interface SteeringState {
+  readonly id: string
+  /** The name of the server that it has chosen. It may have none of that name. */
+  readonly current: string
+  readonly isOpen: boolean
+  /** The authority has named one of its servers once. */
+  readonly isFollowing: boolean
+  /** The authority names the current one now. */
+  readonly isNamed: boolean
+  /** It has had time to ask the authority. */
+  readonly isSettled: boolean
+  readonly probes: readonly ({ readonly name: string } & Readonly<
+    Record<'wasAsked' | 'isHeard' | 'denies' | 'hangs', boolean>
+  >)[]
+}
+
 export interface WorkerState {
+  readonly steering?: SteeringState
   readonly skeleton: string
   /** The limit of connections; 0 while they are held. */
   readonly limit: number
@@ -78,12 +98,50 @@ function serverOf(row: Row): ServerState {
     failure: status.startsWith('DOWN')
       ? ((result.endsWith('L7RSP') ? row['last_chk'] : row['check_desc']) ?? status)
       : null,
+    ...(/L[467]/.test(result) && { isDown: status.startsWith('DOWN') && /L4|TOUT/.test(result) }),
     isInDoubt: result !== '' && !result.endsWith('OK'),
     traffic: trafficOf([row], [row]),
   }
 }
 
-/** Parses `show info` followed by `show stat`. Null if the worker did not answer both. */
+/** Returns the id of the steering in the response to `show info`, if the worker has one. */
+export const steeringIdIn = (text: string): string | undefined => /^description: \w+ (\w+)$/m.exec(text)?.[1]
+
+function parseSteering(text: string, id: string): SteeringState | null {
+  const linesOf = (kind: string): string[][] =>
+    text.split('\n').flatMap((line) => (line.startsWith(`${kind} `) ? [line.split(' ').slice(1)] : []))
+  const [current, ...flags] = linesOf('steering')[0] ?? []
+  if (current === undefined) return null
+  return {
+    id,
+    current,
+    isOpen: flags.includes('open'),
+    isFollowing: flags.includes('following'),
+    isNamed: flags.includes('named'),
+    isSettled: flags.includes('settled'),
+    probes: linesOf('probe').map(([name = '', ...own]) => ({
+      name,
+      wasAsked: own.includes('asked'),
+      isHeard: own.includes('heard'),
+      denies: own.includes('denies'),
+      hangs: own.includes('hangs'),
+    })),
+  }
+}
+
+function withProbe(server: ServerState, steering: SteeringState | undefined): ServerState {
+  const probe = steering?.probes.find(({ name }) => name === server.name)
+  if (probe === undefined) return server
+  const reason = probe.hangs ? 'it does not respond' : probe.denies ? NOT_PRIMARY : null
+  return {
+    ...server,
+    ...(probe.hangs && { isDown: true }),
+    failure: server.failure ?? reason,
+    isInDoubt: !probe.isHeard && (!probe.wasAsked || server.isInDoubt),
+  }
+}
+
+/** Parses `show info`, `show stat` and, of a steered proxy, `steering show`. Null if one is missing. */
 export function parseWorker(text: string): WorkerState | null {
   const start = text.indexOf('# pxname')
   const [heading = '', ...lines] = text.slice(start + 2).split('\n')
@@ -93,15 +151,18 @@ export function parseWorker(text: string): WorkerState | null {
     return Object.fromEntries(columns.map((column, i) => [column, cells[i]]))
   })
   const frontend = rows.find((row) => row['pxname'] === FRONTEND && row['type'] === '0')
-  if (start < 0 || frontend === undefined) return null
+  const id = steeringIdIn(text)
+  const steering = id === undefined ? undefined : parseSteering(text, id)
+  if (start < 0 || frontend === undefined || steering === null) return null
   // The mesh may add sections of its own.
   const ofType = (type: string): Row[] =>
     rows.filter((row) => row['type'] === type && /^(main|fallback|tag\d+)$/.test(row['pxname'] ?? ''))
   return {
-    skeleton: /^description: (.*)$/m.exec(text)?.[1] ?? '',
+    ...(steering && { steering }),
+    skeleton: /^description: (\S*)/m.exec(text)?.[1] ?? '',
     limit: Number(frontend['slim']),
     traffic: trafficOf([frontend], ofType('1')),
-    servers: ofType('2').map(serverOf),
+    servers: ofType('2').map((row) => withProbe(serverOf(row), steering)),
   }
 }
 

@@ -12,6 +12,7 @@ export default {
     leadsTo: { primary: 'primary of {cluster}', replica: 'replicas of {cluster}', any: 'any member of {cluster}' },
     tagShare: '{share} to {tag}',
     hasFallback: 'falls back to the primary',
+    needsConsole: 'Needs a console',
     stale: 'Stale',
     totals: 'Connections: {open} open, {total} in all. Errors: {errors}',
     target: 'Target',

@@ -11,6 +11,7 @@ export default {
     leadsTo: { primary: '{cluster} 的主节点', replica: '{cluster} 的副本', any: '{cluster} 的任一成员' },
     tagShare: '{share} 流向 {tag}',
     hasFallback: '可回退到主节点',
+    needsConsole: '需要控制台',
     stale: '已过时',
     totals: '连接：当前 {open}，累计 {total}。错误：{errors}',
     target: '目标',

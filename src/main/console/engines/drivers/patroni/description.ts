@@ -2,7 +2,7 @@ import type { EngineSpec } from '../../engine'
 import { CANARY_TABLE, POSTGRES } from '../postgres/description'
 import { PROMETHEUS_SERIES } from './prometheus-series'
 import { METRICS } from './metrics'
-import { roleCheck } from './role-check'
+import { authorityCheck, roleCheck } from './role-check'
 import { RULES } from './rules'
 
 /** These rules do not apply: Patroni decides who the members are, and which of them are synchronous. */
@@ -58,6 +58,7 @@ export const PATRONI: EngineSpec = {
   ],
   canaryTarget: CANARY_TABLE,
   roleCheck,
+  authorityCheck,
   loadDiscovery: () => import('./discovery'),
   loadOperations: () => import('./operations'),
 }

@@ -1,7 +1,7 @@
 import type { EngineSpec } from '../../engine'
 import { CANARY, DEFAULT_USER } from './constants'
 import { METRICS } from './metrics'
-import { roleCheck } from './role-check'
+import { authorityCheck, roleCheck } from './role-check'
 import { RULES } from './rules'
 
 export const REDIS: EngineSpec = {
@@ -45,6 +45,7 @@ export const REDIS: EngineSpec = {
     'clock-offset',
   ],
   roleCheck,
+  authorityCheck,
   timeoutGuidance: {
     defaultMs: 30_000,
     minMs: 1_000,

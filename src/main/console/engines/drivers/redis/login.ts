@@ -8,6 +8,7 @@ import {
   authFailedError,
   type ConnectionError,
 } from '../../connection/errors'
+import { authAttempts } from './auth-attempts'
 import { openRedisConnection, errorReplyOf, type RedisConnection, type ErrorReply } from './connection'
 import { DEFAULT_USER } from './constants'
 import { parseFields, parseString } from './fields'
@@ -18,17 +19,6 @@ const WITH_SUBCOMMANDS = ['client', 'cluster', 'sentinel', 'config', 'pubsub']
 /** A server without a password replies with this error, and accepts every client. */
 const NO_PASSWORD = /no password is set|without any password configured/
 const MAX_CLIENTS_ERROR = /^ERR max number of clients/
-
-/**
- * Returns the arguments of AUTH in the order in which they are tried. Servers without ACLs take only a password. The
- * sentinels' password may belong to the user or to no user.
- */
-function authAttempts({ user, password, secondPassword }: NonNullable<ConnectionConfig['auth']>): string[][] {
-  const named = user === DEFAULT_USER ? [] : [user]
-  const second =
-    secondPassword === undefined ? [] : [...(named.length > 0 ? [[user, secondPassword]] : []), [secondPassword]]
-  return [[...named, password], ...second]
-}
 
 export async function logIn(
   transport: MemberConnection,

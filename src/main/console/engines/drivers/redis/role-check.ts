@@ -1,16 +1,15 @@
-import type { RoleCheck } from '../../../../../contract/routes'
+import { literalPattern, type AuthorityCheck, type RoleCheck } from '../../../../../contract/routes'
 import type { ConnectionConfig } from '../../engine'
-import { DEFAULT_USER } from './constants'
+import type { Membership } from '../../polling/membership'
+import { authAttempts } from './auth-attempts'
 
 const bulk = (word: string): string => `$${Buffer.byteLength(word)}\r\n${Buffer.from(word).toString('latin1')}\r\n`
 const command = (...words: readonly string[]): string => `*${words.length}\r\n${words.map(bulk).join('')}`
 
-/** A proxy does not verify certificates, so it sends no password over TLS. */
-export function roleCheck({ auth, tls }: ConnectionConfig): RoleCheck | null {
-  if (auth !== null && tls !== null) return null
-  const login = auth && command('AUTH', ...(auth.user === DEFAULT_USER ? [] : [auth.user]), auth.password)
+export function roleCheck({ auth, tls }: ConnectionConfig): RoleCheck {
   return {
-    send: `${login ?? ''}${command('INFO', 'replication')}`,
+    ...(auth && { login: command('AUTH', ...(authAttempts(auth)[0] ?? [])) }),
+    send: command('INFO', 'replication'),
     // A sentinel has no such section.
     complete: [
       'role:master',
@@ -26,6 +25,38 @@ export function roleCheck({ auth, tls }: ConnectionConfig): RoleCheck | null {
     deposed: ['role:slave'],
     isAtEndpoint: true,
     hasTls: tls !== null,
+    staysOpen: true,
     intervalMs: 100,
+  }
+}
+
+const field = (name: string, value: string): string => `\n${literalPattern(name)}\r\n%$%d+\r\n${value}\r`
+
+/** Uses only commands that the monitoring user has. */
+export function authorityCheck({ auth, options }: ConnectionConfig, { members }: Membership): AuthorityCheck | null {
+  const sentinels = members.filter(({ notes }) => notes?.['master'] !== undefined)
+  if (sentinels.length === 0) return null
+  const master = Buffer.from(options?.['master'] || (sentinels[0]?.notes?.['master'] ?? '')).toString('latin1')
+  // A login that fails leaves the one before it in force.
+  const logins = auth ? authAttempts(auth).map((each) => command('AUTH', ...each)) : []
+  return {
+    watchers: {
+      ids: sentinels.map(({ id }) => id),
+      request: {
+        login: logins.toReversed().join(''),
+        // The second reply marks the end of the first.
+        send: command('SENTINEL', 'MASTERS') + command('INFO', 'cpu'),
+        complete: ['# CPU', '-NOAUTH', '-NOPERM'],
+        staysOpen: true,
+        intervalMs: 50,
+      },
+    },
+    vote: {
+      section: `${field('name', literalPattern(master))}(.-)\nparallel%-syncs\r`,
+      epoch: field('config-epoch', '(%d+)'),
+      address: `${field('ip', '(%S+)')}\n%$4\r${field('port', '(%d+)')}`,
+      // In `reconf_slaves` and `update_config`, the leader of a failover has the new epoch and the old address.
+      switching: [field('failover-state', '[%l_]*conf[%l_]*')],
+    },
   }
 }

@@ -3,7 +3,14 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Trash2 } from 'lucide-vue-next'
-import type { PastRoute, RouteState, RouteStatus, RouteTarget, Traffic } from '../../../../../contract/routes'
+import {
+  needsConsole,
+  type PastRoute,
+  type RouteState,
+  type RouteStatus,
+  type RouteTarget,
+  type Traffic,
+} from '../../../../../contract/routes'
 import { ok } from '../../../../../core/base'
 import DeclaredBadge from '../../../components/config/DeclaredBadge.vue'
 import {
@@ -86,6 +93,11 @@ function latencyOf(traffic: Traffic | null): string {
         t(`routes.states.${route.state}`)
       }}</Badge>
       <Badge v-if="shown?.isStale" tone="unknown">{{ t('routes.stale') }}</Badge>
+      <Badge
+        v-if="atMs === null && needsConsole(route)"
+        :tone="route.failover === 'authority-unheard' ? 'risk' : 'unknown'"
+        >{{ t('routes.needsConsole') }}</Badge
+      >
       <DeclaredBadge v-if="route.isDeclared" />
       <span class="gap" />
       <small v-if="atMs === null && route.traffic" class="faint">{{
@@ -105,6 +117,9 @@ function latencyOf(traffic: Traffic | null): string {
     </div>
     <FailureNotice v-if="problem" :words="describe(problem)" />
     <p v-if="shown" class="faint">{{ shown.reasons.map((each) => formatMessage(each)).join(' ') }}</p>
+    <p v-if="atMs === null && route.failover" class="faint">
+      {{ formatMessage({ key: `route.failover.${route.failover}`, parameters: {} }) }}
+    </p>
     <DataTable
       v-if="shown && shown.targets.length > 0"
       :rows="shown.targets"

@@ -1,0 +1,230 @@
+/** A real HAProxy that chooses its primary itself, among mocks of Redis and its sentinels. */
+import { once } from 'node:events'
+import { createServer, type Socket } from 'node:net'
+import { createServer as createTlsServer } from 'node:tls'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { present } from '../../src/core/base'
+import { authorityCheck, roleCheck } from '../../src/main/console/engines/drivers/redis/role-check'
+import { newMembership } from '../../src/main/console/engines/polling/membership'
+import { LOCAL_HOST, type PrimaryChecks } from '../../src/main/console/routes'
+import { Reconciler } from '../../src/main/console/routes/reconciler'
+import { isAlive } from './support/alive'
+import { localhostCertificate } from './support/certificate'
+import { temporaryFolder } from './support/folders'
+import { dial, freeAddress, haproxyInstalled, reapProxiesIn } from './support/proxies'
+import { until } from './support/until'
+
+const PATIENCE_MS = 10_000
+const MASTER = 'shop-"1"'
+const PEM = localhostCertificate()
+const TLS = { ca: PEM.cert, certificate: PEM.cert, key: PEM.key, serverName: 'localhost' }
+
+const entry = (fields: Readonly<Record<string, string | number>>): string =>
+  Object.entries({ ...fields, 'parallel-syncs': 1 })
+    .flat()
+    .reduce<string>((text, word) => `${text}$${String(word).length}\r\n${word}\r\n`, '*10\r\n')
+
+/** Answers `who` with its address, and a check with `reply`. */
+async function startMock(hasTls: boolean) {
+  const address = await freeAddress()
+  const mock = { address, reply: 'role:master\r\n', asked: 0, logins: 0, handshakeMs: 0 }
+  const serve = (socket: Socket): void =>
+    void socket
+      .on('error', () => undefined)
+      .on('data', (bytes) => {
+        if (String(bytes) === 'who') return void socket.write(address)
+        mock.asked++
+        if (bytes.includes('sesame')) mock.logins++
+        if (mock.reply === '') socket.destroy()
+        else socket.write(mock.reply)
+      })
+  const secure = createTlsServer({ ...PEM, ca: PEM.cert, requestCert: true }, serve)
+  const server = createServer((socket) => {
+    socket.on('error', () => undefined)
+    socket.once('data', (first) => {
+      socket.pause().unshift(first)
+      if (hasTls && String(first) !== 'who') setTimeout(() => secure.emit('connection', socket), mock.handshakeMs)
+      else serve(socket.resume())
+    })
+  })
+  await once(server.listen(Number(address.split(':')[1]), '127.0.0.1'), 'listening')
+  onTestFinished(() => void server.close())
+  return mock
+}
+type Mock = Awaited<ReturnType<typeof startMock>>
+
+function announce(sentinels: readonly Mock[], { address }: Pick<Mock, 'address'>, epoch: number, more = {}): void {
+  const [ip = '', port = ''] = address.split(':')
+  const other = entry({ name: 'other', ip, port: 1, 'config-epoch': 99 })
+  for (const each of sentinels)
+    each.reply = `*2\r\n${other}${entry({ name: MASTER, ip, port, ...more, 'config-epoch': epoch })}# CPU\r\n`
+}
+
+/** Resolves once the proxy has acted on what these reply now. */
+async function untilAsked(mocks: readonly Mock[]): Promise<void> {
+  for (const each of mocks) each.asked = 0
+  await until('further checks', PATIENCE_MS, () => mocks.every(({ asked }) => asked > 2))
+}
+
+const who = (socket: Socket): Promise<string> =>
+  new Promise((resolve) => {
+    if (socket.closed) return resolve('')
+    socket.once('data', (bytes) => resolve(String(bytes))).once('close', () => resolve(''))
+    socket.write('who')
+  })
+
+/** Both members claim the role. Nothing acts as a console but the calls of `sync`. */
+async function setUp({ tls = null, watchers = 3 }: { tls?: PrimaryChecks['tls']; watchers?: number } = {}) {
+  const [folder, listen] = [temporaryFolder(), await freeAddress()]
+  reapProxiesIn(folder)
+  const [first, second] = [await startMock(tls !== null), await startMock(tls !== null)]
+  const sentinels: Mock[] = []
+  while (sentinels.length < watchers) sentinels.push(await startMock(tls !== null))
+  announce(sentinels, first, 1)
+  const memberOf = ({ address }: Mock) => ({ id: address, name: address, address, endpoint: address, addresses: [] })
+  const access = { auth: { user: 'quorate', password: 'sesame' }, tls, tunnel: null, options: {} }
+  const members = sentinels.map((each) => ({ ...memberOf(each), voter: true, notes: { master: MASTER } }))
+  const checks = {
+    role: roleCheck(access),
+    authority: authorityCheck(access, { ...newMembership([]), members }),
+    tls,
+    members: new Map([first, second, ...sentinels].map((each) => [each.address, memberOf(each)])),
+  }
+  const view = { primary: first, isStale: false, isAbandoned: false }
+  const reconciler = new Reconciler({ name: 'db', clusterId: 'db', to: 'primary', listen }, `${folder}/db`, {
+    hostAt: () => LOCAL_HOST,
+    resolve: () => ({
+      destinations: [memberOf(view.primary)],
+      others: [{ ...memberOf(view.primary === first ? second : first), isAbandoned: view.isAbandoned }],
+      reasons: [],
+      isStale: view.isStale,
+    }),
+    checkOf: () => 'connect',
+    primaryChecksOf: () => checks,
+    witness: () => undefined,
+    isDraining: () => false,
+    authority: () => 'run',
+    onEvent: () => undefined,
+  })
+  const target = (): Promise<string> => {
+    const socket = dial(listen)
+    return who(socket).finally(() => socket.destroy())
+  }
+  return {
+    ...{ first, second, sentinels, listen, reconciler, target },
+    async sync(change: Partial<typeof view> = {}) {
+      Object.assign(view, change)
+      await reconciler.sync()
+      expect(reconciler.status().problem).toBeNull()
+      return reconciler.status()
+    },
+    async session(): Promise<Socket> {
+      const socket = dial(listen)
+      expect(await who(socket)).not.toBe('')
+      return socket
+    },
+    reload: async () => reconciler.haproxy.reload(present(await reconciler.haproxy.inspect(), 'it runs')),
+    untilAt: (address: string) => until(`"${address}"`, PATIENCE_MS, async () => (await target()) === address),
+  }
+}
+
+const untilClosed = (...sockets: readonly Socket[]) =>
+  until('the sessions to close', PATIENCE_MS, () => sockets.every(({ closed }) => closed))
+
+describe.skipIf(!haproxyInstalled())('a steered proxy', () => {
+  test.for([null, TLS])('follows a majority, against the console, and never returns (%#)', async (tls) => {
+    const { first, second, sentinels, reconciler, sync, session, reload, target, untilAt } = await setUp({ tls })
+    expect(await sync()).toMatchObject({ state: 'serving', failover: 'watchers' })
+    const [ofFormerWorker, { workerPid, masterPid }] = [await session(), present(reconciler.state, 'it runs')]
+    await reload()
+    const ofCurrentWorker = await session()
+
+    announce(sentinels.slice(0, 1), second, 2)
+    await untilAsked(sentinels)
+    await sync({ primary: second, isAbandoned: true })
+    expect([await target(), await who(ofFormerWorker)]).toEqual([first.address, first.address])
+
+    announce(sentinels.slice(1, 2), first, 2, { 'failover-state': 'reconf_slaves' })
+    await untilAt(second.address)
+    await untilClosed(ofFormerWorker, ofCurrentWorker)
+    await until('the former worker to exit', PATIENCE_MS, () => !isAlive(workerPid))
+    expect(await sync({ primary: first, isAbandoned: false })).toMatchObject({ reasons: [{ key: 'route.named' }] })
+    expect([await target(), reconciler.fault]).toEqual([second.address, null])
+
+    const kept = await session()
+    for (const each of sentinels.slice(0, 2)) each.reply = ''
+    await reload()
+    expect(await target()).toBe(second.address)
+    await untilAsked(sentinels)
+    await sync()
+    await untilAsked(sentinels)
+    expect(await sync()).toMatchObject({ failover: 'authority-unheard' })
+    expect([await target(), await who(kept)]).toEqual([second.address, second.address])
+
+    process.kill(masterPid, 'SIGKILL')
+    await untilClosed(kept)
+    announce(sentinels, first, 1)
+    await sync({ isStale: true })
+    await untilAsked(sentinels)
+    expect(await target()).toBe(second.address)
+    announce(sentinels, first, 3)
+    await untilAt(first.address)
+  })
+
+  test('takes a current answer while the authority is silent, and leaves a member for an unknown one', async () => {
+    const { first, second, sentinels, reconciler, sync, target, untilAt } = await setUp()
+    await sync()
+    for (const each of sentinels) each.reply = ''
+    await untilAsked(sentinels)
+    await sync({ primary: second, isStale: true })
+    expect(await target()).toBe(first.address)
+    await sync({ isStale: false })
+    expect(await target()).toBe(second.address)
+    announce(sentinels, first, 1)
+    await untilAt(first.address)
+    announce(sentinels, { address: await freeAddress() }, 2)
+    await untilAt('')
+    await sync({ primary: first })
+    expect(reconciler.fault).toEqual({ name: 'db', kind: 'empty' })
+  })
+
+  test('sends no login to a certificate that it cannot verify, and then follows the console', async () => {
+    const { first, second, sentinels, sync, target } = await setUp({ tls: { ...TLS, serverName: 'other' } })
+    expect(await sync()).toMatchObject({ state: 'serving', failover: 'authority-unheard' })
+    await sync({ primary: second })
+    expect(await target()).toBe(second.address)
+    expect([first, second, ...sentinels].map(({ logins }) => logins)).toEqual([0, 0, 0, 0, 0])
+  })
+
+  test('closes sessions on a denial, and not on slow or failed checks', async () => {
+    const { first, second, sync, session, target, untilAt } = await setUp({ tls: TLS, watchers: 0 })
+    expect(await sync()).toMatchObject({ state: 'serving', failover: 'no-authority' })
+    const open = await session()
+    Object.assign(first, { reply: '', handshakeMs: 250 })
+    await untilAsked([first])
+    expect(await who(open)).toBe(first.address)
+    first.reply = 'role:slave\r\n'
+    await untilClosed(open)
+    expect([await target(), second.asked]).toEqual(['', 0])
+    expect(await sync()).toMatchObject({ state: 'empty', targets: [{ problem: 'it is not the primary' }] })
+    first.reply = 'role:master\r\n'
+    await untilAt(first.address)
+  })
+
+  test('replaces a proxy without steering, and drops no connection', async () => {
+    const { first, second, sentinels, listen, reconciler, sync, session, target, untilAt } = await setUp()
+    await reconciler.haproxy.write(`global\n description 0123\n noreuseport\n maxconn 8000\n no strict-limits
+      frontend route\n bind ${listen}\n default_backend main
+      backend main\n server ${first.address} ${first.address} weight 100 check\n`)
+    const { masterPid } = await reconciler.haproxy.start(listen)
+    const [open, targets, upgrade] = [await session(), new Set<string>(), { isDone: false }]
+    const synced = sync().finally(() => (upgrade.isDone = true))
+    while (!upgrade.isDone) targets.add(await target())
+    expect((await synced).proxy?.pid).toBe(masterPid)
+    expect([...targets, await who(open)]).toEqual([first.address, first.address])
+    announce(sentinels, second, 2)
+    await untilAt(second.address)
+    await sync()
+    await untilClosed(open)
+  })
+})
