@@ -9,6 +9,8 @@ export interface Manager {
   readonly source: 'detected' | 'declared'
   /** Its own command for moving the primary, with placeholders in capitals. */
   readonly command?: string
+  /** The form of the address at which Quorate can operate the cluster through it. */
+  readonly address?: string
 }
 
 const rankOf = ({ source, failsOver }: Manager): number => (source === 'declared' ? 2 : 0) + Number(failsOver)

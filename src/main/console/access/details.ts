@@ -10,8 +10,8 @@ const RECORDED = [
   'name nodeId to group rack zone region critical approval on host endpoint via deleteHistory mode id verb waive reason',
   'input.member input.to input.group input.all input.slot input.file input.maxPauseMs input.acceptLoss',
   'input.set input.change',
-  // Logins and host commands.
-  'auth.user operator.user replication.user service.host service.runAs',
+  // The manager, logins and host commands.
+  'manager auth.user operator.user replication.user service.host service.runAs',
   'target.engine target.endpoints target.via target.auth.user target.dbAuth.user',
   // Managed clusters.
   'protocol nodes witnesses shards hosts action behaviour change kind options fault faultId settings everyMs',

@@ -16,6 +16,7 @@ export const detectedManagersSchema = v.array(
       failsOver: v.boolean(),
       source: v.picklist(['detected', 'declared']),
       command: v.exactOptional(v.string()),
+      address: v.exactOptional(v.string()),
       isOptIn: v.exactOptional(v.literal(true)),
     }),
   }),

@@ -201,6 +201,7 @@ export function buildMemberResponse(
       ],
       extras: {
         system_identifier: status.systemId,
+        ...(status.dataDirectory?.startsWith('/') && { data_directory: status.dataDirectory }),
         synchronous_standby_names: status.syncNames,
         synchronous_commit: synchronousCommitLevels(status).join(', '),
         ...(status.manager !== null && { manager: status.manager }),

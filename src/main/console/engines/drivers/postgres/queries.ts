@@ -126,6 +126,7 @@ export const STATUS_QUERY = json(`select
   current_setting('unix_socket_directories') as "socketFolders", ${CONNINFO} as conninfo, ${ms('clock_timestamp()')} as "nowMs",
   current_setting('synchronous_standby_names') as "syncNames", current_setting('server_version_num')::int as "versionNumber",
   ${settingMs('wal_receiver_status_interval')} as "statusIntervalMs", ${MANAGER} as manager,
+  (select setting from pg_settings where name = 'data_directory') as "dataDirectory",
   ${rowsAsJson(`select name, setting as value, source from pg_settings where name in ${OVERRIDABLE_LIST}`)} as settings,
   ${rowsAsJson(OVERRIDES)} as overrides, ${rowsAsJson(DATABASES)} as databases,
   ${rowAsJson(`select substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8) as timeline, pg_current_wal_lsn() as written, pg_current_wal_flush_lsn() as flushed,
@@ -187,6 +188,7 @@ export const statusSchema = v.pipe(
     syncNames: text,
     versionNumber: number,
     statusIntervalMs: number,
+    dataDirectory: v.nullish(text),
     manager: v.fallback(v.nullish(v.picklist(MANAGER_NAMES), null), null),
     /** The values in effect in the monitoring session. */
     settings: rows(v.object({ name: v.picklist(OVERRIDABLE), value: name, source: name })),

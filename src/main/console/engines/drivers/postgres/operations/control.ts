@@ -1,15 +1,21 @@
 /** The connection for commands to one server. It reads with the monitoring login, and changes with the operator's. */
 import pg from 'pg'
 import * as v from 'valibot'
+import { CommandTracker } from '../../../../operations/command-tracker'
 import { OperationError, text } from '../../../../operations/verb'
 import { DriverError } from '../../../connection/errors'
 import { MemberConnection } from '../../../connection/member-connection'
+import { assertMaySend } from '../../../connection/read-only'
 import type { ConnectionConfig, ControlConfig } from '../../../engine'
 import { classifyServerError, isCannotConnectNow, openPgConnection, type PgConnection } from '../connection'
 import { queryJson } from '../monitoring-connection'
 
 const TIMEOUT_MS = 4_000
 export const IN_RECOVERY = 'select to_json(pg_is_in_recovery())::text'
+/** Process ids are reused, so a backend is identified by its start too, in microseconds. */
+const BACKEND = `pid || '@' || (extract(epoch from backend_start) * 1000000)::bigint`
+const OWN_BACKEND = `select to_json(${BACKEND})::text from pg_stat_activity where pid = pg_backend_pid()`
+const backendSchema = v.pipe(v.string(), v.regex(/^\d{1,10}@\d{1,20}$/))
 
 /**
  * What a new client finds. `unavailable`: the server is starting up or shutting down. `rejecting`: it runs, and rejects
@@ -71,6 +77,7 @@ const withCatalogOnly = (statement: string): string =>
 
 export class PostgresControl {
   readonly access: ControlConfig
+  readonly tracker = new CommandTracker((backend) => this.#endBackend(backend))
   readonly #endpoint: string
   readonly #sessions = new Set<Session>()
   #reader: Session | null = null
@@ -103,6 +110,16 @@ export class PostgresControl {
     )
   }
 
+  /** Reads in another database, on a connection of its own. */
+  async readIn<Schema extends v.GenericSchema>(
+    database: string,
+    query: string,
+    schema: Schema,
+  ): Promise<v.InferOutput<Schema>> {
+    const session = this.#open(this.access.monitoringAuth, { ...this.access.options, database })
+    return session.run((client) => queryJson(client, query, schema), TIMEOUT_MS).finally(() => this.#end(session))
+  }
+
   state(timeoutMs = TIMEOUT_MS): Promise<ServerState> {
     return this.#inSession(this.access.monitoringAuth, async (session) => {
       try {
@@ -128,14 +145,16 @@ export class PostgresControl {
    * Runs the statements as the operator, each in its own transaction. The connection is new, because a command is never
    * repeated, so it must not be sent on one that may have broken. `secrets` are removed from errors.
    */
-  execute(statements: readonly string[], secrets: readonly string[] = []): Promise<void> {
+  async execute(statements: readonly string[], secrets: readonly string[] = []): Promise<void> {
+    assertMaySend(this.access, false, 'A command')
     return this.#inSession(this.access.auth, async (session) => {
-      await session
-        .run(() => undefined, TIMEOUT_MS)
+      const backend = await session
+        .run((client) => queryJson(client, OWN_BACKEND, backendSchema), TIMEOUT_MS)
         .catch((error: unknown) => Promise.reject(this.#rejection(describe(session, error).message, true)))
       for (const [at, statement] of statements.entries()) {
         try {
-          await session.run((client) => client.query(withCatalogOnly(statement)), null)
+          const send = () => session.run((client) => client.query(withCatalogOnly(statement)), null)
+          await this.tracker.send(backend, send, isRejection)
         } catch (error) {
           const redacted = ({ message }: Error): string =>
             secrets.filter(Boolean).reduce((rest, secret) => rest.replaceAll(secret, '…'), message)
@@ -151,6 +170,16 @@ export class PostgresControl {
     for (const session of this.#sessions) this.#end(session)
   }
 
+  /** A role may end its own backends, and only the monitoring role sees those of every role. */
+  async #endBackend(backend: string): Promise<boolean> {
+    const rows = `from pg_stat_activity where ${BACKEND} = '${v.parse(backendSchema, backend)}'`
+    const isGone = async (): Promise<boolean> => (await this.read(`select count(*)::text ${rows}`, v.number())) === 0
+    if (await isGone()) return true
+    assertMaySend(this.access, false, 'pg_terminate_backend')
+    await this.readAsOperator(`select count(pg_terminate_backend(pid))::text ${rows}`, v.number())
+    return isGone()
+  }
+
   #rejection(reason: string, hadNoEffect: boolean): OperationError {
     const message = text(
       `${this.#endpoint} did not run the command: ${reason}`,
@@ -160,9 +189,9 @@ export class PostgresControl {
     return new OperationError({ message, advice }, { hadNoEffect })
   }
 
-  #open(auth: ConnectionConfig['auth']): Session {
+  #open(auth: ConnectionConfig['auth'], options = this.access.options): Session {
     if (this.#isClosed) throw new Error(`The connection to ${this.#endpoint} is closed.`)
-    const session = new Session(this.#endpoint, { ...this.access, auth })
+    const session = new Session(this.#endpoint, { ...this.access, auth, options })
     this.#sessions.add(session)
     return session
   }
