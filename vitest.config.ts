@@ -7,7 +7,10 @@ import { preferCurrentEngines } from './scripts/setup/engines.mjs'
 
 preferCurrentEngines()
 
-const UNIT = ['src/{core,contract,wire,runtime,main,preload,sim,theory}/**/*.test.ts', 'test/scenarios/**/*.test.ts']
+const UNIT = [
+  'src/{core,contract,wire,runtime,main,preload,sim,theory}/**/*.test.ts',
+  'test/{scenarios,bed}/**/*.test.ts',
+]
 /**
  * Unit tests share a process, so that each module is loaded once. A file that replaces a module needs a process of its
  * own.

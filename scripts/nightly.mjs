@@ -22,10 +22,12 @@ const withVariants = (pattern) =>
   globSync(pattern, { cwd: inRoot() }).filter((file) => readFileSync(inRoot(file), 'utf8').includes("/variants'"))
 
 /** These parts have one file for each engine in `test/nightly/PART`. Engines that are named choose among them. */
-const BY_ENGINE = ['agreement', 'operations', 'verbs']
+const BY_ENGINE = ['agreement', 'operations', 'verbs', 'nemesis']
 const enginesOf = (part) =>
   globSync('*.test.ts', { cwd: inRoot('test', 'nightly', part) }).map((file) => path.basename(file, '.test.ts'))
-const words = process.argv.slice(2)
+const words = process.argv.slice(2).flatMap((word) => (word.startsWith('--seed=') ? word.split('=') : word))
+/** Of the nemesis's rounds, with commas. Undefined: it draws fresh ones. */
+const seeds = words.includes('--seed') ? (words.splice(words.indexOf('--seed'), 2)[1] ?? '') : undefined
 const chosen = words.filter((word) => BY_ENGINE.some((part) => words.includes(part) && enginesOf(part).includes(word)))
 
 function byEngine(part) {
@@ -59,6 +61,11 @@ const PARTS = {
   agreement: agreement(),
   operations: { argv: byEngine('operations'), env: {} },
   verbs: { argv: byEngine('verbs'), env: {} },
+  nemesis: {
+    argv: [...byEngine('nemesis'), '--maxConcurrency=4', '--reporter=verbose'],
+    env: { NEMESIS_SEEDS: seeds },
+  },
+  cases: { argv: vitest('--project=nightly', 'test/nightly/cases'), env: {} },
   'current-engines': { argv: vitest('--project=engines'), env: CURRENT, before: ensureCurrentEngines },
   'old-engines': {
     argv: vitest('--project=engines', '--project=integration', '--project=together', 'etcd', 'nats', 'patroni'),
@@ -119,6 +126,13 @@ await runStep(async () => {
   if (unknown !== undefined) {
     console.error(
       `There is no part "${unknown}". Parts: ${Object.keys(PARTS).join(', ')}. ${BY_ENGINE.map((part) => `After ${part}: ${enginesOf(part).join(', ')}.`).join(' ')}`,
+    )
+    process.exitCode = 2
+    return
+  }
+  if (seeds !== undefined && !(asked.includes('nemesis') && /^\d{1,9}(,\d{1,9})*$/.test(seeds))) {
+    console.error(
+      '--seed belongs to the part nemesis, and takes whole numbers of up to 9 digits: nemesis etcd --seed 7,8',
     )
     process.exitCode = 2
     return

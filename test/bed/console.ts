@@ -45,6 +45,10 @@ export class BedConsole extends Commands<JsonReply> {
     await (this.host.services.has('quorate')
       ? this.host.start('quorate')
       : this.host.serve('quorate', [...node, ...serve]))
+    await this.untilResponding()
+  }
+
+  async untilResponding(): Promise<void> {
     await until('the console to respond', PATIENCE_MS, () => {
       if (!this.host.runs('quorate')) throw new Error(`The console did not start: ${this.log()}`)
       return this.call('system.status', {}).catch(() => false)

@@ -1,0 +1,184 @@
+/** Plays a draw on a site, and records its history. */
+import { monitorEventLoopDelay } from 'node:perf_hooks'
+import { setTimeout as delay } from 'node:timers/promises'
+import { isRunning, type Run } from '../../../src/contract/plans'
+import { MEMBERS, ROUTE, type Site } from '..'
+import type { Plan } from '../../integration/engines/support/operations'
+import type { Writer } from '../../integration/engines/support/operations-writer'
+import { until } from '../../integration/support/until'
+import { stepOf, type Draw } from './draw'
+import { inject } from './fault'
+import type { History, Span } from './history'
+
+/** How much longer a round waits for a failover, and after its tail for writes and for the operation's end. */
+const GRACE_MS = 45_000
+const POLL_MS = 1_000
+const APPLY_TIMEOUT_MS = 240_000
+
+/** Gives up silently: the oracle judges what did not happen. */
+async function allow(condition: () => Promise<boolean> | boolean): Promise<void> {
+  const endMs = performance.now() + GRACE_MS
+  while (!(await condition()) && performance.now() < endMs) await delay(POLL_MS)
+}
+
+export class Round {
+  readonly #site: Site
+  readonly #draw: Draw
+  #beganMs = 0
+  #fault: Promise<Span> | null = null
+  #planId: string | null = null
+
+  constructor(site: Site, draw: Draw) {
+    this.#site = site
+    this.#draw = draw
+  }
+
+  async play(): Promise<History> {
+    const [site, stalls] = [this.#site, monitorEventLoopDelay({ resolution: 50 })]
+    const direct = await site.startWriter()
+    const routed = site.consoles.length > 0 ? await site.startWriter(ROUTE.port) : null
+    const writers = routed === null ? [direct] : [direct, routed]
+    this.#beganMs = performance.now()
+    stalls.enable()
+    const operation = await this.#disturb(direct)
+    const fault = await this.#fault
+    for (const each of site.consoles) await each.untilResponding()
+    await delay(this.#draw.tailMs)
+    await allow(async () => {
+      const run = await this.#run()
+      return (
+        !(run && isRunning(run)) &&
+        writers.every(({ writes }) => performance.now() - (writes.at(-1)?.atMs ?? 0) < POLL_MS)
+      )
+    })
+    const endMs = this.#sinceStart()
+    stalls.disable()
+    await Promise.all(writers.map((writer) => writer.stop()))
+
+    const [run, claimants] = [await this.#run(), await site.db.claimants()]
+    const held = await this.#rightfulKeys(claimants, operation?.candidate)
+    const writesOf = (writer: Writer | null) =>
+      (writer?.writes ?? []).map(({ key, member, atMs }) => ({
+        atMs: this.#sinceStart(atMs),
+        member,
+        isLost: !held.has(key),
+      }))
+    return {
+      direct: writesOf(direct),
+      routed: writesOf(routed),
+      endMs,
+      stallMs: Math.round(stalls.max / 1e6),
+      fault,
+      operation: operation && {
+        ...operation,
+        final: run && { state: run.state, pausedForMs: run.pausedForMs, failure: run.failure?.message.en },
+      },
+      claimants,
+      criticalAlerts: await this.#criticalAlerts(),
+    }
+  }
+
+  #sinceStart(atMs = performance.now()): number {
+    return Math.round(atMs - this.#beganMs)
+  }
+
+  async #disturb(direct: Writer) {
+    const { outage, operation, at } = this.#draw
+    const endOutage = outage && (await inject(this.#site.bed, outage))
+    const applied = operation && (await this.#apply(await this.#plan(operation)))
+    if (applied) await endOutage?.()
+    if ('delayMs' in at) await delay(at.delayMs).then(() => this.#beginFault())
+    await this.#fault
+    if (!applied && endOutage) await allow(() => direct.writes.at(-1)?.member !== 'n1').then(endOutage)
+    return applied
+  }
+
+  /** Resolves once the fault is in force. It heals by itself. */
+  async #beginFault(): Promise<void> {
+    const { fault, durationMs } = this.#draw
+    const fromMs = this.#sinceStart()
+    const injected = Promise.resolve(fault && inject(this.#site.bed, fault))
+    this.#fault = injected.then(async (heal) => {
+      await delay(durationMs)
+      await heal?.()
+      return { fromMs, toMs: this.#sinceStart() }
+    })
+    this.#fault.catch(() => undefined)
+    await injected
+  }
+
+  async #plan({ verb, member }: NonNullable<Draw['operation']>): Promise<Plan> {
+    const { quorate, db } = this.#site
+    if (verb !== 'failover')
+      return quorate.readyPlan(verb, ...(verb === 'restart' ? [] : ['--to']), db.endpoint(member))
+    // As an operator would, it waives what cannot be known of the hosts that are down.
+    const waivers = new Set<string>()
+    let last = ''
+    const attempt = async () => {
+      const { plan, stdout } = await quorate.plan(verb, '--accept-loss', ...waivers)
+      for (const { code, status, canWaive } of plan?.conditions ?? [])
+        if (status === 'unknown' && canWaive) waivers.add(`--waive=${code}`)
+      last = stdout
+      return plan?.canApply === true && plan
+    }
+    return until('a plan for the failover', GRACE_MS, attempt, () => last)
+  }
+
+  async #apply(plan: Plan): Promise<Omit<NonNullable<History['operation']>, 'final'>> {
+    const [{ quorate, db }, { at }] = [this.#site, this.#draw]
+    const stepId = 'place' in at ? stepOf(plan, at) : null
+    if ('place' in at) quorate.atStep({ phase: at.phase, stepId: stepOf(plan, at) }, () => this.#beginFault())
+    this.#planId = plan.id
+    const { code, run, stdout } = await Promise.race([
+      quorate.apply(plan),
+      delay(APPLY_TIMEOUT_MS, { code: null, run: undefined, stdout: '' }, { ref: false }),
+    ])
+    if (code === 1 && this.#fault === null) throw new Error(`The plan was refused: ${stdout}`)
+    const name = plan.members[plan.candidate?.memberId ?? '']
+    const reached = plan.steps.slice(
+      0,
+      stepId === null ? undefined : plan.steps.findIndex(({ id }) => id === stepId) + 1,
+    )
+    return {
+      stepId,
+      candidate: MEMBERS.find((member) => name === member || name === db.endpoint(member)) ?? null,
+      wasHandedOver: reached.some((step) => step.isPointOfNoReturn),
+      exitCode: code,
+      exitMs: this.#sinceStart(),
+      printed: run ? { state: run.state, pausedForMs: run.pausedForMs, failure: run.failure?.message } : null,
+    }
+  }
+
+  async #activeConsole() {
+    for (const each of this.#site.consoles)
+      if ((await each.call('system.status', {})).ha?.role !== 'standby') return each
+    return this.#site.consoles[0]
+  }
+
+  async #run(): Promise<Run | null> {
+    if (this.#planId === null) return null
+    return (await (await this.#activeConsole())?.call('operations.get', { id: this.#planId }))?.run ?? null
+  }
+
+  async #criticalAlerts(): Promise<History['criticalAlerts']> {
+    const active = await this.#activeConsole()
+    const isCritical = ({ severity, phase }: { severity: string; phase: string }): boolean =>
+      severity === 'critical' && phase === 'firing'
+    if (!active || !(await active.alerts()).some(isCritical)) return []
+    const alerts = (await active.cli('alerts')).json['alerts'] as Record<
+      'severity' | 'phase' | 'code' | 'sentence' | 'advice',
+      string
+    >[]
+    return alerts.filter(isCritical).map(({ code, sentence, advice }) => ({ code, sentence, advice }))
+  }
+
+  /** Without a primary, they are those of the member that an operator would promote: the one with the most. */
+  async #rightfulKeys(claimants: readonly string[], candidate: string | null | undefined): Promise<Set<string>> {
+    const { db } = this.#site
+    const named = claimants.length > 1 && db.engine.lookUp ? await db.primary() : candidate
+    const primary = claimants.find((member) => member === named) ?? claimants[0]
+    if (primary !== undefined) return new Set(await db.keysOn(primary))
+    const copies = await Promise.all(MEMBERS.map((member) => db.keysOn(member).catch(() => [])))
+    return new Set(copies.sort((one, other) => other.length - one.length)[0])
+  }
+}

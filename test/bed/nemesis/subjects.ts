@@ -1,0 +1,31 @@
+/** The setups that the nemesis tries, and what each can do. */
+import { etcd, mariadb, mongodb, mysql, mysqlGroup, patroni, postgres, sentinel, SENTINEL_PORT } from '..'
+import type { Engine, Settings } from '../engine'
+
+export interface Subject {
+  readonly engine: Engine
+  readonly settings?: Settings
+  /** Who replaces a lost primary: the verb `failover`, the engine itself, or nobody. */
+  readonly failover: 'verb' | 'engine' | null
+  /** Its route follows a failover without a console. */
+  readonly hasAuthority?: true
+  /** On each member's host, besides the engine's own. */
+  readonly companion?: { readonly program: string; readonly port: number }
+}
+
+export const SUBJECTS = {
+  postgres: { engine: postgres, failover: 'verb' },
+  patroni: { engine: patroni, failover: 'engine', hasAuthority: true, companion: { program: 'postgres', port: 8008 } },
+  sentinel: {
+    engine: sentinel,
+    failover: 'engine',
+    hasAuthority: true,
+    companion: { program: 'redis-sentinel', port: SENTINEL_PORT },
+  },
+  mariadb: { engine: mariadb, failover: 'verb' },
+  // Only what an operation persists keeps n1 from starting writable.
+  mysql: { engine: mysql, failover: null, settings: (member) => (member === 'n1' ? ['read_only=0'] : []) },
+  mysqlGroup: { engine: mysqlGroup, failover: 'engine' },
+  mongodb: { engine: mongodb, failover: 'engine' },
+  etcd: { engine: etcd, failover: 'engine' },
+} as const satisfies Record<string, Subject>

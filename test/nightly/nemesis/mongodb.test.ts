@@ -1,0 +1,3 @@
+import { nemesis, SUBJECTS } from '../../bed/nemesis'
+
+nemesis('mongodb', SUBJECTS.mongodb)

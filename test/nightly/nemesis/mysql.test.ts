@@ -1,0 +1,3 @@
+import { nemesis, SUBJECTS } from '../../bed/nemesis'
+
+nemesis('mysql', SUBJECTS.mysql, SUBJECTS.mysqlGroup)

@@ -1,0 +1,3 @@
+import { nemesis, SUBJECTS } from '../../bed/nemesis'
+
+nemesis('postgres', SUBJECTS.postgres)
