@@ -46,7 +46,7 @@ export const mongodb: Engine = {
       socket.write(request)
       let bytes = Buffer.alloc(0)
       while (bytes.length < 4 || bytes.length < bytes.readInt32LE(0))
-        bytes = Buffer.concat([bytes, ...(await chunks.next()).value])
+        bytes = Buffer.concat([bytes, (await chunks.next()).value?.[0]])
       const reply = deserialize(bytes.subarray(OP_MSG.headerBytes))
       if (reply['ok'] !== 1 || 'writeErrors' in reply || 'writeConcernError' in reply)
         throw new Error(JSON.stringify(reply))

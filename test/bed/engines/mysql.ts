@@ -103,6 +103,7 @@ export const mariadb: Engine = {
       stream,
       user: as === 'app' ? 'app' : 'root',
       password: PASSWORD,
+      allowPublicKeyRetrieval: true,
       multipleStatements: true,
       typeCast: (field) => field.string('utf8'),
     })

@@ -134,7 +134,7 @@ export class Round {
       delay(APPLY_TIMEOUT_MS, { code: null, run: undefined, stdout: '' }, { ref: false }),
     ])
     if (code === 1 && this.#fault === null) throw new Error(`The plan was refused: ${stdout}`)
-    const name = plan.members[plan.candidate?.memberId ?? '']
+    const name = new Map(Object.entries(plan.members)).get(plan.candidate?.memberId ?? '')
     const reached = plan.steps.slice(
       0,
       stepId === null ? undefined : plan.steps.findIndex(({ id }) => id === stepId) + 1,
