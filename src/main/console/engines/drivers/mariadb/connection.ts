@@ -16,6 +16,7 @@ import {
 import { identifyServer, MARIADB_DIALECT, otherServerError, type Dialect, type ServerIdentity } from './dialect'
 import { assertMaySend } from '../../connection/read-only'
 import { isRead } from './read-only'
+import { STUCK_SECONDS, succeedSession } from '../../polling/abandoned-query'
 
 /** The fields that mysql2 adds to an error. */
 export type MysqlError = Error & {
@@ -136,6 +137,7 @@ interface Mysql2Internals {
 export class Client {
   /** The number of queries sent. */
   queryCount = 0
+  unansweredSinceMs: number | null = null
   readonly #transport: MemberConnection
   readonly #dialect: Dialect
   readonly #connection: Connection
@@ -184,6 +186,10 @@ export class Client {
     })
   }
 
+  get pid(): number {
+    return this.#connection.threadId
+  }
+
   get isOpen(): boolean {
     return this.#failure === null
   }
@@ -191,7 +197,10 @@ export class Client {
   async query(sql: string): Promise<unknown> {
     assertMaySend(this.#transport.access, isRead(sql), 'A statement')
     this.queryCount += 1
-    return this.#wait((done) => this.#connection.query(sql, done))
+    this.unansweredSinceMs = performance.now()
+    const result = await this.#wait((done) => this.#connection.query(sql, done))
+    this.unansweredSinceMs = null
+    return result
   }
 
   /** Closes gracefully: the server logs a warning for each aborted connection. */
@@ -294,5 +303,13 @@ export async function openClient(connection: MemberConnection, dialect?: Dialect
     throw error
   })
   loginRejections.delete(access)
+  await succeedSession(connection, client, async (id) => {
+    const stuck = `ID = ${id} AND COMMAND IN ('Query', 'Killed') AND TIME >= ${STUCK_SECONDS} AND INFO RLIKE '^(SHOW|SELECT|BEGIN|XA)'`
+    const rows = await ignoreServerError(client.query(`SELECT ID FROM information_schema.PROCESSLIST WHERE ${stuck}`))
+    return Array.isArray(rows) && rows.length > 0
+  }).catch((error: unknown) => {
+    client.close()
+    throw error
+  })
   return client
 }

@@ -19,8 +19,13 @@ const READS = [
   'serverStatus',
   'replSetGetStatus',
   'replSetGetConfig',
-  'currentOp',
 ]
+const READING_STAGES = ['$currentOp', '$match', '$sort', '$limit', '$project']
+
+const isRead = (name: string, { pipeline }: Document): boolean =>
+  name === 'aggregate' && Array.isArray(pipeline)
+    ? pipeline.flatMap((stage: Document) => Object.keys(stage)).every((stage) => READING_STAGES.includes(stage))
+    : READS.includes(name)
 
 export const CODES = { unauthorized: 13, commandNotFound: 59 } as const
 
@@ -76,7 +81,7 @@ export class Client {
   /** Throws a `CommandError` if the server rejects the command. */
   async command(command: Document, database = 'admin'): Promise<Document> {
     const [name = ''] = Object.keys(command)
-    assertMaySend(this.connection.access, READS.includes(name), name)
+    assertMaySend(this.connection.access, isRead(name, command), name)
     if (this.#failure !== null) throw this.#failure
     const id = (this.#requestId = (this.#requestId + 1) % 2 ** 31)
     this.#socket.write(encodeMessage({ ...command, $db: database }, id))

@@ -6,6 +6,7 @@ import { versionTooOldError, DriverError } from '../../connection/errors'
 import { openPgConnection, missingPgMonitorError, isCannotConnectNow, type PgConnection } from './connection'
 import { ENGINE } from './constants'
 import { SERVER_INFO_QUERY, serverInfoSchema } from './queries'
+import { STUCK_SECONDS, succeedSession } from '../../polling/abandoned-query'
 
 const MIN_VERSION = { name: '12', number: 120_000 }
 /** The server cancels a query after this time, so that none keeps running after Quorate has timed out. */
@@ -25,6 +26,29 @@ export async function queryJson<Schema extends v.GenericSchema>(
   const settings = `set transaction read only; set local search_path = pg_catalog; set local statement_timeout = ${timeoutMs}`
   const [[json]] = parseWithSchema(v.tuple([v.tuple([v.string()])]), await client.query(`${settings}; ${text}`))
   return parseWithSchema(schema, parseBoundedJson(json))
+}
+
+/** `statement_timeout` does not end a query that waits for a hung disk. */
+async function asPolledSession(transport: MemberConnection, client: PgConnection): Promise<PgConnection> {
+  const session = {
+    ...client,
+    unansweredSinceMs: null as number | null,
+    async query(text: string) {
+      session.unansweredSinceMs = performance.now()
+      const rows = await client.query(text)
+      session.unansweredSinceMs = null
+      return rows
+    },
+  }
+  await succeedSession(transport, session, (pid) =>
+    queryJson(
+      client,
+      `select to_json(count(*) > 0)::text from pg_stat_activity where pid = ${pid} and application_name = 'quorate'
+        and state = 'active' and query_start < now() - interval '${STUCK_SECONDS} s'`,
+      v.boolean(),
+    ),
+  )
+  return session
 }
 
 interface Login {
@@ -65,8 +89,11 @@ export function createRenewingLogin(transport: MemberConnection): { current(): P
     async current() {
       if (next instanceof Error) throw next
       if (next !== null) login?.client.close()
-      login = next ?? login ?? (await logIn(transport))
-      next = null
+      if (next !== null || login === null) {
+        login = next ?? (await logIn(transport))
+        next = null
+        login = { ...login, client: await asPolledSession(transport, login.client) }
+      }
       if (performance.now() >= renewAtMs) void renew()
       return login
     },

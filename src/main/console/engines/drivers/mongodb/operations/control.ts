@@ -48,6 +48,10 @@ export class MongoControl {
     return v.parse(statusSchema, await this.#run('monitoringAuth', { replSetGetStatus: 1 }))
   }
 
+  read(command: Document): Promise<Document> {
+    return this.#run('monitoringAuth', command)
+  }
+
   /** A new primary accepts writes only after it has applied what it fetched. */
   async isWritable(): Promise<boolean> {
     return v.parse(helloSchema, await this.#run('monitoringAuth', { hello: 1 })).isWritablePrimary

@@ -19,6 +19,7 @@ import { lagMsOf } from '../replication'
 import { STATE } from '../responses'
 import { SET_LOGIN, type MongoControl } from './control'
 import { FROZEN_SECONDS, stepsOf, type Member, type MongoContext, type Roles } from './steps'
+import { readTransactions, transactionWarning, type OpenTransactions } from './transactions'
 
 const EXPECTED_PAUSE_MS = 1_000
 /** Above the 10 s between the writes of an idle primary. */
@@ -132,7 +133,7 @@ function warningsOf({ primary, candidate, rivals }: Roles): Translations[] {
   ]
 }
 
-export const SWITCHOVER: Verb<MongoControl> = {
+export const SWITCHOVER: Verb<MongoControl, OpenTransactions | undefined> = {
   id: 'switchover',
   title: text('Switch over', '主备切换'),
   description: text(
@@ -143,7 +144,11 @@ export const SWITCHOVER: Verb<MongoControl> = {
   inputs: { to: 'optional', maxPauseMs: 'optional' },
   whyNot: ({ moment }) =>
     moment.expected.length > 1 ? null : { message: text('There is only one member.', '只有一个成员。') },
-  plan(cluster, { to }): Procedure<MongoControl> | Refusal {
+  async inspect(context, cluster, { to }) {
+    const roles = chooseRoles(cluster, to)
+    return 'code' in roles ? null : readTransactions(context.control(roles.primary.id))
+  },
+  plan(cluster, { to }, open = null): Procedure<MongoControl> | Refusal {
     const roles = chooseRoles(cluster, to)
     if ('code' in roles) return roles
     const [{ primary, candidate }, { canLose }] = [roles, cluster.derivation.margin]
@@ -160,7 +165,7 @@ export const SWITCHOVER: Verb<MongoControl> = {
       tolerates: { during: canLose, after: canLose },
       pause: { expectedMs: EXPECTED_PAUSE_MS },
       undo: text(`Switch over to ${primary.name} again.`, `再切换回 ${primary.name} 即可。`),
-      warnings: warningsOf(roles),
+      warnings: [transactionWarning(primary.name, open) ?? [], warningsOf(roles)].flat(),
       conditions: conditionsOf(roles),
       steps: stepsOf(roles),
       guard: async (context, { id }) => (id === 'step-down' ? whyNotReady(context, roles) : null),

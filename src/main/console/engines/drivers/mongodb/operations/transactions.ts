@@ -1,0 +1,66 @@
+/** The open transactions that a step-down would abort. */
+import * as v from 'valibot'
+import type { Translations } from '../../../../../../contract/engines'
+import { formatDuration } from '../../../../../../core/observe'
+import { OperationError, text } from '../../../../operations/verb'
+import type { MongoControl } from './control'
+
+const AGE = 'transaction.timeOpenMicros'
+const LONG_MICROS = 1_000_000
+const LISTED_MAX = 5
+const LIST = {
+  aggregate: 1,
+  pipeline: [
+    { $currentOp: { allUsers: true, idleSessions: true } },
+    { $match: { [AGE]: { $gte: LONG_MICROS } } },
+    { $sort: { [AGE]: -1 } },
+    { $limit: LISTED_MAX },
+    { $project: { client: 1, micros: `$${AGE}` } },
+  ],
+  cursor: {},
+  maxTimeMS: 2_000,
+}
+const COUNT = { serverStatus: 1, wiredTiger: 0, tcmalloc: 0, locks: 0, metrics: 0, maxTimeMS: 2_000 }
+
+const transactionSchema = v.object({
+  client: v.fallback(v.pipe(v.string(), v.regex(/^[\w.:[\]-]{1,100}$/)), '?'),
+  micros: v.number(),
+})
+const listSchema = v.object({ cursor: v.object({ firstBatch: v.array(transactionSchema) }) })
+const countSchema = v.object({ transactions: v.object({ currentOpen: v.number() }) })
+
+/** The oldest long ones; the number of all, without the action `inprog`; null if neither was read. */
+export type OpenTransactions = readonly v.InferOutput<typeof transactionSchema>[] | number | null
+
+export const readTransactions = (control: MongoControl): Promise<OpenTransactions> =>
+  control
+    .send(LIST)
+    .then(
+      (reply) => v.parse(listSchema, reply).cursor.firstBatch.slice(0, LISTED_MAX),
+      async (error: unknown) =>
+        error instanceof OperationError
+          ? v.parse(countSchema, await control.read(COUNT)).transactions.currentOpen
+          : null,
+    )
+    .catch(() => null)
+
+export function transactionWarning(primary: string, open: OpenTransactions): Translations | null {
+  if (open === null)
+    return text(
+      `The open transactions on ${primary} could not be read. Any that there are will be aborted.`,
+      `无法读取 ${primary} 上未结束的事务。如有此类事务，它们将被中止。`,
+    )
+  if (open === 0) return null
+  if (typeof open === 'number')
+    return text(
+      `Open transactions on ${primary} will be aborted: ${open} now. To see their age, grant the login for changes the action inprog.`,
+      `${primary} 上未结束的事务将被中止：当前有 ${open} 个。如需查看其时长，请授予用于变更的账号 inprog 操作权限。`,
+    )
+  const list = open.map(({ client, micros }) => `${client} (${formatDuration(micros / 1_000)})`).join(', ')
+  return list === ''
+    ? null
+    : text(
+        `Open transactions on ${primary} will be aborted. The oldest are from ${list}.`,
+        `${primary} 上未结束的事务将被中止。其中最早的来自 ${list}。`,
+      )
+}
