@@ -10,39 +10,53 @@ import {
   type ClusterSnapshot,
   type Condition,
   type Context,
-  type Procedure,
   type Step,
   type Verb,
   type VerbRequest,
 } from '../verb'
-import { embed, handOverRequest, leaderChanged, mergeConditions, type HandOver, type Switchover } from './hand-over'
+import { embed, handOverRequest, leaderChanged, type HandOver, type Switchover } from './hand-over'
 import { catchUp, stopAndStart } from './member-steps'
 import { costOfStopping, groupsLedBy, responds } from './readiness'
+import { inPlaceWarning, inTurn, RESTART_VERB, type MemberRestart } from './rolling'
 
 /** What an engine adds to the restart of one member, for state that does not survive it. */
-export type RestartHook<Control> = (
-  cluster: ClusterSnapshot,
-  memberId: string,
-  /** True if it leads nothing when it is stopped, also because it has just handed over. */
-  isFollower: boolean,
-) => {
-  readonly warnings?: readonly Translations[]
-  readonly conditions?: readonly Condition<Control>[]
-  /** Sent as soon as the member responds again, also when a rollback starts it. */
-  readonly afterStart?: readonly Step<Control>[]
+export interface RestartHook<Control> {
+  (
+    cluster: ClusterSnapshot,
+    memberId: string,
+    /** True if it leads nothing when it is stopped, also because it has just handed over. */
+    isFollower: boolean,
+    /** The result of `inspect`. Undefined in the plans of earlier versions. */
+    facts?: unknown,
+    /** True if the plan restarts the leader first, in place. */
+    isLeaderFirst?: boolean,
+  ): {
+    readonly warnings?: readonly Translations[]
+    readonly conditions?: readonly Condition<Control>[]
+    /** Sent after any hand-over. */
+    readonly beforeStop?: readonly Step<Control>[]
+    /** Sent as soon as the member responds again, also when a rollback starts it. */
+    readonly afterStart?: readonly Step<Control>[]
+    /** Resolves to why the member will never catch up, or null. */
+    whyStuck?(this: void, context: Context<Control>): Promise<Explanation | null>
+  }
+  inspect?(context: Context<Control>, cluster: ClusterSnapshot, memberId: string): Promise<unknown>
+  /** Resolves to the pending settings for which the leader must restart first, and in place. */
+  inPlace?(context: Context<Control>, cluster: ClusterSnapshot): Promise<readonly string[]>
 }
 
-/** The switchover's facts, by the member that hands over. */
-type Facts = Readonly<Record<string, unknown>>
+/** The switchover's facts, by the member that hands over, and those of the hook. */
+type Facts = Readonly<Record<string, unknown>> & { readonly inPlace?: readonly string[] }
+const hookKey = (memberId: string): string => `hook ${memberId}`
 
 /** A cluster takes a moment to settle after the previous step. */
 const SETTLING = { timeoutMs: 20_000, intervalMs: 200 }
 const PAUSE_EXPECTED_MS = 10_000
 
-/** The members that lead nothing come first. */
-const restartOrder = ({ moment }: ClusterSnapshot, { member }: VerbRequest): string[] =>
+/** The members that lead nothing come first, unless the leader restarts in place. */
+const restartOrder = ({ moment }: ClusterSnapshot, { member }: VerbRequest, { inPlace }: Facts): string[] =>
   member === undefined
-    ? moment.expected.map(({ id }) => id).sort((a, b) => rank(moment, a) - rank(moment, b))
+    ? moment.expected.map(({ id }) => id).sort((a, b) => (inPlace ? -1 : 1) * (rank(moment, a) - rank(moment, b)))
     : [member]
 
 const rank = (moment: ClusterSnapshot['moment'], id: string): number =>
@@ -112,12 +126,9 @@ function sharedConditions<Control>(cluster: ClusterSnapshot, order: readonly str
   ]
 }
 
-/** One member's share of the procedure. */
-interface Part<Control> extends Pick<Procedure<Control>, 'steps' | 'conditions'> {
-  readonly warnings: readonly Translations[]
+interface Part<Control> extends MemberRestart<Control> {
   readonly handOver: HandOver<Control> | null
   readonly pausesWrites: boolean
-  guard(context: Context<Control>, step: Step<Control>): Promise<Explanation | null>
 }
 
 export function restartVerb<Control>(
@@ -135,7 +146,7 @@ export function restartVerb<Control>(
     prefix: string,
   ): HandOver<Control> | Refusal | null {
     const own = requestFor(cluster, id, request)
-    if (switchover === undefined || own === null) return null
+    if (switchover === undefined || own === null || facts.inPlace) return null
     const whyNot = switchover.whyNot?.(cluster) ?? null
     const procedure =
       whyNot === null ? switchover.plan(cluster, own, facts[id]) : { code: 'not-offered' as const, ...whyNot }
@@ -163,13 +174,28 @@ export function restartVerb<Control>(
     const handOver = planHandOver(cluster, memberId, request, facts, prefix)
     if (handOver !== null && 'code' in handOver) return handOver
     const leads = handOver === null && groupsLedBy(cluster.moment, memberId).length > 0
-    const { warnings = [], conditions = [], afterStart = [] } = hook?.(cluster, memberId, !leads) ?? {}
+    const {
+      warnings = [],
+      conditions = [],
+      beforeStop = [],
+      afterStart = [],
+      whyStuck,
+    } = hook?.(
+      cluster,
+      memberId,
+      !leads,
+      facts[hookKey(memberId)],
+      facts.inPlace !== undefined && (leads || request.all === true),
+    ) ?? {}
+    const inPlace = leads ? facts.inPlace : undefined
     // After a hand-over it has the place that its successor has now.
-    const pausesWrites = costOfStopping(cluster, handOver?.candidate?.memberId ?? memberId) === 'pause'
+    const pausesWrites =
+      inPlace !== undefined || costOfStopping(cluster, handOver?.candidate?.memberId ?? memberId) === 'pause'
     // A switchover through the host commands has restarted it already.
     const isRestarted = handOver?.steps.some(
       (step) => step.memberId === memberId && step.command.includes(service.stop),
     )
+    const before = isRestarted ? [] : beforeStop.map((step) => ({ ...step, id: prefix + step.id }))
     const own = isRestarted ? [] : stopAndStart(cluster, { memberId, service, prefix, pausesWrites, afterStart })
     const warning = pausesWrites
       ? text(
@@ -180,17 +206,18 @@ export function restartVerb<Control>(
     return {
       handOver,
       pausesWrites: (pausesWrites && !isRestarted) || leads,
-      steps: [...(handOver?.steps ?? []), ...own, catchUp(cluster, memberId, prefix)],
+      steps: [...(handOver?.steps ?? []), ...before, ...own, catchUp(cluster, memberId, prefix, whyStuck)],
       conditions: [...(handOver?.conditions ?? []), ...conditions],
       warnings: [
         ...(handOver?.warnings ?? []),
-        ...((pausesWrites && !isRestarted) || leads ? [warning] : []),
+        ...((pausesWrites && !isRestarted) || leads ? [inPlace ? inPlaceWarning(name, inPlace) : warning] : []),
         ...warnings,
       ],
       async guard(context, step) {
         if (step !== own[0]) return (await handOver?.guard(context, step)) ?? null
         const whyNot = async (): Promise<Explanation | null> => {
           const view = await context.observe()
+          if (inPlace) return groupsLedBy(view.moment, memberId).length > 0 ? null : leaderChanged(name)
           if (requestFor(view, memberId, request) !== null) return leaderChanged(name)
           const cost = costOfStopping(view, memberId)
           return whyNotStop(cost === 'pause' && !pausesWrites ? 'outage' : cost, name)
@@ -201,26 +228,31 @@ export function restartVerb<Control>(
   }
 
   return {
-    id: 'restart',
-    title: text('Restart', '重启'),
+    ...RESTART_VERB,
     description: text(
       'Restarts one member, or all in turn: followers first, each caught up before the next.',
       '重启一个成员，或依次重启全部成员：先跟随者，每个追上后再重启下一个。',
     ),
-    risk: 'pauses-writes',
-    inputs: { member: 'optional', all: 'optional', maxPauseMs: 'optional' },
     whyNot: ({ services, moment }) =>
       Object.keys(services).length > 0 ? null : lacksCommands(moment.expected.map(({ name }) => name).join(', ')),
     async inspect(context, cluster, request) {
-      if ((switchover?.whyNot?.(cluster) ?? null) !== null) return {}
-      const entries = restartOrder(cluster, request).map(async (id): Promise<[string, unknown]> => {
-        const own = requestFor(cluster, id, request)
-        return [id, own && (await switchover?.inspect?.(context, cluster, own))]
+      const inPlace = (await hook?.inPlace?.(context, cluster)) ?? []
+      const handsOver = inPlace.length === 0 && (switchover?.whyNot?.(cluster) ?? null) === null
+      const entries = restartOrder(cluster, request, {}).map(async (id): Promise<[string, unknown][]> => {
+        const own = handsOver ? requestFor(cluster, id, request) : null
+        const [ofSwitchover, ofHook] = await Promise.all([
+          own && switchover?.inspect?.(context, cluster, own),
+          hook?.inspect?.(context, cluster, id),
+        ])
+        return [
+          [id, ofSwitchover],
+          [hookKey(id), ofHook],
+        ]
       })
-      return Object.fromEntries(await Promise.all(entries))
+      return { ...Object.fromEntries((await Promise.all(entries)).flat()), ...(inPlace.length > 0 && { inPlace }) }
     },
     plan(cluster, request, facts) {
-      const order = restartOrder(cluster, request)
+      const order = restartOrder(cluster, request, facts)
       const namesOf = (ids: readonly string[]): string => ids.map((id) => memberName(cluster, id)).join(', ')
       const lacking = order.filter((id) => cluster.services[id] === undefined)
       if (lacking.length > 0) return { code: 'not-offered', ...lacksCommands(namesOf(lacking)) }
@@ -254,14 +286,7 @@ export function restartVerb<Control>(
           'A rollback starts the member that is stopped, and leaves the rest as they are.',
           '回滚会启动已停止的成员，其余成员保持不变。',
         ),
-        warnings: [...new Map(parts.flatMap(({ warnings }) => warnings.map((each) => [each.en, each]))).values()],
-        conditions: mergeConditions([
-          ...sharedConditions<Control>(cluster, order),
-          ...parts.flatMap(({ conditions }) => conditions),
-        ]),
-        steps: parts.flatMap(({ steps }) => steps),
-        guard: async (context, step) =>
-          (await parts.find(({ steps }) => steps.includes(step))?.guard(context, step)) ?? null,
+        ...inTurn([{ steps: [], conditions: sharedConditions<Control>(cluster, order) }, ...parts]),
       }
     },
   }

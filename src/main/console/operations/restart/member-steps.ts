@@ -1,5 +1,6 @@
 /** The steps that stop one member, start it, and wait until it has caught up. */
 import type { Service } from '../../../../contract/operation-settings'
+import type { Explanation } from '../../../../contract/plans'
 import { isDown } from '../../../../core/observation'
 import { waitUntil } from '../../time/wait'
 import { CHECK_COMMANDS, commandFailure } from '../command-failure'
@@ -15,7 +16,7 @@ const POLL_INTERVAL_MS = 100
 /** Behind a proxy, a stopped member does not refuse connections. It counts as stopped after this long a silence. */
 const SILENCE_MS = 5_000
 
-export interface MemberRestart<Control> {
+interface HostRestart<Control> {
   readonly memberId: string
   readonly service: Service
   /** Makes the ids of its steps unique. */
@@ -27,7 +28,7 @@ export interface MemberRestart<Control> {
 
 export function stopAndStart<Control>(
   cluster: ClusterSnapshot,
-  { memberId, service, prefix, pausesWrites, afterStart }: MemberRestart<Control>,
+  { memberId, service, prefix, pausesWrites, afterStart }: HostRestart<Control>,
 ): Step<Control>[] {
   const [name, { host }, stoppedAt] = [memberName(cluster, memberId), service, `${prefix}stopped-at`]
   const isUp = async (context: Context<Control>): Promise<boolean> =>
@@ -98,7 +99,12 @@ export function stopAndStart<Control>(
   ]
 }
 
-export function catchUp<Control>(cluster: ClusterSnapshot, memberId: string, prefix: string): Step<Control> {
+export function catchUp<Control>(
+  cluster: ClusterSnapshot,
+  memberId: string,
+  prefix: string,
+  whyStuck?: (context: Context<Control>) => Promise<Explanation | null>,
+): Step<Control> {
   const [name, progress, before] = [memberName(cluster, memberId), new CatchUp(memberId), cluster.derivation]
   return {
     id: `${prefix}catch-up`,
@@ -112,6 +118,8 @@ export function catchUp<Control>(cluster: ClusterSnapshot, memberId: string, pre
     ),
     isSafePoint: true,
     async isDone(context) {
+      const reason = await whyStuck?.(context)
+      if (reason) throw new OperationError(reason)
       const view = await context.observe()
       const { state, margin } = view.derivation
       const isAsBefore =

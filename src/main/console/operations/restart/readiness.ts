@@ -12,6 +12,9 @@ import {
 } from '../../../../core/observation'
 import { derive, type ClusterDerivation } from '../../../../core/observe'
 
+/** An archive lacks the WAL segment that is being written, and the one being copied: 16 MiB each by default. */
+export const UNARCHIVED_BYTES_MAX = 32n * 1024n * 1024n
+
 type View = Pick<ClusterView, 'moment' | 'derivation'>
 
 export const observationOf = ({ observations }: ClusterMoment, memberId: string): NodeObservation | undefined =>
@@ -94,10 +97,11 @@ export class CatchUp {
     return own?.reachability === 'ok' && !isFaulty && !isAstray && own.groups.every((each) => this.#holdsTarget(each))
   }
 
-  #holdsTarget({ groupId, role, log: { applied } }: GroupObservation): boolean {
+  #holdsTarget({ groupId, role, isFedFromArchive, log: { applied } }: GroupObservation): boolean {
     const target = this.#targets.get(groupId)
     if (role === 'candidate') return false
     if (target === undefined || isUnknown(applied) || applied.unit !== target.unit) return true
+    if (isFedFromArchive) return applied.value + UNARCHIVED_BYTES_MAX >= target.value
     // A follower enters a new lineage with its first entry.
     return target.value === 0n || (applied.lineage === target.lineage && applied.value >= target.value)
   }

@@ -86,3 +86,18 @@ test('a member has caught up once it has applied what the leader had committed w
     progress.isComplete(snapshot([responding('n1', { applied }), leader('n2', { committed }), responding('n3')]))
   expect([at(40, 100), at(99, 150), at(120, 200)]).toEqual([false, false, true])
 })
+
+test('for a lowered setting, the leader restarts first and does not hand over', async () => {
+  const verb = restartVerb(
+    SWITCHOVER,
+    Object.assign(() => ({}), { inPlace: async () => ['max_connections'] }),
+  )
+  const request = { waive: [], all: true }
+  const facts = await verb.inspect?.({} as Context<unknown>, HEALTHY, request)
+  const { steps, warnings } = verb.plan(HEALTHY, request, facts ?? {}) as Procedure<unknown>
+  expect(steps.flatMap(({ command }) => command || [])).toEqual(
+    ['n2', 'n1', 'n3'].flatMap((id) => [`stop ${id}`, `start ${id}`]),
+  )
+  expect(steps[0]).toMatchObject({ pausesWrites: true, isPointOfNoReturn: true })
+  expect(warnings?.[0]?.en).toContain('max_connections')
+})
