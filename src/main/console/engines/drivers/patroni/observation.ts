@@ -24,6 +24,7 @@ import {
 import { metricsOf } from './metrics'
 import { lockHolderOf, isVersionAtLeast, acceptsWrites, type MemberStatus } from './responses'
 import { failoverTagBlocker, failoverModeOf, ineligibleMembers, isNeverSynchronous, isTooFarBehind } from './promotion'
+import { pendingSettings } from './pending-restart'
 import {
   CLOCK_RESOLUTION_MS,
   currentCluster,
@@ -203,6 +204,7 @@ function formatScheduledSwitchover({ cluster }: ApiPollResult): string | null {
 function readingsOf(result: ApiPollResult, { peers, writesRefused, writesInDoubt }: GroupObservation): Reading[] {
   const { own, cluster, settings, lag } = result
   const [unseenMs, switchover] = [dcsUnreachableForMs(result), formatScheduledSwitchover(result)]
+  const pending = pendingSettings(own).join(', ')
   const found: readonly (Reading | false)[] = [
     unseenMs !== null && { rule: 'patroni.store-unseen', value: unseenMs },
     acceptsWrites(own) && own.cluster_unlocked && cluster !== null && unseenMs === null && { rule: 'patroni.unlocked' },
@@ -219,7 +221,7 @@ function readingsOf(result: ApiPollResult, { peers, writesRefused, writesInDoubt
     own.watchdog_failed && { rule: 'patroni.watchdog' },
     own.pause && { rule: 'patroni.paused', about: null },
     switchover !== null && { rule: 'patroni.switchover', about: null, detail: switchover },
-    own.pending_restart && { rule: 'patroni.pending-restart' },
+    own.pending_restart && { rule: 'patroni.pending-restart', ...(pending !== '' && { detail: pending }) },
     writesRefused !== undefined && { rule: writesRefused },
     writesInDoubt !== undefined && { rule: writesInDoubt },
   ]

@@ -97,6 +97,11 @@ const memberStatusSchema = v.object({
   failsafe_mode_is_active: flag,
   pause: flag,
   pending_restart: flag,
+  /** By setting. Missing in older versions. */
+  pending_restart_reason: v.optional(
+    v.fallback(v.record(text, v.object({ old_value: rawSetting, new_value: rawSetting })), {}),
+    {},
+  ),
   watchdog_failed: flag,
   scheduled_restart: v.nullish(v.object({ schedule: text })),
   /** Since 3.0.4: "streaming" or "in archive recovery"; missing if the standby receives no WAL. */

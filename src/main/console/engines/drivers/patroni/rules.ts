@@ -327,13 +327,13 @@ export const RULES: readonly EngineRule[] = [
         message: '{name} needs a restart for changed settings.',
         cause: 'A setting was changed that PostgreSQL reads only when it starts.',
         advice:
-          'Restart it, the standbys first: quorate plan CLUSTER restart MEMBER, or --all. The primary hands over before.',
+          'Restart the members: quorate plan CLUSTER restart --all. The plan names the settings, and the order that they need.',
       },
       'zh-CN': {
         title: '等待重启',
         message: '{name} 需要重启才能应用更改的设置。',
         cause: '更改了 PostgreSQL 只在启动时读取的设置。',
-        advice: '请重启它，先重启备库：quorate plan CLUSTER restart MEMBER，或使用 --all。主节点会先执行主备切换。',
+        advice: '请重启各成员：quorate plan CLUSTER restart --all。计划会列出这些设置及其所需的重启顺序。',
       },
     },
   },

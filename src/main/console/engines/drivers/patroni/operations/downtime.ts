@@ -4,20 +4,20 @@ import type { Explanation } from '../../../../../../contract/plans'
 import { text, type Condition, type Step } from '../../../../operations/verb'
 import { sleep } from '../../../../time/wait'
 import { ask, namesOf, type Member, type PatroniContext, type PatroniControl } from './control'
-import { allOf, CHECK_TIMEOUT_MS, haveCaughtUp, isStreaming, leads, readStatuses, remainingLag } from './members'
+import { allOf, CHECK_TIMEOUT_MS, haveCaughtUp, keepsUp, leads, readStatuses } from './members'
 import { without, type Standby, type Topology } from './members'
 
 const DOWN_POLL_INTERVAL_MS = 250
 
-/** Returns the members that lead, or that stream and catch up with the leader now. */
+/** Returns the members that lead, or that keep up with the leader now. */
 export async function workingMembers(context: PatroniContext, topology: Topology, leader: Member): Promise<Member[]> {
   const members = allOf(topology)
   const statuses = await readStatuses(context, members)
   const leading = statuses.get(leader.id)
   if (leading === undefined || !leads(leading)) return []
-  const keepsUp = async (member: Member): Promise<boolean> =>
-    isStreaming(statuses, member) && (await remainingLag(context, leading, member).catch(() => 1n)) <= 0n
-  const works = await Promise.all(members.map(async (each) => each.id === leader.id || keepsUp(each)))
+  const works = await Promise.all(
+    members.map(async (each) => each.id === leader.id || keepsUp(context, statuses, leading, each).catch(() => false)),
+  )
   return members.filter((_, i) => works[i])
 }
 
@@ -79,17 +79,21 @@ export function downtimeWarnings(topology: Topology, standby: Standby): Translat
     : []
 }
 
-const startKey = ({ id }: Member): string => `started-${id}`
+/** `round` distinguishes a further restart of the member in one run. */
+export type Restarted = Member & { readonly round?: string }
+export const turnOf = ({ id, round = '' }: Restarted): string => round + id
+
+const startKey = (member: Restarted): string => `started-${turnOf(member)}`
 
 /** Journals when the member's PostgreSQL has started. A run that is continued keeps the first value. */
-export async function rememberStart(context: PatroniContext, member: Member): Promise<void> {
+export async function rememberStart(context: PatroniContext, member: Restarted): Promise<void> {
   if (context.recall(startKey(member)) !== undefined) return
   const { postmaster_start_time } = await ask(member, () => context.control(member.id).status())
   context.remember(startKey(member), postmaster_start_time ?? '')
 }
 
 /** True if the member's PostgreSQL runs, and has started since `rememberStart`. */
-export async function hasRestarted(context: PatroniContext, member: Member): Promise<boolean> {
+export async function hasRestarted(context: PatroniContext, member: Restarted): Promise<boolean> {
   const before = context.recall(startKey(member))
   if (before === undefined) return false
   const { postmaster_start_time: started, state } = await context.control(member.id).status()
@@ -100,13 +104,13 @@ export async function hasRestarted(context: PatroniContext, member: Member): Pro
 
 export const rejoinStep = (
   topology: Topology,
-  member: Member,
+  member: Restarted,
   leaderOf: (context: PatroniContext) => Member,
   timeoutMs: number,
 ): Step<PatroniControl> => ({
-  id: `rejoin-${member.id}`,
+  id: `rejoin-${turnOf(member)}`,
   memberId: member.id,
-  title: text(`Wait until ${member.name} streams and has caught up`, `等待 ${member.name} 恢复流复制并追上`),
+  title: text(`Wait until ${member.name} replicates and has caught up`, `等待 ${member.name} 恢复复制并追上`),
   command: '',
   isSafePoint: true,
   timeoutMs,

@@ -11,7 +11,7 @@ import { lockHolderOf } from '../responses'
 import { whyDelayed, whyNotReady } from './candidate'
 import { ask, formatChange, readLog, rejection } from './control'
 import type { Change, Member, PatroniContext, PatroniControl } from './control'
-import { allOf, CHECK_TIMEOUT_MS, haveCaughtUp, isOnTimeline, leads, PLAN_AGAIN } from './members'
+import { allOf, canCommit, CHECK_TIMEOUT_MS, haveCaughtUp, isOnTimeline, leads, PLAN_AGAIN } from './members'
 import { readCluster, whyChanged, without, type Topology } from './members'
 
 export const EXPECTED_PAUSE_MS = 2_500
@@ -130,17 +130,22 @@ async function chooseSuccessor(context: PatroniContext, { topology, candidates }
   else if (reasons[0]) throw new OperationError(reasons[0])
 }
 
-/** False while the old leader leads. Between two leaders it throws, so that the request is not sent again. */
+/** False while the old leader leads. Then it throws until a client can commit, so that nothing is sent again. */
 async function hasHandedOver(context: PatroniContext, handOver: HandOver): Promise<boolean> {
   const [{ leader }, successor] = [handOver.topology, successorOf(context, handOver)]
-  const holder = lockHolderOf(await readCluster(context, [successor, leader]))?.name
+  const cluster = await readCluster(context, [successor, leader])
+  const holder = lockHolderOf(cluster)?.name
   const asked = [successor, leader].find(({ name }) => name === holder)
   const status = asked && (await context.control(asked.id).status())
   if (holder === undefined || (status && !leads(status))) {
     await sleep(POLL_INTERVAL_MS, context.signal)
     throw new Error('Patroni has not promoted a member yet')
   }
-  if (asked === successor) return true
+  if (status && asked === successor) {
+    if (canCommit(handOver.topology, status, cluster)) return true
+    await sleep(POLL_INTERVAL_MS, context.signal)
+    throw new Error(`${successor.name} is the primary, but its commits wait for a synchronous standby`)
+  }
   if (status && isOnTimeline(leader, status)) return false
   throw new OperationError({
     message: text(

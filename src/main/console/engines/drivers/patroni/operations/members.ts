@@ -3,6 +3,7 @@
  */
 import type { Explanation } from '../../../../../../contract/plans'
 import { bystandersCondition } from '../../../../operations/members'
+import { UNARCHIVED_BYTES_MAX } from '../../../../operations/restart/readiness'
 import { OperationError, text, type ClusterSnapshot, type Condition } from '../../../../operations/verb'
 import { retry } from '../../../../time/wait'
 import { isNeverSynchronous } from '../promotion'
@@ -24,6 +25,7 @@ export interface Leader extends Member {
 export interface Standby extends Member {
   readonly isStreaming: boolean
   readonly isSynchronous: boolean
+  readonly isFedFromArchive?: boolean
 }
 
 /** The cluster when the plan is made. */
@@ -31,6 +33,8 @@ export interface Topology {
   readonly leader: Leader
   readonly standbys: readonly Standby[]
   readonly synchronousMode: 'off' | 'on' | 'strict'
+  /** synchronous_node_count. Default: 1. */
+  readonly synchronousCount?: number
   readonly hasScheduledSwitchover: boolean
 }
 
@@ -55,6 +59,14 @@ export const streamsFrom = (upstream: MemberStatus, { name }: Member): boolean =
 /** From the leader, or from another standby. */
 export const isStreaming = (statuses: Statuses, member: Member): boolean =>
   Boolean(statuses.get(member.id)?.xlog) && [...statuses.values()].some((each) => streamsFrom(each, member))
+
+/** Without the tag, archive recovery means that streaming has failed. */
+const replaysArchive = ({ tags, replication_state, xlog }: MemberStatus): boolean =>
+  tags.nostream === true && replication_state === 'in archive recovery' && xlog?.paused === false
+
+/** Itself, or through the standby that it streams from. */
+const isFedFromArchive = (statuses: Statuses, member: Member): boolean =>
+  [...statuses].some(([id, status]) => replaysArchive(status) && (id === member.id || streamsFrom(status, member)))
 
 export const isSynchronousIn = ({ members }: Cluster, { name }: Member): boolean =>
   members.some((each) => each.name === name && ['sync_standby', 'quorum_standby'].includes(each.role))
@@ -101,10 +113,12 @@ export async function inspectTopology(
     leader: { ...leader, timeline: isStandbyCluster ? null : (status.timeline?.toString() ?? null) },
     standbys: without(members, leader).map((member) => ({
       ...member,
-      isStreaming: isStreaming(statuses, member),
+      isStreaming: isStreaming(statuses, member) && !isFedFromArchive(statuses, member),
+      isFedFromArchive: isFedFromArchive(statuses, member),
       isSynchronous: isSynchronousIn(cluster, member),
     })),
     synchronousMode: settings.synchronous_mode === false || isStandbyCluster ? 'off' : mode,
+    synchronousCount: settings.synchronous_node_count,
     hasScheduledSwitchover: Boolean(cluster.scheduled_switchover),
   }
   return { topology, statuses }
@@ -142,19 +156,47 @@ export const leaderUnchanged = (topology: Topology): Condition<PatroniControl> =
 })
 
 /** Returns how many bytes the standby has not replayed, after a short wait, of the WAL that `leading` reports. */
-export async function remainingLag(context: PatroniContext, leading: MemberStatus, { id }: Member): Promise<bigint> {
+export async function remainingLag(
+  context: PatroniContext,
+  leading: MemberStatus,
+  { id }: Member,
+  allowed = 0n,
+): Promise<bigint> {
   const position = walEndOf(leading)
   if (position === null) throw new Error('the leader reports no WAL position')
   return retry(
-    async () => position - ((await context.control(id).status()).xlog?.replayed_location ?? 0n),
+    async () => position - allowed - ((await context.control(id).status()).xlog?.replayed_location ?? 0n),
     (lag) => lag > 0n,
     { ...CATCH_UP, signal: context.signal },
   )
 }
 
+/** True if the standby replays, within a short wait, all of the leader's WAL that can have reached it. */
+export async function keepsUp(
+  context: PatroniContext,
+  statuses: Statuses,
+  leading: MemberStatus,
+  member: Member,
+): Promise<boolean> {
+  const isArchived = isFedFromArchive(statuses, member)
+  if (!isArchived && !isStreaming(statuses, member)) return false
+  return (await remainingLag(context, leading, member, isArchived ? UNARCHIVED_BYTES_MAX : 0n)) <= 0n
+}
+
+/** True if as many standbys confirm the leader's commits as it waits for. */
+export function canCommit(topology: Topology, leading: MemberStatus, cluster: Cluster): boolean {
+  const { synchronousMode, synchronousCount = 1 } = topology
+  const listed = allOf(topology).filter((each) => isSynchronousIn(cluster, each)).length
+  const needed = Math.max(Number(synchronousMode === 'strict'), Math.min(synchronousCount, listed))
+  const confirming = leading.replication.filter(
+    ({ state, sync_state }) => state === 'streaming' && ['sync', 'quorum'].includes(sync_state),
+  )
+  return synchronousMode === 'off' || confirming.length >= needed
+}
+
 /**
- * True if the standbys stream and have replayed the leader's current position, and, in synchronous mode, a standby
- * confirms commits again. Only members that streamed at the time of the plan are asked: others may hang.
+ * True if the standbys keep up, and, in synchronous mode, a standby confirms commits again. Only members that
+ * replicated at the time of the plan are asked: others may hang.
  */
 export async function haveCaughtUp(
   context: PatroniContext,
@@ -162,13 +204,16 @@ export async function haveCaughtUp(
   leader: Member,
   standbys: readonly Member[],
 ): Promise<boolean> {
-  const asked = [topology.leader, ...topology.standbys.filter((each) => each.isStreaming), ...standbys]
+  const asked = [
+    topology.leader,
+    ...topology.standbys.filter((each) => each.isStreaming || each.isFedFromArchive),
+    ...standbys,
+  ]
   const statuses = await readStatuses(context, [...new Map(asked.map((each) => [each.id, each])).values()])
   const leading = statuses.get(leader.id)
   if (leading === undefined || !leads(leading)) throw new Error(`${leader.name} does not respond as the leader`)
-  if (!standbys.every((each) => isStreaming(statuses, each))) return false
-  const lags = await Promise.all(standbys.map((each) => remainingLag(context, leading, each)))
-  if (lags.some((lag) => lag > 0n)) return false
+  if ((await Promise.all(standbys.map((each) => keepsUp(context, statuses, leading, each)))).includes(false))
+    return false
   const mayConfirm = standbys.some((each) => {
     const status = statuses.get(each.id)
     return status && streamsFrom(leading, each) && !status.tags.nofailover && !isNeverSynchronous(status, status.tags)

@@ -1,15 +1,21 @@
-/** Restarts PostgreSQL through Patroni: the standbys one at a time, and the primary after a hand-over. */
-import { text } from '../../../../operations/verb'
+/** Restarts PostgreSQL through Patroni: the standbys one at a time, and the primary after a hand-over or in place. */
+import { present } from '../../../../../../core/base'
+import { inPlaceWarning, inTurn, RESTART_VERB, type MemberRestart } from '../../../../operations/restart/rolling'
+import { joined, text } from '../../../../operations/verb'
 import type { ClusterSnapshot, Condition, Procedure, Step, Verb, VerbRequest } from '../../../../operations/verb'
+import { sleep } from '../../../../time/wait'
 import { chooseCandidate, type Choice } from './candidate'
 import { formatChange, mayChange, namesOf, rejection } from './control'
 import type { Change, Member, PatroniContext, PatroniControl } from './control'
 import { blocksCommits, canBeSpared, downtimeWarnings, hasRestarted, notWorking } from './downtime'
-import { rejoinStep, rememberStart, whyNotSpare, workingMembers } from './downtime'
+import { rejoinStep, rememberStart, turnOf, whyNotSpare, workingMembers, type Restarted } from './downtime'
 import { EXPECTED_PAUSE_MS, guardHandOver, handOverConditions, handOverSteps } from './hand-over'
 import { handOverWarnings, PROMOTE_STEP, successorOf, type HandOver } from './hand-over'
 import { allOf, CHECK_TIMEOUT_MS, inspectTopology, leaderUnchanged, othersRespond } from './members'
+import { canCommit, CATCH_UP, haveCaughtUp } from './members'
 import { toleranceWithoutOne, whyChanged, without, type Leader, type Standby, type Topology } from './members'
+import { describePending, leaderHasLowered, ORDER_CONDITION, pendingIn, replayStep } from './pending-settings'
+import { standbysHaveRaised, verifyStep, type Pending } from './pending-settings'
 import { SLOW_BYSTANDER } from './switchover'
 
 /** Patroni's default primary_start_timeout. */
@@ -18,10 +24,16 @@ const NO_UNDO = text('A restart needs no undo.', '重启无需撤销。')
 /** Patroni declines it if the member has become the primary meanwhile. */
 const AS_STANDBY: Change = { method: 'POST', path: '/restart', body: { role: 'replica' } }
 
-const stepIdOf = ({ id }: Member): string => `restart-${id}`
+interface Facts {
+  readonly topology: Topology
+  /** Null unless the leader hands over. */
+  readonly choice: Choice | null
+  /** Missing in the plans of earlier versions. */
+  readonly pending?: Pending
+}
 
-const restartStep = (member: Member, change = AS_STANDBY): Step<PatroniControl> => ({
-  id: stepIdOf(member),
+const restartStep = (member: Restarted, change = AS_STANDBY): Step<PatroniControl> => ({
+  id: `restart-${turnOf(member)}`,
   memberId: member.id,
   title: text(`Restart PostgreSQL on ${member.name}`, `重启 ${member.name} 上的 PostgreSQL`),
   command: formatChange(change),
@@ -41,7 +53,7 @@ const restartStep = (member: Member, change = AS_STANDBY): Step<PatroniControl> 
 
 const allWork = (topology: Topology): Condition<PatroniControl> => ({
   code: 'members-caught-up',
-  text: text('Every standby streams and keeps up', '所有备库都在流复制且没有落后'),
+  text: text('Every standby replicates and keeps up', '所有备库都在复制且没有落后'),
   timeoutMs: CHECK_TIMEOUT_MS,
   async check(context) {
     const working = await workingMembers(context, topology, topology.leader)
@@ -50,12 +62,19 @@ const allWork = (topology: Topology): Condition<PatroniControl> => ({
   },
 })
 
-/** Returns the steps that restart a standby of `leaderOf`, and the check before them. */
-function standbyRestart(topology: Topology, member: Member, leaderOf: (context: PatroniContext) => Leader) {
-  const restart = restartStep(member)
+type Turn = MemberRestart<PatroniControl>
+type Restart = Procedure<PatroniControl>
+
+function standbyTurn(
+  topology: Topology,
+  member: Restarted,
+  leaderOf: (context: PatroniContext) => Leader = () => topology.leader,
+): Turn {
+  const [restart, standby] = [restartStep(member), topology.standbys.find(({ id }) => id === member.id)]
   return {
     steps: [restart, rejoinStep(topology, member, leaderOf, TIMEOUT_MS)],
-    guard: async (context: PatroniContext, { id }: Step<PatroniControl>) =>
+    warnings: standby ? downtimeWarnings(topology, standby) : [],
+    guard: async (context, { id }) =>
       id === restart.id
         ? ((await whyChanged(context, topology, leaderOf(context))) ??
           whyNotSpare(context, topology, leaderOf(context), member))
@@ -63,32 +82,89 @@ function standbyRestart(topology: Topology, member: Member, leaderOf: (context: 
   }
 }
 
-function planStandby(snapshot: ClusterSnapshot, topology: Topology, standby: Standby): Procedure<PatroniControl> {
+/** Patroni keeps the lock during the restart, so no standby is promoted. */
+function inPlaceTurn(topology: Topology): Turn {
+  const { leader, standbys } = topology
+  const streaming = standbys.filter(({ isStreaming }) => isStreaming)
+  const restart: Step<PatroniControl> = {
+    ...restartStep(leader, { ...AS_STANDBY, body: {} }),
+    pausesWrites: true,
+    resumesWrites: true,
+    async isDone(context) {
+      if (!(await hasRestarted(context, leader))) return false
+      const control = context.control(leader.id)
+      if (streaming.length === 0 || canCommit(topology, await control.status(), await control.cluster())) return true
+      await sleep(CATCH_UP.intervalMs, context.signal)
+      throw new Error(`the commits of ${leader.name} wait for a synchronous standby`)
+    },
+  }
+  const follow: Step<PatroniControl> = {
+    id: 'follow',
+    memberId: null,
+    title: text('Wait until the standbys stream again', '等待备库恢复流复制'),
+    command: '',
+    isSafePoint: true,
+    timeoutMs: TIMEOUT_MS,
+    isDone: (context) => haveCaughtUp(context, topology, leader, streaming),
+  }
+  return {
+    steps: standbys.length === 0 ? [restart] : [restart, follow],
+    guard: async (context, { id }) => (id === restart.id ? whyChanged(context, topology) : null),
+  }
+}
+
+const synchronousLast = ({ standbys }: Topology): Standby[] =>
+  standbys.toSorted((a, b) => Number(a.isSynchronous) - Number(b.isSynchronous))
+
+function planStandby(snapshot: ClusterSnapshot, { topology, pending }: Facts, standby: Standby): Restart {
   const { during, after } = toleranceWithoutOne(snapshot)
   return {
+    ...inTurn([standbyTurn(topology, standby)]),
     summary: text(`PostgreSQL restarts on the standby ${standby.name}.`, `重启备库 ${standby.name} 上的 PostgreSQL。`),
     risk: blocksCommits(topology, standby) ? 'pauses-writes' : 'none',
     tolerates: { during: standby.isStreaming ? during : after, after },
     undo: NO_UNDO,
-    warnings: downtimeWarnings(topology, standby),
-    conditions: [mayChange([standby]), leaderUnchanged(topology), canBeSpared(topology, standby)],
-    ...standbyRestart(topology, standby, () => topology.leader),
+    conditions: [
+      mayChange([standby]),
+      leaderUnchanged(topology),
+      canBeSpared(topology, standby),
+      ...(pending?.lowered.length ? [leaderHasLowered(topology)] : []),
+    ],
   }
 }
 
-function planOnlyMember(snapshot: ClusterSnapshot, topology: Topology): Procedure<PatroniControl> {
-  const { leader } = topology
-  const step = restartStep(leader, { ...AS_STANDBY, body: {} })
+/** Standbys raise a setting before the primary, and lower one after it. For both, they restart twice. */
+function planInPlace(snapshot: ClusterSnapshot, { all }: VerbRequest, { topology, pending }: Facts): Restart {
+  const [{ leader }, { lowered = [], raising = [] } = {}] = [topology, pending]
+  const standbys = all ? synchronousLast(topology) : []
+  const before = standbys.filter(({ id }) => lowered.length === 0 || raising.includes(id))
+  const after =
+    lowered.length === 0 ? [] : standbys.toSorted((a, b) => Number(a.isFedFromArchive) - Number(b.isFedFromArchive))
+  const order = namesOf([...before, leader, ...after])
   return {
+    ...inTurn([
+      ...before.map((each) => standbyTurn(topology, { ...each, round: 'first-' })),
+      {
+        ...inPlaceTurn(topology),
+        warnings: lowered.length > 0 && topology.standbys.length > 0 ? [inPlaceWarning(leader.name, lowered)] : [],
+      },
+      ...after.flatMap((each) => [
+        { steps: each.isFedFromArchive ? [replayStep(topology, each, TIMEOUT_MS)] : [] },
+        standbyTurn(topology, each),
+      ]),
+    ]),
     summary: text(
-      `PostgreSQL restarts on ${leader.name}. No standby can take over, so writes pause meanwhile.`,
-      `重启 ${leader.name} 上的 PostgreSQL。没有可接管的备库，因此期间写入会暂停。`,
+      `PostgreSQL restarts on ${order}. No standby takes over, so writes pause until ${leader.name} is back.`,
+      `重启 ${order} 上的 PostgreSQL。没有备库接管，因此写入会暂停到 ${leader.name} 恢复为止。`,
     ),
     tolerates: toleranceWithoutOne(snapshot),
     pause: { expectedMs: EXPECTED_PAUSE_MS },
     undo: NO_UNDO,
-    conditions: [mayChange([leader]), leaderUnchanged(topology)],
-    steps: [{ ...step, pausesWrites: true, resumesWrites: true }],
+    conditions: [
+      mayChange([leader, ...standbys]),
+      leaderUnchanged(topology),
+      ...(topology.standbys.length === 0 ? [] : [all ? allWork(topology) : standbysHaveRaised(topology)]),
+    ],
   }
 }
 
@@ -97,16 +173,27 @@ function planWithHandOver(
   request: VerbRequest,
   topology: Topology,
   { candidate, why }: Choice,
-): Procedure<PatroniControl> {
+): Restart {
   const { leader, standbys, synchronousMode } = topology
-  const first = request.all ? standbys.toSorted((a, b) => Number(a.isSynchronous) - Number(b.isSynchronous)) : []
+  const first = request.all ? synchronousLast(topology) : []
   // Restarting the synchronous standby makes Patroni choose another, and only that one can be promoted.
-  const alternatives = synchronousMode === 'off' ? [] : without(first, candidate)
+  const alternatives =
+    synchronousMode === 'off' ? [] : without(first, candidate).filter((each) => !each.isFedFromArchive)
   const handOver: HandOver = { topology, candidates: [candidate, ...alternatives] }
-  const before = first.map((each) => standbyRestart(topology, each, () => leader))
-  const last = standbyRestart(topology, leader, (context) => ({ ...successorOf(context, handOver), timeline: null }))
   const order = namesOf([...first, leader])
   return {
+    ...inTurn([
+      ...first.map((each) => standbyTurn(topology, each)),
+      {
+        steps: handOverSteps(handOver),
+        warnings: handOverWarnings(topology),
+        guard: async (context, { id }) =>
+          id === PROMOTE_STEP
+            ? ((await whyNotSpare(context, topology, leader, leader)) ?? guardHandOver(context, handOver))
+            : null,
+      },
+      standbyTurn(topology, leader, (context) => ({ ...successorOf(context, handOver), timeline: null })),
+    ]),
     summary: text(
       `PostgreSQL restarts on ${order}. ${leader.name} hands over first, and stays a standby.`,
       `依次重启 ${order} 上的 PostgreSQL。${leader.name} 会先交出主节点角色，之后保持为备库。`,
@@ -118,7 +205,6 @@ function planWithHandOver(
       `To make ${leader.name} the primary again, switch over.`,
       `如需让 ${leader.name} 重新成为主节点，请执行主备切换。`,
     ),
-    warnings: [...first.flatMap((each) => downtimeWarnings(topology, each)), ...handOverWarnings(topology)],
     conditions: [
       mayChange([...first, leader]),
       leaderUnchanged(topology),
@@ -127,34 +213,44 @@ function planWithHandOver(
         ? [allWork(topology)]
         : [canBeSpared(topology, leader), othersRespond(without(standbys, candidate), SLOW_BYSTANDER)]),
     ],
-    steps: [...before.flatMap(({ steps }) => steps), ...handOverSteps(handOver), ...last.steps],
-    async guard(context, step) {
-      if (step.id === PROMOTE_STEP)
-        return (await whyNotSpare(context, topology, leader, leader)) ?? guardHandOver(context, handOver)
-      const reasons = await Promise.all([...before, last].map(({ guard }) => guard(context, step)))
-      return reasons.find((each) => each !== null) ?? null
-    },
   }
 }
 
-export const RESTART: Verb<PatroniControl, { readonly topology: Topology; readonly choice: Choice | null }> = {
-  id: 'restart',
-  title: text('Restart', '重启'),
+/** The check belongs to the last turn: after its safe point, a failure would count as rolled back. */
+function verified({ steps, ...procedure }: Restart, members: readonly Member[]): Restart {
+  const { isSafePoint: _isSafePoint, ...last } = present(steps.at(-1), 'a restart has steps')
+  return { ...procedure, steps: [...steps.slice(0, -1), last, verifyStep(members)] }
+}
+
+export const RESTART: Verb<PatroniControl, Facts> = {
+  ...RESTART_VERB,
   description: text(
-    'Has Patroni restart PostgreSQL on one member or on all: the standbys first, and the primary after a switchover.',
-    '由 Patroni 重启一个或全部成员上的 PostgreSQL：先重启备库，主节点在主备切换之后重启。',
+    'Has Patroni restart PostgreSQL on one member or on all, in the order that pending settings need.',
+    '由 Patroni 按待生效设置所需的顺序，重启一个或全部成员上的 PostgreSQL。',
   ),
-  risk: 'pauses-writes',
-  inputs: { member: 'optional', all: 'optional', maxPauseMs: 'optional' },
   async inspect(context, snapshot, { member, all }) {
     const inspected = await inspectTopology(context, snapshot)
     const { topology } = inspected
-    const handsOver = all === true || member === topology.leader.id
-    return { topology, choice: handsOver ? await chooseCandidate(context, snapshot, inspected, undefined) : null }
+    const pending = pendingIn(topology, inspected.statuses)
+    const stopsLeader = all === true || member === topology.leader.id
+    const handsOver =
+      stopsLeader && pending.lowered.length === 0 && topology.standbys.some((each) => !each.isFedFromArchive)
+    return {
+      topology,
+      pending,
+      choice: handsOver ? await chooseCandidate(context, snapshot, inspected, undefined) : null,
+    }
   },
-  plan(snapshot, request, { topology, choice }) {
+  plan(snapshot, request, facts) {
+    const { topology, choice, pending } = facts
     const standby = topology.standbys.find(({ id }) => id === request.member)
-    if (standby) return planStandby(snapshot, topology, standby)
-    return choice ? planWithHandOver(snapshot, request, topology, choice) : planOnlyMember(snapshot, topology)
+    const procedure = standby
+      ? planStandby(snapshot, facts, standby)
+      : choice
+        ? planWithHandOver(snapshot, request, topology, choice)
+        : planInPlace(snapshot, request, facts)
+    if (pending === undefined || (standby && request.waive.includes(ORDER_CONDITION))) return procedure
+    const members = request.all ? allOf(topology) : [standby ?? topology.leader]
+    return { ...verified(procedure, members), summary: joined(procedure.summary, describePending(pending, members)) }
   },
 }

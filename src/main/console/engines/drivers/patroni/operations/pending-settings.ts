@@ -1,0 +1,119 @@
+/** What a restart must know, wait for and check so that pending settings take effect. */
+import type { Translations } from '../../../../../../contract/engines'
+import { OperationError, text, type Condition, type Step } from '../../../../operations/verb'
+import { sleep } from '../../../../time/wait'
+import { pendingSettings } from '../pending-restart'
+import { walEndOf } from '../responses'
+import { ask, namesOf, type Member, type PatroniControl } from './control'
+import { CHECK_TIMEOUT_MS, readStatuses, type Statuses, type Topology } from './members'
+
+const POLL_INTERVAL_MS = 250
+const RESTARTED_AT = 'restarted-at'
+export const ORDER_CONDITION = 'settings-order'
+const RESTART_ALL = text(
+  'Restart all members, in the order that the plan chooses: --all',
+  '请按计划选定的顺序重启全部成员：--all',
+)
+
+export interface Pending {
+  /** By member id. */
+  readonly settings: Readonly<Record<string, readonly string[]>>
+  /** What the leader must lower before any standby can. */
+  readonly lowered: readonly string[]
+  /** The ids of the standbys that must raise a setting before the leader does. */
+  readonly raising: readonly string[]
+}
+
+export const pendingIn = ({ leader, standbys }: Topology, statuses: Statuses): Pending => ({
+  settings: Object.fromEntries([...statuses].map(([id, status]) => [id, pendingSettings(status)])),
+  lowered: pendingSettings(statuses.get(leader.id), 'lowered'),
+  raising: standbys.flatMap(({ id }) => (pendingSettings(statuses.get(id), 'raised').length > 0 ? id : [])),
+})
+
+export function describePending({ settings }: Pending, members: readonly Member[]): Translations | undefined {
+  const all = [...new Set(members.flatMap(({ id }) => settings[id] ?? []))]
+  return all.length === 0 ? undefined : text(`Pending: ${all.join(', ')}.`, `待生效：${all.join('、')}。`)
+}
+
+/** Can be waived, since a standby may need its restart for another reason. */
+export const leaderHasLowered = ({ leader }: Topology): Condition<PatroniControl> => ({
+  code: ORDER_CONDITION,
+  text: text(`No setting must be lowered on ${leader.name} first`, `没有需要先在 ${leader.name} 上调低的设置`),
+  canWaive: true,
+  async check(context) {
+    const lowered = pendingSettings(await ask(leader, () => context.control(leader.id).status()), 'lowered').join(', ')
+    if (lowered === '') return null
+    throw new OperationError({
+      message: text(
+        `A standby keeps the higher value until ${leader.name} has restarted: ${lowered}.`,
+        `在 ${leader.name} 重启之前，备库会保留较高的值：${lowered}。`,
+      ),
+      advice: RESTART_ALL,
+    })
+  },
+})
+
+export const standbysHaveRaised = ({ leader, standbys }: Topology): Condition<PatroniControl> => ({
+  code: ORDER_CONDITION,
+  text: text('No setting must be raised on a standby first', '没有需要先在备库上调高的设置'),
+  timeoutMs: CHECK_TIMEOUT_MS,
+  async check(context) {
+    const statuses = await readStatuses(context, standbys)
+    const names = namesOf(standbys.filter(({ id }) => pendingSettings(statuses.get(id), 'raised').length > 0))
+    if (names === '') return null
+    return {
+      message: text(
+        `Replay on ${names} would stop, because ${leader.name} would run with higher settings.`,
+        `${leader.name} 将以更高的设置运行，${names} 上的回放会因此停止。`,
+      ),
+      advice: RESTART_ALL,
+    }
+  },
+})
+
+/** A standby learns its primary's settings from a WAL record that the primary writes when it starts. */
+export const replayStep = ({ leader }: Topology, standby: Member, timeoutMs: number): Step<PatroniControl> => ({
+  id: `replay-${standby.id}`,
+  memberId: standby.id,
+  title: text(
+    `Wait until ${standby.name} has replayed the restart of ${leader.name}`,
+    `等待 ${standby.name} 回放 ${leader.name} 的重启`,
+  ),
+  command: '',
+  timeoutMs,
+  advice: text(
+    `Run SELECT pg_switch_wal() on ${leader.name}, so that its WAL is archived. Then restart ${standby.name}.`,
+    `请在 ${leader.name} 上运行 SELECT pg_switch_wal() 以归档其 WAL，然后重启 ${standby.name}。`,
+  ),
+  async isDone(context) {
+    const position = context.recall(RESTARTED_AT) ?? walEndOf(await context.control(leader.id).status())?.toString()
+    if (position === undefined) return false
+    context.remember(RESTARTED_AT, position)
+    await sleep(POLL_INTERVAL_MS, context.signal)
+    return ((await context.control(standby.id).status()).xlog?.replayed_location ?? 0n) >= BigInt(position)
+  },
+})
+
+/** Fails the run, without a rollback, if a member still waits for a restart. Patroni sets the flag before it starts. */
+export const verifyStep = (members: readonly Member[]): Step<PatroniControl> => ({
+  id: 'settings-applied',
+  memberId: null,
+  title: text('Check that no restart is pending', '确认没有待执行的重启'),
+  command: '',
+  async isDone(context) {
+    const statuses = await Promise.all(members.map(({ id }) => context.control(id).status()))
+    const names = namesOf(members.filter((_, i) => statuses[i]?.pending_restart))
+    if (names === '') return true
+    const settings = [...new Set(statuses.flatMap((each) => pendingSettings(each)))].join(', ') || 'pending_restart'
+    throw new OperationError({
+      message: text(
+        `A restart is still pending on ${names} (${settings}).`,
+        `${names} 仍有待执行的重启（${settings}）。`,
+      ),
+      advice: text(
+        'To lower a setting such as max_connections, restart the primary first, in place (patronictl restart), then the standbys. In a standby cluster, lower it at the source first.',
+        '如需调低 max_connections 等设置，请先原地重启主节点（patronictl restart），再重启备库。对于备用集群，请先在其源集群上调低。',
+      ),
+    })
+  },
+})
