@@ -1,19 +1,22 @@
-// npm run bench -- routing [--only patroni,sentinel] [--rounds 5]: after a leader is killed or paused, the time from
-// the engine having a new primary to the first write through a route, beside HAProxy alone. Exit code 1 if a route
-// takes more than a fifth of that. Linux only.
+// npm run bench -- routing [--only patroni,sentinel] [--runs 3]: after a leader is killed or paused, the time from the
+// authority's announcement to the first write through a route, with a console and without. Exit code 1 if a median
+// misses its target. Linux only.
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { inRoot } from '../scripts/setup/places.mjs'
 
-const RATIO_MAX = 0.2
+const TARGET_MS = { with: 300, without: 2_000 }
 const REPORT = inRoot('test-results', 'routing.ndjson')
 const ENGINES = ['patroni', 'sentinel']
 
-const { values } = parseArgs({ options: { only: { type: 'string' }, rounds: { type: 'string', default: '5' } } })
+const { values } = parseArgs({
+  options: { only: { type: 'string' }, runs: { type: 'string' }, rounds: { type: 'string' } },
+})
+const runs = values.runs ?? values.rounds ?? '3'
 const asked = values.only?.split(',') ?? ENGINES
-if (!asked.every((engine) => ENGINES.includes(engine)) || !/^[1-9]\d?$/.test(values.rounds)) {
-  console.error(`Engines: ${ENGINES.join(', ')}. Rounds: 1 to 99.`)
+if (!asked.every((engine) => ENGINES.includes(engine)) || !/^[1-9]\d?$/.test(runs)) {
+  console.error(`Engines: ${ENGINES.join(', ')}. Runs: 1 to 99.`)
   process.exit(2)
 }
 
@@ -24,11 +27,7 @@ const files = asked.map((engine) => `bench/routing/${engine}.test.ts`)
 const { status } = spawnSync(
   process.execPath,
   [inRoot('node_modules', 'vitest', 'vitest.mjs'), 'run', '--project=routing', ...files],
-  {
-    cwd: inRoot(),
-    stdio: ['ignore', 2, 2],
-    env: { ...process.env, ROUTING_REPORT: REPORT, ROUTING_ROUNDS: values.rounds },
-  },
+  { cwd: inRoot(), stdio: ['ignore', 2, 2], env: { ...process.env, ROUTING_REPORT: REPORT, ROUTING_ROUNDS: runs } },
 )
 
 function median(numbers) {
@@ -40,15 +39,14 @@ const rounds = readFileSync(REPORT, 'utf8')
   .split('\n')
   .filter(Boolean)
   .map((line) => JSON.parse(line))
-const rows = [...Map.groupBy(rounds, ({ engine, fault }) => `${engine}, leader ${fault}`)].map(([setup, own]) => {
-  const [routeMs, aloneMs, windowMs] = ['routeMs', 'aloneMs', 'windowMs'].map((key) =>
-    median(own.map((each) => each[key])),
-  )
-  const isMet = routeMs <= RATIO_MAX * aloneMs
+const rows = [...Map.groupBy(rounds, ({ engine, mode }) => `${engine}, ${mode} a console`)].map(([setup, own]) => {
+  const times = own.map((each) => each.routeMs)
+  const [routeMs, worstMs, targetMs] = [median(times), Math.max(...times), TARGET_MS[own[0].mode]]
+  const isMet = routeMs <= targetMs
   console.error(
-    `${isMet ? 'met   ' : 'MISSED'} ${setup}: route ${routeMs} ms, HAProxy alone ${aloneMs} ms; the window had it after ${windowMs} ms (medians of ${own.length})`,
+    `${isMet ? 'met   ' : 'MISSED'} ${setup}: ${routeMs} ms (median of ${own.length}, worst ${worstMs}, target ${targetMs})`,
   )
-  return { setup, routeMs, aloneMs, windowMs, isMet, rounds: own }
+  return { setup, routeMs, worstMs, targetMs, isMet, rounds: own }
 })
 console.log(JSON.stringify(rows, null, 2))
 process.exitCode = status === 0 && rows.length > 0 && rows.every(({ isMet }) => isMet) ? 0 : 1

@@ -13,12 +13,16 @@ test.skipIf(!patroniInstalled() || !haproxyInstalled())('Patroni', async () => {
     engine: 'Patroni',
     quorate,
     servers: cluster.servers,
-    members: MEMBERS.map((name) => ({
-      name,
-      address: cluster.databaseOf(name),
-      options: `port ${cluster.endpointOf(name).split(':')[1] ?? ''}`,
-    })),
-    check: ['option httpchk GET /primary', 'http-check expect status 200'],
+    // As its expiry would.
+    hasten: () => cluster.store.ctl(['del', '/service/shop/leader']),
+    // Patroni takes the lock before it promotes, and no write is possible in between.
+    hasReplaced: async (leader) => {
+      const isPrimary = async (name: string): Promise<boolean> => {
+        const response = await fetch(`http://${cluster.endpointOf(name)}/leader`)
+        return /"role": "(primary|master)"/.test(await response.text()) && response.ok
+      }
+      return (await Promise.all(MEMBERS.filter((name) => name !== leader).map(isPrimary))).includes(true)
+    },
     storeAt: postgresStore,
     untilWhole: async () => {
       await until('two standbys', PATIENCE_MS, async () => (await streaming().catch(() => [])).length === 2)

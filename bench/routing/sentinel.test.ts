@@ -1,7 +1,7 @@
 import { test } from 'vitest'
 import { operatedSentinel } from '../../test/integration/engines/support/redis-operated'
 import { ADMIN_PASSWORD, redisInstalled } from '../../test/integration/engines/support/redis-servers'
-import { redisStore } from '../../test/integration/engines/support/redis-store'
+import { ask, redisStore } from '../../test/integration/engines/support/redis-store'
 import { haproxyInstalled } from '../../test/integration/support/proxies'
 import { measureFailovers } from './failovers'
 
@@ -14,12 +14,12 @@ test.skipIf(!redisInstalled() || !haproxyInstalled())('Sentinel', async () => {
     engine: 'Sentinel',
     quorate,
     servers: redis,
-    members: redis.data.map((name) => ({ name, address: name })),
-    check: [
-      'option tcp-check',
-      String.raw`tcp-check send "AUTH ${ADMIN_PASSWORD}\r\nINFO replication\r\nQUIT\r\n"`,
-      'tcp-check expect string role:master',
-    ],
+    hasReplaced: async (leader) => {
+      const named = await Promise.all(
+        redis.sentinels.map((each) => ask(each, ADMIN_PASSWORD, 'sentinel', 'get-master-addr-by-name', 'shop')),
+      )
+      return 2 * named.filter((each) => (each as string[]).join(':') !== leader).length > named.length
+    },
     storeAt: (address) => redisStore(async () => address, ADMIN_PASSWORD),
     untilWhole: async () => {
       const primary = await redis.primary()
