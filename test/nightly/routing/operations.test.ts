@@ -11,7 +11,7 @@ import { operatedReplication, operatedSentinel } from '../../integration/engines
 import { ADMIN_PASSWORD, redisInstalled } from '../../integration/engines/support/redis-servers'
 import { ask, redisStore } from '../../integration/engines/support/redis-store'
 import { PATIENCE_MS } from '../../integration/engines/support/servers'
-import { dial, haproxyInstalled, routeOf, untilRoute, usedAddresses } from '../../integration/support/proxies'
+import { haproxyInstalled, routeOf, untilRoute, usedAddresses } from '../../integration/support/proxies'
 import { until } from '../../integration/support/until'
 import { addRoute, clientOf, postgresStore, underNewConnections, writeOnce } from './clients'
 
@@ -30,21 +30,9 @@ async function expectSeamless(quorate: OperatedConsole, store: Store, ...verb: r
   expect(pooled.lost).toBe(0)
 }
 
-/** `stepDown` resolves once the deposed member accepts connections again, as a standby. */
-async function expectTakenOut(listen: string, store: Store, stepDown: () => Promise<unknown>): Promise<void> {
-  await writeOnce(store, 'before')
-  await stepDown()
-  // A connection that reached the member would stay open.
-  for (let count = 0; count < 20; count++) {
-    const socket = dial(listen).resume()
-    await until('the proxy to close the connection', 20_000, () => socket.closed)
-    await expect(writeOnce(store, 'after')).rejects.toThrow(/terminated unexpectedly|ECONNRESET/)
-  }
-}
-
 describe.skipIf(!haproxyInstalled())('through a route', () => {
   test.skipIf(!patroniInstalled())(
-    'Patroni: a switchover fails no connection, and a deposed member gets none',
+    'Patroni: a switchover fails no connection, and the route follows the next without a console',
     async () => {
       const { cluster, quorate, leader, second } = await operatedPatroni()
       const { listen } = await addRoute(quorate, 'primary')
@@ -53,11 +41,14 @@ describe.skipIf(!haproxyInstalled())('through a route', () => {
 
       await quorate.readyPlan('switchover', '--to', leader)
       await quorate.stop('SIGKILL')
-      await expectTakenOut(listen, store, async () => {
-        await cluster.patronictl('switchover', '--candidate', leader, '--force')
-        const isStandby = async () => (await cluster.sql(second, 'select pg_is_in_recovery()').catch(() => '')) === 't'
-        await until('the deposed member to return as a standby', PATIENCE_MS, isStandby)
-      })
+      await cluster.patronictl('switchover', '--candidate', leader, '--force')
+      await until('a write', PATIENCE_MS, () =>
+        writeOnce(store, 'alone').then(
+          () => true,
+          () => false,
+        ),
+      )
+      expect(await cluster.sql(leader, `select count(*) from keys where key = 'alone'`)).toBe('1')
       await quorate.restart()
       await untilRoute(
         await clientOf(quorate),

@@ -1,13 +1,15 @@
-/** What a proxy understands of the traffic: HTTP requests, and the role that PostgreSQL reports at login. */
+/** What a proxy understands of the traffic: HTTP requests, and the roles that PostgreSQL and Patroni report. */
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import path from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { PatroniCluster, patroniInstalled } from '../../integration/engines/support/patroni'
 import { PostgresCluster } from '../../integration/engines/support/postgres'
 import { postgresInstalled } from '../../integration/engines/support/postgres-operated'
 import { PATIENCE_MS } from '../../integration/engines/support/servers'
 import { startConsole, value } from '../../integration/support/console'
+import { makeCertificates } from '../../integration/support/etcd-cluster'
 import { temporaryFolder } from '../../integration/support/folders'
 import {
   dial,
@@ -46,6 +48,37 @@ describe.skipIf(!haproxyInstalled())('a proxy', () => {
     expect(answers).toEqual(new Set(['v1', 'v2']))
     expect((await routeOf(client, 'web')).traffic?.connectionsTotal).toBeLessThan(10)
   })
+
+  test.skipIf(!patroniInstalled())(
+    'keeps the sessions of a primary whose Patroni hangs behind TLS, or is dead',
+    async () => {
+      const [files, data, listen] = [makeCertificates(temporaryFolder()), temporaryFolder(), await freeAddress()]
+      const cluster = await PatroniCluster.start({ tls: files })
+      onTestFinished(() => cluster.close())
+      reapProxiesIn(data)
+      await cluster.sql('p1', 'create table keys (key text)')
+      const { client } = await startConsole(data)
+      const tls = { ca: files.ca, certificate: files.clientCertificate, key: files.clientKey, serverName: null }
+      const { id: clusterId } = value(
+        await client.call('engines.attach', { name: 'db', target: { ...cluster.target(), tls } }),
+      )
+      value(await client.call('routes.add', { clusterId, to: 'primary', listen }))
+      await untilRoute(client, 'db-primary', ({ state }) => state === 'serving')
+      const session = await postgresStore(listen).connect()
+      for (const [signal, wanted] of [
+        ['SIGCONT', 'lock'],
+        ['SIGSTOP', 'authority-unheard'],
+        ['SIGCONT', 'lock'],
+        ['SIGKILL', 'authority-unheard'],
+      ] as const) {
+        cluster.signalPatroni('p1', signal)
+        await untilRoute(client, 'db-primary', ({ failover }) => failover === wanted)
+        await session.write(signal)
+        await writeOnce(postgresStore(listen), signal)
+      }
+      await session.close()
+    },
+  )
 
   test.skipIf(!postgresInstalled())('takes out a PostgreSQL that returns as a standby, without a console', async () => {
     const [db, data, listen] = [await PostgresCluster.start({ standbys: 1 }), temporaryFolder(), await freeAddress()]

@@ -2,9 +2,10 @@
  * The port by which other domains take part in operations. A participant's steps are plain data, which is stored with
  * the plan: a run can be resumed whatever has been configured since, and a command never comes from a stored plan.
  */
+import type { Translations } from '../../../contract/engines'
 import type { Plan, RunState, VerbInput } from '../../../contract/plans'
 import { isClosing, POSITIONS, type AddedStep, type Addition } from './added-step'
-import type { ClusterSnapshot, Context, Procedure, Step } from './verb'
+import type { ClusterSnapshot, Condition, Context, Procedure, Step } from './verb'
 
 export interface PlannedOperation {
   readonly cluster: ClusterSnapshot
@@ -17,7 +18,10 @@ export interface PlannedOperation {
   readonly restartedIds: readonly string[]
 }
 
-export interface ParticipantContext extends Pick<Context<unknown>, 'observe' | 'report' | 'signal'> {
+export interface ParticipantContext extends Pick<
+  Context<unknown>,
+  'observe' | 'report' | 'signal' | 'remember' | 'recall'
+> {
   readonly plan: Plan
   /** As it was when the plan was made. */
   readonly cluster: ClusterSnapshot
@@ -30,22 +34,43 @@ export interface Participant {
   readonly name: string
   /** Asked when a plan is made, and again when it is applied: a plan whose steps differ by then is refused. */
   steps(operation: PlannedOperation): readonly AddedStep[]
+  /** Checked like the verb's own. */
+  conditions?(operation: PlannedOperation): readonly Condition<unknown>[]
+  warnings?(operation: PlannedOperation): readonly Translations[]
   /** Throws if the step fails; an OperationError gives the reason in both languages. */
   run(step: AddedStep, context: ParticipantContext): Promise<void>
 }
 
+type Requested = Pick<PlannedOperation, 'cluster' | 'verb' | 'input'>
+
+const plannedOf = ({ steps, candidate }: Procedure<unknown>, operation: Requested): PlannedOperation => ({
+  ...operation,
+  candidateId: candidate?.memberId ?? null,
+  pausesWrites: steps.some((step) => step.pausesWrites),
+  restartedIds: [...new Set(steps.flatMap((step) => (step.stopsMember ? (step.memberId ?? []) : [])))],
+})
+
 export function additionsTo(
-  { steps, candidate }: Procedure<unknown>,
-  operation: Pick<PlannedOperation, 'cluster' | 'verb' | 'input'>,
+  procedure: Procedure<unknown>,
+  operation: Requested,
   participants: readonly Participant[],
 ): Addition[] {
-  const planned: PlannedOperation = {
-    ...operation,
-    candidateId: candidate?.memberId ?? null,
-    pausesWrites: steps.some((step) => step.pausesWrites),
-    restartedIds: [...new Set(steps.flatMap((step) => (step.stopsMember ? (step.memberId ?? []) : [])))],
-  }
+  const planned = plannedOf(procedure, operation)
   return participants.flatMap((each) => each.steps(planned).map((step) => ({ ...step, participant: each.name })))
+}
+
+/** Returns the procedure with the participants' conditions and warnings. */
+export function withChecks(
+  procedure: Procedure<unknown>,
+  operation: Requested,
+  participants: readonly Participant[],
+): Procedure<unknown> {
+  const planned = plannedOf(procedure, operation)
+  return {
+    ...procedure,
+    conditions: [...procedure.conditions, ...participants.flatMap((each) => each.conditions?.(planned) ?? [])],
+    warnings: [...(procedure.warnings ?? []), ...participants.flatMap((each) => each.warnings?.(planned) ?? [])],
+  }
 }
 
 /** Returns the first and last index of each stretch of steps that a position refers to. */

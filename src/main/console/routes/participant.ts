@@ -3,6 +3,15 @@ import type { Route } from '../../../contract/routes'
 import type { AddedStep, Participant, ParticipantContext, PlannedOperation } from '../operations'
 import { memberName, OperationError, text } from '../operations/verb'
 import { waitUntil } from '../time/wait'
+import { ClientPauses } from './client-pause'
+import {
+  hasFollowed,
+  leadsToPrimary,
+  movableCondition,
+  movesPrimary,
+  requireFollowed,
+  unroutedWarnings,
+} from './following'
 import { withRole, type Resolution } from './ports'
 import type { Reconciler } from './reconciler'
 
@@ -18,16 +27,14 @@ export interface ParticipantPorts {
   readonly setDraining: (clusterId: string, memberId: string, isDraining: boolean) => void
 }
 
-/** A pause of writes concerns the routes that lead to the primary. */
-const isHeld = ({ route }: Reconciler): boolean => route.to === 'primary'
-
-function stepsOf({ cluster, pausesWrites, restartedIds }: PlannedOperation, all: readonly Reconciler[]): AddedStep[] {
+function stepsOf(operation: PlannedOperation, all: readonly Reconciler[]): AddedStep[] {
+  const { cluster, input, pausesWrites, restartedIds } = operation
   const namesOf = (some: readonly Reconciler[]): string =>
     some
       .map(({ route }) => route.name)
       .sort()
       .join(', ')
-  const [held, names] = [namesOf(all.filter(isHeld)), namesOf(all)]
+  const [held, names] = [namesOf(all.filter((each) => leadsToPrimary(each, input.group))), namesOf(all)]
   const step = { command: '', timeoutMs: STEP_TIMEOUT_MS, isRequired: false }
   const holding: AddedStep[] = [
     {
@@ -43,6 +50,14 @@ function stepsOf({ cluster, pausesWrites, restartedIds }: PlannedOperation, all:
       title: text(`Release the connections to ${held}`, `放行 ${held} 的连接`),
     },
   ]
+  const verify: AddedStep = {
+    ...step,
+    id: 'verify',
+    at: 'after',
+    title: text(`Verify that the primary is reached through ${held}`, `确认可通过 ${held} 连接主节点`),
+    timeoutMs: 2 * STEP_TIMEOUT_MS,
+    isRequired: true,
+  }
   const draining = (memberId: string): AddedStep[] => {
     const name = memberName(cluster, memberId)
     const drain = text(`Drain ${name} in ${names}`, `在 ${names} 中排空 ${name}`)
@@ -52,13 +67,17 @@ function stepsOf({ cluster, pausesWrites, restartedIds }: PlannedOperation, all:
       { ...step, id: 'restore', at: 'after-restart', memberId, title: restore },
     ]
   }
-  return [...(pausesWrites && held !== '' ? holding : []), ...(names === '' ? [] : restartedIds.flatMap(draining))]
+  return [
+    ...(pausesWrites && held !== '' ? holding : []),
+    ...(names === '' ? [] : restartedIds.flatMap(draining)),
+    ...(movesPrimary(operation) && held !== '' ? [verify] : []),
+  ]
 }
 
 async function hold(reconciler: Reconciler, { signal }: ParticipantContext): Promise<void> {
   await reconciler.sync()
   if (reconciler.state === null) return
-  await reconciler.hold()
+  await reconciler.hold(signal)
   const isIdle = async (): Promise<boolean> => {
     await reconciler.sync()
     return reconciler.status().traffic?.connections === 0
@@ -96,17 +115,29 @@ async function run(
   { id, memberId = '' }: AddedStep,
   context: ParticipantContext,
   ports: ParticipantPorts,
+  pauses: ClientPauses,
 ): Promise<void> {
-  const { clusterId } = context.plan
-  const isPause = id === 'hold' || id === 'release'
-  const reconcilers = ports.reconcilersOf(clusterId).filter((each) => !isPause || isHeld(each))
+  const { clusterId, input } = context.plan
+  const isPause = id !== 'drain' && id !== 'restore'
+  const reconcilers = ports.reconcilersOf(clusterId).filter((each) => !isPause || leadsToPrimary(each, input.group))
+  if (id === 'verify') {
+    const moved = context.outcome === 'done' ? reconcilers : []
+    return pauses.report(
+      context,
+      Promise.all(moved.map((each) => requireFollowed(each, () => context.observe(), context.signal))),
+    )
+  }
+  if (id === 'hold') pauses.begin(context)
   if (!isPause) ports.setDraining(clusterId, memberId, id === 'drain')
   await Promise.all(
     reconcilers.map((each) => {
+      // Waiting for a proxy that is out of reach would prolong the pause of the others.
+      const { state, problem } = each.status()
+      if (state === 'unknown' && problem !== null) return Promise.resolve(void each.release().catch(() => undefined))
       if (isPause) return id === 'hold' ? hold(each, context) : release(each, context, ports)
       return id === 'drain' ? drain(each, memberId, context.signal, ports) : each.sync()
     }),
-  )
+  ).finally(() => id === 'release' && pauses.watch(context, () => reconcilers.every(hasFollowed)))
   for (const { name, problem } of reconcilers.map((each) => each.status()))
     if (problem !== null)
       throw new OperationError({
@@ -114,8 +145,20 @@ async function run(
       })
 }
 
-export const routesParticipant = (ports: ParticipantPorts): Participant => ({
-  name: 'routes',
-  steps: (operation) => stepsOf(operation, ports.reconcilersOf(operation.cluster.info.id)),
-  run: (step, context) => run(step, context, ports),
-})
+export function routesParticipant(ports: ParticipantPorts): Participant {
+  const pauses = new ClientPauses()
+  const movedBy = (operation: PlannedOperation): Reconciler[] =>
+    ports
+      .reconcilersOf(operation.cluster.info.id)
+      .filter((each) => movesPrimary(operation) && leadsToPrimary(each, operation.input.group))
+  return {
+    name: 'routes',
+    steps: (operation) => stepsOf(operation, ports.reconcilersOf(operation.cluster.info.id)),
+    conditions: (operation) => {
+      const moved = movedBy(operation)
+      return moved.length === 0 ? [] : [movableCondition(moved, operation.candidateId, ports.resolve)]
+    },
+    warnings: (operation) => (movedBy(operation).length === 0 ? unroutedWarnings(operation) : []),
+    run: (step, context) => run(step, context, ports, pauses),
+  }
+}

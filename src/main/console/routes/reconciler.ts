@@ -172,8 +172,10 @@ export class Reconciler {
     )
   }
 
-  async hold(): Promise<void> {
+  async hold(signal: AbortSignal): Promise<void> {
     await this.haproxy.arm((HOLD_MS_MAX + HOLD_GRACE_MS) / 1_000)
+    // The release may have come and gone.
+    signal.throwIfAborted()
     this.#holdsUntilMs = performance.now() + HOLD_MS_MAX
     await this.sync()
   }

@@ -1,0 +1,50 @@
+/** Measures the pause that the clients of routes see: from a hold until they can commit. */
+import type { ParticipantContext } from '../operations'
+import { waitUntil } from '../time/wait'
+
+/** Keys in the memory of a run, which reports the second as its pause. */
+const [HELD_AT, PAUSED_MS] = ['routes-held-at', 'clients-paused-ms']
+const UNKNOWN = 'unknown'
+const COMMIT_WAIT = { timeoutMs: 30_000, intervalMs: 100 }
+
+export class ClientPauses {
+  /** By plan id: its longest pause. Infinity if the end of one was not seen. */
+  readonly #longestMs = new Map<string, Promise<number>>()
+
+  /** A run that is continued keeps the time of its first hold. */
+  begin(context: ParticipantContext): void {
+    if (!context.recall(HELD_AT)) context.remember(HELD_AT, String(Date.now()))
+  }
+
+  /**
+   * Watches for the end in the background: a commit may wait for a synchronous standby, which only a later step
+   * connects. `isOpen` tells whether the routes lead to the primary.
+   */
+  watch(context: ParticipantContext, isOpen: () => boolean): void {
+    const [{ id }, heldAtMs] = [context.plan, Number(context.recall(HELD_AT))]
+    if (!(heldAtMs > 0)) return
+    context.remember(HELD_AT, '')
+    const canCommit = async (): Promise<boolean> => {
+      const { writes, sentence } = (await context.observe()).derivation
+      return isOpen() && (writes === 'accepted' || writes === 'partial' || sentence.key === 'writes.read-only')
+    }
+    const measured = waitUntil(canCommit, COMMIT_WAIT).then(
+      (hasEnded) => (hasEnded ? Date.now() - heldAtMs : Infinity),
+      () => Infinity,
+    )
+    this.#longestMs.set(
+      id,
+      Promise.all([measured, this.#longestMs.get(id) ?? 0]).then((all) => Math.max(...all)),
+    )
+  }
+
+  /** Records the longest pause, which stays unknown if `followed` rejects. */
+  async report(context: ParticipantContext, followed: Promise<unknown>): Promise<void> {
+    const measured = this.#longestMs.get(context.plan.id)
+    this.#longestMs.delete(context.plan.id)
+    if (measured !== undefined || context.recall(HELD_AT)) context.remember(PAUSED_MS, UNKNOWN)
+    await followed
+    const ms = context.outcome === 'halted' ? undefined : await measured
+    if (Number.isFinite(ms)) context.remember(PAUSED_MS, String(ms))
+  }
+}
