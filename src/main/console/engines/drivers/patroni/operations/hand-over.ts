@@ -87,8 +87,8 @@ async function whyPaused(context: PatroniContext, leader: Member): Promise<Expla
 export function handOverWarnings({ leader, synchronousMode, hasScheduledSwitchover }: Topology): Translations[] {
   return [
     text(
-      `Clients of ${leader.name} are disconnected, and must find the new primary. Patroni cannot be interrupted once it has begun.`,
-      `${leader.name} 的客户端会被断开，需自行找到新的主节点。Patroni 一旦开始便无法中断。`,
+      `Clients of ${leader.name} are disconnected. Patroni cannot be interrupted once it has begun.`,
+      `${leader.name} 的客户端会被断开。Patroni 一旦开始便无法中断。`,
     ),
     text(
       "Unlogged tables, settings outside the dynamic configuration, and slots that are not in its section 'slots' do not carry over.",

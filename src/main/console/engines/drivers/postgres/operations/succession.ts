@@ -131,13 +131,9 @@ export function whyNotPromotable({ name, server }: Member): Explanation | null {
 
 export function successionWarnings({ successor: { name }, followers }: Succession): Translations[] {
   const late = followers.filter((follower) => !followsPromptly(follower))
-  const clients = text(
-    `Clients must find ${name} themselves: list all members with target_session_attrs=read-write, or change the proxy or DNS name.`,
-    `客户端需要自行找到 ${name}：请列出所有成员并设置 target_session_attrs=read-write，或修改代理或 DNS 名称。`,
-  )
   const delayed = text(
     `Replay is delayed or paused on ${namesOf(late)}, which will connect to ${name} only after replaying the WAL received so far.`,
     `${namesOf(late)} 的重放被延迟或暂停，重放完已接收的 WAL 后才会连接 ${name}。`,
   )
-  return late.length > 0 ? [clients, delayed] : [clients]
+  return late.length > 0 ? [delayed] : []
 }

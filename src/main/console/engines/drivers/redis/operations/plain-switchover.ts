@@ -100,10 +100,6 @@ export function plainSwitchover(roles: Roles, request: VerbRequest): Handover {
   return {
     pause: PAUSE,
     warnings: [
-      text(
-        `Nothing tells clients about the change. Point them at ${candidate.name}: ${primary.name} will reject their writes.`,
-        `客户端不会得到变更通知。请让它们连接 ${candidate.name}：${primary.name} 将拒绝写入。`,
-      ),
       ...unsavedWarnings(changed),
       ...bystanders.flatMap(({ name, runId }) =>
         runId === ''
