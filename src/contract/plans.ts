@@ -171,7 +171,7 @@ export interface Plan {
  * - `rolled-back`: its steps were undone, after a failure or on request.
  * - `failed`: a step failed and was not undone. Writes are not paused by it.
  * - `halted`: it stopped half way, and writes may still be paused.
- * - `unknown`: a step was sent, and its effect was not observed.
+ * - `unknown`: a step was sent, and its effect was not observed, or its command can still act.
  * - `abandoned`: the user closed an unfinished run, and left the cluster as it was.
  */
 export const RUN_STATES = [
@@ -186,6 +186,10 @@ export const RUN_STATES = [
   'abandoned',
 ] as const
 export type RunState = (typeof RUN_STATES)[number]
+
+/** What a console does by itself about a run that has stopped. `watch`: it only cancels what can still act. */
+export const RECOVERIES = ['undo', 'continue', 'watch'] as const
+export type Recovery = (typeof RECOVERIES)[number]
 
 /** `sent`: its effect has not been observed yet. */
 export const STEP_STATUSES = ['pending', 'sent', 'done', 'failed', 'undone'] as const
@@ -210,11 +214,20 @@ export interface Run {
   readonly failure: Explanation | null
   /** What a step reports, such as the checksum of a backup. */
   readonly results: readonly Translations[]
+  /** Omitted if nothing is left to do unasked. */
+  readonly recovery?: Recovery
+  /** With `recovery`: whether a running console attends to it. */
+  readonly isWatched?: boolean
   readonly canCancel: boolean
   readonly canContinue: boolean
   readonly canUndo: boolean
 }
 
 export const isRunning = ({ state }: Pick<Run, 'state'>): boolean => state === 'running' || state === 'rolling-back'
-/** True if no other operation may start on the cluster until the user continues, undoes or cancels this one. */
-export const needsDecision = ({ state }: Pick<Run, 'state'>): boolean => state === 'interrupted' || state === 'halted'
+/** True if no other operation may start on the cluster until this one is finished, undone or cancelled. */
+export const needsDecision = ({ state, recovery }: Pick<Run, 'state' | 'recovery'>): boolean =>
+  state === 'interrupted' || state === 'halted' || (state === 'unknown' && recovery !== undefined)
+
+/** True if the console can end a write pause by a rollback. It cannot where the engine pauses and resumes by itself. */
+export const pauseRollsBack = ({ steps }: Pick<Plan, 'steps'>): boolean =>
+  steps.some((step) => step.pausesWrites && !step.resumesWrites && !step.isPointOfNoReturn)

@@ -477,6 +477,7 @@ export class ConsoleService {
     if (!this.directory.isReadOnly) await runInBackground(this.options.log, 'commands', () => this.listenForCommands())
     removeStaleTunnels()
     if (!runsForCommand(this.options.mode)) this.sites.start()
+    if (!runsForCommand(this.options.mode) && !this.directory.isReadOnly) this.operations.watch()
     if (!runsForCommand(this.options.mode)) void this.resumed.then(() => this.routes.start())
     if (!runsForCommand(this.options.mode))
       void runInBackground(this.options.log, 'the interrupted operations', () => this.warnOfInterruptedOperations())

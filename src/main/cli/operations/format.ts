@@ -1,5 +1,16 @@
 /** Plans and runs as text, in English. */
-import type { Explanation, OfferedVerb, Plan, PlanCondition, Run, RunState, StepStatus } from '../../../contract/plans'
+import {
+  isRunning,
+  pauseRollsBack,
+  type Explanation,
+  type OfferedVerb,
+  type Plan,
+  type PlanCondition,
+  type Recovery,
+  type Run,
+  type RunState,
+  type StepStatus,
+} from '../../../contract/plans'
 import { oneLine } from '../../../core/base'
 import { formatDuration } from '../../../core/observe'
 import { formatArguments } from '../../console/operations/arguments'
@@ -82,7 +93,9 @@ export function formatPlan(plan: Plan): string {
     ],
     [
       '  Write pause',
-      pause === null ? 'none' : `about ${formatDuration(pause.expectedMs)}; budget ${formatDuration(pause.budgetMs)}`,
+      pause === null
+        ? 'none'
+        : `about ${formatDuration(pause.expectedMs)}; budget ${formatDuration(pause.budgetMs)}${pauseRollsBack(plan) ? ', which holds only while the console is connected' : ', but the console cannot roll this pause back'}`,
     ],
     ['  Data loss', plan.loss?.en ?? 'none'],
     ['  Undo', plan.undo.en],
@@ -117,6 +130,14 @@ const STATE_SENTENCES: Readonly<Record<RunState, string>> = {
   abandoned: 'was cancelled, and the cluster was left as it was',
 }
 
+const RECOVERY_SENTENCES: Readonly<Record<Recovery, string>> = {
+  undo: 'The console keeps watching, and completes the rollback as soon as that is possible and safe.',
+  continue: 'The console keeps watching, and finishes it as soon as that is possible and safe.',
+  watch: 'The console keeps watching, and cancels any command that can still act.',
+}
+const UNWATCHED =
+  'No console is watching it. One that runs and may operate this cluster goes on by itself: quorate serve'
+
 /** The state of a run, and what the user can do next. */
 export function formatOutcome(run: Run): string {
   const { plan, state, pausedSinceMs, pausedForMs, failure, results } = run
@@ -129,6 +150,9 @@ export function formatOutcome(run: Run): string {
       : [`Writes paused for at most ${formatDuration(pausedForMs)}.`]),
     ...results.map(({ en }) => oneLine(en)),
     ...(failure === null ? [] : explanationLines(failure)),
+    ...(run.recovery === undefined || isRunning(run)
+      ? []
+      : [run.isWatched ? RECOVERY_SENTENCES[run.recovery] : UNWATCHED]),
     ...choices.map((choice) => `To ${choice} it: quorate operations ${choice} ${plan.id}`),
     ...(run.canContinue ? [`To leave the cluster as it is: quorate operations cancel ${plan.id}`] : []),
   ].join('\n')

@@ -154,10 +154,11 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
     return { operator: await unseal(operator), replication: await unseal(replication) }
   }
 
-  readonly shell: OperationsPorts['shell'] = async ({ host, sshConfig = null }, script, signal) => {
+  readonly shell: OperationsPorts['shell'] = async ({ host, sshConfig = null }, script, signal, prelude) => {
     const connection = await this.#ports.network(sshConfig).connect(host)
     if (!connection.ok) throw sshError(connection.error)
-    return runScript(connection.value, script, signal)
+    if (prelude === undefined) return runScript(connection.value, script, signal)
+    return runScript(connection.value, `${await prelude()}\n${script}`, signal, { isSpared: true })
   }
 
   forget(clusterId: string): void {

@@ -32,11 +32,12 @@ function lostError({ stderrTail }: RemoteProcess): Error {
   return new Error(`The connection was lost before the command ended. ${stderrTail()}`.trim())
 }
 
-/** Throws if the connection is lost. An abort throws at once, and terminates the script. */
+/** Throws if the connection is lost. An abort throws at once, and terminates the script unless it `isSpared`. */
 export async function runScript(
   connection: Pick<Connection, 'run'>,
   script: string,
   signal: AbortSignal,
+  { isSpared = false } = {},
 ): Promise<ShellResult> {
   signal.throwIfAborted()
   const marker = randomBytes(12).toString('hex')
@@ -52,7 +53,8 @@ export async function runScript(
       stream.destroy()
     }
     const abort = (): void => {
-      reject(new Error('The command did not end in time, and was told to terminate.'))
+      reject(new Error('The command did not end in time.'))
+      if (isSpared) return close()
       if (processGroup === undefined) return
       void terminate(connection, processGroup)
       close()

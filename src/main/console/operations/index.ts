@@ -7,19 +7,23 @@ import { isRunning, type Explanation, type Plan, type Run, type RunState } from 
 import { fail, confirmsName, ok, toJson, type Result } from '../../../core/base'
 import type { Handlers } from '../../../wire/handlers'
 import { withTimeoutOr } from '../time/with-timeout'
+import { Execution, JOURNAL_FAILED } from './execution'
 import { NO_FENCE, type Fence } from './fence'
 import type { PlanBasis } from './journal'
-import { additionsTo, withAdditions } from './participants'
-import { allConditions, describeStep, freshSnapshot, makePlan, snapshotOf, whyNotAllowed } from './planner'
+import { additionsTo } from './participants'
+import { allConditions, freshSnapshot, makePlan, snapshotOf, whyNotAllowed } from './planner'
 import type { OperableCluster, OperationsPorts } from './ports'
 import { checkConditions, isSatisfied, topologyChange } from './preflight'
 import type { Change } from './progress'
+import { recover } from './recovery'
 import * as refusals from './refusals'
-import { JOURNAL_FAILED, Runner } from './runner'
+import { restoreProcedure } from './restore'
+import { Runner } from './runner'
 import { Session } from './session'
 import { electionConditions, SharedOperations, TERM_ENDED } from './shared'
 import { OperationStore, type StoredOperation } from './store'
 import type { Procedure, Verb } from './verb'
+import { Watcher } from './watcher'
 
 export { Approvals, approvalsSchema } from './approvals'
 export type { AddedStep } from './added-step'
@@ -28,6 +32,8 @@ export type { Logins, OperableCluster, OperationsPorts } from './ports'
 
 /** How long a console that stops waits for a rollback, or for writes to resume. */
 const CLOSE_TIMEOUT_MS = 3_000
+/** The members of a run that stays stuck are asked less and less often. */
+const RECOVERY_PAUSE = { shareOfAge: 0.02, msMax: 5_000 }
 
 const NO_CLUSTER = fail('not-found', 'There is no such cluster.', 'It may have been detached or deleted.')
 const NO_OPERATION = fail(
@@ -57,6 +63,13 @@ export class Operations {
   readonly #starting = new Map<string, Promise<unknown>>()
   /** By plan id. */
   readonly #running = new Map<string, Restored & { readonly ended: Promise<void> }>()
+  readonly #watcher = new Watcher({
+    runOf: (id) => {
+      const operation = this.#store.get(id)
+      return operation === undefined ? null : this.#store.runOf(operation)
+    },
+    recover: (id, signal) => this.#recover(id, signal).catch(() => false),
+  })
   #isClosed = false
 
   constructor(ports: OperationsPorts) {
@@ -95,7 +108,7 @@ export class Operations {
             verbs.map(({ id }) => id),
           ),
         })
-      const whyBusy = (): Explanation | null => this.#whyBusy(cluster)
+      const whyBusy = (): refusals.Busy | null => this.#whyBusy(cluster, verb.id)
       const made = await makePlan({ cluster, verb, input, waive, author: caller.name, whyBusy }, this.#ports)
       if ('code' in made) return ok({ refusal: made })
       if (!this.#store.add(made.header, made.basis)) return ok({ refusal: NO_JOURNAL })
@@ -149,6 +162,16 @@ export class Operations {
     return this.#store.changes.subscribe(listener)
   }
 
+  /** From now on, recovers the runs that have stopped with something left to do. For a console that stays. */
+  watch(): void {
+    this.#store.isWatched = (clusterId) => {
+      const [{ mode, lacksSecret }, { ha }] = [this.#ports.settings(clusterId), this.#ports]
+      return mode !== 'read-only' && !lacksSecret && !(ha?.role() === 'isolated' && ha.nameOf(clusterId) !== null)
+    }
+    this.subscribe((run) => this.#watcher.consider(run))
+    for (const run of this.#store.runs()) this.#watcher.consider(run)
+  }
+
   latestRun(clusterId: string): Run | null {
     return this.#store.latestRun(clusterId)
   }
@@ -169,24 +192,26 @@ export class Operations {
   /** Rolls back what can be rolled back, and waits briefly for that. What is left is interrupted. */
   async close(): Promise<void> {
     this.#isClosed = true
+    this.#watcher.close()
     const running = [...this.#running.values()]
     const awaited = running.filter(
-      ({ operation: { progress } }) => progress.isPaused || !progress.isPastPointOfNoReturn,
+      ({ operation: { progress } }) =>
+        isRunning(progress.toRun(true) ?? { state: 'done' }) && (progress.isPaused || !progress.isPastPointOfNoReturn),
     )
     for (const { runner } of awaited) runner.cancel()
     await withTimeoutOr<unknown>(Promise.all(awaited.map(({ ended }) => ended)), CLOSE_TIMEOUT_MS, null)
-    for (const { runner } of running) runner.detach()
+    for (const { runner } of running) runner.execution.detach()
   }
 
-  #whyBusy(cluster: OperableCluster): Explanation | null {
-    return refusals.whyBlocking(this.latestRun(cluster.info.id)) ?? cluster.whyBusy?.() ?? null
+  #whyBusy(cluster: OperableCluster, verb: string): refusals.Busy | null {
+    return refusals.whyBlocking(this.latestRun(cluster.info.id), verb) ?? cluster.whyBusy?.() ?? null
   }
 
   #whyNotApply(plan: Plan, cluster: OperableCluster, confirm: string | undefined): Refusal | null {
     const { name, critical } = cluster.info
     if (this.#ports.nowMs() > plan.expiresAtMs) return refusals.EXPIRED
-    const busy = this.#whyBusy(cluster)
-    if (busy !== null) return { code: 'busy', ...busy }
+    const busy = this.#whyBusy(cluster, plan.verb)
+    if (busy !== null && !busy.canWaive) return { code: 'busy', ...busy }
     if (confirm !== undefined) return confirmsName(confirm, name) ? null : refusals.wrongConfirmation(name)
     return critical && plan.risk !== 'none' ? refusals.confirmationNeeded(name) : null
   }
@@ -211,7 +236,10 @@ export class Operations {
     const planned = { cluster: snapshot, verb: verb.id, input: operation.progress.plan.input }
     if (toJson(additionsTo(procedure, planned, this.#ports.participants?.() ?? [])) !== toJson(basis.additions ?? []))
       return refusals.ADDITIONS_CHANGED
-    const asked = allConditions(verb, procedure, request, { allowed: null, idle: this.#whyBusy(session.cluster) })
+    const asked = allConditions(verb, procedure, request, {
+      allowed: null,
+      idle: this.#whyBusy(session.cluster, verb.id),
+    })
     const election = electionConditions(this.#ports, session.cluster.info.id)
     const conditions = await checkConditions(session, [...election, ...asked], request.waive)
     // A condition that timed out may still occupy a connection.
@@ -224,9 +252,15 @@ export class Operations {
   /** Ends a run that no runner has. That sends nothing, so an isolated server needs no waiver for it. */
   async #stop(operation: StoredOperation, state: RunState, failure: Explanation | null): Promise<Refusal | null> {
     if (this.#starting.has(operation.progress.plan.clusterId)) return { code: 'busy', ...refusals.STARTING }
+    await this.#watcher.interrupt(operation.progress.plan.id)
     const fence = this.#shared.claim(operation, true)
     if ('code' in fence) return fence
-    this.#store.record(operation, { type: 'state', state, failure })
+    this.#store.record(operation, {
+      type: 'state',
+      state,
+      failure,
+      ...(operation.progress.hasPendingCommands && { recovery: 'watch' }),
+    })
     await fence.release()
     return null
   }
@@ -297,6 +331,7 @@ export class Operations {
       this.#whyNotApproved(operation.progress.plan, cluster) ??
       (this.#starting.has(cluster.info.id) ? { code: 'busy' as const, ...refusals.STARTING } : null) ??
       (await this.#holding(cluster, async () => {
+        await this.#watcher.interrupt(this.latestRun(cluster.info.id)?.plan.id ?? id)
         const fence = this.#shared.claim(operation, isWaived)
         if ('code' in fence) return fence
         let isStarted = false
@@ -307,7 +342,7 @@ export class Operations {
           await fence.commit()
           if (!fence.holds()) return TERM_ENDED
           if (restored === null || this.#isClosed) return null
-          this.#running.set(id, { ...restored, ended: this.#run(operation, work, fence) })
+          this.#running.set(id, { ...restored, ended: this.#run(restored, work, fence) })
           isStarted = true
           return null
         } finally {
@@ -318,14 +353,45 @@ export class Operations {
     return ok(refusal === null && run !== null ? { run } : { refusal: refusal ?? refusals.wrongState(run) })
   }
 
-  async #run(operation: StoredOperation, work: () => Promise<void>, fence: Fence): Promise<void> {
+  /** Makes one try to recover a run. Returns true if that has journaled anything. */
+  async #recover(id: string, signal: AbortSignal): Promise<boolean> {
+    const operation = this.#store.get(id)
+    const cluster = operation && (await this.#ports.cluster(operation.progress.plan.clusterId))
+    if (!operation || !cluster || whyNotAllowed(cluster.info, this.#ports) !== null) return false
+    if (signal.aborted || this.#starting.has(cluster.info.id) || this.#running.has(id)) return false
+    const fence = this.#shared.claimUnasked(operation)
+    if (fence === null) return false
+    const restored = await this.#restore(operation, cluster, fence).catch(() => null)
+    const [run, { length }] = [this.#store.runOf(operation), operation.records]
+    if (restored === null || run?.recovery === undefined || isRunning(run) || signal.aborted || this.#isClosed)
+      return fence.release().then(() => false)
+    const { execution } = restored.runner
+    signal.addEventListener('abort', () => execution.detach())
+    const ageMs =
+      this.#ports.nowMs() - (run.endedAtMs ?? operation.records.findLast(({ type }) => type === 'step')?.atMs ?? 0)
+    const work = async (): Promise<void> => {
+      await recover(restored.runner, run, ageMs).catch(() => undefined)
+      if (operation.records.length > length) return
+      await execution.pending.linger(Math.min(RECOVERY_PAUSE.msMax, ageMs * RECOVERY_PAUSE.shareOfAge))
+    }
+    const ended = this.#run(restored, work, fence)
+    this.#running.set(id, { ...restored, ended })
+    await ended
+    await fence.release()
+    return operation.records.length > length
+  }
+
+  async #run({ operation, runner: { execution } }: Restored, work: () => Promise<void>, fence: Fence): Promise<void> {
+    const before = this.#store.runOf(operation)?.state
     await work()
+    if (this.#store.runOf(operation)?.recovery !== undefined) execution.pending.flush()
+    execution.detach()
     const { id, clusterId, verb } = operation.progress.plan
     this.#running.delete(id)
     const run = this.#store.runOf(operation)
     const isOwn = fence.holds()
     void fence.release()
-    if (run === null || isRunning(run) || !isOwn) return
+    if (run === null || isRunning(run) || run.state === before || !isOwn) return
     const { operator, state, pausedForMs, failure } = run
     this.#ports.audit({
       caller: operator,
@@ -365,7 +431,7 @@ export class Operations {
       })
   }
 
-  /** Returns null unless the verb derives exactly the steps that the user saw. */
+  /** Returns null unless the verb derives the steps that the user saw. */
   async #restore(operation: StoredOperation, cluster: OperableCluster, fence = NO_FENCE): Promise<Restored | null> {
     const { journal, progress } = operation
     const verb = (await cluster.verbs()).find(({ id }) => id === progress.plan.verb)
@@ -374,12 +440,11 @@ export class Operations {
       const basis = journal.readBasis()
       const own = verb?.plan(basis.snapshot, basis.request, basis.facts)
       if (verb === undefined || own === undefined || 'code' in own) return null
-      const procedure = withAdditions(own, basis.additions ?? [])
-      const untitled = (steps: Plan['steps']): object[] => steps.map(({ title: _title, ...step }) => step)
-      if (!isDeepStrictEqual(untitled(procedure.steps.map(describeStep)), untitled(progress.plan.steps))) return null
+      const procedure = restoreProcedure(own, basis.additions ?? [], progress)
+      if (procedure === null) return null
       const session = new Session(cluster, basis.snapshot, logins, this.#ports.shell, fence)
       const record = (change: Change): boolean => this.#store.record(operation, change)
-      const runner = new Runner(procedure, progress, session, record, this.#ports.participants?.())
+      const runner = new Runner(new Execution(procedure, progress, session, record), this.#ports.participants?.())
       return { operation, basis, verb, procedure, session, runner }
     } catch (error) {
       this.#ports.log.warn(`Operation ${progress.plan.id} cannot be restored: ${String(error)}`)

@@ -2,11 +2,12 @@ import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
-import { afterEach, expect, test, vi } from 'vitest'
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { isRunning, PLAN_LIFETIME_MS } from '../../../contract/plans'
 import { derive, thresholdsFor } from '../../../core/observe'
 import { expectedMembers, leader, NOW, responding } from '../../../core/observe/cluster.fixture'
 import { Operations } from '.'
+import { CommandTracker } from './command-tracker'
 import { OperationError, text } from './verb'
 
 const t = (en) => text(en, en)
@@ -36,11 +37,13 @@ function setUp() {
     inputs: { to: 'required', maxPauseMs: 'optional' },
     plan: (_snapshot, { to }) => ({
       summary: t(`To ${to}.`),
+      candidate: { memberId: to, why: null },
       tolerates: { during: 1, after: 1 },
       pause: { expectedMs: 10, capMs: 60_000 },
       undo: t('Switch back.'),
       conditions: world.conditions,
       steps: [
+        ...(world.hasNewStep ? [step('new', { send() {} })] : []),
         step('pause', {
           pausesWrites: true,
           lapses: true,
@@ -86,7 +89,8 @@ function setUp() {
       cluster: async () => ({
         info: { id: 'c', name: 'Shop', critical: world.critical, isManaged: false },
         monitoringUser: null,
-        verbs: async () => [verb],
+        verbs: async () => [verb, { ...verb, id: 'failover' }],
+        openControl: () => world.openControl(),
         view,
         observe: async () => view(),
       }),
@@ -539,4 +543,130 @@ test('other added steps refuse a plan, but do not keep an interrupted run from c
   world.cluster.sent = []
   expect(await world.startConsole(ports).finish('continue', { id })).toMatchObject({ state: 'done' })
   expect(world.cluster.sent.join()).toBe('before-restart,before-pause,repoint,resume,after-pause,after-restart')
+})
+
+function watching(console) {
+  console.operations.watch()
+  onTestFinished(() => console.operations.close())
+  return console
+}
+const reaches = (console, fields) =>
+  vi.waitFor(() => expect(console.operations.latestRun('c')).toMatchObject(fields), 15_000)
+
+/** A switchover that exceeds its budget, and cannot reach the leader until `link.isUp`. */
+function cutAfterPause({ cluster }) {
+  const link = { isUp: false }
+  const undo = async () => {
+    if (!link.isUp) throw new Error('unreachable')
+    cluster.paused = false
+  }
+  Object.assign(cluster, { caughtUp: false, overrides: { pause: { undo, timeoutMs: 200 } } })
+  return link
+}
+
+/** Holds the command of a step in a session, which can be ended once `link.isUp`. */
+function holdCommand(world, stepId) {
+  const link = { isUp: false, ended: [], beforeEnd() {} }
+  const endSession = async (id) => link.isUp && (link.beforeEnd(), link.ended.push(id) > 0)
+  world.openControl = () => ({ tracker: new CommandTracker(endSession), close() {} })
+  const send = ({ control }) =>
+    control('n1').tracker.send(
+      '7',
+      () => new Promise(() => {}),
+      () => false,
+    )
+  world.cluster.overrides[stepId] = { send, timeoutMs: 200 }
+  return link
+}
+
+test.each(['this console', 'the next console'])('%s completes a rollback once the leader is back', async (who) => {
+  const world = setUp()
+  const link = cutAfterPause(world)
+  const run = await world.console.perform({ maxPauseMs: 100 })
+  expect(run).toMatchObject({ state: 'halted', recovery: 'undo', isWatched: false })
+  const console = watching(who === 'this console' ? world.console : world.startConsole())
+  link.isUp = true
+  await reaches(console, { state: 'rolled-back', pausedSinceMs: null })
+  expect(world.cluster.paused).toBe(false)
+  await vi.waitFor(() => expect(world.audit.map(({ outcome }) => outcome)).toEqual(['halted', 'rolled-back']))
+})
+
+test('the next active server completes a rollback', async () => {
+  const { world, servers, elect } = setUpServers()
+  const link = cutAfterPause(world)
+  await servers[0].perform({ maxPauseMs: 100 })
+  await reaches(watching(servers[1]), { state: 'halted' })
+  elect(1)
+  link.isUp = true
+  await reaches(servers[0], { state: 'rolled-back' })
+})
+
+test('a rollback stops for good once another member leads', async () => {
+  const world = setUp()
+  const link = cutAfterPause(world)
+  await world.console.perform({ maxPauseMs: 100 })
+  world.cluster.leader = 'n3'
+  link.isUp = true
+  await reaches(watching(world.console), { state: 'halted', recovery: 'watch' })
+  expect(world.cluster.paused).toBe(true)
+})
+
+test('a run is not rolled back while its command can act, and a late effect is undone', async () => {
+  const world = setUp()
+  const link = holdCommand(world, 'pause')
+  expect(await world.console.perform()).toMatchObject({ state: 'unknown', recovery: 'undo' })
+  const next = watching(world.startConsole())
+  expect((await next.plan()).canApply).toBe(false)
+  Object.assign(link, { isUp: true, beforeEnd: () => (world.cluster.paused = true) })
+  await reaches(next, { state: 'rolled-back' })
+  expect([link.ended, world.cluster.paused]).toEqual([['7'], false])
+}, 30_000)
+
+test.each([
+  ['is finished if it took effect late', 'n2', 1],
+  ['is repeated only after its session has ended', 'n1', 2],
+])(
+  'a promotion without a reply %s',
+  async (_name, leader, count) => {
+    const world = setUp()
+    const link = holdCommand(world, 'promote')
+    expect(await world.console.perform()).toMatchObject({ state: 'halted', recovery: 'continue' })
+    world.cluster.overrides = {}
+    Object.assign(link, { isUp: true, beforeEnd: () => (world.cluster.leader = leader) })
+    await reaches(watching(world.console), { state: 'done' })
+    expect(world.cluster.sent.filter((id) => id === 'promote')).toHaveLength(count)
+    expect(world.cluster).toMatchObject({ leader: 'n2', paused: false })
+  },
+  30_000,
+)
+
+test('a command is still cancelled after the user has closed its run', async () => {
+  const world = setUp()
+  const link = holdCommand(world, 'promote')
+  const { plan } = await watching(world.console).perform()
+  expect(await world.console.finish('cancel', plan)).toMatchObject({ state: 'abandoned', recovery: 'watch' })
+  link.isUp = true
+  await vi.waitUntil(() => world.console.operations.latestRun('c').recovery === undefined, 15_000)
+  expect([link.ended, world.cluster.sent]).toEqual([['7'], ['pause', 'promote']])
+}, 30_000)
+
+test('only a failover with a waiver passes a stopped run', async () => {
+  const world = setUp()
+  cutAfterPause(world)
+  const { call, perform, finish } = watching(world.console)
+  await perform({ maxPauseMs: 100 })
+  const plan = async (verb, waive) => (await call('plan', { clusterId: 'c', verb, input: { to: 'n2' }, waive })).plan
+  expect((await plan('switchover', ['no-other-operation'])).canApply).toBe(false)
+  expect(await finish('apply', await plan('failover', []))).toMatchObject({ code: 'conditions-not-met' })
+  world.cluster.caughtUp = true
+  expect(await finish('apply', await plan('failover', ['no-other-operation']))).toMatchObject({ state: 'done' })
+})
+
+test('a run of an earlier release keeps its own steps', async () => {
+  const world = setUp()
+  const { id, next } = await crashAt(world, 'after', 'promote')
+  world.hasNewStep = true
+  world.cluster.overrides.resume = { command: 'reworded' }
+  expect(await next.finish('continue', { id })).toMatchObject({ state: 'done' })
+  expect(world.cluster.sent).toEqual(['pause', 'promote', 'repoint', 'resume'])
 })

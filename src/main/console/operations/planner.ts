@@ -2,16 +2,25 @@
 import { randomBytes } from 'node:crypto'
 import { needsApproval } from '../../../contract/approvals'
 import type { Refusal } from '../../../contract/operations'
-import { PLAN_LIFETIME_MS, type Explanation, type Plan, type PlanStep, type VerbInput } from '../../../contract/plans'
+import {
+  pauseRollsBack,
+  PLAN_LIFETIME_MS,
+  type Explanation,
+  type Plan,
+  type PlanStep,
+  type VerbInput,
+} from '../../../contract/plans'
 import { retry } from '../time/wait'
 import { resolveArguments } from './arguments'
 import type { JournalHeader, PlanBasis } from './journal'
 import { additionsTo, withAdditions } from './participants'
 import type { OperableCluster, OperationsPorts } from './ports'
 import { checkConditions, isSatisfied } from './preflight'
+import { NO_OTHER_OPERATION, type Busy } from './refusals'
 import { Session } from './session'
 import { electionConditions } from './shared'
 import {
+  OperationError,
   text,
   type ClusterSnapshot,
   type Condition,
@@ -93,7 +102,7 @@ export function allConditions(
   verb: Verb<unknown>,
   procedure: Procedure<unknown>,
   { acceptLoss }: VerbRequest,
-  whyNot: { readonly allowed: Explanation | null; readonly idle: Explanation | null },
+  whyNot: { readonly allowed: Explanation | null; readonly idle: Busy | null },
 ): readonly Condition<unknown>[] {
   const lossAccepted: Condition<unknown> = {
     code: 'loss-accepted',
@@ -113,9 +122,13 @@ export function allConditions(
   return [
     { code: 'operate-mode', text: text('Operations are allowed', '已允许操作'), check: () => whyNot.allowed },
     {
-      code: 'no-other-operation',
+      code: NO_OTHER_OPERATION,
       text: text('No other operation is in progress', '没有其他进行中的操作'),
-      check: () => whyNot.idle,
+      ...(whyNot.idle?.canWaive && { canWaive: true }),
+      check() {
+        if (whyNot.idle?.canWaive) throw new OperationError(whyNot.idle)
+        return whyNot.idle
+      },
     },
     ...(canLose ? [lossAccepted] : []),
     ...procedure.conditions,
@@ -140,7 +153,7 @@ export interface PlanRequest {
   readonly input: VerbInput
   readonly waive: readonly string[]
   readonly author: string
-  readonly whyBusy: () => Explanation | null
+  readonly whyBusy: () => Busy | null
 }
 
 export async function makePlan(
@@ -165,6 +178,8 @@ export async function makePlan(
     }
     const own = verb.plan(snapshot, request, facts)
     if ('code' in own) return own
+    const promised = own.steps.find((step) => step.undo === undefined && pauseRollsBack({ steps: [step] }))
+    if (promised !== undefined) throw new Error(`The step ${promised.id} pauses writes, and has no undo.`)
     const operation = { cluster: snapshot, verb: verb.id, input: resolved.input }
     const additions = additionsTo(own, operation, ports.participants?.() ?? [])
     const warnings = [...(cluster.warnings?.(snapshot) ?? []), ...(own.warnings ?? [])]
@@ -208,7 +223,7 @@ function describePlan(
     'The budget is below the expected write pause, so the operation is likely to roll back.',
     '暂停上限低于预计的写入暂停，操作很可能会回滚。',
   )
-  const canRollBack = procedure.steps.some((step) => step.pausesWrites && !step.isPointOfNoReturn)
+  const canRollBack = pauseRollsBack(procedure)
   const atLeastZero = (count: number | null): number | null => count && Math.max(0, count)
   return {
     id: randomBytes(4).toString('hex'),

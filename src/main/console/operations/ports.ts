@@ -8,6 +8,7 @@ import type { Refusal } from '../../../contract/operations'
 import type { Explanation, Plan } from '../../../contract/plans'
 import type { Log } from '../../../contract/ports'
 import type { NodeObservation } from '../../../core/observation'
+import type { CommandTracker } from './command-tracker'
 import type { Participant } from './participants'
 import type { ClusterSnapshot, ShellResult, Verb } from './verb'
 
@@ -15,6 +16,11 @@ export interface Logins {
   /** Null: the monitoring login is used. */
   readonly operator: Login | null
   readonly replication: Login | null
+}
+
+export interface MemberControl {
+  readonly tracker?: CommandTracker
+  close(): void
 }
 
 /** One handle for a managed or an attached cluster. */
@@ -35,7 +41,7 @@ export interface OperableCluster {
    * Returns what `Context.control` gives to the verbs, without connecting. Throws if it may not get the logins. Without
    * `mayChange`, it refuses to send anything but reads.
    */
-  openControl(memberId: string, logins: Logins, mayChange: boolean): { close(): void }
+  openControl(memberId: string, logins: Logins, mayChange: boolean): MemberControl
   /** Returns why no operation can start now, apart from other runs, or null. */
   whyBusy?(): Explanation | null
 }
@@ -74,8 +80,16 @@ export interface OperationsPorts {
   readonly cluster: (clusterId: string) => Promise<OperableCluster | null>
   readonly settings: (clusterId: string) => OperationSettings
   readonly logins: (clusterId: string) => Promise<Logins>
-  /** Throws if the host is unreachable or the connection is lost. An abort ends the script, if possible. */
-  readonly shell: (service: Service, script: string, signal: AbortSignal) => Promise<ShellResult>
+  /**
+   * Throws if the host is unreachable or the connection is lost. An abort terminates the script, unless it has a
+   * `prelude`: that is called once the host is connected, and gives the lines by which the caller can find the script.
+   */
+  readonly shell: (
+    service: Service,
+    script: string,
+    signal: AbortSignal,
+    prelude?: () => Promise<string>,
+  ) => Promise<ShellResult>
   /** Returns null if the plan is approved. Otherwise requests its approval. */
   readonly requireApproval: (plan: Plan) => Refusal | null
   readonly audit: (record: AuditRecord) => void

@@ -4,6 +4,7 @@ import {
   isRunning,
   type Explanation,
   type Plan,
+  type Recovery,
   type Run,
   type RunState,
   type StepStatus,
@@ -12,19 +13,39 @@ import {
 export type JournalRecord = { readonly atMs: number } & Change
 export type Change =
   | { readonly type: 'applied'; readonly operator: string; readonly reason: string | null }
-  | { readonly type: 'state'; readonly state: RunState; readonly failure: Explanation | null }
-  /** `rejected`: it failed without any effect. */
-  | { readonly type: 'step'; readonly index: number; readonly status: StepStatus | 'rejected' }
+  | {
+      readonly type: 'state'
+      readonly state: RunState
+      readonly failure: Explanation | null
+      readonly recovery?: Recovery
+    }
+  /** `rejected`: it failed without any effect. `isProvisional`: it is undone, but its command can still act. */
+  | {
+      readonly type: 'step'
+      readonly index: number
+      readonly status: StepStatus | 'rejected'
+      readonly isProvisional?: true
+    }
   | { readonly type: 'remembered'; readonly key: string; readonly value: string }
   | { readonly type: 'reported'; readonly result: Translations }
   /** What follows was done with a waiver, while the server was isolated. */
   | { readonly type: 'unfenced' }
+
+/** The key under which the commands that can still act are remembered, as a JSON list. */
+export const PENDING_KEY = 'pending-commands'
+/** The key of the pause that the clients of routes saw: milliseconds, or `unknown`. */
+export const CLIENTS_PAUSE_KEY = 'clients-paused-ms'
 
 export class Progress {
   readonly plan: Plan
   readonly memory = new Map<string, string>()
   /** The steps that were sent and not undone. A step that was found done is not among them. */
   readonly sent = new Set<number>()
+  /** The steps that must be undone once more. */
+  readonly provisional = new Set<number>()
+  /** Why the last rollback began; null if on request. */
+  rollbackCause: Explanation | null = null
+  #recovery: Recovery | undefined
   readonly #safePoints: readonly number[]
   readonly #statuses: (StepStatus | 'rejected')[]
   #run: Omit<Run, 'plan' | 'steps' | 'canCancel' | 'canContinue' | 'canUndo'> | null = null
@@ -56,10 +77,13 @@ export class Progress {
     else if (record.type === 'reported') this.#run = { ...this.#run, results: [...this.#run.results, record.result] }
     else if (record.type === 'state') {
       const { state, failure } = record
+      this.#recovery = record.recovery
+      if (state === 'rolling-back') this.rollbackCause = failure
       const endedAtMs = isRunning(record) || state === 'interrupted' ? null : atMs
       this.#run = { ...this.#run, state, failure, endedAtMs, ...(state === 'abandoned' && { pausedSinceMs: null }) }
     } else if (record.type === 'step') {
       this.#statuses[record.index] = record.status
+      this.provisional[record.isProvisional ? 'add' : 'delete'](record.index)
       if (record.status === 'sent') this.sent.add(record.index)
       if (record.status === 'undone') this.sent.delete(record.index)
       const { pausedSinceMs, pausedForMs } = this.#run
@@ -98,6 +122,17 @@ export class Progress {
     return this.plan.steps.some((step, i) => i >= rollbackLimit && step.isPointOfNoReturn && this.mayBeInEffect(i))
   }
 
+  get hasPendingCommands(): boolean {
+    return (this.memory.get(PENDING_KEY) ?? '[]') !== '[]'
+  }
+
+  /** The last step that has paused writes, or still may; -1 if none. */
+  get pauseIndex(): number {
+    return this.plan.steps.findLastIndex(
+      (step, i) => step.pausesWrites && (this.mayBeInEffect(i) || this.provisional.has(i)),
+    )
+  }
+
   get isPaused(): boolean {
     const paused = this.plan.steps.findLastIndex((step, i) => step.pausesWrites && this.mayBeInEffect(i))
     return paused >= 0 && !this.plan.steps.some((step, i) => i >= paused && step.resumesWrites && this.isDone(i))
@@ -108,9 +143,14 @@ export class Progress {
     if (this.#run === null) return null
     const { state } = this.#run
     const canContinue = isLatest && ['interrupted', 'failed', 'halted', 'unknown'].includes(state)
+    const clientsMs = this.memory.get(CLIENTS_PAUSE_KEY)
     return {
       plan: this.plan,
       ...this.#run,
+      ...(clientsMs !== undefined && {
+        pausedForMs: Number.isNaN(Number(clientsMs)) ? null : Math.max(this.#run.pausedForMs ?? 0, Number(clientsMs)),
+      }),
+      ...(this.#recovery && { recovery: isLatest ? this.#recovery : 'watch' }),
       steps: this.#statuses.map((status) => (status === 'rejected' ? 'failed' : status)),
       canCancel: canContinue || state === 'running',
       canContinue,

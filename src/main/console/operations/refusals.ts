@@ -73,19 +73,37 @@ export function conditionsNotMet(plan: Plan): Refusal {
   }
 }
 
-/** Returns why the latest run of a cluster keeps another from starting, or null. */
-export function whyBlocking(run: Run | null): Explanation | null {
+export const NO_OTHER_OPERATION = 'no-other-operation'
+export type Busy = Explanation & { readonly canWaive?: true }
+
+/** Returns why the latest run of a cluster keeps one of `nextVerb` from starting, or null. */
+export function whyBlocking(run: Run | null, nextVerb: string): Busy | null {
   if (run === null || !(isRunning(run) || needsDecision(run))) return null
   const { id, verb } = run.plan
-  return isRunning(run)
-    ? { ...STARTING, message: text(`Operation ${id} (${verb}) is in progress.`, `操作 ${id}（${verb}）正在进行。`) }
-    : {
-        message: text(`Operation ${id} (${verb}) stopped half way.`, `操作 ${id}（${verb}）中途停止。`),
-        advice: text(
-          `Continue, undo or cancel it first: quorate operations show ${id}`,
-          `请先继续、撤销或取消它：quorate operations show ${id}`,
-        ),
-      }
+  if (isRunning(run))
+    return {
+      ...STARTING,
+      message: text(`Operation ${id} (${verb}) is in progress.`, `操作 ${id}（${verb}）正在进行。`),
+    }
+  const message =
+    run.state === 'unknown'
+      ? text(
+          `What operation ${id} (${verb}) has sent may still take effect.`,
+          `操作 ${id}（${verb}）发出的命令仍可能生效。`,
+        )
+      : text(`Operation ${id} (${verb}) stopped half way.`, `操作 ${id}（${verb}）中途停止。`)
+  if (nextVerb === 'failover') {
+    const advice = text(
+      `See quorate operations show ${id}. To give it up and fail over: --waive ${NO_OTHER_OPERATION}`,
+      `请查看 quorate operations show ${id}。如要放弃它并执行故障转移：--waive ${NO_OTHER_OPERATION}`,
+    )
+    return { message, advice, canWaive: true }
+  }
+  const advice = text(
+    `Continue, undo or cancel it first: quorate operations show ${id}`,
+    `请先继续、撤销或取消它：quorate operations show ${id}`,
+  )
+  return { message, advice }
 }
 
 /** Explains why a run is not in the state that a request needs. `run` is null if the plan was not applied. */

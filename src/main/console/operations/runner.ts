@@ -4,19 +4,20 @@
  */
 import { channel } from 'node:diagnostics_channel'
 import type { Translations } from '../../../contract/engines'
-import type { Explanation, RunState } from '../../../contract/plans'
+import type { Explanation, Recovery, RunState } from '../../../contract/plans'
 import { formatDuration } from '../../../core/observe'
 import { sleep } from '../time/wait'
 import { isClosing, type Participation } from './added-step'
+import { CANCELLED, JOURNAL_FAILED, POLL_INTERVAL_MS, STEP_TIMEOUT_MS, type Execution } from './execution'
 import { NO_FENCE } from './fence'
 import type { Participant } from './participants'
+import { isLingeringStop } from './pending-commands'
 import { topologyChange } from './preflight'
 import type { Change, Progress } from './progress'
-import { AttemptTimeout, type RunServices, type Session } from './session'
+import { undoSteps, type Obstacle } from './rollback'
+import { AttemptTimeout, type Session } from './session'
 import { joined, OperationError, text, type Context, type Procedure, type Step } from './verb'
 
-const STEP_TIMEOUT_MS = 30_000
-const POLL_INTERVAL_MS = { paused: 10, usual: 100 }
 const RECONCILE_TIMEOUT_MS = 3_000
 /** If the other servers take longer to learn of a step, the cluster is checked again before it is sent. */
 const CHECK_VALID_MS = 250
@@ -24,10 +25,8 @@ const CHECK_VALID_MS = 250
 /** Publishes `{ id, stepId, phase }` before a step is sent, after `send` has returned, and once the step is done. */
 const STEP_CHANNEL = channel('quorate:operation:step')
 
-const CANCELLED: Explanation = { message: text('It was cancelled.', '操作已取消。') }
-export const JOURNAL_FAILED: Explanation = {
-  message: text('The journal cannot be written.', '无法写入操作日志。'),
-  advice: text('Free some space on the disk of the data directory.', '请释放数据目录所在磁盘的空间。'),
+const LEFT_AT_SAFE_POINT: Explanation = {
+  message: text('It was held up for too long to go on unasked.', '操作中断时间过长，不再自行继续。'),
 }
 
 const changesTopology = (step: Step<unknown>): boolean =>
@@ -37,49 +36,33 @@ interface StepFailure {
   readonly explanation: Explanation
   /** The step was sent, and neither its effect nor its rejection was observed. */
   readonly isUnknown?: boolean
+  /** The step was sent, and has failed for a reason that another try does not remove. */
+  readonly isFinal?: boolean
 }
 
 export class Runner {
+  readonly execution: Execution
   readonly #procedure: Procedure<unknown>
   readonly #progress: Progress
   readonly #session: Session
-  /** Applies a change to the progress, and returns false if it could not be journaled. */
   readonly #record: (change: Change) => boolean
-  /** By `performance.now()`. A run that is continued gets a new budget. */
-  #pausedAtMs: number | null = null
   readonly #participants: readonly Participant[]
   readonly #cancellation = new AbortController()
   /** The indexes of the added steps that this runner has run. */
   readonly #participated = new Set<number>()
-  #hasDetached = false
 
-  constructor(
-    procedure: Procedure<unknown>,
-    progress: Progress,
-    session: Session,
-    record: (change: Change) => boolean,
-    participants: readonly Participant[] = [],
-  ) {
+  constructor(execution: Execution, participants: readonly Participant[] = []) {
+    this.execution = execution
     this.#participants = participants
-    this.#procedure = procedure
-    this.#progress = progress
-    this.#session = session
-    this.#record = (change) => !this.#isDetached && record(change)
-  }
-
-  get #isDetached(): boolean {
-    return this.#hasDetached || !this.#session.fence.holds()
+    this.#procedure = execution.procedure
+    this.#progress = execution.progress
+    this.#session = execution.session
+    this.#record = execution.record
   }
 
   /** Rolls back as soon as that is possible: past a point of no return, at the next safe point. */
   cancel(): void {
     this.#cancellation.abort()
-  }
-
-  /** Sends and records nothing more. The next console finds the run interrupted. */
-  detach(): void {
-    this.#hasDetached = true
-    this.#session.close()
   }
 
   /** Records the effect of the steps that were in flight when the last console stopped. */
@@ -88,13 +71,16 @@ export class Runner {
     await Promise.all(
       this.#procedure.steps.map(async (step, index) => {
         if (progress.isDone(index) || !progress.mayBeInEffect(index)) return
-        const isDone = await this.#attempt((context) => step.isDone?.(context), RECONCILE_TIMEOUT_MS).catch(() => false)
+        const isDone = await this.execution
+          .attempt((context) => step.isDone?.(context), RECONCILE_TIMEOUT_MS)
+          .catch(() => false)
         if (isDone === true) this.#record({ type: 'step', index, status: 'done' })
       }),
     )
   }
 
-  async forward(): Promise<void> {
+  async forward({ endsAtSafePoint = false } = {}): Promise<void> {
+    this.execution.pending.cancelAll()
     const [progress, { steps }] = [this.#progress, this.#procedure]
     const { rollbackLimit } = progress
     // Until the point of no return has taken effect, everything from the first fence that may have lapsed is repeated.
@@ -117,7 +103,7 @@ export class Runner {
         const isLate = !isClosing(addition) && this.#hasBegun(index)
         if (!isRepeated && (progress.isDone(index) || isLate)) continue
         const failure = await this.#participate(step.participation, index, null)
-        if (this.#isDetached) return
+        if (this.execution.isDetached) return
         if (failure !== null && !isClosing(addition) && !progress.isPastPointOfNoReturn)
           return this.#stop(failure, step)
         skipped ??= failure
@@ -126,48 +112,54 @@ export class Runner {
       if (isPast) continue
       if (isOver(index)) break
       const failure = await this.#runStep(step, index)
-      if (this.#isDetached) return
+      if (this.execution.isDetached) return
       if (failure !== null && !(step.isOptional && progress.isPastPointOfNoReturn)) return this.#stop(failure, step)
       skipped ??= failure
+      if (endsAtSafePoint && step.isSafePoint && steps.some((each, i) => i > index && each.stopsMember))
+        skipped ??= { explanation: LEFT_AT_SAFE_POINT, isFinal: true }
     }
-    await this.#end(skipped === null ? 'done' : progress.isPaused ? 'halted' : 'failed', skipped?.explanation ?? null)
+    const state = skipped === null ? 'done' : progress.isPaused ? 'halted' : 'failed'
+    await this.#end(state, skipped?.explanation ?? null, skipped?.isFinal ? 'watch' : 'continue')
   }
 
-  /** Undoes the steps since the last safe point, last first. `cause` is null if the user asked for it. */
+  /** Undoes the steps since the last safe point. `cause` is null if the user asked for it. */
   async rollBack(cause: Explanation | null): Promise<void> {
-    const progress = this.#progress
-    this.#record({ type: 'state', state: 'rolling-back', failure: cause })
+    this.#record({ type: 'state', state: 'rolling-back', failure: cause, recovery: 'undo' })
     // A command that hangs would block its connection.
     this.#session.close()
-    const { rollbackLimit } = progress
-    let failure: Explanation | null = null
-    for (const [index, step] of [...this.#procedure.steps.entries()].slice(rollbackLimit).reverse()) {
-      if (step.participation || (!progress.sent.has(index) && !progress.isDone(index))) continue
-      try {
-        await this.#session.fence.commit()
-        if (progress.sent.has(index)) await this.#undo(step)
-        this.#record({ type: 'step', index, status: 'undone' })
-      } catch (error) {
-        const { message, advice = step.advice } = this.#session.explain(error)
-        const what = text(`Undoing "${step.title.en}" failed.`, `撤销“${step.title['zh-CN']}”失败。`)
-        failure ??= { message: joined(cause?.message, what, message), ...(advice && { advice }) }
-        if (error instanceof OperationError) break
-      }
-    }
-    await this.#end(failure === null ? 'rolled-back' : progress.isPaused ? 'halted' : 'failed', failure ?? cause)
+    this.execution.pending.cancelAll()
+    await this.endRollback(await undoSteps(this.execution))
   }
 
-  async #stop({ explanation, isUnknown = false }: StepFailure, step: Step<unknown>): Promise<void> {
+  async endRollback(obstacle: Obstacle | null): Promise<void> {
+    const { rollbackCause: cause, isPaused } = this.#progress
+    const stuck = obstacle?.explanation
+    const state = obstacle === null ? 'rolled-back' : isPaused ? 'halted' : stuck ? 'failed' : 'unknown'
+    const failure = stuck ? { ...stuck, message: joined(cause?.message, stuck.message) } : cause
+    await this.#end(state, failure, obstacle?.isUnsafe ? 'watch' : 'undo')
+  }
+
+  async #stop({ explanation, isUnknown = false, isFinal }: StepFailure, step: Step<unknown>): Promise<void> {
     const { isPastPointOfNoReturn, isPaused } = this.#progress
     if (!isPastPointOfNoReturn) return this.rollBack(explanation)
     // A step that both pauses and resumes writes leaves their state to the engine.
     const isHalted = isPaused && !(step.pausesWrites && step.resumesWrites)
-    await this.#end(isHalted ? 'halted' : isUnknown && step.isPointOfNoReturn ? 'unknown' : 'failed', explanation)
+    const state = isHalted ? 'halted' : isUnknown && step.isPointOfNoReturn ? 'unknown' : 'failed'
+    await this.#end(state, explanation, isFinal ? 'watch' : 'continue')
   }
 
-  /** Runs the added steps that close a span which has begun, and records the end. */
-  async #end(state: RunState, failure: Explanation | null): Promise<void> {
+  /**
+   * Runs the added steps that close a span which has begun, and records the end. While a command can still act, the
+   * outcome is unknown. `recovery` applies if anything is left to do.
+   */
+  async #end(reached: RunState, cause: Explanation | null, recovery: Recovery): Promise<void> {
+    const { pending } = this.execution
     this.#session.close()
+    const acting = await pending.remaining()
+    pending.flush()
+    const state = acting.length > 0 && reached !== 'halted' ? 'unknown' : reached
+    const failure = acting.length > 0 ? { ...cause, message: joined(cause?.message, pending.describe(acting)) } : cause
+    const isLeft = state === 'halted' || state === 'unknown' || (state === 'failed' && recovery === 'undo')
     let missed: Explanation | undefined
     for (const [index, { participation }] of this.#procedure.steps.entries()) {
       if (participation === undefined || !isClosing(participation.addition) || this.#participated.has(index)) continue
@@ -179,6 +171,7 @@ export class Runner {
       type: 'state',
       state: state === 'done' && missed ? 'failed' : state,
       failure: failure ?? missed ?? null,
+      ...(isLeft && { recovery }),
     })
   }
 
@@ -214,13 +207,13 @@ export class Runner {
     const canStop = !isClosing(addition) && !progress.isPastPointOfNoReturn
     if (canStop && cancellation.aborted) return { explanation: CANCELLED }
     const participant = this.#participants.find(({ name }) => name === addition.participant)
-    const timeoutMs = Math.min(addition.timeoutMs, isClosing(addition) ? Infinity : this.#budgetLeftMs())
+    const timeoutMs = Math.min(addition.timeoutMs, isClosing(addition) ? Infinity : this.execution.budgetLeftMs())
     this.#participated.add(index)
     try {
       this.#record({ type: 'step', index, status: 'sent' })
       await this.#session.fence.commit()
       this.#publish(index, 'before')
-      await this.#attempt(async (context) => {
+      await this.execution.attempt(async (context) => {
         if (participant === undefined) throw new Error(`This console has no ${addition.participant}.`)
         const signal = canStop ? AbortSignal.any([context.signal, cancellation]) : context.signal
         const { plan } = progress
@@ -250,16 +243,18 @@ export class Runner {
     const progress = this.#progress
     const timeoutMs = step.timeoutMs ?? STEP_TIMEOUT_MS
     let endMs = performance.now() + timeoutMs
-    const leftMs = (): number => Math.min(endMs - performance.now(), this.#budgetLeftMs())
+    const leftMs = (): number => Math.min(endMs - performance.now(), this.execution.budgetLeftMs())
     let lastError: unknown = null
     let isSent = false
+    const { pending } = this.execution
+    const tracking = pending.track({ stepIndex: index, isUndo: false })
     /** Polls until `isDone` gives an answer that `accepts` takes. */
     const observe = async (accepts: (isDone: boolean) => boolean): Promise<boolean> => {
       for (;;) {
         this.#throwIfStopped()
         if (leftMs() <= 0) throw new AttemptTimeout()
         try {
-          const isDone = await this.#attempt((context) => step.isDone?.(context) ?? false, leftMs())
+          const isDone = await this.execution.attempt((context) => step.isDone?.(context) ?? false, leftMs())
           if (accepts(isDone)) return isDone
         } catch (error) {
           if (error instanceof OperationError || error instanceof AttemptTimeout) throw error
@@ -270,12 +265,23 @@ export class Runner {
       }
     }
     try {
+      // An earlier command must neither overtake this one, nor change what is observed.
+      for (;;) {
+        const acting = await pending.remaining(
+          (each) =>
+            !isLingeringStop(each) && (each.isUndo || (step.send !== undefined && each.memberId === step.memberId)),
+        )
+        if (acting.length === 0) break
+        this.#throwIfStopped()
+        if (leftMs() <= 0) throw new AttemptTimeout()
+        await sleep(POLL_INTERVAL_MS.usual)
+      }
       if (!(await observe(() => true))) {
         await this.#announce(step, index)
         ;[isSent, lastError, endMs] = [true, null, performance.now() + timeoutMs]
         this.#publish(index, 'before')
         try {
-          await this.#attempt((context) => step.send?.(context), leftMs())
+          await this.execution.attempt((context) => step.send?.(context), leftMs(), tracking)
         } catch (error) {
           if (error instanceof OperationError || error instanceof AttemptTimeout || !step.isDone) throw error
           lastError = error
@@ -283,15 +289,17 @@ export class Runner {
         this.#publish(index, 'sent')
         if (step.isDone) await observe((isDone) => isDone)
       }
+      pending.onDone(index)
       this.#record({ type: 'step', index, status: 'done' })
       this.#publish(index, 'after')
       return null
     } catch (error) {
-      const isOverBudget = error instanceof AttemptTimeout && this.#budgetLeftMs() <= POLL_INTERVAL_MS.paused
+      const isOverBudget = error instanceof AttemptTimeout && this.execution.budgetLeftMs() <= POLL_INTERVAL_MS.paused
       const isRejected = isSent && error instanceof OperationError && error.hadNoEffect
       this.#record({ type: 'step', index, status: isRejected ? 'rejected' : 'failed' })
       if (step.memberId !== null) this.#session.close(step.memberId)
-      if (error instanceof OperationError) return { explanation: this.#session.explain(error) }
+      if (error instanceof OperationError)
+        return { explanation: this.#session.explain(error), isFinal: isSent && !isRejected && !tracking.hasFailedStart }
       const cause = error instanceof AttemptTimeout ? lastError : error
       const detail = cause === null ? undefined : this.#session.explain(cause).message
       return { explanation: this.#describeFailure(step, { isOverBudget, detail }), isUnknown: isSent }
@@ -302,11 +310,14 @@ export class Runner {
   async #announce(step: Step<unknown>, index: number): Promise<void> {
     const progress = this.#progress
     const guard = (): Promise<void> =>
-      this.#attempt((context) => this.#guard(context, step), Math.min(STEP_TIMEOUT_MS, this.#budgetLeftMs()))
+      this.execution.attempt(
+        (context) => this.#guard(context, step),
+        Math.min(STEP_TIMEOUT_MS, this.execution.budgetLeftMs()),
+      )
     await guard()
     this.#throwIfStopped()
     // The record of a point of no return lifts the budget, which must hold until the step is sent.
-    const [checkedAtMs, budgetMs] = [performance.now(), this.#budgetLeftMs()]
+    const [checkedAtMs, budgetMs] = [performance.now(), this.execution.budgetLeftMs()]
     if (budgetMs <= 0) throw new AttemptTimeout()
     const [mustGoOn, wasSent] = [progress.isPaused || progress.isPastPointOfNoReturn, progress.mayBeInEffect(index)]
     try {
@@ -352,49 +363,8 @@ export class Runner {
     if (change) throw new OperationError(change)
   }
 
-  async #undo(step: Step<unknown>): Promise<void> {
-    const endMs = performance.now() + (step.timeoutMs ?? STEP_TIMEOUT_MS)
-    for (;;) {
-      try {
-        return await this.#attempt((context) => step.undo?.(context), endMs - performance.now())
-      } catch (error) {
-        if (step.memberId !== null) this.#session.close(step.memberId)
-        const isLast = performance.now() + 2 * POLL_INTERVAL_MS.usual >= endMs
-        if (error instanceof OperationError || this.#isDetached || isLast) throw error
-        await sleep(POLL_INTERVAL_MS.usual)
-      }
-    }
-  }
-
   #throwIfStopped(): void {
-    if (this.#isDetached || (this.#cancellation.signal.aborted && !this.#progress.isPastPointOfNoReturn))
+    if (this.execution.isDetached || (this.#cancellation.signal.aborted && !this.#progress.isPastPointOfNoReturn))
       throw new OperationError(CANCELLED)
-  }
-
-  /** Infinity while no budget applies: writes are not paused, or there is no way back. */
-  #budgetLeftMs(): number {
-    const { isPaused, isPastPointOfNoReturn, plan } = this.#progress
-    this.#pausedAtMs = isPaused ? (this.#pausedAtMs ?? performance.now()) : null
-    return this.#pausedAtMs === null || isPastPointOfNoReturn || plan.pause === null
-      ? Infinity
-      : this.#pausedAtMs + plan.pause.budgetMs - performance.now()
-  }
-
-  async #attempt<Value>(
-    work: (context: Context<unknown>) => Value | Promise<Value>,
-    timeoutMs: number,
-  ): Promise<Value> {
-    if (this.#isDetached) throw new OperationError(CANCELLED)
-    const { memory, plan } = this.#progress
-    const services: RunServices = {
-      recall: (key) => memory.get(key),
-      remember: (key, value) => {
-        if (memory.get(key) === value || this.#record({ type: 'remembered', key, value })) return
-        if (!this.#progress.isPaused && !this.#progress.isPastPointOfNoReturn) throw new OperationError(JOURNAL_FAILED)
-      },
-      report: (result) => void this.#record({ type: 'reported', result }),
-      pauseLeftMs: () => Math.max(0, Math.min(plan.pause?.budgetMs ?? 0, this.#budgetLeftMs())),
-    }
-    return this.#session.attempt(work, timeoutMs, services)
   }
 }

@@ -2,7 +2,7 @@
 import type { Translations } from '../../../contract/engines'
 import type { Explanation } from '../../../contract/plans'
 import { fenced, NO_FENCE, type Fence } from './fence'
-import type { Logins, OperableCluster, OperationsPorts } from './ports'
+import type { Logins, MemberControl, OperableCluster, OperationsPorts } from './ports'
 import { memberName, OperationError, text, type ClusterSnapshot, type Context } from './verb'
 
 const ERROR_CHARACTERS_MAX = 1_000
@@ -14,13 +14,22 @@ export class AttemptTimeout extends Error {}
 /** What only a run gives to its steps. */
 export type RunServices = Pick<Context<unknown>, 'remember' | 'recall' | 'report' | 'pauseLeftMs'>
 
+/** Learns what an attempt is about to send. */
+export interface Tracking {
+  /** It uses a control that has no tracker. */
+  request(memberId: string): void
+  /** Resolves to the function to call on the reply. */
+  session(memberId: string, id: string): Promise<() => void>
+  script(memberId: string, script: string): Promise<{ readonly prelude: string; onExit(exitCode: number): void }>
+}
+
 export class Session {
   readonly cluster: OperableCluster
   readonly snapshot: ClusterSnapshot
   readonly fence: Fence
   readonly #logins: Logins
   readonly #shell: OperationsPorts['shell']
-  readonly #controls = new Map<string, { close(): void }>()
+  readonly #controls = new Map<string, MemberControl>()
   /** Whether the open connections are those of a run. */
   #mayChange = false
   /** Ends each attempt in progress. */
@@ -40,10 +49,19 @@ export class Session {
     this.#shell = shell
     // Its signal never aborts, and would retain every session.
     if (fence === NO_FENCE) return
-    fence.signal.addEventListener('abort', () => {
-      for (const expire of this.#attempts) expire()
-      this.close()
-    })
+    fence.signal.addEventListener('abort', () => this.abort())
+  }
+
+  /** Ends all attempts and connections. */
+  abort(): void {
+    for (const expire of this.#attempts) expire()
+    this.close()
+  }
+
+  /** Ends a session on a member's server, from a connection of its own. True once it is seen gone. */
+  async endSession(memberId: string, id: string, timeoutMs: number): Promise<boolean> {
+    const control = this.#open(memberId, true)
+    return this.attempt(() => control.tracker?.endSession(id) ?? true, timeoutMs).finally(() => control.close())
   }
 
   /**
@@ -54,6 +72,7 @@ export class Session {
     work: (context: Context<unknown>) => Value | Promise<Value>,
     timeoutMs: number,
     services?: RunServices,
+    tracking?: Tracking,
   ): Promise<Value> {
     const controller = new AbortController()
     const { signal } = controller
@@ -67,13 +86,24 @@ export class Session {
       observe: () => this.cluster.observe(),
       control: (memberId) => {
         throwIfOver()
-        return this.#control(memberId, services !== undefined)
+        const control = this.#control(memberId, services !== undefined)
+        if (control.tracker) control.tracker.journal = tracking ? (id) => tracking.session(memberId, id) : null
+        else tracking?.request(memberId)
+        return control
       },
       shell: async (memberId, script) => {
         throwIfOver()
         const service = this.snapshot.services[memberId]
         if (service === undefined) throw new Error(`${memberName(this.snapshot, memberId)} has no host commands.`)
-        return this.#shell(service, script, signal)
+        if (tracking === undefined) return this.#shell(service, script, signal)
+        let tracked: Awaited<ReturnType<Tracking['script']>> | undefined
+        const result = await this.#shell(service, script, signal, async () => {
+          throwIfOver()
+          tracked = await tracking.script(memberId, script)
+          return tracked.prelude
+        })
+        tracked?.onExit(result.exitCode)
+        return result
       },
     }
     let expire = (): void => undefined
@@ -121,7 +151,7 @@ export class Session {
    * The plan may be another server's. Where ids come from a process's first sight, as Redis's run ids do, that server
    * knows a restarted member under another id, so the member is found by its address.
    */
-  #ownId(memberId: string): string {
+  ownId(memberId: string): string {
     if (this.fence === NO_FENCE) return memberId
     const { expected } = this.cluster.view().moment
     const planned = this.snapshot.moment.expected.find(({ id }) => id === memberId)?.endpoint
@@ -129,15 +159,17 @@ export class Session {
     return expected.find(({ endpoint }) => endpoint === planned)?.id ?? memberId
   }
 
-  #control(memberId: string, mayChange: boolean): unknown {
+  #open(memberId: string, mayChange: boolean): MemberControl {
     // The login for changes goes only to the members that the plan names.
     if (!this.snapshot.moment.expected.some(({ id }) => id === memberId))
       throw new Error(`${memberId} is not a member in this plan.`)
+    return fenced(this.cluster.openControl(this.ownId(memberId), this.#logins, mayChange), this.fence)
+  }
+
+  #control(memberId: string, mayChange: boolean): MemberControl {
     if (mayChange !== this.#mayChange) this.close()
     this.#mayChange = mayChange
-    const control =
-      this.#controls.get(memberId) ??
-      fenced(this.cluster.openControl(this.#ownId(memberId), this.#logins, mayChange), this.fence)
+    const control = this.#controls.get(memberId) ?? this.#open(memberId, mayChange)
     this.#controls.set(memberId, control)
     return control
   }

@@ -1,6 +1,6 @@
 /** Plans and journals as other servers publish them. They are input, so they are validated before use. */
 import * as v from 'valibot'
-import { codeSchema, planId, RUN_STATES, STEP_STATUSES, verbInputSchema } from '../../../contract/plans'
+import { codeSchema, planId, RECOVERIES, RUN_STATES, STEP_STATUSES, verbInputSchema } from '../../../contract/plans'
 import { POSITIONS } from './added-step'
 
 const DATE_MS_MAX = 8.64e15
@@ -96,8 +96,12 @@ const record = <Type extends string, Entries extends v.ObjectEntries>(type: Type
 export const sharedRecordsSchema = v.array(
   v.variant('type', [
     record('applied', { operator: v.string(), reason: v.nullable(v.string()) }),
-    record('state', { state: v.picklist(RUN_STATES), failure: v.nullable(explanation) }),
-    record('step', { index, status: v.picklist([...STEP_STATUSES, 'rejected']) }),
+    record('state', {
+      state: v.picklist(RUN_STATES),
+      failure: v.nullable(explanation),
+      recovery: v.exactOptional(v.picklist(RECOVERIES)),
+    }),
+    record('step', { index, status: v.picklist([...STEP_STATUSES, 'rejected']), isProvisional: flag }),
     record('remembered', { key: v.string(), value: v.string() }),
     record('reported', { result: translations }),
     record('unfenced', {}),

@@ -175,6 +175,14 @@ export class SharedOperations {
     return fence
   }
 
+  /** Claims it only for the active server: a waiver speaks of the moment at which the user gave it. */
+  claimUnasked(operation: StoredOperation): Fence | null {
+    const ha = sharing(this.#ports, operation.progress.plan.clusterId)
+    if (ha === null) return NO_FENCE
+    const term = ha.term()
+    return term === null || this.#claims.has(operation.progress.plan.id) ? null : this.#fence(ha, operation, term)
+  }
+
   #fence(ha: Coordinator, operation: StoredOperation, term: number): Fence {
     const { id } = operation.progress.plan
     const lost = new AbortController()

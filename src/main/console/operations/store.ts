@@ -19,13 +19,17 @@ export interface StoredOperation {
 }
 
 const isOver = (change: Change | undefined): boolean =>
-  change?.type === 'state' && ['done', 'rolled-back', 'abandoned'].includes(change.state)
+  change?.type === 'state' &&
+  change.recovery === undefined &&
+  ['done', 'rolled-back', 'abandoned'].includes(change.state)
 
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
 export class OperationStore {
   /** Each change of a run. */
   readonly changes = createTopic<Run>()
+  /** Whether a console goes on with the stopped runs of a cluster. */
+  isWatched: (clusterId: string) => boolean = () => false
   readonly #ports: Pick<OperationsPorts, 'directory' | 'log' | 'nowMs'>
   /** By id: plans in the order in which they were made, runs in the order in which they were applied. */
   #loaded: Map<string, StoredOperation> | null = null
@@ -41,7 +45,9 @@ export class OperationStore {
   }
 
   runOf(operation: StoredOperation): Run | null {
-    return operation.progress.toRun(this.#latest.get(operation.progress.plan.clusterId) === operation)
+    const { clusterId } = operation.progress.plan
+    const run = operation.progress.toRun(this.#latest.get(clusterId) === operation)
+    return run?.recovery === undefined ? run : { ...run, isWatched: this.isWatched(clusterId) }
   }
 
   /** Newest first. */
@@ -98,7 +104,8 @@ export class OperationStore {
     })
     progress.apply(record)
     operation.records = [...operation.records, record]
-    this.#publish(operation)
+    // Subscribers take each change for one of the cluster's latest run.
+    if (this.#latest.get(progress.plan.clusterId) === operation) this.#publish(operation)
     return isWritten
   }
 
@@ -159,9 +166,11 @@ export class OperationStore {
 
   #fold({ plan, safePoints }: JournalHeader, records: readonly JournalRecord[], isInterrupted: boolean): Progress {
     const progress = Progress.of(plan, safePoints, records)
-    const run = progress.toRun(false)
-    if (isInterrupted && run !== null && isRunning(run))
-      progress.apply({ type: 'state', state: 'interrupted', failure: run.failure, atMs: this.#ports.nowMs() })
+    const run = progress.toRun(true)
+    if (!isInterrupted || run === null || !isRunning(run)) return progress
+    const recovery = run.recovery ?? (progress.hasPendingCommands ? 'watch' : undefined)
+    const atMs = this.#ports.nowMs()
+    progress.apply({ type: 'state', state: 'interrupted', failure: run.failure, atMs, ...(recovery && { recovery }) })
     return progress
   }
 

@@ -108,6 +108,8 @@ export interface Step<Control> extends PlanStep {
   readonly isSafePoint?: true
   /** It stops its member, which is back by the next safe point. */
   readonly stopsMember?: true
+  /** It makes its member the primary by itself, not through an election, sentinels or Patroni. */
+  readonly promotes?: true
   /** Set on the steps of other domains, never by a verb. */
   readonly participation?: Participation
   /**
@@ -116,11 +118,11 @@ export interface Step<Control> extends PlanStep {
    * safe to repeat.
    */
   isDone?(context: Context<Control>): Promise<boolean>
-  /** Called at most once, unless the user continues the run. Omitted if the step only waits. */
+  /** Repeated only if its earlier commands have ended without the effect. Omitted if the step only waits. */
   send?(context: Context<Control>): Promise<void>
   /**
-   * Reverses the step, whether or not it took effect, and resolves once that is observed. It is retried until its
-   * timeout. An OperationError means that undoing is not safe, and stops the rollback.
+   * Reverses the step, whether or not it took effect, and resolves once that is observed. It is repeated for as
+   * long as it fails. An OperationError without `hadNoEffect` means that undoing is not safe, and stops the rollback.
    */
   undo?(context: Context<Control>): Promise<void>
 }

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** What a plan costs: write pause, data loss and fault tolerance, and its warnings. */
 import { useI18n } from 'vue-i18n'
-import type { Plan } from '../../../../contract/plans'
+import { pauseRollsBack, type Plan } from '../../../../contract/plans'
 import { useFormat, useTranslation } from '../../composables'
 import { Notice } from '../../ui'
 
@@ -18,7 +18,10 @@ const format = useFormat()
       <dt>{{ t('operate.plan.pause') }}</dt>
       <dd v-if="plan.pause">
         <b>{{ t('operate.plan.about', { span: format.exact(plan.pause.expectedMs) }) }}</b>
-        <small>{{ t('operate.plan.budget', { span: format.exact(plan.pause.budgetMs) }) }}</small>
+        <small v-if="pauseRollsBack(plan)">{{
+          t('operate.plan.budget', { span: format.exact(plan.pause.budgetMs) })
+        }}</small>
+        <small v-else>{{ t('operate.plan.noRollback') }}</small>
       </dd>
       <dd v-else><b>{{ t('operate.plan.none') }}</b></dd>
     </div>

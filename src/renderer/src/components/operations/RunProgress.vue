@@ -51,6 +51,9 @@ const facts = computed(() => {
       :explanation="run.failure"
       :severity="needsDecision(run) ? 'critical' : 'warning'"
     />
+    <Notice v-if="run.recovery && !isRunning(run)">{{
+      t(`operate.recovery.${run.isWatched ? run.recovery : 'none'}`)
+    }}</Notice>
     <Notice v-for="result of run.results" :key="result.en">{{ translate(result) }}</Notice>
     <WritePause
       v-if="plan.pause && ((isRunning(run) && !isStale) || (run.pausedSinceMs ?? run.pausedForMs) !== null)"

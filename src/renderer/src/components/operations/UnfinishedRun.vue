@@ -25,6 +25,7 @@ const isAllowed = computed(() => access.can('operate', props.run.plan.clusterId)
     <template v-if="run.state === 'interrupted' && run.pausedSinceMs !== null">{{
       t('operate.pause.warning')
     }}</template>
+    {{ run.recovery && t(`operate.recovery.${run.isWatched ? run.recovery : 'none'}`) }}
     <template #actions>
       <Button v-if="isAllowed && run.canContinue" size="s" @press="operations.show(run, 'continue')"
         >{{ t('operate.run.continue') }}…</Button

@@ -49,7 +49,8 @@ export default {
       why: 'Why {name}: {why}',
       pause: 'Write pause',
       about: 'About {span}',
-      budget: 'Rolls back after {span}',
+      budget: 'Rolls back after {span}, while the console is connected',
+      noRollback: 'The console cannot roll this pause back',
       none: 'None',
       loss: 'Data loss',
       mayBeLost: 'May be lost:',
@@ -109,6 +110,12 @@ export default {
       unknown: 'Effect unknown',
       abandoned: 'Abandoned',
     },
+    recovery: {
+      undo: 'The console keeps watching, and completes the rollback as soon as that is possible and safe.',
+      continue: 'The console keeps watching, and finishes it as soon as that is possible and safe.',
+      watch: 'The console keeps watching, and cancels any command that can still act.',
+      none: 'This console is not watching it, because it may not operate the cluster now.',
+    },
     outcomes: {
       running: '{done} of {all} steps are done.',
       'rolling-back': 'The steps that were sent are being undone.',
@@ -117,7 +124,7 @@ export default {
       'rolled-back': 'Its steps were undone.',
       failed: 'A step failed and was not undone. The operation is not pausing writes.',
       halted: 'It stopped half way, and writes may still be paused.',
-      unknown: 'A step was sent, but its effect was not observed. Check the cluster.',
+      unknown: 'A step was sent, and may still take effect.',
       abandoned: 'It was closed unfinished, and the cluster was left as it was.',
     },
     pause: {

@@ -48,7 +48,8 @@ export default {
       why: '选择 {name} 的原因：{why}',
       pause: '写入暂停',
       about: '约 {span}',
-      budget: '超过 {span}则回滚',
+      budget: '控制台保持连接时，超过 {span}则回滚',
+      noRollback: '控制台无法回滚此次暂停',
       none: '无',
       loss: '数据丢失',
       mayBeLost: '可能丢失：',
@@ -104,6 +105,12 @@ export default {
       unknown: '效果未知',
       abandoned: '已放弃',
     },
+    recovery: {
+      undo: '控制台会持续观察，并在可行且安全时完成回滚。',
+      continue: '控制台会持续观察，并在可行且安全时完成操作。',
+      watch: '控制台会持续观察，并取消仍可能生效的命令。',
+      none: '此控制台目前无权操作该集群，因此没有在观察此操作。',
+    },
     outcomes: {
       running: '已完成 {done}/{all} 步。',
       'rolling-back': '正在撤销已发送的步骤。',
@@ -112,7 +119,7 @@ export default {
       'rolled-back': '其步骤已撤销。',
       failed: '有步骤失败且未撤销。此操作没有暂停写入。',
       halted: '操作中途停止，写入可能仍处于暂停状态。',
-      unknown: '有步骤已发送，但未观测到其效果。请检查集群。',
+      unknown: '某个步骤已发出，仍可能生效。',
       abandoned: '操作未完成即被关闭，集群保持当时的状态。',
     },
     pause: {

@@ -1,0 +1,124 @@
+/** Takes a run further that has stopped with something left to do, without the user. Its state stays until it moves. */
+import { PLAN_LIFETIME_MS, type Run } from '../../../contract/plans'
+import type { ClusterView } from '../../../contract/clusters'
+import { STEP_TIMEOUT_MS, type Execution } from './execution'
+import { isLingeringStop } from './pending-commands'
+import { rivalsIn, undoSteps } from './rollback'
+import type { Runner } from './runner'
+import { memberName, OperationError, text, type Step } from './verb'
+
+const PROBE_TIMEOUT_MS = 5_000
+/** How much longer than its timeout an accepted command is given, at most. */
+const LATE_EFFECT_MS_MAX = 120_000
+/** After this, a host that has not returned is taken to have lost its commands. Only for a run that was closed. */
+const ABANDONED_WATCH_MS = 24 * 3_600_000
+
+const UNAIDED = text('The console resumed it by itself.', '控制台已自行恢复此操作。')
+
+const isDone = (execution: Execution, step: Step<unknown> | undefined): Promise<boolean> =>
+  execution.attempt((context) => step?.isDone?.(context) ?? false, PROBE_TIMEOUT_MS)
+
+/** Makes one try. `ageMs` is the time since the run stopped. Throws if a member gives no answer. */
+export async function recover(runner: Runner, run: Run, ageMs: number): Promise<void> {
+  const { execution } = runner
+  const { pending, progress, record } = execution
+  const { state, failure, recovery } = run
+  pending.cancelAll()
+  const isQuiet = (await pending.remaining()).length === 0
+  pending.flush()
+  if (recovery === 'watch' && (state !== 'halted' || !run.canUndo)) {
+    if (isQuiet || (!run.canContinue && ageMs > ABANDONED_WATCH_MS))
+      record({ type: 'state', state: state === 'unknown' && isQuiet ? 'failed' : state, failure })
+    return
+  }
+  const view = await execution.attempt((context) => context.observe(), STEP_TIMEOUT_MS)
+  if (!hasWitness(execution, view)) return
+  if (
+    recovery === 'continue' ? await mayContinue(execution, run, view, ageMs) : await hasEngineFinished(execution, view)
+  ) {
+    if (!run.results.some(({ en }) => en === UNAIDED.en)) record({ type: 'reported', result: UNAIDED })
+    record({ type: 'state', state: 'running', failure: null, recovery: 'continue' })
+    await runner.reconcile()
+    // Long afterwards, no further member is restarted unasked.
+    return runner.forward({ endsAtSafePoint: ageMs > PLAN_LIFETIME_MS })
+  }
+  if (recovery !== 'undo') return
+  const obstacle = await undoSteps(execution, view.moment)
+  const isOver = obstacle === null ? (await pending.remaining()).length === 0 : obstacle.isUnsafe
+  if (!isOver && state !== 'interrupted' && progress.isPaused === (state === 'halted')) return
+  record({
+    type: 'state',
+    state: 'rolling-back',
+    failure: progress.rollbackCause,
+    recovery: obstacle?.isUnsafe ? 'watch' : 'undo',
+  })
+  await runner.endRollback(obstacle)
+}
+
+/** The paused member alone cannot tell whether it has been replaced. */
+function hasWitness({ progress, session }: Execution, { moment }: ClusterView): boolean {
+  const pausedId = progress.isPaused ? progress.plan.steps[progress.pauseIndex]?.memberId : null
+  const others = moment.observations.filter(({ nodeId }) => !pausedId || nodeId !== session.ownId(pausedId))
+  return moment.expected.length === 1 || others.some(({ reachability }) => reachability === 'ok')
+}
+
+/** True if the candidate was promoted while the run could not roll back, as sentinels do with a demoted primary. */
+async function hasEngineFinished(execution: Execution, { moment }: ClusterView): Promise<boolean> {
+  const { procedure, progress, record } = execution
+  const index = procedure.steps.findIndex((step, i) => i >= progress.rollbackLimit && step.isPointOfNoReturn)
+  const rivals = rivalsIn(execution, moment)
+  // Only a leader that has stepped down was replaced because of the run.
+  const hasSteppedDown = moment.observations.some(
+    ({ nodeId, groups }) =>
+      nodeId === progress.plan.steps[progress.pauseIndex]?.memberId &&
+      groups.some(({ leaderId }) => leaderId === rivals[0]),
+  )
+  if (!progress.isPaused || rivals.length !== 1 || !hasSteppedDown) return false
+  if (!(await isDone(execution, procedure.steps[index]).catch(() => false))) return false
+  record({ type: 'step', index, status: 'done' })
+  return true
+}
+
+/** A restart names no candidate, but its hand-over has steps on one. */
+function isIntended({ progress: { plan, pauseIndex } }: Execution, memberId: string): boolean {
+  if (plan.candidate !== null) return plan.candidate.memberId === memberId
+  const end = plan.steps.findIndex((step, i) => i >= pauseIndex && step.resumesWrites)
+  return end === pauseIndex || plan.steps.slice(pauseIndex, end + 1).some((step) => step.memberId === memberId)
+}
+
+/** Ends the recovery if the run cannot go on. */
+async function mayContinue(execution: Execution, run: Run, view: ClusterView, ageMs: number): Promise<boolean> {
+  const { procedure, progress, pending, session, record } = execution
+  const left = procedure.steps.filter((step, i) => !step.participation && !progress.isDone(i))
+  const step = (progress.isPaused ? left.find(({ isOptional }) => !isOptional) : undefined) ?? left[0]
+  const isOwnPause = progress.isPaused && !(step?.pausesWrites && step.resumesWrites)
+  const blocking = await pending.remaining(
+    (each) => !isOwnPause || (!isLingeringStop(each) && (each.isUndo || each.memberId === step?.memberId)),
+  )
+  const giveUp = (failure: Run['failure']): false => {
+    record({ type: 'state', state: 'running', failure: null })
+    const state = isOwnPause ? 'halted' : 'failed'
+    record({ type: 'state', state, failure, ...(progress.hasPendingCommands && { recovery: 'watch' }) })
+    return false
+  }
+  if (!isOwnPause && blocking.length > 0) return false
+  const rivals = isOwnPause || step === undefined ? rivalsIn(execution, view.moment) : []
+  if (rivals[0] !== undefined && !rivals.some((id) => isIntended(execution, id))) {
+    const name = memberName(session.snapshot, rivals[0])
+    return giveUp({ message: text(`${name} has become the leader instead.`, `成为领导者的是 ${name}。`) })
+  }
+  try {
+    if (step === undefined || (await isDone(execution, step))) return true
+  } catch (error) {
+    if (error instanceof OperationError && ageMs > LATE_EFFECT_MS_MAX) return giveUp(session.explain(error))
+    throw error
+  }
+  if (blocking.length > 0) return false
+  // With writes going on, the engine's own change is not requested a second time.
+  if (!isOwnPause && step.isPointOfNoReturn) {
+    if (ageMs < Math.min(step.timeoutMs ?? STEP_TIMEOUT_MS, LATE_EFFECT_MS_MAX)) return false
+    const never = text(`"${step.title.en}" has not taken effect.`, `“${step.title['zh-CN']}”未生效。`)
+    return giveUp({ ...run.failure, message: never })
+  }
+  return !(await execution.attempt((context) => procedure.guard?.(context, step), STEP_TIMEOUT_MS))
+}

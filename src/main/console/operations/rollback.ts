@@ -1,0 +1,105 @@
+/** Undoes the steps of a run since its last safe point, last first. */
+import type { Explanation } from '../../../contract/plans'
+import { isDown, type ClusterMoment } from '../../../core/observation'
+import { sleep } from '../time/wait'
+import { POLL_INTERVAL_MS, STEP_TIMEOUT_MS, type Execution } from './execution'
+import { reachabilityOf, type PendingCommand } from './pending-commands'
+import { successorsOf } from './successors'
+import { joined, memberName, OperationError, text, type Step } from './verb'
+
+export interface Obstacle {
+  /** Null if only a command that can still act is in the way. */
+  readonly explanation: Explanation | null
+  /** No further try may be made unasked: the evidence may be out of sight by then. */
+  readonly isUnsafe: boolean
+}
+
+class UnsafeUndo extends OperationError {}
+
+/** The members that have taken over from the one that the run has paused. */
+export function rivalsIn({ progress, session }: Execution, now: ClusterMoment): string[] {
+  const memberId = progress.plan.steps[progress.pauseIndex]?.memberId
+  return memberId ? successorsOf(memberId, session.snapshot.moment, now) : []
+}
+
+function assertNoRival(execution: Execution, now: ClusterMoment): void {
+  const [rival] = rivalsIn(execution, now)
+  if (rival === undefined) return
+  const name = memberName(execution.session.snapshot, rival)
+  throw new UnsafeUndo({
+    message: text(
+      `${name} leads now, so a rollback could make a second leader.`,
+      `${name} 已成为领导者，回滚可能产生第二个领导者。`,
+    ),
+    advice: text(
+      `Check that the other members follow ${name}, and cancel the operation.`,
+      `请确认其他成员都跟随 ${name}，然后取消此操作。`,
+    ),
+  })
+}
+
+/** Tries until the step's timeout, or once. Returns false if a command of the step can still act. */
+async function undo(execution: Execution, step: Step<unknown>, index: number, isOnce: boolean): Promise<boolean> {
+  const { session, pending, progress } = execution
+  const endMs = performance.now() + (step.timeoutMs ?? STEP_TIMEOUT_MS)
+  const isOwn = ({ stepIndex, isUndo }: PendingCommand): boolean => stepIndex === index && !isUndo
+  for (let repeats = 0; ;) {
+    // Only an undo that began after the end of the step's commands is final. An earlier one still resumes writes.
+    const isFinal = (await pending.remaining(isOwn)).length === 0
+    if (step.undo === undefined) return isFinal
+    if (
+      progress.pauseIndex >= progress.rollbackLimit &&
+      step.memberId === progress.plan.steps[progress.pauseIndex]?.memberId
+    )
+      assertNoRival(execution, session.cluster.view().moment)
+    const tracking = pending.track({ stepIndex: index, isUndo: true })
+    try {
+      await execution.attempt((context) => step.undo?.(context), endMs - performance.now(), tracking)
+      if (isFinal || repeats++ > 0 || (await pending.remaining(isOwn)).length > 0) return isFinal
+    } catch (error) {
+      if (step.memberId !== null) session.close(step.memberId)
+      if (error instanceof OperationError)
+        throw error.hadNoEffect || tracking.hasFailedStart ? error : new UnsafeUndo(error.explanation)
+      if (isOnce || execution.isDetached || performance.now() + 2 * POLL_INTERVAL_MS.usual >= endMs) throw error
+      await sleep(POLL_INTERVAL_MS.usual)
+    }
+  }
+}
+
+/**
+ * Returns null once all is undone. A step that is stuck holds up the earlier ones of its member, and while writes are
+ * paused all before the pause; a lost candidate must not keep the leader paused. `seen` is the poll before an
+ * unattended try, which spares silent members and tries each step once.
+ */
+export async function undoSteps(execution: Execution, seen?: ClusterMoment): Promise<Obstacle | null> {
+  const { progress, session, procedure, pending, record } = execution
+  const stuck = new Set<string | null>()
+  let obstacle: Obstacle | null = null
+  for (const [index, step] of [...procedure.steps.entries()].slice(progress.rollbackLimit).reverse()) {
+    const isSent = progress.sent.has(index) || progress.provisional.has(index)
+    if (step.participation || (!isSent && !progress.isDone(index))) continue
+    if (stuck.has(step.memberId) || (progress.isPaused && index < progress.pauseIndex)) continue
+    const reachability = seen && step.memberId !== null ? reachabilityOf(seen, session.ownId(step.memberId)) : 'ok'
+    try {
+      // A late stop begins another pause.
+      if (progress.provisional.has(index) && step.stopsMember && isDown(reachability))
+        record({ type: 'step', index, status: 'sent' })
+      if (isSent && step.undo && reachability === 'timeout' && step.host === undefined) throw new Error('No response')
+      await session.fence.commit()
+      const isFinal = !isSent || (await undo(execution, step, index, seen !== undefined))
+      pending.flush()
+      if (isFinal || !progress.provisional.has(index))
+        record({ type: 'step', index, status: 'undone', ...(!isFinal && { isProvisional: true }) })
+      if (isFinal) continue
+      obstacle ??= { explanation: null, isUnsafe: false }
+    } catch (error) {
+      const { message, advice } = session.explain(error)
+      const what = text(`Undoing "${step.title.en}" failed.`, `撤销“${step.title['zh-CN']}”失败。`)
+      const explanation = { message: joined(what, message), ...(advice && { advice }) }
+      if (error instanceof OperationError) return { explanation, isUnsafe: error instanceof UnsafeUndo }
+      obstacle ??= { explanation, isUnsafe: false }
+    }
+    stuck.add(step.memberId)
+  }
+  return obstacle
+}
