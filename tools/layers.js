@@ -273,6 +273,7 @@ export const LAYERS = [
       'src/core',
       'src/wire',
       'src/main/listening',
+      'src/main/console/operations',
       'src/main/console/stored-secret',
       'src/main/console/time',
     ],

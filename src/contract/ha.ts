@@ -39,6 +39,7 @@ export type SharedListName =
   | 'mesh-authorities'
   | 'mesh-rules'
   | 'notifications'
+  | 'primaries'
   | 'routes'
   | 'services'
   | 'silences'

@@ -50,6 +50,7 @@ export const VERB_IDS = [
   'add-learner',
   'add-witness',
   'backup',
+  'confirm-primary',
   'defragment',
   'drop-slot',
   'failover',

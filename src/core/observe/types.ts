@@ -210,6 +210,7 @@ export type IssueCode =
   | 'certificate-expiry'
   | 'clock-offset'
   | 'two-primaries'
+  | 'primary-unconfirmed'
   | 'standby-astray'
   | EngineRuleCode
   | 'not-observed'

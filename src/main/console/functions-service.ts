@@ -11,7 +11,7 @@ import type { Notices } from './system'
 
 export interface FunctionsDependencies
   extends
-    Pick<FunctionsPorts, 'ha' | 'network' | 'viewOf' | 'mayLead' | 'pollIntervalMs'>,
+    Pick<FunctionsPorts, 'ha' | 'network' | 'viewOf' | 'primaryOf' | 'pollIntervalMs'>,
     Pick<HandlerPorts, 'holderOf'> {
   readonly options: ConsoleOptions
   readonly directory: DataDirectory

@@ -250,6 +250,7 @@ export class ConsoleService {
       lab: (clusterId) => this.managed.clusters.cluster(clusterId)?.state() ?? null,
       onPlanned: (clusterId) => this.live.markPlannedChange(clusterId),
       hosts: (clusterId) => this.usedHosts.statusesFor(clusterId),
+      disputes: (clusterId) => this.discovery.issuesOf(clusterId),
       foreseen: (clusterId, days) => this.outlook.issuesOf(clusterId, days),
       cluster: (clusterId) => this.registry.get(clusterId),
       detached: this.registry.former,
@@ -270,6 +271,7 @@ export class ConsoleService {
       recorder: this.recorder,
       ha: this.ha,
       notices: this.notices,
+      latestRun: (clusterId) => this.operations.latestRun(clusterId),
       viaOf: (clusterId) => this.engines.targetOf(clusterId)?.via,
     })
     this.placements = new Placements({
@@ -370,7 +372,7 @@ export class ConsoleService {
       network: (sshConfig) => this.hosts.network(sshConfig),
       viewOf: this.live.lastPublishedView,
       pollIntervalMs: () => this.settings.get().pollIntervalMs,
-      mayLead: this.discovery.mayLead,
+      primaryOf: this.discovery.primaryOf,
       holderOf: (token) => this.authenticate(token)?.name,
     })
     this.functions = functions
@@ -679,7 +681,14 @@ export class ConsoleService {
         const info = this.registry.get(clusterId)
         if (info?.isManaged) return this.managed.operable(info)
         const cluster = info && (await this.engines.operable(info, () => this.live.view(clusterId)))
-        return cluster && { ...cluster, lastResponses: () => this.live.lastResponses(clusterId) }
+        const own = canFire('primary-unconfirmed', this.engines.attached(clusterId)) ? [this.discovery.confirmVerb] : []
+        return (
+          cluster && {
+            ...cluster,
+            verbs: async () => [...(await cluster.verbs()), ...own],
+            lastResponses: () => this.live.lastResponses(clusterId),
+          }
+        )
       },
       settings: (clusterId) => settings.settings(clusterId),
       logins: (clusterId) => settings.logins(clusterId),

@@ -60,7 +60,7 @@ export function answerOf(resolution: Resolution, role: ServiceRole, maxLag?: Lag
   const [endpoints, excluded]: [Endpoint[], Candidate[]] = [[], []]
   let isAnyStale = false
   for (const member of resolution.members) {
-    const { roles, isStale, address, ...rest } = member
+    const { roles, isStale, address, senderId: _senderId, ...rest } = member
     const objection = objectionTo(member, role, maxLag)
     if (objection === null && address !== null) {
       const served = roles.find((each) => each !== 'any' && (role === 'any' || each === role))
@@ -77,6 +77,8 @@ export function answerOf(resolution: Resolution, role: ServiceRole, maxLag?: Lag
         name: rest.name,
         address,
         reason: objection ?? message('resolve.member.no-address'),
+        ...(resolution.abandonedIds.includes(rest.id) && { isAbandoned: true }),
+        ...(resolution.rivalIds.includes(rest.id) && { isRival: true }),
       })
   }
   const count = endpoints.length
@@ -87,5 +89,6 @@ export function answerOf(resolution: Resolution, role: ServiceRole, maxLag?: Lag
       : role === 'primary' || resolution.isStale
         ? resolution.reason
         : message('resolve.qualify', { count })
-  return { endpoints, excluded, reason, isStale: count === 0 ? resolution.isStale : isAnyStale }
+  const { authority, isStale } = resolution
+  return { endpoints, excluded, reason, isStale: count === 0 ? isStale : isAnyStale, ...(authority && { authority }) }
 }

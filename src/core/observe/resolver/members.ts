@@ -5,8 +5,11 @@ import { followersOf, type GroupState, type MemberState } from '../group-state'
 import { lagReadings, type LagReading } from '../lag-readings'
 import { formatNames, message } from '../message-builders'
 import type { LocalizedMessage } from '../types'
-import { claimsToLead, isLeaderless, isSilent, mayBeCutOff, type Evidence, type PrimaryVerdict } from './primary'
+import { claimsToLead, isSilent, isWitnessedDown, replicasOf, type Evidence } from './evidence'
+import { rivalsOf } from './primary'
+import { isLeaderless } from './quorum'
 import { LAG_UNITS, SERVICE_ROLES, UNKNOWN_LAG, type EndpointLag, type ResolvedMember } from './types'
+import type { PrimaryVerdict } from './verdict'
 
 export type MemberVerdict = Pick<ResolvedMember, 'roles' | 'reason' | 'lag' | 'isStale'>
 
@@ -90,13 +93,31 @@ function disqualification(member: MemberState, groupState: GroupState): MemberVe
   return isIdle || groupState.lost.has(id) ? excluded('not-serving') : null
 }
 
+/** Only where members are promoted does a list of peers hold just those that are connected. */
+export const senderOf = ({ id }: MemberState, { memberStates, rule }: GroupState): MemberState | undefined =>
+  rule === 'primary' ? memberStates.find(({ group }) => group?.peers.some((peer) => peer.id === id)) : undefined
+
+/** True if a witness says that a silent member is down, or its sender lists it no more. */
+function hasLeft(member: MemberState, before: ResolvedMember | undefined, evidence: Evidence): boolean {
+  const { groupState } = evidence
+  const sender = groupState.byId.get(before?.senderId ?? '')
+  const isDropped = sender !== undefined && !isSilent(sender) && senderOf(member, groupState) === undefined
+  return isDropped || isWitnessedDown(member, evidence)
+}
+
 /** Returns a function that judges one member of the group. */
-export function memberJudge(evidence: Evidence, verdict: PrimaryVerdict): (member: MemberState) => MemberVerdict {
+export function memberJudge(
+  evidence: Evidence,
+  verdict: PrimaryVerdict,
+  abandonedIds: readonly string[],
+): (member: MemberState) => MemberVerdict {
   const { groupState, previous } = evidence
   const { primaries } = verdict
   const primaryIds = new Set(primaries.map(({ id }) => id))
   const [readings, followers] = [lagReadings(groupState), followerIds(groupState, primaries)]
   const hasPrimary = primaries.some(({ group }) => group !== null)
+  const rivals = groupState.rule === 'primary' ? rivalsOf(primaries, evidence) : []
+  const astray = rivals.flatMap((each) => replicasOf(each, groupState))
   return (member) => {
     const before = previous?.members.find(({ id }) => id === member.id)
     const lag = totalLag(member.id, readings, primaryIds)
@@ -105,9 +126,8 @@ export function memberJudge(evidence: Evidence, verdict: PrimaryVerdict): (membe
         ? { roles: SERVICE_ROLES, reason: message('resolve.member.serves'), lag, isStale: isSilent(member) }
         : { roles: ['primary', 'any'], reason: verdict.reason, lag: NO_LAG, isStale: verdict.isStale }
     if (isSilent(member)) {
-      const isBlind = member.answering || member.stale || groupState.unobserved.has(member.id) || mayBeCutOff(evidence)
-      if (!isBlind && member.observation?.isSuspected !== true) return excluded('down')
-      if (before?.roles.includes('replica') !== true) return excluded('unobserved')
+      if (member.observation?.isSuspected !== true && hasLeft(member, before, evidence)) return excluded('down')
+      if (before?.roles.includes('replica') !== true || abandonedIds.includes(member.id)) return excluded('unobserved')
       const setting = unfitBy(member, groupState)
       if (setting !== undefined) return excluded('unfit', { setting })
       const isMeasured = LAG_UNITS.some((unit) => lag[unit] !== null)
@@ -118,7 +138,12 @@ export function memberJudge(evidence: Evidence, verdict: PrimaryVerdict): (membe
     if (claimsToLead(member) && !followers.has(member.id)) return excluded('claims')
     const disqualified = disqualification(member, groupState)
     if (disqualified !== null) return disqualified
+    if (!followers.has(member.id) && (astray.includes(member) || abandonedIds.includes(member.id)))
+      return excluded('detached')
     if (hasPrimary || isLeaderless(groupState)) {
+      const source = groupState.byId.get(knownOr(member.group?.leaderId, before?.senderId) ?? '')
+      const isBehindSilent = source && isSilent(source) && senderOf(source, groupState) !== undefined
+      if (isBehindSilent && before?.roles.includes('replica')) return orphaned(before.lag)
       if (!followers.has(member.id) || !hasPrimary) return excluded('detached')
       const key = LAG_UNITS.some((unit) => lag[unit] !== null) ? 'follows' : 'unmeasured'
       const reason = message(`resolve.member.${key}`, { leader: formatNames(primaries) })

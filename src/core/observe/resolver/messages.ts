@@ -3,7 +3,6 @@ export const RESOLVER_MESSAGE_PARAMETERS = {
   'resolve.primary.quorum': ['name', 'agreeing', 'voters'],
   'resolve.primary.configuration': ['name'],
   'resolve.primary.watchers': ['name'],
-  'resolve.primary.unannounced': ['name'],
   'resolve.primary.lock': ['name'],
   'resolve.primary.only': ['name'],
   'resolve.primary.epoch': ['name', 'fenceKey', 'fence'],
@@ -59,13 +58,23 @@ export const RESOLVER_MESSAGE_PARAMETERS = {
   'notice.discovery-dns': ['reason'],
   'notice.discovery-checks': ['reason'],
   'notice.discovery-consul': ['reason'],
+  'resolve.primary.designated': ['name'],
+  'resolve.primary.kept': ['name'],
+  'resolve.none.unconfirmed': ['name'],
+  'issue.primary-unconfirmed': ['name', 'command'],
+  'issue.primary-unconfirmed.abandoned': ['name', 'command', 'last'],
+  'cause.primary-unconfirmed': [],
+  'advice.primary-unconfirmed': [],
+  'notice.service-down': ['name'],
+  'cause.service-down': [],
+  'advice.service-down': [],
+  'notice.primary-unsaved': ['reason'],
 } as const
 
 export const RESOLVER_MESSAGES_EN = {
   'resolve.primary.quorum': '{name} leads: {agreeing} of {voters} voters agree.',
   'resolve.primary.configuration': '{name} is first in the current configuration.',
   'resolve.primary.watchers': 'The sentinels name {name} as the primary.',
-  'resolve.primary.unannounced': '{name} has replaced the primary, and the sentinels have not announced it yet.',
   'resolve.primary.lock': '{name} holds the leader lock.',
   'resolve.primary.only': '{name} is the only primary.',
   'resolve.primary.epoch': '{name} is the primary of the latest {fenceKey}, {fence}.',
@@ -124,4 +133,19 @@ export const RESOLVER_MESSAGES_EN = {
   'notice.discovery-dns': 'DNS is not being served. {reason}',
   'notice.discovery-checks': 'The HTTP checks are not being served. {reason}',
   'notice.discovery-consul': 'The entries in Consul are not being updated. {reason}',
+  'resolve.primary.designated': 'An operation has made {name} the primary.',
+  'resolve.primary.kept': 'The engine does not confirm a primary now. {name} stays for as long as it claims the role.',
+  'resolve.none.unconfirmed': '{name} claims to be the primary, but nothing confirms its promotion.',
+  'issue.primary-unconfirmed':
+    '{name} claims to be the primary, but routes and names do not lead there. If they should, run: {command}',
+  'issue.primary-unconfirmed.abandoned':
+    '{name} claims to be the primary, but lacks the writes of {last}. Only if {last} is lost for good, run: {command}',
+  'cause.primary-unconfirmed':
+    'It was promoted or restarted outside Quorate, and nothing proves that it has replaced the primary.',
+  'advice.primary-unconfirmed':
+    'Find out which member has the writes to keep, and stop the other. Then confirm the one that you keep.',
+  'notice.service-down': 'The service {name} has no healthy instance.',
+  'cause.service-down': 'Every instance fails its check, or has stopped sending heartbeats.',
+  'advice.service-down': 'See the errors with quorate service list. Start an instance, or deregister the service.',
+  'notice.primary-unsaved': 'The current primary could not be stored, so a restart would forget it. {reason}',
 } satisfies Readonly<Record<keyof typeof RESOLVER_MESSAGE_PARAMETERS, string>>

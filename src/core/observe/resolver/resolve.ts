@@ -8,11 +8,16 @@ import type { GroupRanking, GroupRow } from '../group-table'
 import { onlyGroupId, withoutGroups } from '../groups'
 import { message } from '../message-builders'
 import type { Thresholds } from '../types'
-import { excluded, latencyOf, memberJudge, type MemberVerdict } from './members'
-import { claimsToLead, epochOf, isSilent, outdatedNaming, primaryVerdict, type Evidence } from './primary'
-import { UNKNOWN_LAG, type Resolution, type ResolvedMember } from './types'
+import { authorityOf } from './authority'
+import { isSilent, isWitnessedDown, type Evidence } from './evidence'
+import { excluded, latencyOf, memberJudge, senderOf, type MemberVerdict } from './members'
+import { promotedPrimary } from './primary'
+import { electedLeader, isLeaderless, writingMembers } from './quorum'
+import { successionAfter } from './succession'
+import { UNKNOWN_LAG, type Authority, type OutsideEvidence, type Resolution, type ResolvedMember } from './types'
+import { standing, type PrimaryVerdict } from './verdict'
 
-export interface ResolverInput {
+export interface ResolverInput extends OutsideEvidence {
   /** With all of its groups. */
   readonly moment: ClusterMoment
   readonly thresholds: Thresholds
@@ -21,42 +26,36 @@ export interface ResolverInput {
 }
 
 function resolvedMembers(
-  { memberStates }: GroupState,
+  groupState: GroupState,
   { isManaged }: ResolverInput,
   previous: Resolution | null,
   judge: (member: MemberState) => MemberVerdict,
 ): ResolvedMember[] {
-  return memberStates.map((member) => {
+  return groupState.memberStates.map((member) => {
     const { id, name, observation } = member
-    const address =
-      (observation && clientAddressOf(observation, { isManaged })) ??
-      previous?.members.find((each) => each.id === id)?.address ??
-      null
-    return { id, name, address, latencyMs: latencyOf(member), ...judge(member) }
+    const before = previous?.members.find((each) => each.id === id)
+    const address = (observation && clientAddressOf(observation, { isManaged })) ?? before?.address ?? null
+    const senderId = senderOf(member, groupState)?.id ?? before?.senderId
+    return { id, name, address, senderId, latencyMs: latencyOf(member), ...judge(member) }
   })
 }
 
-function resolveGroup(evidence: Evidence, input: ResolverInput): Resolution {
-  const { groupState, previous } = evidence
-  const verdict = primaryVerdict(evidence)
-  const { primaries, reason, isStale } = verdict
-  const [primary] = primaries
-  const before = previous?.last ?? null
-  const epoch = primary && (verdict.epoch ?? epochOf(primary))?.toString()
-  const last = primary ? { id: primary.id, epoch: epoch ?? (before?.id === primary.id ? before.epoch : null) } : before
-  const isDeposed = (member: MemberState): boolean => {
-    if (primaries.includes(member) || member.id === last?.id) return false
-    const was = member.id === before?.id || previous?.deposedIds.includes(member.id) === true
-    return claimsToLead(member) ? was || primary !== undefined : was && member.group === null
-  }
-  return {
-    members: resolvedMembers(groupState, input, previous, memberJudge(evidence, verdict)),
-    reason,
-    isStale,
-    last,
-    outdatedNaming: outdatedNaming(evidence, last?.id),
-    deposedIds: groupState.memberStates.filter(isDeposed).map(({ id }) => id),
-  }
+function primaryVerdict(evidence: Evidence, authority: Authority | null): PrimaryVerdict {
+  const { groupState } = evidence
+  if (isLeaderless(groupState)) return writingMembers(evidence)
+  if (groupState.rule === 'primary' || authority !== 'election') return promotedPrimary(evidence, authority)
+  // The rule is known only from a member's report.
+  return groupState.memberStates.some(({ group }) => group !== null) ? electedLeader(evidence) : standing(evidence)
+}
+
+function resolveGroup(observed: Evidence, input: ResolverInput): Resolution {
+  const evidence = { ...observed, designation: input.designation, proxyStatus: input.proxyStatus }
+  const authority = authorityOf(evidence)
+  const verdict = primaryVerdict(evidence, authority)
+  const succession = successionAfter(evidence, authority, verdict)
+  const judge = memberJudge(evidence, verdict, succession.abandonedIds)
+  const members = resolvedMembers(evidence.groupState, input, evidence.previous, judge)
+  return { members, reason: verdict.reason, isStale: verdict.isStale, ...succession }
 }
 
 /** For members that have no primary in common: each one that responds serves as `any`. */
@@ -64,7 +63,7 @@ function resolveMembership(groupState: GroupState, input: ResolverInput, previou
   const members = resolvedMembers(groupState, input, previous, (member): MemberVerdict => {
     const serving = { roles: ['any'], lag: UNKNOWN_LAG } as const
     if (member.answering) return { ...serving, reason: message('resolve.member.responds'), isStale: false }
-    if (!isSilent(member) || !(member.stale || groupState.unobserved.has(member.id))) return excluded('down')
+    if (!isSilent(member) || isWitnessedDown(member, { groupState, watchers: null, previous })) return excluded('down')
     return previous?.members.some(({ id, roles }) => id === member.id && roles.length > 0)
       ? { ...serving, reason: message('resolve.member.stands'), isStale: true }
       : excluded('unobserved')
@@ -75,8 +74,9 @@ function resolveMembership(groupState: GroupState, input: ResolverInput, previou
     reason: message('resolve.several-groups'),
     isStale,
     last: null,
-    outdatedNaming: null,
-    deposedIds: [],
+    authority: null,
+    abandonedIds: [],
+    rivalIds: [],
   }
 }
 
@@ -88,8 +88,18 @@ export const resolvableGroupIds = ({ moment, thresholds, prior }: ResolverInput)
 /** True if the cluster has a primary and replicas only for each of its groups. */
 export function needsGroup({ moment, thresholds, prior }: ResolverInput): boolean {
   const ranking = groupRankingOf(moment, thresholds, prior)
-  return ranking !== null && defaultRow(fewRows(ranking)) === undefined
+  return ranking !== null && (defaultRow(fewRows(ranking)) ?? loneWatchers(fewRows(ranking))) === undefined
 }
+
+/** Returns the group that a query without one means; '' if none is known. */
+export function defaultGroupId({ moment, thresholds, prior }: ResolverInput): string {
+  const ranking = groupRankingOf(moment, thresholds, prior)
+  return ranking === null ? onlyGroupId(moment) : (defaultRow(fewRows(ranking))?.groupId ?? '')
+}
+
+/** A console that has reached only watchers since it started knows no other group. */
+const loneWatchers = (rows: readonly GroupRow[]): GroupRow | undefined =>
+  rows.find(({ kind }) => rows.length === 1 && kind === 'watchers')
 
 /** Watchers occur only beside a single data group, so a cluster of more groups is not searched for them. */
 const fewRows = ({ named }: GroupRanking): GroupRow[] => (named.length > 2 ? [] : named.map(({ row }) => row))
@@ -120,6 +130,13 @@ export function resolveCluster(
   }
   const stateOf = (row: GroupRow): GroupState => deriveRow(row, moment, moment.atMs, thresholds, prior).groupState
   const rows = fewRows(ranking)
+  const lone = groupId === null ? loneWatchers(rows) : undefined
+  if (lone !== undefined) {
+    const expected = moment.expected.filter(({ id }) => !lone.ids.includes(id))
+    const observations = moment.observations.filter(({ nodeId }) => !lone.ids.includes(nodeId))
+    const groupState = groupStateOf({ ...moment, expected, observations }, moment.atMs, thresholds)
+    return resolveGroup({ groupState, watchers: stateOf(lone), previous }, input)
+  }
   const row =
     groupId === null
       ? defaultRow(rows)

@@ -47,7 +47,8 @@ describe('with elections', () => {
   const leaderless = (id: string) => responding(id, { leader: null, role: 'candidate' })
 
   it('keeps a replica that has only missed a learnt timeout', () => {
-    const replicasAfter = (n3: NodeObservation) => after([healthy, [responding('n1'), leader('n2'), n3]]).ids('replica')
+    const replicasAfter = (n3: NodeObservation) =>
+      after([healthy, [responding('n1'), changed(leader('n2'), {}, { peerStatus: { n3: 'down' } }), n3]]).ids('replica')
     expect([replicasAfter({ ...away('n3'), isSuspected: true }), replicasAfter(away('n3'))]).toEqual([
       'n1 n3 stale',
       'n1',
@@ -71,13 +72,26 @@ describe('with elections', () => {
 
   it.each<[string, NodeObservation[], string]>([
     [
-      'the leader is dead, although the others still name it',
-      [responding('n1'), away('n2', 'refused'), responding('n3')],
+      'the others report the leader down, although they still name it',
+      [away('n2', 'refused'), ...['n1', 'n3'].map((id) => changed(responding(id), {}, { peerStatus: { n2: 'down' } }))],
       '',
     ],
-    ['the leader has lost its quorum', [away('n1', 'refused'), leader('n2'), away('n3', 'refused')], ''],
+    ['the leader refuses only the console', [responding('n1'), away('n2', 'refused'), responding('n3')], 'n2'],
+    [
+      'the others follow without naming the leader',
+      [
+        away('n2', 'refused'),
+        ...['n1', 'n3'].map((id) =>
+          changed(responding(id), { leaderId: unknown('not-reported'), followsUnnamed: true }),
+        ),
+      ],
+      'n2 stale',
+    ],
+    ['the followers refuse the console', [away('n1', 'refused'), leader('n2'), away('n3', 'refused')], 'n2 stale'],
+    ['all refuse the console', ['n1', 'n2', 'n3'].map((id) => away(id, 'refused')), 'n2 stale'],
+    ['the leader has lost its quorum', [away('n1', 'ended'), leader('n2'), away('n3', 'ended')], ''],
     ['the others hold an election', [leaderless('n1'), away('n2'), leaderless('n3')], ''],
-    ['all are dead', ['n1', 'n2', 'n3'].map((id) => away(id, 'refused')), ''],
+    ['all are dead', ['n1', 'n2', 'n3'].map((id) => away(id, 'ended')), ''],
     ['only the console cannot reach the leader', [responding('n1'), away('n2'), responding('n3')], 'n2'],
     ['the tunnel is down', ['n1', 'n2', 'n3'].map((id) => away(id, 'tunnel-down')), 'n2 stale'],
     ['the login is rejected', ['n1', 'n2', 'n3'].map((id) => away(id, 'auth-failed')), 'n2 stale'],
@@ -161,20 +175,55 @@ describe('with a primary and standbys', () => {
   const healthy = [server('a', 'a', one), server('b', 'a', one), server('c', 'a', one)]
   const failedOver = [away('a', 'refused'), server('b', 'b', two), server('c', 'b', two)]
 
-  it('follows a promotion, and ignores the returning primary', () => {
-    expect(primaryAfter(healthy, [away('a'), server('b', 'b', two), server('c', 'a', one)])).toBe('b')
+  const orphan = (id: string, of: string) => server(id, null, one, { peerStatus: { [of]: 'down' } })
+  const crashed = [away('a', 'refused'), orphan('b', 'a'), orphan('c', 'a')]
+
+  it('follows a promotion only with a witness and a replica, and ignores the returning primary', () => {
+    expect(primaryAfter(healthy, failedOver)).toBe('a stale')
+    expect(primaryAfter(healthy, crashed, crashed.with(1, server('b', 'b', two)))).toBe('')
+    expect(primaryAfter(healthy, crashed, failedOver)).toBe('b')
+    expect(primaryAfter(healthy, crashed, healthy, failedOver)).toBe('a stale')
     expect(after([failedOver, [server('a', 'a', one), ...failedOver.slice(1)]]).ids('any')).toBe('b c')
   })
 
-  it('does not return to a deposed primary when its successor fails', () => {
-    const pair = [
-      [server('a', 'a', one), server('b', 'a', one)],
-      [away('a', 'refused'), server('b', 'b', two)],
+  it('needs no replica under a manager that fails over, but still a witness', () => {
+    const promoted = (failsOver: boolean) => [
+      away('a'),
+      server('b', 'b', two, { manager: { name: 'm', source: 'declared', failsOver } }),
+      server('c', null, one),
     ]
-    expect(primaryAfter(...pair, [server('a', 'a', one), away('b', 'refused')])).toBe('')
-    expect(primaryAfter(...pair, [server('a', 'a', one), away('b')])).toBe('b stale')
-    expect(primaryAfter(...pair, [server('a', 'a', timeline(3)), away('b', 'refused')])).toBe('a')
+    expect([true, false].map((each) => primaryAfter(healthy, crashed, promoted(each)))).toEqual(['b', ''])
+    expect(primaryAfter(healthy, promoted(true))).toBe('a stale')
+  })
+
+  it('does not return to an abandoned history, whatever its timeline', () => {
+    const lost = [healthy, crashed, failedOver, [away('a'), away('b'), orphan('c', 'b')]]
+    const back = [server('a', 'a', timeline(3)), away('b', 'refused'), server('c', 'a', timeline(3))]
+    expect(primaryAfter(...lost, back)).toBe('b stale')
+    expect(primaryAfter(...lost, back, [server('a', 'c'), away('b'), server('c', 'c')])).toBe('b stale')
+    expect(primaryAfter(...lost.toSpliced(3, 0, failedOver.with(0, server('a', 'b', two))), back)).toBe('a')
     expect(primaryAfter([server('a', 'a', one), away('b', 'refused'), server('c', null, two)])).toBe('')
+  })
+
+  it('keeps a replica that refuses the console, and those behind it, until its sender drops it', () => {
+    const chain = [
+      changed(healthy[0]!, { peers: [peer('b', 0)] }),
+      changed(healthy[1]!, { peers: [peer('c', 0)] }),
+      server('c', 'b', one),
+    ]
+    const refusing = chain.with(1, away('b', 'refused'))
+    expect(after([chain, refusing, refusing]).ids('replica')).toBe('b c stale')
+    expect(after([chain, refusing.with(0, healthy[0]!)]).ids('replica')).toBe('')
+  })
+
+  it('keeps both primaries of a ring, until one reports the other down', () => {
+    const [a, b] = [changed(server('a', 'a'), { sources: ['b'] }), changed(server('b', 'b'), { sources: ['a'] })]
+    const alone = [away('a'), { ...b, peerStatus: { a: 'down' } } as const]
+    expect([
+      primaryAfter([a, b], [away('a'), b]),
+      primaryAfter([a, b], alone),
+      primaryAfter([a, b], alone, [a, b]),
+    ]).toEqual(['a b', 'b', 'a b'])
   })
 
   it('keeps the incumbent if timeline and replicas conflict, and otherwise names nobody', () => {
@@ -190,7 +239,8 @@ describe('with a primary and standbys', () => {
     const [a, b] = [server('a', 'a'), server('b', 'b')]
     expect(primaryAfter([a, b, server('c', 'b')])).toBe('b')
     expect(primaryAfter([changed(a, { writesRefused: 'sql.read-only' }), b])).toBe('b')
-    expect(primaryAfter([a, server('b', 'a')], [a, b])).toBe('')
+    expect([primaryAfter([a, b]), primaryAfter([a, b], [away('a'), b])]).toEqual(['', ''])
+    expect(primaryAfter([a, server('b', 'a')], [a, b])).toBe('a')
   })
 
   it('gives both of two primaries that replicate from each other, unless one is read-only', () => {
@@ -208,7 +258,7 @@ describe('with a primary and standbys', () => {
   })
 
   it('keeps the replicas during a failover, but not one that had detached before', () => {
-    const orphaned = [away('a', 'refused'), server('b', null, one), server('c', null, one)]
+    const orphaned = [away('a', 'refused'), orphan('b', 'a'), orphan('c', 'a')]
     const { ids } = after([[...healthy.slice(0, 2), server('c', null, one)], orphaned, orphaned])
     expect([ids('primary'), ids('replica')]).toEqual(['', 'b stale'])
   })
@@ -232,7 +282,10 @@ describe('with a primary and standbys', () => {
     const lock = (lockHolderId: string) => ({ lockHolderId })
     expect(primaryAfter([server('a', 'a', one, lock('a')), server('b', 'b', two, lock('a'))])).toBe('a')
     const promoted = [away('a'), server('b', 'b', two, lock('a')), server('c', null, one, lock('a'))]
-    expect(primaryAfter(healthy, promoted, promoted)).toBe('b')
+    expect(primaryAfter(healthy, promoted)).toBe('a')
+    const locked = promoted.with(1, server('b', 'b', two, lock('b')))
+    expect(primaryAfter(healthy, locked)).toBe('b')
+    expect(primaryAfter(healthy, locked, [server('a', 'a', one, lock('a')), away('b'), locked[2]!])).toBe('b stale')
     expect(
       primaryAfter(healthy, [away('a'), server('b', null, one, lock('a')), server('c', null, one, lock('a'))]),
     ).toBe('a')
@@ -263,26 +316,26 @@ describe('with watchers', () => {
     )
   })
 
-  it('takes their word over that of the replicas, from the latest epoch', () => {
+  it('takes their word over that of the replicas, if it is that of a majority', () => {
     const split = [data('a', 'a'), data('b', 'b'), data('c', 'a')]
     expect(primaryAfter([...split, ...watchers('b', 2n)])).toBe('b')
-    expect(primaryAfter(healthy, [...split, watcher('s1', 'b', 2n), ...watchers('a', 1n).slice(1)])).toBe('b')
+    expect(primaryAfter(healthy, [...split, watcher('s1', 'b', 2n), ...watchers('a', 1n).slice(1)])).toBe('a')
   })
 
-  it('follows a promotion before they announce it only if they report the primary down', () => {
-    const promoted = [away('a'), data('b', 'b'), data('c', 'a')]
-    expect(primaryAfter(healthy, [...promoted, ...watchers('a', 1n, { peerStatus: { a: 'down' } })])).toBe('b')
-    expect(primaryAfter(healthy, [...promoted, ...watchers('a', 1n, { peerStatus: { a: 'up' } })])).toBe('a')
+  it('does not follow a promotion that they may still abort', () => {
+    const promoted = [away('a'), data('b', 'b'), data('c', null), ...watchers('a', 1n, { peerStatus: { a: 'down' } })]
+    expect(primaryAfter(healthy, promoted)).toBe('')
+    expect(primaryAfter(healthy, promoted, healthy.with(1, data('b', 'b')))).toBe('a')
   })
 
-  it('keeps an unannounced successor when the former primary returns, until they decide otherwise', () => {
-    const promoted = [away('a'), data('b', 'b'), data('c', 'a'), ...watchers('a', 1n, { peerStatus: { a: 'down' } })]
-    const both = [data('a', 'a'), data('b', 'b'), data('c', 'a')]
-    const returned = [...both, ...watchers('a', 1n, { peerStatus: { a: 'up' } })]
-    expect(primaryAfter(healthy, promoted, returned.with(0, away('a')), returned, returned)).toBe('b')
-    expect(primaryAfter(healthy, promoted, returned, healthy)).toBe('a')
-    expect(primaryAfter(healthy, promoted, [...both, ...watchers('a', 3n)])).toBe('a')
-    expect(primaryAfter(healthy, returned, returned)).toBe('a')
+  it('marks the word of a minority as stale', () => {
+    const minority = [data('a', 'a'), away('b'), away('c'), watcher('s1', 'a', 1n), away('s2'), away('s3')]
+    expect([primaryAfter(healthy, minority), primaryAfter(minority)]).toEqual(['a stale', 'a stale'])
+  })
+
+  it('answers if it has only ever reached the watchers', () => {
+    const { ids, isGrouped } = after([[away('a'), away('b'), away('c'), ...watchers('a', 1n)]])
+    expect([ids('primary'), isGrouped]).toEqual(['a', false])
   })
 
   it('follows their announcement also if it comes before the poll of the promoted replica', () => {
@@ -342,6 +395,7 @@ it('gives the members of the primary view in every role', () => {
     primaryAfter(members.with(0, refusing('n1'))),
     primaryAfter([refusing('n1'), refusing('n2'), outside]),
   ]).toEqual(['n2', 'n1 n2'])
+  expect(primaryAfter(members, members.with(0, away('n1', 'refused')))).toBe('n1 n2 stale')
   expect([after([members]).ids('primary'), after([members]).ids('replica')]).toEqual(['n1 n2', 'n1 n2'])
   expect(
     primaryAfter(

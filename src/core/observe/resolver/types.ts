@@ -1,5 +1,6 @@
 /** What the resolver returns. Everything is plain JSON. */
 import type { LocalizedMessage } from '../types'
+import type { PeerStatus } from '../visibility'
 
 /** `any`: the primary and the qualifying replicas. Without a single leader, every serving member has all three. */
 export const SERVICE_ROLES = ['primary', 'replica', 'any'] as const
@@ -21,6 +22,29 @@ export interface Candidate {
   /** The host:port for clients; null if it reports none. */
   readonly address: string | null
   readonly reason: LocalizedMessage
+  /** It holds a history that the answer has left, and has not been seen to follow the primary since. */
+  readonly isAbandoned?: true
+  /** It claims to be the primary, and the user can confirm it. */
+  readonly isRival?: true
+}
+
+/** Who decides on the primary: a majority of sentinels, a leader lock, or the engine's own election. */
+export const AUTHORITIES = ['watchers', 'lock', 'election'] as const
+export type Authority = (typeof AUTHORITIES)[number]
+
+/** The member that an operation promotes, or that the user confirms. It counts once the member claims the role. */
+export interface Designation {
+  readonly memberId: string
+  readonly by: 'operation' | 'user'
+  /** The operation has seen the promotion, so no poll needs to. */
+  readonly isPromoted?: boolean
+}
+
+/** What the members' observations do not show. */
+export interface OutsideEvidence {
+  readonly designation?: Designation | undefined
+  /** By member id: whether any proxy reaches it. */
+  readonly proxyStatus?: Readonly<Record<string, PeerStatus>> | undefined
 }
 
 export interface Endpoint extends Candidate {
@@ -45,25 +69,37 @@ export interface Answer {
   readonly isStale: boolean
   /** The SSH destination or Kubernetes context from which the addresses are valid; null for the console's machine. */
   readonly via: string | null
+  /** Omitted if there is none, or none is known yet. */
+  readonly authority?: Authority
 }
 
 export interface ResolvedMember extends Candidate, Pick<Endpoint, 'lag' | 'latencyMs'> {
   /** The roles in which it may be returned, subject to the lag limit. */
   readonly roles: readonly ServiceRole[]
   readonly isStale: boolean
+  /** The member that last listed it among its replicas. */
+  readonly senderId?: string | undefined
+}
+
+/** The part of the resolver's memory that must outlast the console. */
+export interface Succession {
+  readonly authority: Authority | null
+  /**
+   * The incumbent: the last member that was the primary, and its epoch in decimal. `isDown`: a witness has said so, and
+   * nobody has reached it since.
+   */
+  readonly last: { readonly id: string; readonly epoch: string | null; readonly isDown?: true } | null
+  /** Sorted. */
+  readonly abandonedIds: readonly string[]
 }
 
 /** The verdict on one group, from which every query is answered. It is also the resolver's memory. */
-export interface Resolution {
+export interface Resolution extends Succession {
   readonly members: readonly ResolvedMember[]
   /** Why the primary is who it is, or why there is none. */
   readonly reason: LocalizedMessage
   /** Whether that is unconfirmed. */
   readonly isStale: boolean
-  /** The last member that was the primary, and its epoch in decimal. They outlast it. */
-  readonly last: { readonly id: string; readonly epoch: string | null } | null
-  /** The watchers' primary and epoch, for as long as they have not announced that `last` has replaced it. */
-  readonly outdatedNaming: string | null
-  /** Members that were replaced as the primary, and have not been seen as a replica since. */
-  readonly deposedIds: readonly string[]
+  /** The claimants on which only the user can decide. */
+  readonly rivalIds: readonly string[]
 }

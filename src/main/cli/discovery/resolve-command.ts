@@ -21,6 +21,7 @@ import { EXIT } from '../exit-codes'
 import { findCluster } from '../find-cluster'
 import { dataOption, jsonOption } from '../flags'
 import { withConsole } from '../managed-clusters'
+import { confirmPrimary } from '../operations/commands'
 import { failed, type Finish, type Outcome } from '../outcome'
 import type { Watcher } from '../watch'
 
@@ -34,6 +35,8 @@ interface Flags {
   readonly explain?: boolean
   readonly watch?: boolean
   readonly json?: boolean
+  readonly confirm?: string
+  readonly reason?: string
 }
 
 /** A label means the same here as in DNS. Any other name of a cluster works too. */
@@ -81,6 +84,14 @@ async function queryOf(client: ConsoleClient, name: string, flags: Flags, atMs?:
   })
 }
 
+async function clusterIdOf(client: ConsoleClient, name: string, flags: Flags): Promise<Result<string>> {
+  const query = await queryOf(client, name, flags)
+  if (!query.ok) return query
+  return 'clusterId' in query.value
+    ? ok(query.value.clusterId)
+    : fail('usage', `${name} is a service, which has no primary.`, 'Name a cluster.')
+}
+
 function lagText({ role, lag: { seconds, bytes, entries } }: Endpoint): string {
   if (role !== 'replica') return '-'
   if (seconds === 0 && bytes === 0 && entries === 0) return 'none'
@@ -105,6 +116,12 @@ function outcomeOf(answer: Answer, explains: boolean): Outcome {
     isEmpty && !explains && `✗ ${formatInEnglish(reason)}`,
     !isEmpty && isStale && `! The answer is stale.${explains ? '' : ' --explain shows why.'}`,
     !isEmpty && via !== null && `! These addresses are as seen from ${via}.`,
+    ...answer.excluded.map(
+      ({ name, isRival, isAbandoned }) =>
+        isRival === true &&
+        !isAbandoned &&
+        `! ${name} claims to be the primary. If it should be, add: --confirm ${name}`,
+    ),
   ]
   return {
     exitCode: !isEmpty ? EXIT.ok : isStale ? EXIT.unreachable : EXIT.refused,
@@ -182,6 +199,14 @@ export const resolveCommand = (dataDirectory: string, watcher: () => Watcher, fi
     .option('--explain', 'show every member, and why it is or is not in the answer')
     .addOption(new Option('--watch', 'print a line at each change, until Ctrl-C').conflicts('at'))
     .option('--at <time>', 'answer for a past time: 03:12, "2030-01-31 13:00", 2h')
+    .addOption(
+      new Option(
+        '--confirm <member>',
+        'point routes and names to this member, which claims to be the primary',
+      ).conflicts(['role', 'group', 'maxLag', 'tag', 'explain', 'watch', 'at']),
+    )
+    .option('--reason <text>', 'with --confirm: why, for the audit log')
+    .addOption(new Option('--yes', 'with --confirm: accepted as by apply, and not needed').hideHelp())
     .addOption(jsonOption())
     .addOption(dataOption(dataDirectory))
     .addHelpText(
@@ -192,6 +217,9 @@ A name is advice, not fencing: it cannot stop a deposed primary from accepting w
 Examples:
   $ quorate resolve orders
   $ quorate resolve orders --role replica --max-lag 5s --explain
+  $ quorate resolve orders --confirm pg2
+
+With --confirm it is an operation, and exits as apply does.
 
 Exit codes:
   0  at least one address, even if it is stale
@@ -200,11 +228,13 @@ Exit codes:
   3  Quorate observes too little to answer
   6  there is no such cluster, group or service`,
     )
-    .action(async (name: string, flags: Flags) =>
+    .action(async (name: string, { confirm, ...flags }: Flags) =>
       finish(
-        await withConsole(flags.data, (client) => resolveName(client, name, flags, watcher), {
-          isNeeded: true,
-          isReadOnly: true,
-        }),
+        confirm !== undefined
+          ? await confirmPrimary((client) => clusterIdOf(client, name, flags), confirm, flags)
+          : await withConsole(flags.data, (client) => resolveName(client, name, flags, watcher), {
+              isNeeded: true,
+              isReadOnly: true,
+            }),
       ),
     )

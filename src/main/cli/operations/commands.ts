@@ -182,6 +182,30 @@ async function plan(cluster: string, verb: string | undefined, member: string | 
   })
 }
 
+/** Plans and applies `confirm-primary`. Naming the member is the user's consent, except on a critical cluster. */
+export const confirmPrimary = (
+  findClusterId: (client: ConsoleClient) => Promise<Result<string>>,
+  member: string,
+  flags: Pick<Flags, 'data' | 'json' | 'reason'>,
+): Promise<Outcome> =>
+  withOperations(flags, false, async (connection) => {
+    const input = v.safeParse(verbInputSchema, { member })
+    if (!input.success) return usageError('The member is empty or too long.', 'Give its name, id or address.')
+    const found = await findClusterId(connection.client)
+    if (!found.ok) return callFailed(found.error)
+    const request = { clusterId: found.value, verb: 'confirm-primary', input: input.output, waive: [] }
+    const made = await connection.client.call('operations.plan', request, SLOW_CALL)
+    if (!made.ok) return callFailed(made.error)
+    if ('refusal' in made.value) return refused(made.value.refusal)
+    const { plan: planned } = made.value
+    const canAsk = flags.json !== true && processTerminal().answers
+    if (!planned.canApply || planned.needsApproval || (planned.needsConfirmation && !canAsk))
+      return printed(`${formatPlan(planned)}\n\n${formatNextCommand(planned)}`, EXIT.refused, {
+        plan: inEnglish(planned),
+      })
+    return approveAndApply(connection, planned.id, { ...flags, yes: !planned.needsConfirmation })
+  })
+
 async function listRuns(client: ConsoleClient, cluster: string | undefined): Promise<Outcome> {
   const found = cluster === undefined ? null : await clusterNamed(client, cluster)
   if (found?.ok === false) return callFailed(found.error)

@@ -87,6 +87,8 @@ export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thre
   readonly hosts: (clusterId: string) => readonly HostStatus[]
   /** Returns the issues that are forecast within some days. */
   readonly foreseen?: (clusterId: string, days: number) => readonly HealthIssue[]
+  /** Returns the issues of a cluster's answer. */
+  readonly disputes?: (clusterId: string) => readonly HealthIssue[]
   /** Called when the user makes a change that may cause an election. */
   readonly onPlanned: (clusterId: string) => void
 }
@@ -226,7 +228,12 @@ export class Recorder {
     const withHosts = {
       ...derivation,
       issues: withHostIssues(
-        [...derivation.issues, ...this.foreseenIssues(clusterId), ...deviations],
+        [
+          ...derivation.issues,
+          ...this.foreseenIssues(clusterId),
+          ...deviations,
+          ...(this.dependencies.disputes?.(clusterId) ?? []),
+        ],
         moment,
         this.dependencies.hosts(clusterId),
         this.dependencies.thresholds(clusterId),

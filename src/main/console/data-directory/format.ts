@@ -40,6 +40,7 @@ export const DOCUMENTS = [
   'operation-settings.json',
   'outboxes.json',
   'placements.json',
+  'primaries.json',
   'prometheus.json',
   'proxies.json',
   'rebalancing.json',

@@ -1,19 +1,25 @@
 /** Runs the resolver on every update of a cluster, and keeps each result as the memory for the next. */
 import type { ClusterQuery } from '../../../contract/discovery'
+import type { Run } from '../../../contract/plans'
 import { fail, filterByName, ok, type Result } from '../../../core/base'
 import type { ClusterMoment } from '../../../core/observation'
 import {
   answerOf,
+  defaultGroupId,
   emptyAnswer,
   needsGroup,
   resolvableGroupIds,
   resolveCluster,
   type Answer,
   type ClusterDerivation,
+  type Designation,
   type Resolution,
   type ResolverInput,
 } from '../../../core/observe'
-import { recall, type Past } from './recall'
+import { Incumbents, type IncumbentPorts } from './incumbents'
+import { promotionBy } from './promotions'
+import { recall, withMemory, type Past } from './recall'
+import { Witnesses, type ProxyStatus } from './witnesses'
 
 /** Until every member has been polled, a deposed primary may look like the only one. This bounds the wait. */
 export const FIRST_POLLS_MS = 8_000
@@ -21,12 +27,17 @@ export const FIRST_POLLS_MS = 8_000
 const GROUPS_TRACKED_MAX = 256
 const GROUPS_HINTED_MAX = 5
 
-export interface ClusterPorts {
+export interface ClusterPorts extends IncumbentPorts {
   readonly nowMs: () => number
   /** Null if there is no such cluster. */
   readonly inputOf: (clusterId: string) => ResolverInput | null
   readonly past: Past
   readonly viaOf: (clusterId: string) => string | undefined
+  readonly latestRun: (clusterId: string) => Run | null
+  /** True while this server may yet receive what the others remember. */
+  readonly isJoining: () => boolean
+  /** Called with the reason when the memory cannot be stored, and with null once it can. */
+  readonly onUnsaved: (clusterId: string, reason: string | null) => void
 }
 
 export interface Update {
@@ -42,6 +53,10 @@ interface Entry {
   state: ClusterDerivation['state']
   /** By group id, least recently queried first. Null stands for the cluster, and is never forgotten. */
   readonly resolutions: Map<string | null, Resolution>
+  readonly witnesses: Witnesses
+  /** When this server learnt of another's move that it has not taken over yet. */
+  adoptingSinceMs?: number | undefined
+  isUnsaved?: boolean
 }
 
 export type ResolveResult = Result<Answer, 'not-found' | 'group-needed'>
@@ -71,8 +86,12 @@ function groupOf(
 export class ClusterResolutions {
   readonly #ports: ClusterPorts
   readonly #entries = new Map<string, Entry>()
+  readonly #incumbents: Incumbents
+  readonly #onConfirmed: (clusterId: string) => void
 
-  constructor(ports: ClusterPorts) {
+  constructor(ports: ClusterPorts, onConfirmed: (clusterId: string) => void) {
+    this.#incumbents = new Incumbents(ports)
+    this.#onConfirmed = onConfirmed
     this.#ports = ports
   }
 
@@ -84,13 +103,17 @@ export class ClusterResolutions {
       input: null,
       state,
       resolutions: new Map(),
+      witnesses: new Witnesses(),
     }
     this.#entries.set(clusterId, entry)
     if (!changed && state === 'quorate' && entry.state === state && entry.input !== null) return false
     entry.state = state
     const whole = this.#ports.inputOf(clusterId)
-    const isDue = entry.input !== null || isPolled(moment) || Math.abs(moment.atMs - entry.sinceMs) >= FIRST_POLLS_MS
-    if (whole === null || !isDue) return false
+    const isDue =
+      entry.input !== null ||
+      (isPolled(moment) && !this.#ports.isJoining()) ||
+      Math.abs(moment.atMs - entry.sinceMs) >= FIRST_POLLS_MS
+    if (whole === null || !isDue || this.#isAdopting(entry, { ...whole, moment })) return false
     // The update's own moment is the one whose group state is cached.
     const input = (entry.input = { ...whole, moment })
     for (const group of new Set([null, ...entry.resolutions.keys()])) this.#advance(entry, input, group)
@@ -101,9 +124,32 @@ export class ClusterResolutions {
     return (this.#entries.get(clusterId)?.input ?? null) !== null
   }
 
-  /** False for a deposed primary, and for every member until the first polls are complete. */
-  mayLead(clusterId: string, memberId: string): boolean {
-    return this.#entries.get(clusterId)?.resolutions.get(null)?.deposedIds.includes(memberId) === false
+  /** Null until the first polls are complete. */
+  current(clusterId: string): Resolution | null {
+    return this.#entries.get(clusterId)?.resolutions.get(null) ?? null
+  }
+
+  /** It counts from the next update on. */
+  witness(clusterId: string, route: string, status: ProxyStatus): void {
+    this.#entries.get(clusterId)?.witnesses.report(route, status, this.#ports.nowMs())
+  }
+
+  /** Returns what a confirmation would result in, and changes nothing. */
+  ifConfirmed(clusterId: string, memberId: string): Resolution | null {
+    const entry = this.#entries.get(clusterId)
+    return entry?.input ? this.#next(entry, entry.input, { memberId, by: 'user' }).resolution : null
+  }
+
+  confirm(clusterId: string, memberId: string): Result<null> {
+    const entry = this.#entries.get(clusterId)
+    if (!entry?.input) return NO_CLUSTER
+    const { resolution, settled } = this.#next(entry, entry.input, { memberId, by: 'user' })
+    if (resolution === null) return NO_CLUSTER
+    const saved = this.#incumbents.save(entry.input.moment, resolution, settled, false)
+    if (!saved.ok) return saved
+    entry.resolutions.set(null, resolution)
+    this.#onConfirmed(clusterId)
+    return saved
   }
 
   needsGroup(clusterId: string): boolean {
@@ -123,8 +169,11 @@ export class ClusterResolutions {
         ? NO_CLUSTER
         : ok(emptyAnswer('resolve.none.unobserved', true))
     const { resolutions } = entry
-    const group =
-      query.group !== undefined && resolutions.has(query.group) ? ok(query.group) : groupOf(entry.input, query)
+    const group = this.#meansCluster(entry.input, query)
+      ? ok(null)
+      : query.group !== undefined && resolutions.has(query.group)
+        ? ok(query.group)
+        : groupOf(entry.input, query)
     if (!group.ok) return group
     const resolution = resolutions.get(group.value) ?? this.#advance(entry, entry.input, group.value)
     if (resolution !== null && resolutions.delete(group.value)) resolutions.set(group.value, resolution)
@@ -139,12 +188,22 @@ export class ClusterResolutions {
     const then = this.#ports.past(query.clusterId, atMs)
     if (!then.ok) return then
     const input = { ...then.value, isManaged: now.isManaged }
-    const group = groupOf(input, query)
-    return group.ok ? ok(this.#answer(query, recall(input, group.value, this.#ports.past))) : group
+    const group = this.#meansCluster(input, query) ? ok(null) : groupOf(input, query)
+    if (!group.ok) return group
+    const recalled = recall(input, group.value, this.#ports.past)
+    const remembered = group.value === null ? this.#incumbents.recallPast(input.moment) : null
+    return ok(
+      this.#answer(
+        query,
+        recalled && remembered ? resolveCluster(input, null, withMemory(recalled, remembered)) : recalled,
+      ),
+    )
   }
 
   forget(clusterId: string): void {
+    if (this.#entries.get(clusterId)?.isUnsaved) this.#ports.onUnsaved(clusterId, null)
     this.#entries.delete(clusterId)
+    this.#incumbents.forget(clusterId)
   }
 
   #answer({ clusterId, role, maxLag }: ClusterQuery, resolution: Resolution | null): Answer {
@@ -153,9 +212,66 @@ export class ClusterResolutions {
       : { ...answerOf(resolution, role, maxLag), via: this.#ports.viaOf(clusterId) ?? null }
   }
 
-  #advance({ resolutions }: Entry, input: ResolverInput, group: string | null): Resolution | null {
+  /** A query that names the only data group shares the cluster's memory. */
+  #meansCluster(input: ResolverInput, { clusterId, group }: ClusterQuery): boolean {
+    if (group === undefined || this.current(clusterId)?.authority === 'election' || needsGroup(input)) return false
+    const [named, only] = [groupOf(input, { clusterId, group, role: 'any' }), defaultGroupId(input)]
+    if (only !== '') return named.ok && named.value === only
+    return this.#incumbents.get(clusterId) !== undefined && !resolvableGroupIds(input).includes(group)
+  }
+
+  /** Responses from before another server's move would take it back, so they are waited out. */
+  #isAdopting(entry: Entry, { moment, thresholds }: ResolverInput): boolean {
+    const [own, shared] = [entry.resolutions.get(null)?.last, this.#incumbents.recall(moment)?.last]
+    const isOther = own && shared && own.id !== shared.id && moment.expected.some(({ id }) => id === own.id)
+    const sinceMs = (entry.adoptingSinceMs = isOther ? (entry.adoptingSinceMs ?? moment.atMs) : undefined)
+    return (
+      sinceMs !== undefined &&
+      Math.abs(moment.atMs - sinceMs) <= thresholds.staleAfterMs &&
+      moment.observations.some(({ reachability, atMs }) => reachability === 'ok' && atMs < sinceMs)
+    )
+  }
+
+  /** Resolves the cluster with its memory. `settled` is the promotion that must not count again. */
+  #next({ resolutions, witnesses }: Entry, input: ResolverInput, confirmation?: Designation) {
+    const { moment } = input
+    const known = resolutions.get(null) ?? recall(input, null, this.#ports.past)
+    const remembered = this.#incumbents.recall(moment)
+    const previous = known && remembered ? withMemory(known, remembered) : known
+    const run = known?.authority === 'election' || needsGroup(input) ? null : this.#ports.latestRun(moment.clusterId)
+    const promotion = promotionBy(run, moment)
+    const before = this.#incumbents.get(moment.clusterId)?.settledPromotion ?? null
+    // Without a memory, a run that has ended may be years old. It then only decides between claimants.
+    const isOld = remembered === null && run?.endedAtMs !== null
+    const isOpen = promotion !== null && promotion.key !== before && !(isOld && known?.last)
+    const designation = confirmation ?? (isOpen ? { ...promotion, ...(isOld && { isPromoted: false }) } : undefined)
+    const proxyStatus = witnesses.statusAt(this.#ports.nowMs())
+    const resolution = resolveCluster({ ...input, designation, proxyStatus }, null, previous)
+    const id = resolution?.last?.id
+    const isPending = isOpen && confirmation === undefined && id === previous?.last?.id && id !== promotion.memberId
+    return { resolution, settled: isPending ? before : (promotion?.key ?? before) }
+  }
+
+  /** Stores a move before anybody learns of it. A full disk must not hold clients on a dead primary, though. */
+  #advanceCluster(entry: Entry, input: ResolverInput): Resolution | null {
+    const { resolution, settled } = this.#next(entry, input)
+    if (resolution === null) return null
+    const saved = this.#incumbents.save(input.moment, resolution, settled, true)
+    if (saved.ok === (entry.isUnsaved === true))
+      this.#ports.onUnsaved(input.moment.clusterId, saved.ok ? null : saved.error.message)
+    entry.isUnsaved = !saved.ok
+    return resolution
+  }
+
+  #advance(entry: Entry, input: ResolverInput, group: string | null): Resolution | null {
+    const { resolutions } = entry
     const previous = resolutions.get(group)
-    const next = previous ? resolveCluster(input, group, previous) : recall(input, group, this.#ports.past)
+    const next =
+      group === null
+        ? this.#advanceCluster(entry, input)
+        : previous
+          ? resolveCluster(input, group, previous)
+          : recall(input, group, this.#ports.past)
     if (next === null) resolutions.delete(group)
     else resolutions.set(group, next)
     return next

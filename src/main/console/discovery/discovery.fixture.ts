@@ -7,6 +7,7 @@ import type { ClusterMoment } from '../../../core/observation'
 import { DEFAULT_THRESHOLDS, INITIAL_DERIVATION_STATE } from '../../../core/observe'
 import type { CallContext } from '../../../wire/handlers'
 import { Discovery, type DiscoveryPorts } from './discovery'
+import type { Incumbent } from './incumbents'
 import { probe } from './probe'
 import { NOTHING_PUBLISHED } from './publishers'
 import type { StoredInstance } from './services'
@@ -33,6 +34,8 @@ export const newDisk = () => ({
   events: [] as RecordedEvent[],
   moments: [] as ClusterMoment[],
   storedInstances: inMemory<StoredInstance[]>([]),
+  storedIncumbents: inMemory<Incumbent[]>([]),
+  down: new Set<string>(),
   storedPublishing: inMemory(NOTHING_PUBLISHED),
 })
 
@@ -55,6 +58,12 @@ export async function startDiscovery(ports: Partial<DiscoveryPorts> = {}, disk =
     shared: { read: nothing, write: () => Promise.resolve(true), onKeys: nothing, role: () => null },
     isActive: () => true,
     viaOf: nothing,
+    latestRun: () => null,
+    sharedNameOf: () => null,
+    isJoining: () => false,
+    onUnsaved: nothing,
+    downServices: () => [...disk.down],
+    setServiceDown: (name, isDown) => void (isDown ? disk.down.add(name) : disk.down.delete(name)),
     clusters: () => [{ id: 'c1', name: 'Orders DB', paused: false }],
     inputOf: (id) => (id === 'c1' ? { ...inputAt(moments.at(-1)?.atMs ?? 0), isManaged: true } : null),
     past: (id, atMs) => (id === 'c1' ? ok(inputAt(atMs)) : fail('not-found', '')),

@@ -194,3 +194,21 @@ it.each([
   const parsed = parseLagLimit(text)
   expect(parsed.ok ? parsed.value : undefined).toEqual(limit)
 })
+
+it('alerts while a service has no healthy instance, also across a restart', async () => {
+  vi.useFakeTimers()
+  const instance = { name: 'web', address: '127.0.0.1:1' }
+  let error: string | null = 'refused'
+  const ports = { probe: () => Promise.resolve(error) }
+  const { discovery, register, disk } = await startDiscovery(ports)
+  await register(instance)
+  await vi.advanceTimersByTimeAsync(1)
+  expect([...disk.down]).toEqual(['web'])
+  await discovery.close()
+  disk.down.add('deregistered')
+  await startDiscovery(ports, disk)
+  expect([...disk.down]).toEqual(['web'])
+  error = null
+  await vi.advanceTimersByTimeAsync(60_000)
+  expect([...disk.down]).toEqual([])
+})

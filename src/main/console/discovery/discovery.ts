@@ -7,7 +7,7 @@ import {
   type Query,
 } from '../../../contract/discovery'
 import { ok, type Result } from '../../../core/base'
-import { emptyAnswer, type Answer } from '../../../core/observe'
+import { emptyAnswer, type Answer, type HealthIssue } from '../../../core/observe'
 import type { Handlers } from '../../../wire/handlers'
 import { waitUntil } from '../time/wait'
 import {
@@ -17,7 +17,9 @@ import {
   type ResolveResult,
   type Update,
 } from './cluster-resolutions'
+import { confirmVerb } from './confirm-verb'
 import type { Directory } from './directory'
+import { rivalIssues } from './issues'
 import { assignLabels, type Named } from './labels'
 import { Moves, type MovePorts } from './moves'
 import { Publishers, type DeclaredPublishing, type PublisherPorts } from './publishers'
@@ -33,6 +35,9 @@ export interface DiscoveryPorts
   readonly clusters: () => readonly { readonly id: string; readonly name: string; readonly paused: boolean }[]
   readonly storedInstances: ServicePorts['stored']
   readonly storedPublishing: PublisherPorts['stored']
+  /** The services whose alert an earlier console has left open. */
+  readonly downServices: () => readonly string[]
+  readonly setServiceDown: (service: string, isDown: boolean) => void
 }
 
 interface Subscription {
@@ -47,6 +52,7 @@ const signatureOf = ({ endpoints, isStale }: Answer): string =>
 export class Discovery implements Directory {
   readonly handlers: Handlers<typeof discoveryContract>
   readonly publishers: Publishers
+  readonly confirmVerb: ReturnType<typeof confirmVerb>
   readonly #ports: DiscoveryPorts
   readonly #clusters: ClusterResolutions
   readonly #services: Services
@@ -54,11 +60,13 @@ export class Discovery implements Directory {
   readonly #subscriptions = new Map<string, Set<Subscription>>()
   /** What the publishers were last told of, by subject. */
   readonly #signatures = new Map<string, string>()
+  readonly #downServices = new Set<string>()
   #labels: { readonly byLabel: Map<string, Named>; readonly byCluster: Map<string | null, string> } | null = null
 
   constructor(ports: DiscoveryPorts) {
     this.#ports = ports
-    this.#clusters = new ClusterResolutions(ports)
+    this.#clusters = new ClusterResolutions(ports, (clusterId) => this.#publish(clusterId))
+    this.confirmVerb = confirmVerb(this.#clusters)
     this.#moves = new Moves(ports)
     this.publishers = new Publishers({ ...ports, stored: ports.storedPublishing, directory: this })
     this.#services = new Services({
@@ -93,6 +101,11 @@ export class Discovery implements Directory {
 
   /** Begins the checks and, unless the console runs for one command, the publishers. */
   async start(): Promise<void> {
+    for (const name of this.#ports.isResident ? this.#ports.downServices() : []) {
+      this.#downServices.add(name)
+      this.#ports.setServiceDown(name, true)
+      this.#alertOn(name, this.#answer({ service: name }))
+    }
     this.#services.start()
     if (this.#ports.isResident) await this.publishers.start()
   }
@@ -107,7 +120,31 @@ export class Discovery implements Directory {
     return 'service' in query ? this.#services.resolve(query.service, query.tag) : this.#clusters.resolve(query)
   }
 
-  readonly mayLead: ClusterResolutions['mayLead'] = (clusterId, memberId) => this.#clusters.mayLead(clusterId, memberId)
+  /**
+   * Returns the id of the primary of a group, or for '' of the cluster. Null unless one is confirmed, and undefined if
+   * only the cluster's groups have one.
+   */
+  readonly primaryOf = (clusterId: string, group: string): string | null | undefined => {
+    const answer = this.#clusters.resolve({ clusterId, role: 'primary', ...(group !== '' && { group }) })
+    if (!answer.ok) return answer.error.code === 'group-needed' ? undefined : null
+    if (answer.value.isStale) return null
+    if (group !== '') return answer.value.endpoints[0]?.id ?? null
+    const { last, members = [] } = this.#clusters.current(clusterId) ?? {}
+    // A member of a leaderless group has every role.
+    return (
+      members.find(({ id, roles }) => id === last?.id && roles.includes('primary') && !roles.includes('replica'))?.id ??
+      null
+    )
+  }
+
+  /** Takes what the checks of a route's proxy say now, by member id. It counts for five seconds. */
+  readonly witness: ClusterResolutions['witness'] = (...args) => this.#clusters.witness(...args)
+
+  issuesOf(clusterId: string): HealthIssue[] {
+    const resolution = this.#clusters.current(clusterId)
+    if (!resolution?.rivalIds.length) return []
+    return this.#ports.clusters().flatMap((each) => (each.id === clusterId ? rivalIssues(each, resolution) : []))
+  }
 
   resolveAt(query: Query, atMs: number): Result<Answer, 'not-found' | 'group-needed' | 'unavailable'> {
     if (!('service' in query)) return this.#clusters.resolveAt(query, atMs)
@@ -149,9 +186,7 @@ export class Discovery implements Directory {
 
   /** Call it with each update, before anything slow. */
   observe(update: Update): void {
-    if (!this.#clusters.observe(update)) return
-    this.#notify(update.moment.clusterId)
-    this.#noteMoves(update.moment.clusterId)
+    if (this.#clusters.observe(update)) this.#publish(update.moment.clusterId)
   }
 
   /** Call it when a cluster was added, renamed or removed. */
@@ -197,6 +232,11 @@ export class Discovery implements Directory {
     return emptyAnswer(resolved.error.code === 'group-needed' ? 'resolve.several-groups' : 'resolve.none.unknown')
   }
 
+  #publish(clusterId: string): void {
+    this.#notify(clusterId)
+    this.#noteMoves(clusterId)
+  }
+
   #notify(subject: string): void {
     for (const { query, listener } of [...(this.#subscriptions.get(subject) ?? [])])
       try {
@@ -233,12 +273,23 @@ export class Discovery implements Directory {
     this.#publishIfChanged(clusterId, answers)
   }
 
+  /** An instance that awaits its first result neither raises the alert nor resolves it. */
+  #alertOn(service: string, { endpoints, excluded }: Answer): void {
+    const isDown = endpoints.length === 0 && excluded.length > 0
+    const isOpen = isDown && excluded.some(({ reason }) => reason.key === 'resolve.instance.pending')
+    if (isOpen || isDown === this.#downServices.has(service)) return
+    if (isDown) this.#downServices.add(service)
+    else this.#downServices.delete(service)
+    this.#ports.setServiceDown(service, isDown)
+  }
+
   #onServiceChange(service: string): void {
     const [query, exists] = [{ service }, this.#services.has(service)]
     if (exists !== (this.find(service)?.clusterId === null)) this.namesChanged()
     this.#notify(subjectOf(query))
     const answer = this.#answer(query)
     if (this.#ports.isResident) this.#moves.note({ name: `${service}.${DNS_ZONE}`, clusterId: null, service }, answer)
+    if (this.#ports.isResident) this.#alertOn(service, answer)
     if (exists) this.#publishIfChanged(subjectOf(query), [answer])
     else this.#signatures.delete(subjectOf(query))
   }

@@ -28,6 +28,7 @@ export function canFire(
   code: string,
   attached: { readonly engine: EngineDescription; readonly target: Pick<Target, 'via'> } | null,
 ): boolean {
+  if (code === 'primary-unconfirmed') return canFire('two-primaries', attached)
   if (attached === null) return !ATTACHED_ONLY_RULES.includes(code)
   const {
     engine: { canaryTarget, sharedRules = [] },

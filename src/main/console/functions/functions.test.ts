@@ -65,7 +65,7 @@ function setUp(more = {}) {
       ha: { role: () => world.role, term: () => world.term, onChange: (listener) => (world.onLease = listener) },
       setIssue: (code, issue, key = code) => (issue ? world.alerts.set(key, issue) : world.alerts.delete(key)),
       onSetAside: (file) => (world.setAside = file),
-      mayLead: (_clusterId, id) => id !== world.deposedId,
+      primaryOf: () => world.answer,
       recorded: () => [],
       holderOf: (token) => `holder of ${token}`,
       ...more,
@@ -105,13 +105,12 @@ function setUp(more = {}) {
   })
 }
 
-test('a deposed primary that a view shows as the leader is no change', async () => {
+test('the leader is the answer, whomever a view shows', async () => {
   const world = setUp()
   await world.add('leader.changed')
   for (const id of ['n1', 'n2']) await world.lead(id)
-  world.deposedId = 'n1'
-  for (const id of ['n1', 'n2']) await world.lead(id)
-  expect(world.changes()).toEqual(['n1>n2'])
+  for (world.answer of ['n2', null, 'n3']) await world.lead('n1')
+  expect(world.changes()).toEqual(['n1>n2', 'n2>n3'])
 })
 
 test.each(['http', 'leader.changed'])('the example of %s has the keys of a real event', async (trigger) => {

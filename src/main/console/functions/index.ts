@@ -29,7 +29,8 @@ import { Store } from './store'
 const PUBLISH_INTERVAL_MS = 200
 const [FAILED, UNAVAILABLE] = ['function-failed', 'functions-unavailable']
 
-export interface FunctionsPorts extends LauncherPorts, Pick<LeaderPorts, 'mayLead'>, Omit<DefinitionsPorts, 'cluster'> {
+export interface FunctionsPorts
+  extends LauncherPorts, Pick<LeaderPorts, 'primaryOf'>, Omit<DefinitionsPorts, 'cluster'> {
   /** The database; null if nothing may be stored. */
   readonly file: string | null
   readonly nativeBinding: string | null
@@ -146,11 +147,11 @@ export class Functions {
   /** Opens the database. Throws on a disk error. */
   open(): Parts {
     if (this.#parts !== null) return this.#parts
-    const { file, nativeBinding, onSetAside, nowMs, mayLead } = this.#ports
+    const { file, nativeBinding, onSetAside, nowMs, primaryOf } = this.#ports
     const store = new Store(file ?? ':memory:', nativeBinding, onSetAside)
     const leaders = new Leaders({
       store,
-      mayLead,
+      primaryOf,
       emit: (occurrence, options) => {
         const { trigger, cluster, subject } = occurrence
         const found = {

@@ -1,5 +1,5 @@
 /**
- * Finds changes of leader by comparing each view with the last known leaders. These are stored, so a change while the
+ * Finds changes of leader by comparing the answers with the last known leaders. These are stored, so a change while the
  * console was down is found too.
  */
 import { leadersIn, memberIn, type Cluster, type Member, type Occurrence, type View } from './events'
@@ -7,8 +7,8 @@ import type { Store } from './store'
 
 export interface LeaderPorts {
   readonly store: Pick<Store, 'leaders' | 'setLeader' | 'forgetLeaders'>
-  /** False if the resolver does not accept the member, which a single view may still show as the leader. */
-  readonly mayLead: (clusterId: string, memberId: string) => boolean
+  /** The resolver's answer. Null unless it is confirmed, and undefined if the cluster as a whole has none. */
+  readonly primaryOf: (clusterId: string, group: string) => string | null | undefined
   /** Stores the event and runs `save` in the same transaction. */
   readonly emit: (occurrence: Occurrence, options: { readonly isFirst: boolean; readonly also: () => void }) => void
 }
@@ -55,11 +55,14 @@ export class Leaders {
   }
 
   observe(cluster: Cluster, view: View): void {
-    const { store, emit, mayLead } = this.#ports
+    const { store, emit, primaryOf } = this.#ports
     const [known, announced, confirmed] = [this.#of(cluster.id), this.#announced.get(cluster.id), new Set<string>()]
     this.#confirmed.set(cluster.id, confirmed)
-    for (const [group, id] of leadersIn(view)) {
-      if (!mayLead(cluster.id, id)) continue
+    const shown = leadersIn(view)
+    for (const group of new Set(['', ...shown.keys()])) {
+      const answer = primaryOf(cluster.id, group)
+      const id = answer === undefined ? (shown.get(group) ?? null) : answer
+      if (id === null) continue
       const old = known.get(group)
       const leader = memberIn(view.moment, cluster, id, old?.id === id ? old.address : null)
       const also = (): void => store.setLeader(cluster.id, group, JSON.stringify(leader))

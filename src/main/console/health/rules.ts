@@ -20,6 +20,7 @@ export const DEFAULT_RULES: readonly AlertRule[] = [
   rule('no-leader', 2_000, 2_000, true),
   rule('members-disagree', 3_000, 3_000, true),
   rule('two-primaries', 3_000, 3_000, true),
+  rule('primary-unconfirmed', 3_000, 1_000, true),
   rule('standby-astray', 15_000, 3_000, true),
   rule('node-failed', 2_000, 3_000, true),
   rule('not-observed', 2_000, 3_000, true),

@@ -60,6 +60,7 @@ const FAMILY_OF: Readonly<Record<string, Family>> = {
   'replication-lag': 'effect',
   'high-latency': 'effect',
   anomaly: 'effect',
+  'primary-unconfirmed': 'effect',
   'standby-astray': 'effect',
   'cannot-take-over': 'effect',
   'canary-refused': 'effect',

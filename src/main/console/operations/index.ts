@@ -324,7 +324,7 @@ export class Operations {
     const cluster = await this.#ports.cluster(operation.progress.plan.clusterId)
     if (cluster === null) return NO_CLUSTER
     await this.#shared.elected(cluster.info.id)
-    const notAllowed = whyNotAllowed(cluster.info, this.#ports)
+    const notAllowed = whyNotAllowed(cluster.info, this.#ports, operation.progress.plan.verb)
     const refusal =
       (notAllowed && { code: 'read-only' as const, ...notAllowed }) ??
       whyNot(operation, this.#store.runOf(operation), cluster) ??

@@ -76,7 +76,13 @@ export async function freshSnapshot(
 }
 
 /** Returns why the settings of a cluster allow no run now, or null. */
-export function whyNotAllowed({ id, name }: ClusterSnapshot['info'], ports: OperationsPorts): Explanation | null {
+export function whyNotAllowed(
+  { id, name }: ClusterSnapshot['info'],
+  ports: OperationsPorts,
+  verb?: string,
+): Explanation | null {
+  // Like a route, it sends nothing to a member.
+  if (verb === 'confirm-primary') return null
   const { mode, lacksSecret } = ports.settings(id)
   const quoted = /^[\w.-]+$/.test(name) ? name : id
   if (mode === 'read-only')
@@ -187,7 +193,7 @@ export async function makePlan(
     const basis = { snapshot, request, facts, ...(additions.length > 0 && { additions }) }
     const asked = [
       ...electionConditions(ports, info.id),
-      ...allConditions(verb, procedure, request, { allowed: whyNotAllowed(info, ports), idle: whyBusy() }),
+      ...allConditions(verb, procedure, request, { allowed: whyNotAllowed(info, ports, verb.id), idle: whyBusy() }),
     ]
     const unknownCode = waive.find((code) => !asked.some((each) => each.code === code))
     if (unknownCode !== undefined) {

@@ -13,6 +13,7 @@ export interface Advice {
 /** Alerts that all engines share have no rule of an engine. */
 function sharedVerbOf({ code, sentence, advice }: AlertState): string | undefined {
   if (advice === 'advice.promote') return 'failover'
+  if (code === 'primary-unconfirmed') return 'confirm-primary'
   return code === 'quota' || sentence.key === 'issue.alarm.nospace' ? 'free-space' : undefined
 }
 

@@ -7,6 +7,7 @@ import type { Query } from '../../../../contract/discovery'
 import type { Candidate, Endpoint } from '../../../../core/observe'
 import { useConsole, useFailureFormatter, useFormat, useMessageFormatter } from '../../composables'
 import { Badge, Button, CopyButton, IconButton } from '../../ui'
+import ConfirmButtons from './ConfirmButtons.vue'
 import { useTimedQuery } from './useTimedQuery'
 
 const ADDRESSES_SHOWN_MAX = 3
@@ -86,6 +87,11 @@ const metricsOf = ({ role, lag, latencyMs }: Endpoint): string =>
         </template>
         <span v-else-if="failure">{{ failure.text }} {{ failure.hint }}</span>
       </div>
+      <ConfirmButtons
+        v-if="answer && 'role' in query && query.role === 'primary'"
+        :cluster-id="query.clusterId"
+        :answer="answer"
+      />
     </td>
   </tr>
   <tr v-for="each of isOpen ? members : []" :key="each.id" class="member">

@@ -18,6 +18,7 @@ export default {
     more: 'and {n} more',
     nobody: 'Nobody',
     unknown: 'Unknown',
+    confirm: 'Confirm {name} as primary…',
     stale: 'Stale',
     via: 'Addresses are as seen from {via}.',
     included: 'Included',

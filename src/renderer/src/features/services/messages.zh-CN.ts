@@ -18,6 +18,7 @@ export default {
     more: '还有 {n} 个',
     nobody: '无',
     unknown: '未知',
+    confirm: '确认 {name} 为主节点…',
     stale: '已过时',
     via: '地址以 {via} 所见为准。',
     included: '包含',

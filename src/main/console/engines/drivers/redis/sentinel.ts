@@ -150,6 +150,11 @@ export function buildServerResponse(
     replicaCount: servers.length - 1,
     ineligible: isMonitored ? skippedBySentinel(info, self.id, all) : [],
   })
+  // Without sentinels, the replicas are the only witnesses. A link that was never up has no time since it went down.
+  const hasLostSource =
+    !isMonitored &&
+    numericField(info, 'master_link_down_since_seconds') >= 0 &&
+    info.get('master_sync_in_progress') !== '1'
   const clusterName = master ?? all.find(isSentinel)?.notes?.['master']
   // Anyone who may publish can send a hello. Being listed here requires the permission to replicate.
   const allowedAddresses = [...(source === null ? [] : [source]), ...replicasOf(info).map(({ address }) => address)]
@@ -164,6 +169,7 @@ export function buildServerResponse(
     hints: [...allowedAddresses, ...hellos.map(({ primary }) => primary)],
     report: buildServerObservation(context, {
       ...replication,
+      ...(hasLostSource && !isUnknown(sourceId) && { peerStatus: { ...replication.peerStatus, [sourceId]: 'down' } }),
       clientAddress: self.name,
       groups: [
         {
