@@ -41,6 +41,11 @@ export class Database {
     return `${this.bed.host(member).address}:${port}`
   }
 
+  /** What Quorate calls a member depends on its engine. */
+  namesOf(member: string): string[] {
+    return [member, this.bed.host(member).address, this.endpoint(member)]
+  }
+
   /** Of all members, with commas. */
   endpoints(port?: number): string {
     return MEMBERS.map((member) => this.endpoint(member, port)).join()

@@ -161,9 +161,8 @@ export class Site {
     const { db, passwordFile } = this
     const { monitor, database, operator, replication } = db.engine.users
     const login = (user: string | undefined) => (user === undefined ? undefined : { user, passwordFile })
-    // Some engines' members are named after their hosts, and others after their addresses.
     const members = MEMBERS.flatMap((member) =>
-      [member, db.endpoint(member)].map((name) => [name, { service: this.serviceOf(member) }]),
+      db.namesOf(member).map((name) => [name, { service: this.serviceOf(member) }]),
     )
     return {
       name: CLUSTER,

@@ -95,6 +95,7 @@ export class Round {
 
   /** Resolves once the fault is in force. It heals by itself. */
   async #beginFault(): Promise<void> {
+    if (this.#fault !== null) return
     const { fault, durationMs } = this.#draw
     const fromMs = this.#sinceStart()
     const injected = Promise.resolve(fault && inject(this.#site.bed, fault))
@@ -127,7 +128,10 @@ export class Round {
   async #apply(plan: Plan): Promise<Omit<NonNullable<History['operation']>, 'final'>> {
     const [{ quorate, db }, { at }] = [this.#site, this.#draw]
     const stepId = 'place' in at ? stepOf(plan, at) : null
-    if ('place' in at) quorate.atStep({ phase: at.phase, stepId: stepOf(plan, at) }, () => this.#beginFault())
+    // A step that has nothing to send has only its last phase.
+    if ('place' in at)
+      for (const phase of new Set([at.phase, 'after'] as const))
+        quorate.atStep({ phase, stepId: stepOf(plan, at) }, () => this.#beginFault())
     this.#planId = plan.id
     const { code, run, stdout } = await Promise.race([
       quorate.apply(plan),
@@ -141,7 +145,7 @@ export class Round {
     )
     return {
       stepId,
-      candidate: MEMBERS.find((member) => name === member || name === db.endpoint(member)) ?? null,
+      candidate: MEMBERS.find((member) => db.namesOf(member).includes(name ?? '')) ?? null,
       wasHandedOver: reached.some((step) => step.isPointOfNoReturn),
       exitCode: code,
       exitMs: this.#sinceStart(),
