@@ -256,7 +256,7 @@ const ASYNCHRONOUS: readonly Situation<Cluster>[] = [
     name: 'a WAL archiver and a base backup run',
     writes: 'accepted',
     canLose: 2,
-    says: /manual\. barman_receive_wal archives the log\.$/,
+    says: /automatic failover\. barman_receive_wal archives the log\.$/,
     alerts: [],
     arrange: async ({ db }) => {
       const source = (name: string): string[] => ['-d', `${db.conninfo('p1')} application_name=${name}`]

@@ -6,6 +6,8 @@ import { underWriter } from '../../integration/engines/support/operations-writer
 import { operatedPostgres, postgresInstalled } from '../../integration/engines/support/postgres-operated'
 
 const REVERSIBLE = [
+  'check-alter-system',
+  'check-alter-system',
   'create-slots',
   'set-synchronous-standbys',
   'checkpoint',
@@ -28,7 +30,8 @@ const STEPS = [...REVERSIBLE, ...FINAL]
 const IN_FLIGHT = ['stop-primary', 'fence-primary', 'promote', 'start-standby']
 const PATIENT = ['--max-pause', '1m']
 
-const kindsOf = ({ steps }: Plan): string[] => steps.map(({ id }) => id.replace(/^repoint-.*/, 'repoint'))
+const kindsOf = ({ steps }: Plan): string[] =>
+  steps.map(({ id }) => id.replace(/^(repoint|check-alter-system)-.*/, '$1'))
 
 /** A step that only waits sends nothing, and may be found done at once. */
 const pointsOf = (from: number, to: number) =>

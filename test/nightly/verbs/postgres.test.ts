@@ -1,5 +1,5 @@
 /** The verbs of PostgreSQL under a writer, and their refusals. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import path from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { AlertState } from '../../../src/contract/health'
@@ -103,7 +103,7 @@ describe.skipIf(!postgresInstalled())('switchover', () => {
     const { db, hosts, quorate, store, findPrimary, setService } = await operatedPostgres()
     const crash = `kill -QUIT $(head -n 1 ${db.servers.directory}/p1/postmaster.pid)`
     for (const [stop, maxPause, sentence] of [
-      ['echo no such unit; exit 5', '1m', 'exit code 5: no such unit'],
+      ['echo no such unit; exit 5', '1m', 'exited with 5: no such unit'],
       ['sleep 600', '1s', 'exceeded its budget'],
       [`${hosts.serviceOf('p1').stop}; sleep 600`, '3s', 'exceeded its budget'],
       [crash, '1m', 'did not shut down cleanly'],
@@ -134,7 +134,7 @@ describe.skipIf(!postgresInstalled())('switchover', () => {
 })
 
 describe.skipIf(!postgresInstalled())('failover', () => {
-  test('promotes the furthest standby, and a returning primary raises an alert', async () => {
+  test('promotes the furthest standby, and a primary whose fence is removed raises an alert', async () => {
     const { db, quorate, store, findPrimary } = await operatedPostgres()
     const { lost } = await underWriter(store, async () => {
       await quorate.readyPlan('switchover')
@@ -148,6 +148,7 @@ describe.skipIf(!postgresInstalled())('failover', () => {
     expect(lost).toBe(0)
     await db.untilTrue(await findPrimary(), `count(*) = 1 from pg_stat_replication where sync_state = 'sync'`)
 
+    rmSync(`${db.servers.directory}/p1/standby.signal`)
     db.servers.restart('p1')
     const alert = await until('two primaries', PATIENCE_MS, async () => {
       const { alerts } = JSON.parse((await quorate.cli('alerts', CLUSTER)).stdout) as { alerts: AlertState[] }

@@ -28,7 +28,7 @@ const MARKS: readonly (readonly [ManagerName, string, RegExp])[] = [
   ['Orchestrator', 'account', /^orchestrator$/],
 ]
 
-export const MARK_QUERIES = {
+const MARK_QUERIES = {
   variables: `SHOW GLOBAL VARIABLES WHERE Variable_name IN ('aurora_version', 'basedir', 'version', 'aad_auth_only')`,
   lock: `SELECT 'maxscale_lock' AS Variable_name, IS_USED_LOCK('maxscale_mariadbmonitor') AS Value`,
   // Without the PROCESS privilege, a user sees only its own threads.

@@ -229,7 +229,7 @@ test('the copy of a table is no standby, and its slot has a reader', () => {
   expect(deriveFrom(onLoopback(P1_COPYING, P2, P3))).toMatchObject({
     codes: [],
     text: expect.stringMatching(
-      /manual\. reports is a logical subscriber\. A logical subscriber is copying tables from p1\.$/,
+      /automatic failover\. reports is a logical subscriber\. A logical subscriber is copying tables from p1\.$/,
     ) as string,
   })
 })

@@ -52,7 +52,7 @@ describe('default_transaction_read_only', () => {
       'the server, and off in each database',
       { databases, settings: on(), overrides: [set('shop', null, 'no'), set('archive', null, '0')] },
       'accepted',
-      'manual.',
+      'automatic failover.',
     ],
     ['a role that may write', { overrides: [set(null, 'app', 'yes', { isWriter: true })] }, 'partial', 'for ROLE app.'],
     [
@@ -62,7 +62,7 @@ describe('default_transaction_read_only', () => {
       'Sessions of report are read-only.',
     ],
     ['the monitoring role', { settings: on('user') }, 'accepted', 'hides that of p1.'],
-    ['a database, and reset since the login', { settings: on('database') }, 'accepted', 'manual.'],
+    ['a database, and reset since the login', { settings: on('database') }, 'accepted', 'automatic failover.'],
   ])('on for %s', (_name, more, writes, text) => {
     expect(withPrimary(more)).toMatchObject({ writes, text: expect.stringContaining(text) as string })
   })

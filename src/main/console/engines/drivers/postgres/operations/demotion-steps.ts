@@ -1,10 +1,12 @@
-/** The steps of a switchover that turn the primary into a standby. SQL cannot do that, so they run on its host. */
-import { OperationError, text } from '../../../../operations/verb'
+/** The steps that turn the primary into a standby. SQL cannot do that, so they run on its host. */
+import { commandFailure } from '../../../../operations/command-failure'
+import { joined, OperationError, text } from '../../../../operations/verb'
 import { retry, sleep, waitUntil } from '../../../../time/wait'
 import { withTimeoutOr } from '../../../../time/with-timeout'
+import { timelineOf } from '../wal-positions'
 import { asOwner, outputOf, parseControlData, runWithPreamble, type Host } from './host'
 import { readLog, type PgStep } from './promotion-steps'
-import { readPosition, type Member, type Named, type PgContext } from './server'
+import { namesOf, readPosition, readStatus, type Member, type Named, type PgContext } from './server'
 import type { Follower } from './succession'
 
 export interface Demotion {
@@ -15,6 +17,9 @@ export interface Demotion {
   readonly others: readonly Named[]
 }
 
+/** What a rollback needs to know. */
+type Reversal = Omit<Demotion, 'old'> & { readonly old: Named }
+
 /** For a stop or a start, which may include crash recovery. */
 const SERVICE_TIMEOUT_MS = 120_000
 /** A shutdown that takes longer may be waiting for a client or a standby. */
@@ -24,6 +29,10 @@ const ROLE_TIMEOUT_MS = 1_000
 const POLL_MS = 20
 /** The journal's key for the position of the shutdown checkpoint. */
 const CHECKPOINT = 'shutdown-checkpoint'
+/** The journal's key for the time at which the primary was taken out of service. */
+const WITHDRAWN_AT = 'withdrawn-at'
+/** After this long without a primary, somebody may have promoted a standby that the console cannot see. */
+const BLIND_ROLLBACK_MS = 60_000
 
 const IF_STOPPING = 'grep -q ^stopping postmaster.pid'
 const IF_STOPPED = 'test ! -e postmaster.pid'
@@ -37,6 +46,7 @@ const END_SENDERS = asOwner(`${IF_STOPPING} && pg_ctl stop -m immediate -W`)
 const FENCE = asOwner(
   `${IF_STOPPED} && touch standby.signal && sync standby.signal . && ${IF_STOPPED} && pg_controldata`,
 )
+const MARK = asOwner('touch standby.signal && sync standby.signal .')
 const UNFENCE = asOwner('rm -f standby.signal')
 const IS_FENCED = asOwner('ls standby.signal')
 
@@ -65,40 +75,67 @@ async function start(context: PgContext, host: Host, first: string): Promise<voi
     if (['primary', 'standby'].includes(await context.control(host.id).state())) return
 }
 
-/** Somebody may have promoted a standby while no console was running. */
-async function assertNoOtherPrimary(context: PgContext, { old, others }: Demotion): Promise<void> {
-  const states = await Promise.all(others.map(({ id }) => context.control(id).state(ROLE_TIMEOUT_MS)))
-  const primary = others[states.indexOf('primary')]
-  if (primary === undefined) return
-  throw new OperationError({
-    message: text(
-      `${primary.name} has been promoted, so ${old.name} must not become a primary again.`,
-      `${primary.name} 已被提升，因此 ${old.name} 不得再成为主库。`,
-    ),
-    advice: text(
-      `Rejoin ${old.name} as a standby of ${primary.name}, with pg_rewind if it cannot follow.`,
-      `请将 ${old.name} 作为 ${primary.name} 的备库重新加入；若无法跟随，请使用 pg_rewind。`,
-    ),
-  })
+/** A standby on a later timeline shows a promotion, even if the new primary does not respond. */
+async function assertNoOtherPrimary(context: PgContext, { old, successor, others }: Reversal): Promise<void> {
+  const states = await Promise.all(
+    others.map(async ({ id }) => {
+      const control = context.control(id)
+      const state = await control.state(ROLE_TIMEOUT_MS)
+      return state === 'standby' && timelineOf(await readStatus(control)) > successor.server.timeline ? 'forked' : state
+    }),
+  )
+  const [primary, forked] = [others[states.indexOf('primary')], others[states.indexOf('forked')]]
+  if (primary !== undefined || forked !== undefined)
+    throw new OperationError({
+      message: text(
+        `${primary?.name ?? `The upstream of ${forked?.name}`} has been promoted, so ${old.name} must not become a primary again.`,
+        `${primary ? `${primary.name} ` : `${forked?.name} 的上游`}已被提升，因此 ${old.name} 不得再成为主库。`,
+      ),
+      advice: text(
+        `Rejoin ${old.name} as a standby of the new primary, with pg_rewind if it cannot follow.`,
+        `请将 ${old.name} 作为新主库的备库重新加入；若无法跟随，请使用 pg_rewind。`,
+      ),
+    })
+  if (states.includes('standby') || Date.now() - Number(context.recall(WITHDRAWN_AT)) < BLIND_ROLLBACK_MS) return
+  if ((await context.control(old.id).state(ROLE_TIMEOUT_MS)) !== 'primary')
+    throw new Error(
+      `No response from ${namesOf(others)}. If none has been promoted, start ${old.name} without standby.signal.`,
+    )
 }
 
-async function restorePrimary(context: PgContext, demotion: Demotion): Promise<void> {
-  const { host } = demotion
+/** A failed host command does not make a rollback unsafe, and a plain Error is retried. */
+const retried = (error: Error): Promise<never> =>
+  Promise.reject(error instanceof OperationError ? new Error(error.message) : error)
+
+async function restorePrimary(context: PgContext, reversal: Reversal): Promise<void> {
+  const { host } = reversal
   const control = context.control(host.id)
   // A stop command that was just terminated may still have signalled the server.
   if ((await control.state()) === 'primary') await sleep(SLOW_SHUTDOWN_MS)
-  let state = await control.state()
-  if (state !== 'primary') await assertNoOtherPrimary(context, demotion)
-  for (let isStarted = false; state !== 'primary'; state = await control.state()) {
+  for (let isStarted = false, state = await control.state(); state !== 'primary'; state = await control.state()) {
     context.signal.throwIfAborted()
-    if (state === 'standby') outputOf(host, await context.shell(host.id, host.service.stop))
-    else if (state === 'unavailable' && !isStarted) await hurry(context, host, () => true)
+    if (state === 'standby') {
+      await assertNoOtherPrimary(context, reversal)
+      await context
+        .shell(host.id, host.service.stop)
+        .then((result) => outputOf(host, result))
+        .catch(retried)
+    } else if (state === 'unavailable' && !isStarted) await hurry(context, host, () => true)
     else if (state === 'down' && !isStarted) {
-      await start(context, host, UNFENCE)
+      await assertNoOtherPrimary(context, reversal)
+      await start(context, host, UNFENCE).catch(retried)
       isStarted = true
     }
     await sleep(POLL_MS)
   }
+}
+
+async function unfence(context: PgContext, reversal: Reversal): Promise<void> {
+  const { host } = reversal
+  await assertNoOtherPrimary(context, reversal)
+  await runWithPreamble(context, host, UNFENCE)
+    .then((result) => outputOf(host, result))
+    .catch(retried)
 }
 
 const hasReplayed = async (context: PgContext, { id }: Named, checkpoint: bigint): Promise<boolean> =>
@@ -133,6 +170,7 @@ export function stopStep(demotion: Demotion): PgStep {
     isDone: isDown,
     async send(context) {
       const { signal } = context
+      context.remember(WITHDRAWN_AT, String(Date.now()))
       const isStopped = context.shell(old.id, host.service.stop).then(async (result) => {
         outputOf(host, result)
         await waitUntil(() => isDown(context), { timeoutMs: SERVICE_TIMEOUT_MS, intervalMs: POLL_MS, signal })
@@ -181,9 +219,34 @@ export function fenceStep(demotion: Demotion): PgStep {
         ),
       })
     },
+    undo: (context) => unfence(context, demotion),
+  }
+}
+
+export const KEEP_DOWN = text(
+  'The old primary accepts writes if it is started as it is. Keep it from starting, also after a reboot, until it is rewound.',
+  '旧主库若按原样启动，仍会接受写入。在回退之前请勿让它启动，主机重启后也是如此。',
+)
+
+/** For a failover. The primary may have been lost to its disk, so a failure to write there is only reported. */
+export function fenceLostPrimaryStep(reversal: Reversal): PgStep {
+  const { old, host } = reversal
+  return {
+    id: 'fence-old-primary',
+    memberId: old.id,
+    host: host.service.host,
+    title: text(`Make ${old.name} start only as a standby`, `让 ${old.name} 只能以备库身份启动`),
+    command: [host.preamble, MARK, '# To roll back:', UNFENCE].join('\n'),
+    advice: KEEP_DOWN,
+    async send(context) {
+      context.remember(WITHDRAWN_AT, String(Date.now()))
+      const result = await runWithPreamble(context, host, MARK)
+      if (result.exitCode !== 0) context.report(joined(commandFailure(host, result).message, KEEP_DOWN))
+    },
     async undo(context) {
-      await assertNoOtherPrimary(context, demotion)
-      outputOf(host, await runWithPreamble(context, host, UNFENCE))
+      await unfence(context, reversal)
+      // A service manager may have started it meanwhile.
+      if ((await context.control(old.id).state()) === 'standby') await restorePrimary(context, reversal)
     },
   }
 }

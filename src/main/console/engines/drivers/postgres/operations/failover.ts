@@ -4,8 +4,23 @@ import type { Explanation } from '../../../../../../contract/plans'
 import { isUnknown } from '../../../../../../core/observation'
 import { formatBytes } from '../../../../../../core/observe'
 import { commandFailure } from '../../../../operations/command-failure'
-import { OperationError, text, type ClusterSnapshot, type Procedure, type Verb } from '../../../../operations/verb'
+import {
+  joined,
+  OperationError,
+  text,
+  type ClusterSnapshot,
+  type Procedure,
+  type Verb,
+} from '../../../../operations/verb'
+import { withTimeoutOr } from '../../../../time/with-timeout'
+import { joinHostPort } from '../../../polling/membership'
+import { addressesOf } from '../conninfo'
+import { DEFAULTS } from '../constants'
+import { ALTER_SYSTEM, alterSystemCondition, alterSystemStep } from './alter-system'
+import { casualtyWarnings, readCasualties, type Casualties } from './casualties'
 import type { PostgresControl } from './control'
+import { findDataDirectory, type DataDirectory } from './data-directory'
+import { fenceLostPrimaryStep, KEEP_DOWN } from './demotion-steps'
 import { asOwner, hostOf, runWithPreamble, type Host } from './host'
 import {
   CANDIDATE_READY,
@@ -52,6 +67,7 @@ import {
 import { listedCount, requiredCount, withCountAtMost } from './sync-names'
 
 const FENCED = 'old-primary-fenced'
+const HOST_TIMEOUT_MS = 5_000
 const STOP_TIMEOUT_MS = 120_000
 /** The default of wal_receiver_timeout, for a standby that has disabled it. */
 const RECEIVER_TIMEOUT_MS = 60_000
@@ -60,7 +76,16 @@ const IS_RUNNING = asOwner('kill -0 "$(head -n 1 postmaster.pid)" && echo runnin
 /** What pg_ctl and pg_ctlcluster print as they fail to stop a server that has crashed. */
 const NOT_RUNNING = /Is server running|No such process|is not running/
 
-interface Failover {
+interface Findings {
+  /** That of the old primary; null if it was not found. */
+  readonly directory: DataDirectory | null
+  readonly casualties: Casualties | null
+}
+
+/** Older journals have only the servers. */
+type Facts = Servers | [Servers, Findings]
+
+interface Failover extends Findings {
   /** Null if it is not known which member was the primary. */
   readonly old: Named | null
   readonly successor: Member
@@ -79,6 +104,12 @@ function oldPrimaryOf(cluster: ClusterSnapshot, servers: Servers): Named | null 
   const [latest] = lastResponses
     .filter(({ nodeId, groups }) => groups[0]?.role === 'primary' && !(nodeId in servers))
     .toSorted((one, other) => other.atMs - one.atMs)
+  const upstreams = Object.values(servers).flatMap(({ conninfo }) =>
+    addressesOf(conninfo).map(({ host, port }) => joinHostPort(host, Number(port || DEFAULTS.port))),
+  )
+  const configured = silent.filter(({ id }) =>
+    moment.expected.some((each) => each.id === id && upstreams.includes(each.endpoint)),
+  )
   const followed = silent.filter(({ id }) =>
     moment.observations.some(
       ({ nodeId, peerStatus }) => upstreamOf(cluster, nodeId) === id || peerStatus?.[id] === 'down',
@@ -87,9 +118,27 @@ function oldPrimaryOf(cluster: ClusterSnapshot, servers: Servers): Named | null 
   return (
     membersIn(cluster, servers).find(({ server }) => server.isPrimary) ??
     silent.find(({ id }) => id === latest?.nodeId) ??
-    (followed.length === 1 ? followed[0] : undefined) ??
+    [followed, configured].find((members) => members.length === 1)?.[0] ??
     null
   )
+}
+
+async function inspect(context: PgContext, cluster: ClusterSnapshot): Promise<Facts> {
+  const members = await readResponding(context, allMembers(cluster))
+  const old = oldPrimaryOf(cluster, byId(members))
+  const service = old && cluster.services[old.id]
+  const [furthest] = members.toSorted((one, other) => compareWal(other.server, one.server))
+  const [directory, casualties] = await Promise.all([
+    service
+      ? withTimeoutOr(
+          findDataDirectory(context, cluster, old, service).catch(() => null),
+          HOST_TIMEOUT_MS,
+          null,
+        )
+      : null,
+    furthest ? readCasualties(context.control(furthest.id)) : null,
+  ])
+  return [byId(members), { directory, casualties }]
 }
 
 /** Positive if `one` has received more. */
@@ -290,12 +339,62 @@ function syncWarnings({ name }: Named, former: string | undefined, syncNames: st
   ]
 }
 
+function slotWarnings(
+  cluster: ClusterSnapshot,
+  { old, successor: { name, server }, standbys }: Failover,
+): Translations[] {
+  const slots = lastResponseOf(cluster, old)?.groups[0]?.slots
+  if (slots === undefined)
+    return [
+      text(
+        'The old primary’s slots are unknown. Those of subscribers and archivers do not carry over.',
+        '旧主库的复制槽未知。订阅者和归档程序的复制槽不会随之迁移。',
+      ),
+    ]
+  const kept = [
+    ...server.slots.map((slot) => slot.name),
+    ...standbys.map((each) => each.server.settings.primary_slot_name),
+  ]
+  const lost = namesOf(slots.filter((slot) => !kept.includes(slot.name)))
+  return lost === ''
+    ? []
+    : [text(`These slots will be missing on ${name}: ${lost}.`, `${name} 上将缺少以下复制槽：${lost}。`)]
+}
+
+const NO_DIRECTORY = text(
+  'Quorate cannot reach its data directory to prevent that: see --host and --pgdata of quorate cluster service.',
+  'Quorate 无法访问其数据目录来阻止这一点：请参阅 quorate cluster service 的 --host 和 --pgdata。',
+)
+
+/** Null if the old primary's data directory is out of reach. */
+function fenceSteps(
+  cluster: ClusterSnapshot,
+  { old, successor, standbys, missing, directory }: Failover,
+  isFenced: boolean,
+): PgStep[] | null {
+  const service = old && cluster.services[old.id]
+  // A host that was too slow for the search must still be reached for the stop command.
+  const pgdata = directory?.path ?? (isFenced ? undefined : service?.pgdata)
+  if (!service || pgdata === undefined) return null
+  const host = hostOf(old, { ...service, pgdata }, successor.server.versionNumber)
+  return directory?.startsAsStandby
+    ? []
+    : [
+        {
+          ...fenceLostPrimaryStep({ old, host, successor, others: [...standbys, ...missing] }),
+          ...(!isFenced && { advice: CONFIRM_FENCED }),
+        },
+      ]
+}
+
 function procedureOf(
   cluster: ClusterSnapshot,
   failover: Failover,
-  isFenced: boolean,
+  waive: readonly string[],
 ): Omit<Procedure<PostgresControl>, 'summary' | 'undo'> {
-  const { old, successor, direct, missing } = failover
+  const { old, successor, direct, missing, casualties } = failover
+  const isFenced = waive.includes(FENCED)
+  const fence = fenceSteps(cluster, failover, isFenced)
   const service = old === null || isFenced ? undefined : cluster.services[old.id]
   const host = old && service ? hostOf(old, service, successor.server.versionNumber) : null
   const address = replicationAddressOf(cluster, successor, old && { id: old.id })
@@ -317,21 +416,24 @@ function procedureOf(
       ...successionWarnings(succession),
       ...syncWarnings(successor, former, syncNames),
       ...(missing.length > 0 ? [leftOut] : []),
-      text(
-        'The old primary accepts writes if it is started as it is. Keep it from starting, also after a reboot, until it is rewound.',
-        '旧主库若按原样启动，仍会接受写入。在回退之前请勿让它启动，主机重启后也是如此。',
-      ),
-      text(
-        'Logical slots, the slots of archivers, and the contents of unlogged tables do not carry over.',
-        '逻辑复制槽、归档程序的复制槽以及无日志表的内容不会随之迁移。',
-      ),
+      ...(fence === null ? [joined(KEEP_DOWN, NO_DIRECTORY)] : []),
+      ...slotWarnings(cluster, failover),
+      ...(casualties ? casualtyWarnings(casualties, successor.name) : []),
     ],
-    conditions: [...conditionsOf(failover, host), ...promotionConditions(succession)],
+    conditions: [
+      ...conditionsOf(failover, host),
+      alterSystemCondition(cluster, followers),
+      ...promotionConditions(succession),
+    ],
     steps: [
+      ...(waive.includes(ALTER_SYSTEM) ? [] : followers.map(alterSystemStep)),
       ...preparationSteps(succession),
-      ...(host === null ? [] : [stopStep(host)]),
+      // Marked first, so that a restart right after the stop makes no primary.
+      ...(host === null ? [] : [...(fence ?? []), stopStep(host)]),
       promoteStep(successor),
       ...followers.map((follower): PgStep => ({ ...repointStep(follower, successor), isOptional: true })),
+      // With the waiver, the promotion must not depend on the old primary's host.
+      ...(isFenced ? (fence ?? []).map((step): PgStep => ({ ...step, isOptional: true })) : []),
       ...(requiredCount(syncNames) > 0 ? [awaitSyncStandbysStep(succession)] : []),
       ...(followers.length > 0 ? [awaitFollowersStep(succession)] : []),
     ],
@@ -344,7 +446,7 @@ function procedureOf(
   }
 }
 
-export const FAILOVER: Verb<PostgresControl, Servers> = {
+export const FAILOVER: Verb<PostgresControl, Facts> = {
   id: 'failover',
   title: text('Fail over', '故障转移'),
   description: text(
@@ -354,8 +456,9 @@ export const FAILOVER: Verb<PostgresControl, Servers> = {
   risk: 'can-lose-data',
   inputs: { to: 'optional', acceptLoss: 'required' },
   whyNot: whyNoPromotion,
-  inspect: async (context, cluster) => byId(await readResponding(context, allMembers(cluster))),
-  plan(cluster, { to, waive }, servers) {
+  inspect,
+  plan(cluster, { to, waive }, facts) {
+    const [servers, findings] = Array.isArray(facts) ? facts : [facts, { directory: null, casualties: null }]
     const old = oldPrimaryOf(cluster, servers)
     const standbys = membersIn(cluster, servers).filter(({ id }) => id !== old?.id)
     const direct = standbys.filter(({ id }) => !standbys.some((source) => source.id === upstreamOf(cluster, id)))
@@ -389,12 +492,12 @@ export const FAILOVER: Verb<PostgresControl, Servers> = {
         why: to === undefined ? text('It has received the most WAL.', '它接收的 WAL 最多。') : null,
       },
       undo: text(
-        `None. To rejoin the old primary, keep a copy of its data, run CHECKPOINT on ${chosen.name}, then pg_rewind --write-recovery-conf on the old primary.`,
-        `无法撤销。若要让旧主库重新加入，请先保留其数据副本，在 ${chosen.name} 上执行 CHECKPOINT，再在旧主库上运行 pg_rewind --write-recovery-conf。`,
+        `None, and a run that ends before the promotion leaves the old primary stopped. To rejoin it, keep a copy of its data, run CHECKPOINT on ${chosen.name}, then remove standby.signal and run pg_rewind --write-recovery-conf on the old primary.`,
+        `无法撤销；在提升之前结束的运行也不会重新启动旧主库。若要让它重新加入，请先保留其数据副本，在 ${chosen.name} 上执行 CHECKPOINT，再在旧主库上删除 standby.signal 并运行 pg_rewind --write-recovery-conf。`,
       ),
       ...(successor === undefined
         ? { tolerates: { during: 0, after: null }, conditions: [unreadCandidate(chosen)], steps: [] }
-        : procedureOf(cluster, { old, successor, standbys, direct, missing }, waive.includes(FENCED))),
+        : procedureOf(cluster, { old, successor, standbys, direct, missing, ...findings }, waive)),
     }
   },
 }

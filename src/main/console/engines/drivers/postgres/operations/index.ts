@@ -2,9 +2,11 @@ import type { EngineOperations } from '../../../engine'
 import { PostgresControl } from './control'
 import { DROP_SLOT } from './drop-slot'
 import { FAILOVER } from './failover'
+import { restartHook } from './restart'
 import { SWITCHOVER } from './switchover'
 
 export const OPERATIONS: EngineOperations<PostgresControl> = {
   openControl: (endpoint, access) => new PostgresControl(endpoint, access),
   verbs: [SWITCHOVER, FAILOVER, DROP_SLOT],
+  restartHook,
 }

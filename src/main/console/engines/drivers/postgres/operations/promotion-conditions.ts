@@ -22,26 +22,11 @@ export type PgCondition = Condition<PostgresControl>
 export const CHECK_TIMEOUT_MS = 15_000
 /** Earlier versions need a restart to change primary_conninfo. */
 const MAJOR_VERSION_MIN = 13
-/** Patroni passes these on the command line, which shows it even while its agent is stopped. */
-const FIXED_BY_PATRONI: readonly SettingName[] = [...CAPACITY_SETTINGS, 'cluster_name', 'track_commit_timestamp']
 
 export const PLAN_AGAIN = text('Make a new plan.', '请重新生成计划。')
 export const CANDIDATE_READY = text('The candidate can be promoted', '候选成员可以被提升')
 
-const managedBy = (manager: string): Explanation => ({
-  message: text(
-    `${manager} manages this cluster, and would interfere with a promotion.`,
-    `此集群由 ${manager} 管理，它会干扰提升。`,
-  ),
-  advice:
-    manager === 'Patroni'
-      ? text('Attach it as patroni://HOST:8008, and operate it there.', '请以 patroni://HOST:8008 接入，并在那里操作。')
-      : text(`Change the primary through ${manager}.`, `请通过 ${manager} 更换主库。`),
-})
-
 export function whyNoPromotion({ moment }: ClusterSnapshot): Explanation | null {
-  const manager = moment.observations.map(({ extras }) => extras['manager']).find(Boolean)
-  if (manager !== undefined) return managedBy(String(manager))
   if (moment.observations.some(({ version }) => typeof version === 'string' && parseInt(version) < MAJOR_VERSION_MIN))
     return {
       message: text(
@@ -161,15 +146,6 @@ export function promotionConditions(succession: Succession, privileges: readonly
   ]
   return [
     privilegesCondition(members, needed, successor.server.versionNumber),
-    {
-      code: 'no-manager',
-      text: text('No other program manages the cluster', '没有其他程序在管理集群'),
-      async check(context) {
-        const { manager, fixed } = await readServer(context, successor)
-        if (manager !== null) return managedBy(manager)
-        return FIXED_BY_PATRONI.every((name) => fixed.includes(name)) ? managedBy('Patroni') : null
-      },
-    },
     {
       code: 'settings-compatible',
       text: text('The settings let the others follow the candidate', '各项设置允许其他成员跟随候选成员'),

@@ -1,7 +1,7 @@
 /** The SQL steps that a switchover and a failover share. */
 import pg from 'pg'
 import * as v from 'valibot'
-import { text, type Step } from '../../../../operations/verb'
+import { OperationError, text, type Step } from '../../../../operations/verb'
 import { formatConninfo, secretsOf, type Conninfo } from '../conninfo'
 import { IN_RECOVERY, type PostgresControl } from './control'
 import { namesOf, readConninfo, readSetting, readStatus, type Named, type PgContext, type SettingName } from './server'
@@ -11,14 +11,14 @@ import { requiredCount } from './sync-names'
 export type PgStep = Step<PostgresControl>
 
 /** For a command that takes milliseconds. */
-const QUICK_MS = 10_000
+export const QUICK_MS = 10_000
 const FOLLOW_TIMEOUT_MS = 60_000
 /** A standby replays all the WAL that it holds before it accepts writes. */
 const PROMOTE_TIMEOUT_MS = 600_000
 const RELOAD = 'SELECT pg_reload_conf()'
 
 const literal = (value: string): string => pg.escapeLiteral(value).trim()
-const setStatement = (name: SettingName, value: string): string => `ALTER SYSTEM SET ${name} = ${literal(value)}`
+export const setStatement = (name: SettingName, value: string): string => `ALTER SYSTEM SET ${name} = ${literal(value)}`
 const createSlot = (slot: string): string => `SELECT pg_create_physical_replication_slot(${literal(slot)}, true)`
 const dropSlot = (slot: string): string => `SELECT pg_drop_replication_slot(${literal(slot)})`
 const shown = (statements: readonly string[]): string => statements.map((each) => `${each};`).join('\n')
@@ -48,6 +48,21 @@ export const dropSlotsStep = (member: Named, slots: readonly string[]): PgStep =
   send: (context) => dropSlots(context, member, slots),
 })
 
+/** Somebody may have promoted the successor since, and it then needs what was prepared. */
+async function assertStandby(context: PgContext, { id, name }: Named): Promise<void> {
+  if (await context.control(id).read(IN_RECOVERY, v.boolean())) return
+  throw new OperationError({
+    message: text(
+      `${name} has been promoted, so it keeps its slots and synchronous standbys.`,
+      `${name} 已被提升，因此保留其复制槽和同步备库设置。`,
+    ),
+    advice: text(
+      `Check that ${name} is the only primary, and point the others at it.`,
+      `请确认 ${name} 是唯一的主库，并让其他成员指向它。`,
+    ),
+  })
+}
+
 const createSlotsStep = (successor: Named, slots: readonly string[]): PgStep => ({
   id: 'create-slots',
   memberId: successor.id,
@@ -59,8 +74,11 @@ const createSlotsStep = (successor: Named, slots: readonly string[]): PgStep => 
     const present = await existing(context, successor, slots)
     await context.control(successor.id).execute(slots.filter((slot) => !present.includes(slot)).map(createSlot))
   },
-  undo: (context) => dropSlots(context, successor, slots),
+  undo: (context) => assertStandby(context, successor).then(() => dropSlots(context, successor, slots)),
 })
+
+/** The journal's key for an ALTER SYSTEM that was rejected, as its undo would be. */
+const REJECTED = 'synchronous-standbys-rejected'
 
 /** A standby ignores the setting, so it is in effect from the first commit. */
 function syncNamesStep({ successor: { id, name, server }, syncNames }: Succession): PgStep {
@@ -75,8 +93,21 @@ function syncNamesStep({ successor: { id, name, server }, syncNames }: Successio
     command: shown(statements),
     timeoutMs: QUICK_MS,
     isDone: async (context) => (await readSetting(context.control(id), setting)) === syncNames,
-    send: (context) => context.control(id).execute(statements),
-    undo: (context) => context.control(id).execute([restore, RELOAD]),
+    async send(context) {
+      const isFirst = context.recall(REJECTED) !== 'false'
+      context.remember(REJECTED, 'false')
+      await context
+        .control(id)
+        .execute(statements)
+        .catch((error: unknown) => {
+          if (isFirst && error instanceof OperationError && error.hadNoEffect) context.remember(REJECTED, 'true')
+          throw error
+        })
+    },
+    async undo(context) {
+      await assertStandby(context, { id, name })
+      if (context.recall(REJECTED) !== 'true') await context.control(id).execute([restore, RELOAD])
+    },
   }
 }
 
@@ -99,6 +130,7 @@ export function promoteStep(successor: Named): PgStep {
     title: text(`Promote ${successor.name}`, `提升 ${successor.name}`),
     command: shown(statements),
     isPointOfNoReturn: true,
+    promotes: true,
     timeoutMs: PROMOTE_TIMEOUT_MS,
     advice: readLog(successor),
     isDone: async (context) => !(await context.control(successor.id).read(IN_RECOVERY, v.boolean())),

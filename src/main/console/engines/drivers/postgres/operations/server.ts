@@ -32,6 +32,7 @@ const SETTINGS = [
   'allow_alter_system',
   'archive_mode',
   'cluster_name',
+  'config_file',
   'data_directory',
   'default_transaction_read_only',
   'fsync',
@@ -49,21 +50,18 @@ const SETTINGS = [
 ] as const
 export type SettingName = (typeof SETTINGS)[number]
 
-const SETTINGS_QUERY = json(`select ${rowsAsJson(`select name, setting, source = 'command line' as "isFixed",
-  coalesce(sourcefile ~ 'postgresql.auto.conf$', false) as "isAltered" from pg_settings where name in ('${SETTINGS.join(`', '`)}')`)} as rows,
-  exists(select from pg_class where relpersistence = 'u') as "hasUnloggedTables"`)
+const SETTINGS_QUERY = json(
+  `select ${rowsAsJson(`select name, setting, source = 'command line' as "isFixed",
+  coalesce(sourcefile ~ 'postgresql.auto.conf$', false) as "isAltered" from pg_settings where name in ('${SETTINGS.join(`', '`)}')`)} as rows`,
+)
 const settingsSchema = v.object({
   rows: v.array(
     v.object({ name: v.picklist(SETTINGS), setting: v.string(), isFixed: v.boolean(), isAltered: v.boolean() }),
   ),
-  hasUnloggedTables: v.boolean(),
 })
 
 /** Stored with the plan, so it holds no secret. WAL positions are decimal. */
-export interface Server extends Pick<
-  Status,
-  'systemId' | 'versionNumber' | 'port' | 'address' | 'receiver' | 'manager'
-> {
+export interface Server extends Pick<Status, 'systemId' | 'versionNumber' | 'port' | 'address' | 'receiver'> {
   readonly isPrimary: boolean
   readonly timeline: number
   readonly walEnd: string
@@ -79,7 +77,6 @@ export interface Server extends Pick<
   readonly fixed: readonly SettingName[]
   /** Set by ALTER SYSTEM. */
   readonly altered: readonly SettingName[]
-  readonly hasUnloggedTables: boolean
   readonly standbys: readonly Pick<Status['senders'][number], 'application' | 'address' | 'slot' | 'sync'>[]
   /** The application names of its archivers and logical subscribers. */
   readonly consumers: readonly string[]
@@ -128,14 +125,14 @@ export const reaches = (
 
 async function queryServer(control: PostgresControl): Promise<Server> {
   const status = await readStatus(control)
-  const { rows, hasUnloggedTables } = await control.read(SETTINGS_QUERY, settingsSchema)
-  const { systemId, versionNumber, port, address, receiver, manager, standby, senders } = status
+  const { rows } = await control.read(SETTINGS_QUERY, settingsSchema)
+  const { systemId, versionNumber, port, address, receiver, standby, senders } = status
   const { primary_conninfo: conninfoText = '', ...settings }: Server['settings'] = Object.fromEntries(
     rows.map(({ name, setting }) => [name, setting]),
   )
   const conninfo = parseConninfo(conninfoText)
   return {
-    ...{ systemId, versionNumber, port, address, receiver, manager, settings, hasUnloggedTables },
+    ...{ systemId, versionNumber, port, address, receiver, settings },
     isPrimary: standby === null,
     timeline: Number(timelineOf(status)),
     walEnd: String(walEndOf(status) ?? 0n),

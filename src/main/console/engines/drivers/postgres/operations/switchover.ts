@@ -6,7 +6,11 @@ import * as v from 'valibot'
 import type { Translations } from '../../../../../../contract/engines'
 import type { Refusal } from '../../../../../../contract/operations'
 import { present } from '../../../../../../core/base'
+import { managerOf } from '../../../../../../core/observation'
+import { managedBy } from '../../../../operations/manager-condition'
 import { text, type ClusterSnapshot, type Procedure, type Verb } from '../../../../operations/verb'
+import { ALTER_SYSTEM, alterSystemCondition, alterSystemStep } from './alter-system'
+import { casualtyWarnings, readCasualties, type Casualties } from './casualties'
 import type { PostgresControl } from './control'
 import { drainStep, fenceStep, startStandbyStep, stopStep, type Demotion } from './demotion-steps'
 import { hostOf } from './host'
@@ -61,6 +65,8 @@ export interface SwitchoverFacts {
   readonly position: string
   /** The primary's directory of programs; null unless it tells the operator. */
   readonly binDir: string | null
+  /** Omitted without a primary, and in older journals. */
+  readonly casualties?: Casualties
 }
 
 const EXPECTED_PAUSE_MS = 1_500
@@ -86,11 +92,12 @@ async function inspect(context: PgContext, cluster: ClusterSnapshot): Promise<Sw
   }
   const readBinDir = async (): Promise<string | null> =>
     (await isSuperuser(primary)) ? primary.readAsOperator(BIN_DIR, v.string()) : null
-  const [members, binDir] = await Promise.all([
+  const [members, binDir, casualties] = await Promise.all([
     Promise.all(allMembers(cluster).map(read)),
     readBinDir().catch(() => null),
+    readCasualties(primary),
   ])
-  return { servers: byId(members.flat()), position: String(position), binDir }
+  return { servers: byId(members.flat()), position: String(position), binDir, casualties }
 }
 
 function chooseCandidate(
@@ -220,7 +227,7 @@ function warningsOf(
   movedSlots: readonly string[],
   leftOut: readonly Named[],
 ): Translations[] {
-  const { slots, consumers, settings, hasUnloggedTables } = old.server
+  const { slots, consumers, settings } = old.server
   const staying = namesOf(slots.filter(({ name }) => !movedSlots.includes(name)))
   const differing = (['wal_level', 'archive_mode'] as const).filter(
     (name) => settings[name] !== successor.server.settings[name],
@@ -240,11 +247,6 @@ function warningsOf(
       text(
         `These subscribers and archivers must be pointed at ${successor.name}: ${consumers.join(', ')}.`,
         `以下订阅者和归档程序需要改为指向 ${successor.name}：${consumers.join('、')}。`,
-      ),
-    hasUnloggedTables &&
-      text(
-        `Unlogged tables are not replicated, and will be empty on ${successor.name}.`,
-        `无日志表不会被复制，在 ${successor.name} 上将为空。`,
       ),
     isDelayed(old.server) &&
       text(
@@ -277,9 +279,10 @@ const guardOf =
 
 function procedureOf(
   cluster: ClusterSnapshot,
-  { servers, position, binDir }: SwitchoverFacts,
+  { servers, position, binDir, casualties }: SwitchoverFacts,
   primary: Member,
   successor: Member,
+  waive: readonly string[],
 ): Pick<Procedure<PostgresControl>, 'tolerates' | 'warnings' | 'conditions' | 'steps' | 'guard'> {
   const others = allMembers(cluster).filter(({ id }) => id !== primary.id)
   const bystanders = membersIn(cluster, servers).filter(({ id }) => id !== primary.id && id !== successor.id)
@@ -317,12 +320,20 @@ function procedureOf(
     .filter((slot) => primary.server.slots.some(({ name }) => name === slot))
   return {
     tolerates: { during: 0, after: toleranceOf(succession) },
-    warnings: [...successionWarnings(succession), ...warningsOf(demotion, movedSlots, leftOut)],
+    warnings: [
+      ...(casualties ? casualtyWarnings(casualties, successor.name) : []),
+      ...successionWarnings(succession),
+      ...warningsOf(demotion, movedSlots, leftOut),
+    ],
     conditions: [
       ...switchoverConditions(cluster, demotion, succession, leftOut),
+      alterSystemCondition(cluster, succession.followers),
       ...promotionConditions(succession, movedSlots.length > 0 ? [CHECKPOINT, REPLICATION] : [CHECKPOINT]),
     ],
-    steps: stepsOf(demotion, succession, movedSlots),
+    steps: [
+      ...(waive.includes(ALTER_SYSTEM) ? [] : succession.followers.map(alterSystemStep)),
+      ...stepsOf(demotion, succession, movedSlots),
+    ],
     guard: guardOf(demotion),
   }
 }
@@ -339,6 +350,8 @@ export const SWITCHOVER: Verb<PostgresControl, SwitchoverFacts> = {
   whyNot(cluster) {
     const [whyNot, primaryId] = [whyNoPromotion(cluster), primaryIdOf(cluster)]
     if (whyNot !== null || primaryId === null || primaryId in cluster.services) return whyNot
+    const manager = managerOf(cluster.moment.observations)
+    if (manager !== null) return managedBy(manager)
     const { name } = named(cluster, primaryId)
     const command = `quorate cluster service ${cluster.info.name} ${name} --host HOST --stop COMMAND --start COMMAND`
     return {
@@ -350,7 +363,7 @@ export const SWITCHOVER: Verb<PostgresControl, SwitchoverFacts> = {
     }
   },
   inspect,
-  plan(cluster, { to }, facts) {
+  plan(cluster, { to, waive }, facts) {
     const members = membersIn(cluster, facts.servers)
     const primary = members.find(({ id, server }) => id === primaryIdOf(cluster) && server.isPrimary)
     if (primary === undefined)
@@ -381,12 +394,12 @@ export const SWITCHOVER: Verb<PostgresControl, SwitchoverFacts> = {
       candidate: { memberId: id, why: choice.why },
       pause: { expectedMs: EXPECTED_PAUSE_MS },
       undo: text(
-        `Switch back to ${primary.name}, which needs host commands for ${name}. If the console exits after ${primary.name} has stopped, writes stay paused until the operation is continued or undone.`,
-        `再切换回 ${primary.name}，这需要 ${name} 的主机命令。若控制台在 ${primary.name} 停止后退出，写入将保持暂停，直到继续或撤销此操作。`,
+        `Until the promotion, a rollback starts ${primary.name} again. After it there is none: switch back to ${primary.name}, which needs host commands for ${name}. If the console exits after ${primary.name} has stopped, writes stay paused until the operation is continued or undone.`,
+        `提升之前，回滚会重新启动 ${primary.name}。提升之后无法回滚：请再切换回 ${primary.name}，这需要 ${name} 的主机命令。若控制台在 ${primary.name} 停止后退出，写入将保持暂停，直到继续或撤销此操作。`,
       ),
       ...(successor === undefined
         ? { tolerates: { during: 0, after: null }, conditions: [unreadCandidate(choice.member)], steps: [] }
-        : procedureOf(cluster, facts, primary, successor)),
+        : procedureOf(cluster, facts, primary, successor, waive)),
     }
   },
 }

@@ -1,0 +1,112 @@
+/** A standby does not run with lower limits than its primary, so a restart must apply changed ones in the right order. */
+import { managerOf } from '../../../../../../core/observation'
+import { text, type ClusterSnapshot } from '../../../../operations/verb'
+import { shellQuote } from '../../../../../ssh/shell'
+import { withTimeoutOr } from '../../../../time/with-timeout'
+import { asOwner, hostOf, runWithPreamble } from './host'
+import { CHECK_TIMEOUT_MS, type PgCondition } from './promotion-conditions'
+import {
+  allMembers,
+  CAPACITY_SETTINGS,
+  observationOf,
+  readResponding,
+  type Member,
+  type Named,
+  type PgContext,
+  type Server,
+} from './server'
+
+const HOST_TIMEOUT_MS = 3_000
+type Limits = Server['settings']
+
+/** Only a superuser may read pg_file_settings. */
+const readFiles = (configFile: string): string =>
+  asOwner(
+    `for name in ${CAPACITY_SETTINGS.join(' ')}; do echo $name=$(postgres -C $name -c config_file=${shellQuote(configFile)}); done`,
+  )
+
+/** A limit that the host does not tell is taken to stay. */
+async function limitsAfterRestart(context: PgContext, { services }: ClusterSnapshot, member: Member): Promise<Limits> {
+  const [service, { settings, fixed, versionNumber }] = [services[member.id], member.server]
+  if (service === undefined) return settings
+  const host = hostOf(member, { pgdata: settings.data_directory ?? '', ...service }, versionNumber)
+  const asked = runWithPreamble(context, host, readFiles(settings.config_file ?? '')).catch(() => null)
+  const output = (await withTimeoutOr(asked, HOST_TIMEOUT_MS, null))?.output ?? ''
+  const pending = CAPACITY_SETTINGS.flatMap((name) => {
+    const value = new RegExp(`^${name}=(\\d{1,10})$`, 'm').exec(output)?.[1]
+    return value === undefined || fixed.includes(name) ? [] : [[name, value] as const]
+  })
+  return { ...settings, ...Object.fromEntries(pending) }
+}
+
+const lowerIn = (one: Limits, other: Limits): string[] =>
+  CAPACITY_SETTINGS.filter((name) => Number(one[name]) < Number(other[name]))
+
+const readInRole = (context: PgContext, cluster: ClusterSnapshot, role: 'primary' | 'standby'): Promise<Member[]> =>
+  readResponding(
+    context,
+    allMembers(cluster).filter(({ id }) => observationOf(cluster, id)?.groups[0]?.role === role),
+  )
+
+/** The limits that a restart of the only primary would lower. */
+export async function loweredLimits(context: PgContext, cluster: ClusterSnapshot): Promise<string[]> {
+  // A manager would take a restart in place for a failure.
+  if (managerOf(cluster.moment.observations)?.failsOver) return []
+  const [primary, another] = await readInRole(context, cluster, 'primary')
+  return primary && !another
+    ? lowerIn(await limitsAfterRestart(context, cluster, primary), primary.server.settings)
+    : []
+}
+
+/** Returns a standby whose limits would be below the primary's once `member` has restarted, and those limits. */
+async function shortfall(
+  context: PgContext,
+  cluster: ClusterSnapshot,
+  member: Named,
+  isLeaderFirst: boolean,
+  isFollower: boolean,
+) {
+  const [[primary], standbys] = await Promise.all([
+    readInRole(context, cluster, 'primary'),
+    readInRole(context, cluster, 'standby'),
+  ])
+  const own = [primary, ...standbys].find((each) => each?.id === member.id)
+  if (primary === undefined || own === undefined) return undefined
+  const limits = await limitsAfterRestart(context, cluster, own)
+  if (!isFollower)
+    return standbys
+      .map(({ name, server }) => ({ name, low: lowerIn(server.settings, limits) }))
+      .find(({ low }) => low.length > 0)
+  const low = lowerIn(
+    limits,
+    isLeaderFirst ? await limitsAfterRestart(context, cluster, primary) : primary.server.settings,
+  )
+  return low.length > 0 ? { name: own.name, low } : undefined
+}
+
+export const limitsCondition = (
+  cluster: ClusterSnapshot,
+  member: Named,
+  isLeaderFirst: boolean,
+  isFollower: boolean,
+): PgCondition => ({
+  code: 'limits-compatible',
+  text: text('No standby is seen to get lower limits than the primary', '未发现备库的上限设置将低于主库'),
+  command: readFiles('…'),
+  timeoutMs: CHECK_TIMEOUT_MS,
+  async check(context) {
+    const found = await shortfall(context, cluster, member, isLeaderFirst, isFollower)
+    if (found === undefined) return null
+    const [{ name }, low] = [found, found.low.join(', ')]
+    return {
+      message: text(
+        `${name} would stop replicating, with a lower ${low} than the primary.`,
+        `${name} 的 ${low} 将低于主库，复制会因此停止。`,
+      ),
+      advice: text(
+        'Lower a limit on the primary first, and raise one on the standbys first, in separate restarts.',
+        '降低上限应先在主库进行，提高上限应先在备库进行，两者请分开重启。',
+      ),
+    }
+  },
+})

@@ -1,0 +1,77 @@
+/** Keeps a restart from starting a second primary. A server without standby.signal starts as one. */
+import { managerOf, type NodeObservation } from '../../../../../../core/observation'
+import type { RestartHook } from '../../../../operations/restart'
+import { OperationError, text, type ClusterSnapshot } from '../../../../operations/verb'
+import type { PostgresControl } from './control'
+import { DESCRIBE_DIRECTORY, findDataDirectory } from './data-directory'
+import { limitsCondition, loweredLimits } from './pending-limits'
+import { CHECK_TIMEOUT_MS, type PgCondition } from './promotion-conditions'
+import { named, observationOf } from './server'
+
+/** True if another member is a primary, or is streamed from without being known as a standby. */
+function hasOtherPrimary(observations: readonly NodeObservation[], memberId: string): boolean {
+  const standbys = observations.filter(({ groups }) => groups[0]?.role === 'standby').map(({ nodeId }) => nodeId)
+  return observations.some(({ groups }) =>
+    groups.some(({ leaderId }) => ![null, memberId, ...standbys].some((id) => id === leaderId)),
+  )
+}
+
+function roleConditions(cluster: ClusterSnapshot, memberId: string): PgCondition[] {
+  const [member, service] = [named(cluster, memberId), cluster.services[memberId]]
+  const role = observationOf(cluster, memberId)?.groups[0]?.role
+  // The hand-over marks a primary as a standby.
+  if (service === undefined || role === 'primary') return []
+  const { name } = member
+  const condition: PgCondition = {
+    code: 'starts-as-standby',
+    text: text('No second primary is started', '不会启动第二个主库'),
+    command: DESCRIBE_DIRECTORY,
+    canWaive: true,
+    timeoutMs: CHECK_TIMEOUT_MS,
+    async check(context) {
+      const directory = await findDataDirectory(context, cluster, member, service)
+      // A running standby has started as one.
+      if (directory === null ? role === 'standby' : directory.startsAsStandby) return null
+      const { observations } = (await context.observe()).moment
+      const isReplaced = role === 'standby' || hasOtherPrimary(observations, memberId)
+      const silent = observations.filter(({ nodeId, reachability }) => nodeId !== memberId && reachability !== 'ok')
+      if (!isReplaced && silent.length === 0) return null
+      if (directory === null)
+        throw new OperationError({
+          message: text(
+            `The data directory of ${name} cannot be read, so it may start as a primary.`,
+            `无法读取 ${name} 的数据目录，它可能以主库身份启动。`,
+          ),
+          advice: text(
+            'Set --pgdata and --run-as with quorate cluster service.',
+            '请用 quorate cluster service 设置 --pgdata 和 --run-as。',
+          ),
+        })
+      const message = text(
+        `${name} would start as a primary: ${directory.path} has no standby.signal.`,
+        `${name} 将以主库身份启动：${directory.path} 中没有 standby.signal。`,
+      )
+      const others = silent.map((each) => each.name).join(', ')
+      const advice = isReplaced
+        ? text(
+            'Create that file. Rejoin a former primary with pg_rewind --write-recovery-conf.',
+            '请创建该文件。若它是旧主库，请用 pg_rewind --write-recovery-conf 重新加入。',
+          )
+        : text(`Make sure that none of these has been promoted: ${others}.`, `请确认以下成员均未被提升：${others}。`)
+      // A manager's agent may create the file as it starts the server.
+      if (isReplaced && managerOf(observations) === null) return { message, advice }
+      throw new OperationError({ message, advice })
+    },
+  }
+  return [condition]
+}
+
+export const restartHook: RestartHook<PostgresControl> = Object.assign(
+  (cluster: ClusterSnapshot, memberId: string, isFollower: boolean, _facts?: unknown, isLeaderFirst = false) => ({
+    conditions: [
+      ...roleConditions(cluster, memberId),
+      limitsCondition(cluster, named(cluster, memberId), isLeaderFirst, isFollower),
+    ],
+  }),
+  { inPlace: loweredLimits },
+)
