@@ -63,27 +63,47 @@ describe.skipIf(!canRun(postgres, sentinel)).concurrent('the answer', { timeout:
     await bed.heal()
     await untilAnswer(site, 'n2')
     await writer.stop()
-    expect(writer.report(new Set(await site.db.keysOn('n2'))).lost).toHaveLength(0)
+    expect(writer.report(new Set(await site.db.keysOn('n2'))).lost).toBe(0)
   })
 
   test('moves to a stray primary only when it is confirmed, also on a read-only cluster', async () => {
-    await using site = await deploy(postgres, { cluster: { mode: 'read-only' } })
+    await using site = await deploy(postgres, { isDeclared: false })
     const { bed, db, quorate } = site
+    await quorate.succeed('cluster', 'mode', 'db', 'read-only')
     await bed.reject('console', 'n1')
     await db.query('n2', 'SELECT pg_promote()')
     await untilAlert(site, 'primary-unconfirmed')
     expect(await quorate.routedTo()).toEqual(['n1'])
     expect((await quorate.cli('resolve', 'db', '--confirm', db.endpoint('n3'))).code).toBe(1)
+    await quorate.succeed('function', 'add', 'veto', '--on', 'operation.before', '/bin/false')
+    expect((await quorate.cli('resolve', 'db', '--confirm', db.endpoint('n2'))).run.state).toBe('rolled-back')
+    expect(await answerOf(site)).toMatch(/^n1/)
+    await quorate.succeed('function', 'remove', 'veto')
     await quorate.succeed('resolve', 'db', '--confirm', db.endpoint('n2'))
     await until('the route', PATIENCE_MS, async () => (await quorate.routedTo()).join() === 'n2')
     expect(await quorate.call('operations.list', {})).toMatchObject([
       { state: 'done', plan: { verb: 'confirm-primary' } },
+      { state: 'rolled-back' },
     ])
     await quorate.host.kill('quorate')
     await bed.heal()
-    expect((await quorate.succeed('resolve', 'db')).stdout).toContain(db.endpoint('n2'))
+    expect((await quorate.succeed('resolve', 'db')).json).toMatchObject({ addresses: [db.endpoint('n2')] })
     await quorate.succeed('resolve', 'db', '--confirm', db.endpoint('n1'))
     expect((await quorate.succeed('resolve', 'db')).json).toMatchObject({ addresses: [db.endpoint('n1')] })
+  })
+
+  test('follows a failover by hand that the standbys have witnessed', async () => {
+    await using site = await deploy(postgres, { hasRoute: false })
+    const { bed, db } = site
+    await bed.host('n1').stop(postgres.service)
+    await untilAnswer(site, '')
+    await db.query('n2', 'SELECT pg_promote()')
+    await untilAlert(site, 'primary-unconfirmed')
+    const source = `${await db.query('n3', 'SHOW primary_conninfo')} host=${bed.host('n2').address}`
+    await db.query('n3', `ALTER SYSTEM SET primary_conninfo = $$${source}$$`)
+    await db.query('n3', 'ALTER SYSTEM RESET primary_slot_name')
+    await db.query('n3', 'SELECT pg_reload_conf()')
+    await untilAnswer(site, 'n2')
   })
 
   test('does not follow a failover that the sentinels abort', async () => {
@@ -105,7 +125,7 @@ describe.skipIf(!canRun(postgres, sentinel)).concurrent('the answer', { timeout:
       'names another primary',
     )
     await writeOn(writers.routed)
-    expect((await writers.finish('n1')).routed.lost).toHaveLength(0)
+    expect((await writers.finish('n1')).routed.lost).toBe(0)
   })
 
   test('is stale on the minority side, and follows the majority afterwards', async () => {

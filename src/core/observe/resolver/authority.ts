@@ -1,6 +1,6 @@
 /** Finds who decides on a group's primary, and whom that authority names. */
 import { isUnknown, knownOr } from '../../observation'
-import { isOrderedEpoch, type MemberState } from '../group-state'
+import { isOrderedEpoch, type GroupState, type MemberState } from '../group-state'
 import { epochParameters } from '../message-builders'
 import {
   claimantsOf,
@@ -20,9 +20,9 @@ import type { Authority } from './types'
 import { chosen, type PrimaryVerdict } from './verdict'
 
 /** Any standby can start a timeline by itself, and the epoch of a `data` group is its watchers'. Others take a vote. */
-function isElected({ group }: MemberState): boolean {
-  if (group === null) return false
-  if (group.rule !== 'primary' || group.kind === 'queue') return true
+function isElected({ group }: MemberState, { rule }: GroupState): boolean {
+  if (group === null || isUnknown(group.role)) return false
+  if (rule !== 'primary' || group.kind === 'queue') return true
   const epoch = knownOr(group.fence, null)
   return group.kind !== 'data' && epoch !== null && isOrderedEpoch(epoch) && epoch.kind !== 'pg-timeline'
 }
@@ -32,12 +32,13 @@ const isWatched = ({ group }: MemberState): boolean =>
   group?.rule === 'primary' && group.kind === 'data' && group.failover === 'automatic' && !isUnknown(group.members)
 
 /** An authority that has fallen silent is still the authority. Watchers end when the last one is forgotten. */
-export function authorityOf({ groupState: { memberStates }, watchers, previous }: Evidence): Authority | null {
+export function authorityOf({ groupState, watchers, previous }: Evidence): Authority | null {
+  const { memberStates } = groupState
   if (watchers !== null || memberStates.some(isWatched)) return 'watchers'
   if (memberStates.some(({ observation }) => observation?.lockHolderId !== undefined)) return 'lock'
-  if (memberStates.some(isElected)) return 'election'
+  if (memberStates.some((each) => isElected(each, groupState))) return 'election'
   const known = previous?.authority ?? null
-  return known === 'watchers' && memberStates.some(({ group }) => group?.failover === 'manual') ? null : known
+  return known !== 'lock' && memberStates.some(({ group }) => group?.failover === 'manual') ? null : known
 }
 
 /** A single watcher's later epoch is not enough: the proxies count a majority too. */
@@ -60,6 +61,9 @@ function namedByLock(evidence: Evidence): PrimaryVerdict | undefined {
   const readers = memberStates.filter((reader) => {
     const [holder, epoch] = [readBy(reader), epochOf(reader)]
     if (holder === undefined) return false
+    // A member can begin an epoch before it reads the lock again.
+    if (isSilent(holder) && wasAbandoned(holder, evidence))
+      return isLater(epoch, last) || (reader === incumbent && !claimsToLead(reader))
     if (holder === incumbent || reader === incumbent) return true
     return !isLater(last, epochOf(holder) ?? epoch) && (epoch !== null || !wasAbandoned(holder, evidence))
   })

@@ -284,7 +284,7 @@ describe('with a primary and standbys', () => {
     const promoted = [away('a'), server('b', 'b', two, lock('a')), server('c', null, one, lock('a'))]
     expect(primaryAfter(healthy, promoted)).toBe('a')
     const locked = promoted.with(1, server('b', 'b', two, lock('b')))
-    expect(primaryAfter(healthy, locked)).toBe('b')
+    expect([primaryAfter(healthy, locked), primaryAfter(healthy, locked, promoted)]).toEqual(['b', 'b stale'])
     expect(primaryAfter(healthy, locked, [server('a', 'a', one, lock('a')), away('b'), locked[2]!])).toBe('b stale')
     expect(
       primaryAfter(healthy, [away('a'), server('b', null, one, lock('a')), server('c', null, one, lock('a'))]),

@@ -36,6 +36,7 @@ const leadershipOf = ({ role, leaderId, fence, writesRefused, peers }: GroupObse
 export function changeBetween(before: NodeObservation, after: NodeObservation): Change | null {
   if (diff(livenessOf(before), livenessOf(after)) !== undefined) return 'liveness'
   if (before.isSwitchingOver !== true && after.isSwitchingOver === true) return 'leadership'
+  if (after.lockHolderId !== undefined && after.lockHolderId !== before.lockHolderId) return 'leadership'
   if (after.groups.every((group, at) => group === before.groups[at])) return null
   const earlier = new Map(before.groups.map((group) => [group.groupId, group]))
   const hasChanged = (group: GroupObservation): boolean => {

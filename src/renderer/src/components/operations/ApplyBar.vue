@@ -25,7 +25,7 @@ const typedName = ref('')
 
 const plan = computed(() => props.planning.plan)
 const failure = computed(() => props.planning.failure ?? modeFailure.value)
-const isReadOnly = computed(() => settings.value?.mode === 'read-only')
+const isReadOnly = computed(() => settings.value?.mode === 'read-only' && plan.value?.verb !== 'confirm-primary')
 const isConfirmed = computed(() => !plan.value?.needsConfirmation || typedName.value.trim() === plan.value.clusterName)
 const isApplicable = computed(() => props.planning.isCurrent && plan.value?.canApply === true)
 const approvals = useApprovals(props.clusterId)

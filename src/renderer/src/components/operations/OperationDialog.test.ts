@@ -209,6 +209,16 @@ describe('the operation dialog', () => {
     expect(inputsOf('operations.apply')).toEqual([{ id: '0000000a', confirm: 'orders', reason: 'kernel update' }])
   })
 
+  it.each([
+    ['rotate', false],
+    ['confirm-primary', true],
+  ])('on a read-only cluster, can apply %s: %s', async (verb, isAllowed) => {
+    responses['operations.settings'] = () => ({ mode: 'read-only' })
+    responses['operations.plan'] = () => ({ plan: planOf({ verb }) })
+    await open()
+    expect(canApply()).toBe(isAllowed)
+  })
+
   it('wants a new plan once the cluster has changed', async () => {
     responses['operations.apply'] = () => ({ refusal: { code: 'cluster-changed', message: text('c leads now.') } })
     await open()
