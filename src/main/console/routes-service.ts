@@ -78,7 +78,8 @@ function resolutionOf(answer: Answer, route: Route, { engines, managed }: Routes
     const measured = { lagShare: lagShareOf(each, query), ...(latencyMs !== null && { latencyMs }) }
     return { id, name, address, tags, endpoint, origin: originOf(id), ...measured }
   })
-  const others = answer.excluded.map(({ id, name, address }) => ({
+  const others = answer.excluded.map(({ id, name, address, isAbandoned = false }) => ({
+    isAbandoned,
     id,
     name,
     address: address ?? '',
@@ -176,7 +177,7 @@ export function openRoutes(domains: RoutesDomains): [Routes, Mesh] {
     hasPeers: () => ha.role() !== null,
     hostAt: hostFinder(domains.hosts),
     ...checkers(domains.engines),
-    witness: () => undefined,
+    witness: ({ clusterId, name }, members) => void (clusterId !== null && discovery.witness(clusterId, name, members)),
     extend: mesh.extend,
     authority,
     resolve: (route, atMs) => {

@@ -1,9 +1,10 @@
 /** Measures the pause that the clients of routes see: from a hold until they can commit. */
 import type { ParticipantContext } from '../operations'
+import { CLIENTS_PAUSE_KEY } from '../operations/progress'
 import { waitUntil } from '../time/wait'
 
-/** Keys in the memory of a run, which reports the second as its pause. */
-const [HELD_AT, PAUSED_MS] = ['routes-held-at', 'clients-paused-ms']
+/** A key in the memory of a run. */
+const HELD_AT = 'routes-held-at'
 const UNKNOWN = 'unknown'
 const COMMIT_WAIT = { timeoutMs: 30_000, intervalMs: 100 }
 
@@ -42,9 +43,9 @@ export class ClientPauses {
   async report(context: ParticipantContext, followed: Promise<unknown>): Promise<void> {
     const measured = this.#longestMs.get(context.plan.id)
     this.#longestMs.delete(context.plan.id)
-    if (measured !== undefined || context.recall(HELD_AT)) context.remember(PAUSED_MS, UNKNOWN)
+    if (measured !== undefined || context.recall(HELD_AT)) context.remember(CLIENTS_PAUSE_KEY, UNKNOWN)
     await followed
     const ms = context.outcome === 'halted' ? undefined : await measured
-    if (Number.isFinite(ms)) context.remember(PAUSED_MS, String(ms))
+    if (Number.isFinite(ms)) context.remember(CLIENTS_PAUSE_KEY, String(ms))
   }
 }

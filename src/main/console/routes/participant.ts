@@ -70,7 +70,7 @@ function stepsOf(operation: PlannedOperation, all: readonly Reconciler[]): Added
   return [
     ...(pausesWrites && held !== '' ? holding : []),
     ...(names === '' ? [] : restartedIds.flatMap(draining)),
-    ...(movesPrimary(operation) && held !== '' ? [verify] : []),
+    ...((movesPrimary(operation) || operation.verb === 'confirm-primary') && held !== '' ? [verify] : []),
   ]
 }
 

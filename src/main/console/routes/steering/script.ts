@@ -16,7 +16,7 @@ export const primeCommand = (server: string | null): string =>
 
 export const SCRIPT = String.raw`
 local TICK_MS, SETTLE_MS, FRESH_MS, HANG_MS = 20, 1500, 3000, 9000
-local RETRY_MS, PAUSE_MS_MAX, CONNECTION_MS_MAX = 1000, 5000, 60000
+local RETRY_MS, PAUSE_MS_MAX, CONNECTION_MS_MAX, PATIENCE_MS_MAX = 1000, 5000, 60000, 120000
 local REPLY_BYTES_MAX, REPLY_BYTES_PER_MS = 1048576, 100
 local NOBODY, NO_EPOCH = '-', -1
 local authority = settings.authority
@@ -169,6 +169,9 @@ local function ask(probe, check)
     probe.socket, probe.connectedAt, request = core.tcp(), now(), (check.login or '') .. request
     probe.socket:settimeout((check.staysOpen and FRESH_MS or HANG_MS) // 1000)
     if not probe.socket:connect(table.unpack(probe.to)) then return nil end
+    -- A request that was given up may still hold a thread there. So the longer a member hangs, the longer it gets.
+    local patienceMs = math.min(PATIENCE_MS_MAX, HANG_MS + now() - probe.waitsSince)
+    if not check.staysOpen then probe.socket:settimeout(patienceMs // 1000) end
   end
   probe.socket:send(request)
   local parts, size = {}, 0
@@ -242,7 +245,7 @@ core.register_cli({ 'steering', 'lead' }, 'steering lead <server> <stale|current
   function(_, _, _, name, strength, from)
     if from ~= memory.current or not isSettled() then return end
     local naming, isReplacing = named(), strength == 'replacing'
-    local isFree = not naming or naming == NOBODY or (isReplacing and not claims(naming))
+    local isFree = not naming or naming == NOBODY or (isReplacing and (naming == name or not claims(naming)))
     local isTaken = isFree and strength ~= 'stale' and not denies(name) and (isReplacing or not memory.abandoned[name])
     if servers()[name] and name ~= memory.current and (isTaken or not memory.isFollowing) then moveTo(name, NO_EPOCH) end
     memory.isOpen = memory.isFollowing or name == memory.current
