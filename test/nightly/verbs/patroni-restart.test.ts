@@ -26,7 +26,9 @@ const valuesOf = (cluster: PatroniCluster, setting: string): Promise<string[]> =
 
 describe.skipIf(!patroniInstalled())('Patroni', () => {
   test('a rolling restart lowers a setting, also while it raises another', async ({ skip }) => {
-    const { cluster, quorate, store, leader, second } = await operatedPatroni()
+    const { cluster, quorate, store, leader, second } = await operatedPatroni({ hasLogin: true })
+    await cluster.sql(leader, 'create unlogged table carts ()')
+    const switchover = await quorate.readyPlan('switchover')
     const writer = await Writer.start(store)
     await configure(cluster, { parameters: { max_connections: 60 } }, skip)
     const alone = await quorate.plan('restart', second)
@@ -34,6 +36,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     await quorate.succeed('apply', plan.id, '--yes')
     expect(await valuesOf(cluster, 'max_connections')).toEqual(['60', '60', '60'])
     expect(plan.summary.en).toContain('max_connections: 100->60')
+    expect(JSON.stringify(switchover.warnings)).toContain('carts')
     expect(blockersOf(alone.plan)).toEqual(['settings-order: unknown'])
 
     await configure(cluster, { parameters: { max_connections: 50, max_wal_senders: 12 } }, skip)

@@ -25,7 +25,7 @@ const driver = () => import('../postgres')
  * The REST API and PostgreSQL have separate certificates, so the options `sslmode` and `sslrootcert` configure TLS
  * here.
  */
-async function databaseAccess(
+export async function databaseAccess(
   { options = {}, tls: apiTls, onClosed }: ConnectionConfig,
   auth: ConnectionConfig['auth'],
 ): Promise<Omit<ConnectionConfig, 'tunnel'>> {

@@ -4,9 +4,11 @@ import { OperationError, text, type Condition, type Context } from '../../../../
 import type { HttpClient } from '../../../connection/http-client'
 import { MemberConnection } from '../../../connection/member-connection'
 import type { ConnectionConfig } from '../../../engine'
+import type { Casualties } from '../../postgres/operations/casualties'
 import { DcsReader, type Sighting } from '../dcs-reader'
 import { parseMemberStatus } from '../responses'
 import type { Cluster, History, MemberStatus, Settings } from '../responses'
+import { casualtiesAt, UNCHECKED } from './casualties'
 
 const READ_TIMEOUT_MS = 4_000
 /** Patroni answers a restart only once it is over. The step's own timeout ends the wait earlier. */
@@ -36,6 +38,8 @@ export interface PatroniControl {
   cluster(): Promise<Cluster>
   settings(): Promise<Settings>
   history(): Promise<History>
+  /** Reads the member's PostgreSQL at `address`. Never throws. */
+  casualties(address: string | undefined): Promise<Casualties>
   send(change: Change): Promise<Answer>
   close(): void
 }
@@ -68,6 +72,7 @@ export function openControl(endpoint: string, access: ConnectionConfig): Patroni
     cluster: async () => dcs.readCluster(await look()),
     settings: async () => dcs.readSettings(await look()),
     history: async () => dcs.readHistory(await look()),
+    casualties: (address) => casualtiesAt(address, access).catch(() => UNCHECKED),
     async send({ method, path, body }) {
       const request = { method, body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }
       const { status, text: answer } = await client('changes').get(path, CHANGE_TIMEOUT_MS, request)

@@ -7,8 +7,10 @@ import type { Explanation } from '../../../../../../contract/plans'
 import { OperationError, text } from '../../../../operations/verb'
 import type { ClusterSnapshot, Condition, Step, VerbRequest } from '../../../../operations/verb'
 import { retry, sleep } from '../../../../time/wait'
+import { casualtyWarnings } from '../../postgres/operations/casualties'
 import { lockHolderOf } from '../responses'
 import { whyDelayed, whyNotReady } from './candidate'
+import { UNCHECKED } from './casualties'
 import { ask, formatChange, readLog, rejection } from './control'
 import type { Change, Member, PatroniContext, PatroniControl } from './control'
 import { allOf, canCommit, CHECK_TIMEOUT_MS, haveCaughtUp, isOnTimeline, leads, PLAN_AGAIN } from './members'
@@ -84,15 +86,17 @@ async function whyPaused(context: PatroniContext, leader: Member): Promise<Expla
   }
 }
 
-export function handOverWarnings({ leader, synchronousMode, hasScheduledSwitchover }: Topology): Translations[] {
+export function handOverWarnings({ topology, candidates }: HandOver, casualties = UNCHECKED): Translations[] {
+  const { leader, synchronousMode, hasScheduledSwitchover } = topology
   return [
+    ...casualtyWarnings(casualties, candidates.map(({ name }) => name).join(' / ')),
     text(
       `Clients of ${leader.name} are disconnected. Patroni cannot be interrupted once it has begun.`,
       `${leader.name} 的客户端会被断开。Patroni 一旦开始便无法中断。`,
     ),
     text(
-      "Unlogged tables, settings outside the dynamic configuration, and slots that are not in its section 'slots' do not carry over.",
-      '非日志表、动态配置之外的设置，以及未列在其 slots 部分中的复制槽不会随之迁移。',
+      "Settings outside the dynamic configuration, and slots that are not in its section 'slots', do not carry over.",
+      '动态配置之外的设置，以及未列在其 slots 部分中的复制槽不会随之迁移。',
     ),
     synchronousMode === 'off' &&
       text(

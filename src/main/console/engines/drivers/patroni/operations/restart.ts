@@ -4,7 +4,9 @@ import { inPlaceWarning, inTurn, RESTART_VERB, type MemberRestart } from '../../
 import { joined, text } from '../../../../operations/verb'
 import type { ClusterSnapshot, Condition, Procedure, Step, Verb, VerbRequest } from '../../../../operations/verb'
 import { sleep } from '../../../../time/wait'
+import { casualtyWarnings, type Casualties } from '../../postgres/operations/casualties'
 import { chooseCandidate, type Choice } from './candidate'
+import { databaseOf, UNCHECKED } from './casualties'
 import { formatChange, mayChange, namesOf, rejection } from './control'
 import type { Change, Member, PatroniContext, PatroniControl } from './control'
 import { blocksCommits, canBeSpared, downtimeWarnings, hasRestarted, notWorking } from './downtime'
@@ -28,8 +30,9 @@ interface Facts {
   readonly topology: Topology
   /** Null unless the leader hands over. */
   readonly choice: Choice | null
-  /** Missing in the plans of earlier versions. */
+  /** Both are missing in the plans of earlier versions. */
   readonly pending?: Pending
+  readonly casualties?: Casualties
 }
 
 const restartStep = (member: Restarted, change = AS_STANDBY): Step<PatroniControl> => ({
@@ -134,7 +137,11 @@ function planStandby(snapshot: ClusterSnapshot, { topology, pending }: Facts, st
 }
 
 /** Standbys raise a setting before the primary, and lower one after it. For both, they restart twice. */
-function planInPlace(snapshot: ClusterSnapshot, { all }: VerbRequest, { topology, pending }: Facts): Restart {
+function planInPlace(
+  snapshot: ClusterSnapshot,
+  { all }: VerbRequest,
+  { topology, pending, casualties = UNCHECKED }: Facts,
+): Restart {
   const [{ leader }, { lowered = [], raising = [] } = {}] = [topology, pending]
   const standbys = all ? synchronousLast(topology) : []
   const before = standbys.filter(({ id }) => lowered.length === 0 || raising.includes(id))
@@ -146,7 +153,11 @@ function planInPlace(snapshot: ClusterSnapshot, { all }: VerbRequest, { topology
       ...before.map((each) => standbyTurn(topology, { ...each, round: 'first-' })),
       {
         ...inPlaceTurn(topology),
-        warnings: lowered.length > 0 && topology.standbys.length > 0 ? [inPlaceWarning(leader.name, lowered)] : [],
+        warnings: [
+          ...(lowered.length > 0 && topology.standbys.length > 0 ? [inPlaceWarning(leader.name, lowered)] : []),
+          // Unlogged tables survive a clean restart.
+          ...casualtyWarnings({ ...casualties, unlogged: { count: 0, names: [], unchecked: [] } }, leader.name),
+        ],
       },
       ...after.flatMap((each) => [
         { steps: each.isFedFromArchive ? [replayStep(topology, each, TIMEOUT_MS)] : [] },
@@ -171,7 +182,7 @@ function planInPlace(snapshot: ClusterSnapshot, { all }: VerbRequest, { topology
 function planWithHandOver(
   snapshot: ClusterSnapshot,
   request: VerbRequest,
-  topology: Topology,
+  { topology, casualties }: Facts,
   { candidate, why }: Choice,
 ): Restart {
   const { leader, standbys, synchronousMode } = topology
@@ -186,7 +197,7 @@ function planWithHandOver(
       ...first.map((each) => standbyTurn(topology, each)),
       {
         steps: handOverSteps(handOver),
-        warnings: handOverWarnings(topology),
+        warnings: handOverWarnings(handOver, casualties),
         guard: async (context, { id }) =>
           id === PROMOTE_STEP
             ? ((await whyNotSpare(context, topology, leader, leader)) ?? guardHandOver(context, handOver))
@@ -235,11 +246,13 @@ export const RESTART: Verb<PatroniControl, Facts> = {
     const stopsLeader = all === true || member === topology.leader.id
     const handsOver =
       stopsLeader && pending.lowered.length === 0 && topology.standbys.some((each) => !each.isFedFromArchive)
-    return {
-      topology,
-      pending,
-      choice: handsOver ? await chooseCandidate(context, snapshot, inspected, undefined) : null,
-    }
+    const [choice, casualties] = await Promise.all([
+      handsOver ? chooseCandidate(context, snapshot, inspected, undefined) : null,
+      stopsLeader
+        ? context.control(topology.leader.id).casualties(databaseOf(snapshot, topology.leader.id))
+        : UNCHECKED,
+    ])
+    return { topology, pending, choice, casualties }
   },
   plan(snapshot, request, facts) {
     const { topology, choice, pending } = facts
@@ -247,7 +260,7 @@ export const RESTART: Verb<PatroniControl, Facts> = {
     const procedure = standby
       ? planStandby(snapshot, facts, standby)
       : choice
-        ? planWithHandOver(snapshot, request, topology, choice)
+        ? planWithHandOver(snapshot, request, facts, choice)
         : planInPlace(snapshot, request, facts)
     if (pending === undefined || (standby && request.waive.includes(ORDER_CONDITION))) return procedure
     const members = request.all ? allOf(topology) : [standby ?? topology.leader]

@@ -1,5 +1,7 @@
 import { text, type Verb } from '../../../../operations/verb'
+import type { Casualties } from '../../postgres/operations/casualties'
 import { chooseCandidate, type Choice } from './candidate'
+import { databaseOf } from './casualties'
 import { mayChange, type PatroniControl } from './control'
 import { EXPECTED_PAUSE_MS, guardHandOver, handOverConditions, handOverSteps } from './hand-over'
 import { handOverWarnings, PROMOTE_STEP, type HandOver } from './hand-over'
@@ -10,7 +12,14 @@ export const SLOW_BYSTANDER = text(
   'Patroni 会等待挂起的成员，这会使写入暂停延长数秒，最坏情况下延长 wal_sender_timeout。',
 )
 
-export const SWITCHOVER: Verb<PatroniControl, { readonly topology: Topology; readonly choice: Choice | null }> = {
+interface Facts {
+  readonly topology: Topology
+  readonly choice: Choice | null
+  /** Missing in the plans of earlier versions. */
+  readonly casualties?: Casualties
+}
+
+export const SWITCHOVER: Verb<PatroniControl, Facts> = {
   id: 'switchover',
   title: text('Switch over', '主备切换'),
   description: text(
@@ -28,9 +37,14 @@ export const SWITCHOVER: Verb<PatroniControl, { readonly topology: Topology; rea
         },
   async inspect(context, snapshot, { to }) {
     const inspected = await inspectTopology(context, snapshot)
-    return { topology: inspected.topology, choice: await chooseCandidate(context, snapshot, inspected, to) }
+    const { topology } = inspected
+    const [choice, casualties] = await Promise.all([
+      chooseCandidate(context, snapshot, inspected, to),
+      context.control(topology.leader.id).casualties(databaseOf(snapshot, topology.leader.id)),
+    ])
+    return { topology, choice, casualties }
   },
-  plan(snapshot, request, { topology, choice }) {
+  plan(snapshot, request, { topology, choice, casualties }) {
     const { leader, standbys } = topology
     if (choice === null)
       return {
@@ -49,7 +63,7 @@ export const SWITCHOVER: Verb<PatroniControl, { readonly topology: Topology; rea
       tolerates: toleranceWithoutOne(snapshot),
       pause: { expectedMs: EXPECTED_PAUSE_MS },
       undo: text(`Switch over to ${leader.name}.`, `再切换回 ${leader.name}。`),
-      warnings: handOverWarnings(topology),
+      warnings: handOverWarnings(handOver, casualties),
       conditions: [
         mayChange([leader]),
         leaderUnchanged(topology),
