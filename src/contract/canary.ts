@@ -1,7 +1,7 @@
 /** The canary: a periodic test write by the console, with its own login. Off by default. */
 import * as v from 'valibot'
 import type { CanaryResult } from '../core/observation'
-import { call } from './define'
+import { call, WRITES_DATA } from './define'
 import { loginSchema, passwordFile } from './engines'
 import { clusterId } from './fields'
 
@@ -22,7 +22,7 @@ export const CANARY_TIMEOUT_MS = 30_000
 export const canaryContract = {
   'canary.status': call<CanaryStatus>('read')(v.object({ clusterId }), ['no-canary']),
   /** Writes once immediately, if there is a leader. If the login or grant fails, nothing changes. */
-  'canary.start': call<CanaryStatus>('admin')(
+  'canary.start': call<CanaryStatus>('admin', { operation: WRITES_DATA.operation })(
     v.object({ clusterId, auth: v.nullable(loginSchema), passwordFile }),
     ['no-canary', 'canary-failed'],
     CANARY_TIMEOUT_MS,

@@ -1,6 +1,6 @@
 /** Concurrent writes to one key in leaderless clusters. Values pass through the console and are never recorded. */
 import * as v from 'valibot'
-import { call, CHANGES_CLUSTER } from './define'
+import { call, WRITES_DATA } from './define'
 import { clusterId, nodeId } from './fields'
 
 /**
@@ -75,7 +75,7 @@ const UNAVAILABLE_ERRORS = ['protocol-unsupported', 'not-running'] as const
 export const conflictsContract = {
   'conflicts.list': call<ConflictList>('read')(v.object({ clusterId, prefix: key }), UNAVAILABLE_ERRORS),
   'conflicts.siblings': call<Siblings>('read')(v.object({ clusterId, nodeId, key }), UNAVAILABLE_ERRORS),
-  'conflicts.merge': call<null>('operate', CHANGES_CLUSTER)(
+  'conflicts.merge': call<null>('operate', WRITES_DATA)(
     v.object({ clusterId, nodeId, key, context: text(CONFLICT_LIMITS.contextCharactersMax), choice }),
     [...UNAVAILABLE_ERRORS, 'group-refused', 'unknown-outcome'],
   ),

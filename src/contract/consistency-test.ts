@@ -1,7 +1,7 @@
 /** A consistency test: load and faults on a running cluster, and a verdict on the history that its clients saw. */
 import * as v from 'valibot'
 import { LEVELS, type Level } from '../core/machine'
-import { call, CHANGES_CLUSTER, stream } from './define'
+import { call, INJECTS_FAULTS, stream } from './define'
 import { clusterId } from './fields'
 
 export const CONSISTENCY_TEST_LIMITS = {
@@ -181,9 +181,9 @@ export type ConsistencyTestErrorCode = (typeof START_ERRORS)[number]
 
 export const consistencyTestContract = {
   /** Returns immediately. The test continues without its caller. */
-  'probe.start': call<null>('operate', CHANGES_CLUSTER)(startInput, START_ERRORS),
+  'probe.start': call<null>('operate', INJECTS_FAULTS)(startInput, START_ERRORS),
   /** Returns when the test ends. The test is cancelled if its caller disconnects. */
-  'probe.run': call<ConsistencyTestRun>('operate', CHANGES_CLUSTER)(
+  'probe.run': call<ConsistencyTestRun>('operate', INJECTS_FAULTS)(
     startInput,
     START_ERRORS,
     CONSISTENCY_TEST_LIMITS.runTimeoutMs,

@@ -73,6 +73,8 @@ export interface CallDefinition<
   readonly isAudited: boolean
   /** It changes the cluster of its `clusterId`, which the mode `read-only` forbids. */
   readonly changesCluster: boolean
+  /** For a call that changes a cluster: the verbs that it runs, or why it is no operation. */
+  readonly operation?: { readonly verbs: readonly string[] } | { readonly whyNot: string }
   readonly input: Schema
   readonly errors: readonly Code[]
   /** The timeout of a long-running call. Default: that of the contract's server. */
@@ -103,7 +105,11 @@ export interface StreamDefinition<Schema extends GenericSchema = GenericSchema, 
 
 export type Contract = Readonly<Record<string, CallDefinition | StreamDefinition>>
 
-export const CHANGES_CLUSTER = { changesCluster: true } as const
+/** It plans and applies one of these verbs, so functions can veto it, and `operations` lists it. */
+export const asOperation = (...verbs: readonly string[]) => ({ changesCluster: true, operation: { verbs } }) as const
+export const withoutOperation = (whyNot: string) => ({ changesCluster: true, operation: { whyNot } }) as const
+export const WRITES_DATA = withoutOperation('It only writes data, as any client can.')
+export const INJECTS_FAULTS = withoutOperation('Faults are injected and healed at any time, also during an operation.')
 
 /** It changes nothing, but only an admin of the whole console may see its result. */
 export const ADMIN_VIEW = { scope: 'console', isAudited: false } as const
@@ -112,11 +118,12 @@ interface Options<Value> {
   readonly isAudited?: boolean
   readonly scope?: Scope<Value>
   readonly changesCluster?: boolean
+  readonly operation?: NonNullable<CallDefinition['operation']>
 }
 
 /** `call<Output>(access, { scope })(schema, ['code', ...], timeoutMs)` */
 export const call =
-  <Output>(access: Access, { scope, isAudited = true, changesCluster = false }: Options<Output> = {}) =>
+  <Output>(access: Access, { scope, isAudited = true, changesCluster = false, operation }: Options<Output> = {}) =>
   <Schema extends GenericSchema, const Codes extends readonly string[]>(
     input: Schema,
     errors: Codes,
@@ -127,6 +134,7 @@ export const call =
     scope: scopeOf(scope, input),
     isAudited,
     changesCluster,
+    ...(operation && { operation }),
     input,
     errors,
     ...(timeoutMs !== undefined && { timeoutMs }),
@@ -134,7 +142,7 @@ export const call =
 
 /** `stream<Payload>(access, { scope })(schema, { policy, itemsMax })` */
 export const stream =
-  <Payload>(access: Access, { scope, isAudited = true }: Omit<Options<Payload>, 'changesCluster'> = {}) =>
+  <Payload>(access: Access, { scope, isAudited = true }: Omit<Options<Payload>, 'changesCluster' | 'operation'> = {}) =>
   <Schema extends GenericSchema>(
     input: Schema,
     queue: StreamDefinition['queue'],

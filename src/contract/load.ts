@@ -1,6 +1,6 @@
 /** The load generator: a separate process that reads from and writes to a managed cluster, as clients would. */
 import * as v from 'valibot'
-import { call, CHANGES_CLUSTER, stream } from './define'
+import { call, WRITES_DATA, stream } from './define'
 import { clusterId } from './fields'
 
 export const loadSettingsSchema = v.object({
@@ -61,12 +61,12 @@ export interface LoadState {
 }
 
 export const loadContract = {
-  'load.start': call<null>('operate', CHANGES_CLUSTER)(v.object({ clusterId, settings: loadSettingsSchema }), [
+  'load.start': call<null>('operate', WRITES_DATA)(v.object({ clusterId, settings: loadSettingsSchema }), [
     'not-a-sandbox',
     'not-running',
     'start-failed',
   ]),
-  'load.adjust': call<null>('operate', CHANGES_CLUSTER)(v.object({ clusterId, settings: loadSettingsSchema }), [
+  'load.adjust': call<null>('operate', WRITES_DATA)(v.object({ clusterId, settings: loadSettingsSchema }), [
     'not-running',
   ]),
   'load.stop': call<null>('operate')(v.object({ clusterId }), []),

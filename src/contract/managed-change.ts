@@ -1,4 +1,4 @@
-/** A rolling change of a cluster, as the UI and the CLI show it and as the console stores it. */
+/** A rolling change of a cluster, as the UI and the CLI show it. */
 import * as v from 'valibot'
 import type { Failure } from '../core/base'
 import type { MoveProgress } from '../core/observation'
@@ -42,6 +42,9 @@ export const operationSchema = v.object({
   startedAtMs: timeMs,
   steps: v.pipe(v.array(v.object({ nodeId, step: v.picklist(MEMBER_STEPS) })), v.maxLength(64), v.readonly()),
 })
+
+/** Allows for the functions that run before a change, and may veto it. */
+export const CHANGE_CALL = { timeoutMs: 10 * 60_000 } as const
 
 /** Operations that can stop between two members, or be rolled back. */
 export const CANCELLABLE_OPERATIONS = ['options', 'upgrade', 'replace', 'shards'] as const

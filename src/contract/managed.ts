@@ -6,9 +6,9 @@ import type { ShardTable } from '../core/observation'
 import { PROTOCOL_NAMES, PROTOCOLS, type OptionChange, type ProtocolOptions } from '../core/protocols'
 import { BEHAVIOURS, type Behaviour, type NodeStart } from './agent'
 import type { ClusterInfo } from './clusters'
-import { call, CHANGES_CLUSTER, stream } from './define'
+import { asOperation, call, INJECTS_FAULTS, stream, withoutOperation } from './define'
 import { acceptLoss, clusterId, clusterName, memberPort, nodeId, protocolOptions } from './fields'
-import { CANCELLABLE_OPERATIONS, type Operation } from './managed-change'
+import { CANCELLABLE_OPERATIONS, CHANGE_CALL, type Operation } from './managed-change'
 import { BOOTSTRAP_ERROR_CODES, SSH_ERROR_CODES, SSH_REJECTED_CODES } from './ssh-connection'
 import { COMMIT_PROTOCOLS, shardGroupId, type RecoveryLosses } from './shards'
 
@@ -207,6 +207,7 @@ const LIFECYCLE_ERRORS = [
  * result was received.
  */
 const CONTROL_ERRORS = [
+  'vetoed',
   'group-refused',
   'no-such-member',
   'unknown-outcome',
@@ -264,6 +265,8 @@ export type NewCluster = v.InferOutput<typeof newClusterSchema>
 /** Allows for SSH logins, which may prompt the user, and for uploads over a slow link. */
 export const CREATE_TIMEOUT_MS = 10 * 60_000
 
+const LIFECYCLE = withoutOperation('Starting, stopping and deleting must work whatever state an operation has left.')
+
 export const managedContract = {
   'sandbox.create': call<ClusterInfo>('admin', { scope: 'console' })(
     newClusterSchema,
@@ -288,34 +291,37 @@ export const managedContract = {
     CREATE_TIMEOUT_MS,
   ),
   /** For a sharded cluster, returns once its groups accept writes, like `sandbox.create`. */
-  'sandbox.start': call<null>('operate', CHANGES_CLUSTER)(v.object({ clusterId }), LIFECYCLE_ERRORS),
+  'sandbox.start': call<null>('operate', LIFECYCLE)(v.object({ clusterId }), LIFECYCLE_ERRORS),
   /** Checks on its hosts whether another console has started the cluster. Starts no member. */
   'sandbox.look': call<null>('read')(v.object({ clusterId }), ['not-a-sandbox']),
-  'sandbox.stop': call<null>('operate', CHANGES_CLUSTER)(v.object({ clusterId }), LIFECYCLE_ERRORS),
+  'sandbox.stop': call<null>('operate', LIFECYCLE)(v.object({ clusterId }), LIFECYCLE_ERRORS),
   /** Stops the cluster and deletes its folder and history. `name` must match the cluster's name. */
-  'sandbox.delete': call<null>('admin', CHANGES_CLUSTER)(v.object({ clusterId, name: v.string() }), [
+  'sandbox.delete': call<null>('admin', LIFECYCLE)(v.object({ clusterId, name: v.string() }), [
     'name-mismatch',
     ...LIFECYCLE_ERRORS,
   ]),
   'sandbox.state': call<ManagedClusterState>('read')(v.object({ clusterId }), ['not-a-sandbox']),
-  'sandbox.node': call<null>('operate', CHANGES_CLUSTER)(
+  'sandbox.node': call<null>('operate', INJECTS_FAULTS)(
     v.object({ clusterId, nodeId, action: v.picklist(['kill', 'stop', 'start', 'restart', 'pause', 'resume']) }),
     ['wrong-state', 'unsupported', ...LIFECYCLE_ERRORS],
   ),
   /** Sets or clears the Byzantine behaviour of a PBFT member. */
-  'sandbox.lie': call<null>('operate', CHANGES_CLUSTER)(
+  'sandbox.lie': call<null>('operate', INJECTS_FAULTS)(
     v.object({ clusterId, nodeId, behaviour: v.picklist(BEHAVIOURS) }),
     ['wrong-state', 'protocol-unsupported', 'not-a-sandbox'],
   ),
   /** Clears the proofs of misbehaviour against a PBFT member, so that it counts towards the margin again. */
-  'sandbox.trust': call<null>('operate', CHANGES_CLUSTER)(v.object({ clusterId, nodeId }), [
-    'wrong-state',
-    'not-a-sandbox',
-  ]),
+  'sandbox.trust': call<null>('operate', withoutOperation('It only discards evidence against a member.'))(
+    v.object({ clusterId, nodeId }),
+    ['wrong-state', 'not-a-sandbox'],
+  ),
   /**
    * Only `sandbox.watch` reports `not-caught-up`. A host that is new to the cluster is set up as in `sandbox.create`.
    */
-  'sandbox.member': call<MemberChanged>('operate', CHANGES_CLUSTER)(
+  'sandbox.member': call<MemberChanged>(
+    'operate',
+    asOperation('add', 'add-learner', 'add-witness', 'promote', 'remove', 'replace', 'rebuild'),
+  )(
     v.object({ clusterId, change: memberChangeSchema, ...sshEntries }),
     [
       'too-many',
@@ -332,15 +338,16 @@ export const managedContract = {
    * Transfers leadership, to the most up-to-date voter if `to` is null. Returns once another member leads. `group`
    * applies to a sharded cluster; 0 or omitted is its configuration group.
    */
-  'sandbox.transfer': call<null>('operate', CHANGES_CLUSTER)(
+  'sandbox.transfer': call<null>('operate', asOperation('switchover'))(
     v.object({ clusterId, to: v.nullable(nodeId), group: v.exactOptional(shardGroupId) }),
     CONTROL_ERRORS,
+    CHANGE_CALL.timeoutMs,
   ),
   /**
    * Forces recovery after a permanent loss of the majority, led by the most up-to-date node. Data that only the lost
    * members held is lost. `name` must match the cluster's name.
    */
-  'sandbox.recover': call<ClusterRecovered>('operate', CHANGES_CLUSTER)(
+  'sandbox.recover': call<ClusterRecovered>('operate', asOperation('recover'))(
     v.object({ clusterId, name: v.string() }),
     ['name-mismatch', 'still-quorate', ...CONTROL_ERRORS, ...LIFECYCLE_ERRORS],
     CREATE_TIMEOUT_MS,
@@ -349,14 +356,19 @@ export const managedContract = {
    * Recovers a cluster that cannot elect a leader because its terms or ballots are exhausted. All members must respond.
    * `name` must match the cluster's name.
    */
-  'sandbox.restartTerms': call<null>('operate', CHANGES_CLUSTER)(v.object({ clusterId, name: v.string() }), [
-    'name-mismatch',
-    'nothing-to-do',
-    'wrong-state',
-    'protocol-unsupported',
-    'not-a-sandbox',
-    ...LIFECYCLE_ERRORS,
-  ]),
+  'sandbox.restartTerms': call<null>('operate', asOperation('restart-terms'))(
+    v.object({ clusterId, name: v.string() }),
+    [
+      'name-mismatch',
+      'nothing-to-do',
+      'wrong-state',
+      'protocol-unsupported',
+      'not-a-sandbox',
+      'vetoed',
+      ...LIFECYCLE_ERRORS,
+    ],
+    CHANGE_CALL.timeoutMs,
+  ),
   /** A dry run of `sandbox.setOptions`. Omitted options keep their values. */
   'sandbox.planOptions': call<OptionsPlan>('read')(v.object({ clusterId, options: protocolOptions }), [
     'protocol-unsupported',
@@ -366,15 +378,16 @@ export const managedContract = {
    * Saves the options. In a running cluster it then starts a rolling restart and returns; `sandbox.watch` reports the
    * progress. If no option changes, it resumes with the members that still run with older values.
    */
-  'sandbox.setOptions': call<OptionsPlan>('operate', CHANGES_CLUSTER)(
+  'sandbox.setOptions': call<OptionsPlan>('operate', asOperation('options'))(
     v.object({ clusterId, options: protocolOptions }),
-    [...OPTIONS_ERRORS, 'protocol-unsupported', ...LIFECYCLE_ERRORS],
+    [...OPTIONS_ERRORS, 'protocol-unsupported', 'vetoed', ...LIFECYCLE_ERRORS],
+    CHANGE_CALL.timeoutMs,
   ),
   /**
    * Cancels a change of options or a replacement at the next safe point. Restarted members keep the new options, and so
    * does any member started later. A new node that is still catching up is rolled back, as are unfinished slot moves.
    */
-  'sandbox.cancel': call<null>('operate', CHANGES_CLUSTER)(
+  'sandbox.cancel': call<null>('operate', withoutOperation('It ends an operation.'))(
     v.object({ clusterId, kind: v.picklist(CANCELLABLE_OPERATIONS) }),
     ['wrong-state', 'not-a-sandbox'],
   ),
@@ -382,19 +395,20 @@ export const managedContract = {
    * Starts a rolling restart of the members whose program is older than this console's, and returns. Rejected if any
    * member is newer.
    */
-  'sandbox.upgrade': call<null>('operate', CHANGES_CLUSTER)(v.object({ clusterId }), [
-    ...OPTIONS_ERRORS,
-    ...LIFECYCLE_ERRORS,
-  ]),
-  'sandbox.addFault': call<{ readonly faultId: string }>('operate', CHANGES_CLUSTER)(
+  'sandbox.upgrade': call<null>('operate', asOperation('upgrade'))(
+    v.object({ clusterId }),
+    [...OPTIONS_ERRORS, 'vetoed', ...LIFECYCLE_ERRORS],
+    CHANGE_CALL.timeoutMs,
+  ),
+  'sandbox.addFault': call<{ readonly faultId: string }>('operate', INJECTS_FAULTS)(
     v.object({ clusterId, fault: faultSchema }),
     ['not-a-sandbox', 'too-many'],
   ),
   /** Removes one fault: restores a link, starts a killed or stopped node, or resumes a paused one. */
-  'sandbox.removeFault': call<null>('operate', CHANGES_CLUSTER)(
+  'sandbox.removeFault': call<null>('operate', INJECTS_FAULTS)(
     v.object({ clusterId, faultId: v.string() }),
     LIFECYCLE_ERRORS,
   ),
-  'sandbox.healAll': call<null>('operate', CHANGES_CLUSTER)(v.object({ clusterId }), LIFECYCLE_ERRORS),
+  'sandbox.healAll': call<null>('operate', INJECTS_FAULTS)(v.object({ clusterId }), LIFECYCLE_ERRORS),
   'sandbox.watch': stream<ManagedClusterState>('read')(v.object({ clusterId }), { policy: 'coalesce', itemsMax: 1 }),
 } as const

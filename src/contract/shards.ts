@@ -5,8 +5,9 @@ import type { ProtocolName } from '../core/machine'
 import type { Move, MoveProgress, ShardTable, SlotRanges } from '../core/observation'
 import { optionNames, PROTOCOLS, type OptionName, type ProtocolOptions } from '../core/protocols'
 import { GROUPS_MAX, REPLICAS } from '../core/shards'
-import { call, CHANGES_CLUSTER } from './define'
+import { asOperation, call } from './define'
 import { clusterId } from './fields'
+import { CHANGE_CALL } from './managed-change'
 import { SSH_REJECTED_CODES } from './ssh-connection'
 
 export const SHARDS_MAX = GROUPS_MAX
@@ -187,18 +188,23 @@ export const shardsContract = {
    * Returns once the change is in the table. The members execute it, and `sandbox.watch` reports the progress.
    * `sandbox.cancel` rolls it back.
    */
-  'shards.change': call<ShardsPlan>('operate', CHANGES_CLUSTER)(v.object({ clusterId, change: shardChangeSchema }), [
-    ...ERRORS,
-    ...PLAN_ERRORS,
-    'group-refused',
-    'no-such-member',
-    'unknown-outcome',
-    'port-in-use',
-    'no-space',
-    'start-failed',
-    'unreachable',
-    ...SSH_REJECTED_CODES,
-  ]),
+  'shards.change': call<ShardsPlan>('operate', asOperation('reshard'))(
+    v.object({ clusterId, change: shardChangeSchema }),
+    [
+      ...ERRORS,
+      ...PLAN_ERRORS,
+      'group-refused',
+      'no-such-member',
+      'unknown-outcome',
+      'port-in-use',
+      'no-space',
+      'start-failed',
+      'unreachable',
+      'vetoed',
+      ...SSH_REJECTED_CODES,
+    ],
+    CHANGE_CALL.timeoutMs,
+  ),
   /** Returns what `sandbox.recover` would lose. Changes nothing. */
   'shards.losses': call<RecoveryLosses>('read')(v.object({ clusterId }), ERRORS),
 } as const

@@ -4,7 +4,7 @@
  */
 import * as v from 'valibot'
 import { REQUEST_CHARACTERS_MAX } from '../core/shards'
-import { call, CHANGES_CLUSTER } from './define'
+import { call, WRITES_DATA } from './define'
 import { clusterId } from './fields'
 
 /** The timeout for the members, and how much of a read value is shown. */
@@ -43,14 +43,10 @@ const ERRORS = [
 
 /** Text that cannot be parsed fails with `invalid-input`, the line, and what was expected there. */
 export const transactionsContract = {
-  'transactions.run': call<TransactionResult>('operate', CHANGES_CLUSTER)(
+  'transactions.run': call<TransactionResult>('operate', WRITES_DATA)(
     request,
     ERRORS,
     3 * TRANSACTION_CALL_LIMITS.waitMs,
   ),
-  'transactions.saga': call<SagaResult>('operate', CHANGES_CLUSTER)(
-    request,
-    ERRORS,
-    3 * TRANSACTION_CALL_LIMITS.waitMs,
-  ),
+  'transactions.saga': call<SagaResult>('operate', WRITES_DATA)(request, ERRORS, 3 * TRANSACTION_CALL_LIMITS.waitMs),
 } as const

@@ -1,7 +1,7 @@
 /** `quorate cluster …`: commands for managed clusters, sent to the console of the data directory. */
 import type { ClusterInfo } from '../../contract/clusters'
 import type { InputOf } from '../../contract/define'
-import { isOperationInProgress, type Operation } from '../../contract/managed-change'
+import { CHANGE_CALL, isOperationInProgress, type Operation } from '../../contract/managed-change'
 import {
   CREATE_TIMEOUT_MS,
   type Fault,
@@ -406,7 +406,7 @@ export async function upgradeCluster(dataDirectory: string, name: string | undef
     dataDirectory,
     name,
     async (connection, info) => {
-      const upgradeStarted = await connection.call('sandbox.upgrade', { clusterId: info.id })
+      const upgradeStarted = await connection.call('sandbox.upgrade', { clusterId: info.id }, CHANGE_CALL)
       if (!upgradeStarted.ok && upgradeStarted.error.code === 'nothing-to-do')
         return { ...(await showClusterStatus(connection, info)), stdout: `${upgradeStarted.error.message}\n` }
       const completed = upgradeStarted.ok ? await waitForOperation(connection, info) : upgradeStarted

@@ -2,6 +2,7 @@
 import { Command, Argument, Option } from 'commander'
 import { lookUpCluster, nameKey } from '../../core/base'
 import { BEHAVIOURS, type Behaviour } from '../../contract/agent'
+import { CHANGE_CALL } from '../../contract/managed-change'
 import { CREATE_TIMEOUT_MS, type ManagedMemberChange } from '../../contract/managed'
 import type { ClusterInfo } from '../../contract/clusters'
 import { supported } from '../../core/protocols'
@@ -268,11 +269,11 @@ async function transfer(options: TransferOptions, argument: string | undefined):
     options.cluster,
     async (connection, info) => {
       const to = argument === undefined || lookUpCluster([info], orNamed) ? null : nameKey(argument)
-      const done = await connection.call('sandbox.transfer', {
-        clusterId: info.id,
-        to,
-        ...(group && { group: group.value }),
-      })
+      const done = await connection.call(
+        'sandbox.transfer',
+        { clusterId: info.id, to, ...(group && { group: group.value }) },
+        CHANGE_CALL,
+      )
       const state = await connection.call('sandbox.state', { clusterId: info.id })
       const of = group?.value
         ? ` of group ${group.value}`
@@ -322,7 +323,7 @@ async function recover(
   }
   return withManagedCluster(data, name, async (connection, info) => {
     if (restartTerms === true) {
-      const restarted = await connection.call('sandbox.restartTerms', { clusterId: info.id, name })
+      const restarted = await connection.call('sandbox.restartTerms', { clusterId: info.id, name }, CHANGE_CALL)
       return restarted.ok ? showClusterStatus(connection, info) : failed(restarted.error)
     }
     const done = await connection.call(

@@ -1,7 +1,7 @@
 /** `quorate cluster options`: shows and changes the protocol options of a managed cluster. */
 import { Command, Option } from 'commander'
 import type { ClusterInfo } from '../../contract/clusters'
-import type { Operation } from '../../contract/managed-change'
+import { CHANGE_CALL, type Operation } from '../../contract/managed-change'
 import type { OptionsPlan, ManagedClusterState } from '../../contract/managed'
 import { supportedOptions } from '../../contract/shards'
 import {
@@ -190,7 +190,7 @@ async function applyOptions(
   info: ClusterInfo,
   requested: ProtocolOptions,
 ): Promise<Outcome> {
-  const set = await connection.call('sandbox.setOptions', { clusterId: info.id, options: requested })
+  const set = await connection.call('sandbox.setOptions', { clusterId: info.id, options: requested }, CHANGE_CALL)
   return set.ok ? waitAndShowOptions(connection, info) : failed(set.error)
 }
 

@@ -10,16 +10,21 @@ import { openConsistencyTests } from './consistency-test/handlers'
 import type { DataDirectory } from './data-directory'
 import type { Live } from './live'
 import { ManagedClusters, type ClusterFile } from './managed'
+import { ManagedCommands } from './managed/commands'
 import {
+  changeEvents,
   createManagedCluster,
   loadHandlers,
   managedClusterHandlers,
+  resolveMemberHost,
   startAndReport,
   type ManagedHandlersOptions,
 } from './managed/handlers'
+import { resumeInterrupted } from './managed/interrupted'
 import { registerManagedClusters } from './managed/registry-sync'
 import { shardHandlers } from './managed/shards/handlers'
 import { operableManagedCluster } from './managed/verbs'
+import type { Operations } from './operations'
 import { isReadOnly, runsForCommand, type ConsoleOptions } from './options'
 import type { Placements } from './placement'
 import { transactionHandlers } from './transactions'
@@ -35,6 +40,7 @@ interface Ports extends Pick<
   readonly live: Live
   readonly recorder: Recorder
   readonly placements: Placements
+  readonly operations: () => Operations
 }
 
 export class ManagedService {
@@ -59,12 +65,17 @@ export class ManagedService {
       onObservation: live.observe,
       onState: (state) => this.onState(state),
       onMembers: expectMembers,
+      onStarted: async (clusterId) => {
+        const cluster = this.clusters.cluster(clusterId)
+        if (cluster) await resumeInterrupted(cluster, ports.operations())
+      },
       onLoadState: (state) => this.context.loads.publish(state),
       onLoadSample: (clusterId, sample) => recorder.loadSample(clusterId, sample),
     })
     this.context = {
       ...ports,
       managed: this.clusters,
+      commandsOf: ({ name }) => new ManagedCommands(this.clusters, ports.operations(), name),
       states: createTopic<ManagedClusterState>(),
       loads: createTopic<LoadState>(),
       nowMs: options.nowMs,
@@ -90,11 +101,16 @@ export class ManagedService {
   }
 
   operable(info: ClusterInfo): ReturnType<typeof operableManagedCluster> {
-    return operableManagedCluster(info, () => this.ports.live.view(info.id), this.context)
+    return operableManagedCluster(info, () => this.ports.live.view(info.id), {
+      managed: this.clusters,
+      events: changeEvents(info.id, this.context),
+      resolveHost: (host) => resolveMemberHost(host, { clusterId: info.id }, this.context),
+    })
   }
 
   /** Reads the clusters' folders and lists them. Starts nothing. */
   async load(): Promise<readonly ClusterFile[]> {
+    this.ports.operations().subscribe((run) => this.clusters.cluster(run.plan.clusterId)?.operations.follow(run))
     const found = await this.clusters.load()
     registerManagedClusters(found, {
       ...this.context,

@@ -310,6 +310,7 @@ export class ConsoleService {
       live: this.live,
       recorder: this.recorder,
       placements: this.placements,
+      operations: () => this.operations,
       onConnectRequested: () => this.prompts.clearRefusals(),
       onDeleted: (clusterId) => this.forget(clusterId),
     })

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Command, Option } from 'commander'
 import type { ClusterInfo } from '../../../contract/clusters'
-import { isOperationInProgress } from '../../../contract/managed-change'
+import { CHANGE_CALL, isOperationInProgress } from '../../../contract/managed-change'
 import type { ShardChange } from '../../../contract/shards'
 import { fail, ok, type Result } from '../../../core/base'
 import { isPlanRunning, parseSlots, SLOTS } from '../../../core/shards'
@@ -190,7 +190,7 @@ const isAlreadyBalanced = ({ kind }: ShardChange, code: string): boolean =>
 async function applyChange(connection: ConsoleClient, info: ClusterInfo, change: ShardChange): Promise<Outcome> {
   const before = change.kind === 'continue' ? await connection.call('shards.state', { clusterId: info.id }) : null
   if (before?.ok === true && isPlanRunning(before.value)) return waitAndShowShards(connection, info, false)
-  const started = await connection.call('shards.change', { clusterId: info.id, change })
+  const started = await connection.call('shards.change', { clusterId: info.id, change }, CHANGE_CALL)
   if (started.ok) return waitAndShowShards(connection, info, false)
   return isAlreadyBalanced(change, started.error.code)
     ? showShards(connection, info, [started.error.message])

@@ -22,6 +22,8 @@ export type MemberCode =
   | 'may-lose-writes'
   | 'not-found'
 export type MemberChangeResult = Result<{ readonly nodeId: string }, MemberCode>
+/** Called until it gives true or fails. `forMs` is the time since the first call. */
+export type Poll = (forMs: number) => Promise<Result<boolean>>
 
 /**
  * Starts a node that the group does not know yet, unless an earlier console already has. Starting it first means the

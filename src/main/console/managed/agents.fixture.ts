@@ -2,13 +2,19 @@
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
-import { fail, ok, type Result } from '../../../core/base'
+import { fail, ok, present, type Result } from '../../../core/base'
 import type { FromAgent, ToAgent } from '../../../contract/agent'
 import type { ControlOutcome, MemberKind, ProtocolName } from '../../../core/machine'
 import { unreachableObservation, unknown, type NodeObservation } from '../../../core/observation'
 import type { ProtocolOptions } from '../../../core/protocols'
 import type { ManagedClusterState } from '../../../contract/managed'
 import { localFolder, type Agent, type AgentExit, type AgentSignal, type Host } from '../hosts'
+import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
+import { derive } from '../../../core/observe'
+import { Operations, type OperableCluster, type Participant } from '../operations'
+import { ManagedCommands } from './commands'
+import { resumeInterrupted } from './interrupted'
+import { operableManagedCluster } from './verbs'
 import type { ManagedClustersOptions } from './dependencies'
 import { ManagedClusters } from './managed-clusters'
 
@@ -141,31 +147,71 @@ export function raftObservation(
   }
 }
 
-/** Creates `ManagedClusters` whose callbacks are no-ops unless given in `overrides`. */
-export const managedClustersIn = (
+export type FakeConsole = ManagedClusters &
+  Pick<ManagedCommands, keyof ManagedCommands> & {
+    readonly operations: Operations
+    readonly participants: Participant[]
+  }
+
+const ignore = (): void => {}
+const EVENTS = { member: ignore, recovery: ignore, terms: ignore, options: ignore, upgrade: ignore, shards: ignore }
+
+function operable(managed: ManagedClusters, clusterId: string): OperableCluster | null {
+  const cluster = managed.cluster(clusterId)
+  if (cluster === undefined) return null
+  const info = { id: clusterId, name: cluster.file.name, isManaged: true, critical: false } as ClusterInfo
+  const view = (moment = cluster.moment()) => ({ moment, derivation: derive(moment, moment.atMs) }) as ClusterView
+  const resolveHost = async () => fail('host-not-found', 'There are no hosts.')
+  return operableManagedCluster(info, () => view(), { managed, events: EVENTS, resolveHost })
+}
+
+/** Creates `ManagedClusters` with their operations and commands. Callbacks are no-ops unless given in `overrides`. */
+export function managedClustersIn(
   directory: string,
   hostOf: ManagedClustersOptions['hostOf'],
   overrides: Partial<ManagedClustersOptions> = {},
-): ManagedClusters =>
-  new ManagedClusters({
+): FakeConsole {
+  const shared = { nowMs: Date.now, log: { info: ignore, warn: ignore, error: ignore } }
+  const participants: Participant[] = []
+  const managed: ManagedClusters = new ManagedClusters({
+    ...shared,
     directory,
     hostOf,
     zoneOf: () => null,
-    nowMs: Date.now,
-    log: { info: () => {}, warn: () => {}, error: () => {} },
-    onObservation: () => {},
-    onState: () => {},
-    onMembers: () => {},
-    onLoadState: () => {},
-    onLoadSample: () => {},
+    onObservation: ignore,
+    onState: ignore,
+    onMembers: ignore,
+    onStarted: (clusterId) => resumeInterrupted(present(managed.cluster(clusterId), 'it has started'), operations),
+    onLoadState: ignore,
+    onLoadSample: ignore,
     ...overrides,
   })
+  const operations = new Operations({
+    ...shared,
+    directory: path.join(directory, '.operations'),
+    cluster: async (clusterId) => operable(managed, clusterId),
+    settings: () => ({ mode: 'operate', services: {}, operatorUser: null, replicationUser: null, lacksSecret: false }),
+    logins: async () => ({ operator: null, replication: null }),
+    shell: () => Promise.reject(new Error('There are no hosts.')),
+    participants: () => participants,
+    requireApproval: () => null,
+    audit: ignore,
+  })
+  operations.subscribe((run) => managed.cluster(run.plan.clusterId)?.operations.follow(run))
+  operations.watch()
+  const close = managed.close.bind(managed)
+  return Object.assign(managed, new ManagedCommands(managed, operations, 'ann'), {
+    operations,
+    participants,
+    close: () => operations.close().then(close),
+  })
+}
 
 /** Registers a cleanup function: vitest's `onTestFinished`. */
 type AtEnd = (end: () => Promise<void> | void) => void
 
 /** Like `managedClustersIn`, but polled until the test ends. */
-export function polledManagedClusters(atEnd: AtEnd, ...given: Parameters<typeof managedClustersIn>): ManagedClusters {
+export function polledManagedClusters(atEnd: AtEnd, ...given: Parameters<typeof managedClustersIn>): FakeConsole {
   const clusters = managedClustersIn(...given)
   const rounds = setInterval(() => clusters.poll(), 20)
   atEnd(async () => {

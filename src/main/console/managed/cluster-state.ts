@@ -2,7 +2,7 @@
 import type { NodeObservation } from '../../../core/observation'
 import { optionsOf } from '../../../core/protocols'
 import type { ActiveFault, ManagedNode, ManagedClusterState } from '../../../contract/managed'
-import type { OperationRunner } from './changes'
+import type { Activity } from './activity'
 import { formerHostsOf } from './cleanup'
 import { CLIENT_KEY_FILE, CREDENTIALS_FILE } from './credentials'
 import type { Node } from './node'
@@ -10,7 +10,7 @@ import { timingOf } from './node-config'
 import type { ClusterContext } from './dependencies'
 
 interface DescribableCluster extends ClusterContext, Pick<ManagedClusterState, 'phase'> {
-  readonly operations: OperationRunner
+  readonly operations: Activity
   observation(nodeId: string): NodeObservation | undefined
 }
 

@@ -7,10 +7,9 @@ import { AGENT_LIMITS, type Behaviour, type GroupControl, type PeerAddress } fro
 import type { Fault, ManagedClusterState } from '../../../contract/managed'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
 import { type HostCode, isHostAccessError, type Host } from '../hosts'
-import { OperationRunner } from './changes'
+import type { Activity } from './activity'
 import { withTimeoutOr } from '../time/with-timeout'
 import { changeBothGroups } from './two-group-membership'
-import { setOperationLock } from './locks'
 import { memberFolder, withLost, withOptions, type ClusterFile, type PlacedMember, hostsOf } from './cluster-file'
 import { awaitMajority } from './manifests'
 import { type MemberFolder, protectSigningKeys, findAuthority, ensureCredentials } from './credentials'
@@ -46,7 +45,7 @@ type WrongState = ReturnType<typeof fail<'wrong-state'>>
 
 export class Cluster {
   readonly options: ClusterOptions
-  readonly operations: OperationRunner
+  readonly operations: Activity
   readonly divergence: DivergenceTracker = new DivergenceTracker(this)
   private stored: ClusterFile
   private readonly nodes = new Map<string, { readonly node: Node; readonly poll: NodePoller }>()
@@ -64,12 +63,7 @@ export class Cluster {
   constructor(options: ClusterOptions) {
     this.options = options
     this.stored = options.file
-    this.operations = new OperationRunner({
-      folder: options.home,
-      nowMs: options.nowMs,
-      onChange: () => options.onState(options.file.clusterId),
-      setLock: (isHeld) => setOperationLock(this, isHeld),
-    })
+    this.operations = options.activity
     for (const node of this.stored.nodes) this.nodes.set(node.nodeId, this.createNode(node))
   }
 
@@ -206,15 +200,10 @@ export class Cluster {
   async start(): Promise<Result<null, LifecycleCode>> {
     this.setPhase('starting')
     this.proofs.dropInvalid()
-    // A running cluster must not appear free for operations while the journal of an interrupted one is still being
-    // read.
-    const [results] = await Promise.all([
-      startMembers(
-        this,
-        [...this.nodes.values()].map(({ node }) => node),
-      ),
-      this.operations.readInterrupted(),
-    ])
+    const results = await startMembers(
+      this,
+      [...this.nodes.values()].map(({ node }) => node),
+    )
     if (this.phase !== 'starting') return fail('start-failed', 'The cluster was stopped while it started.')
     const failed = results.find((result) => !result.ok)
     if (failed && results.every((result) => !result.ok) && !results.some(failedOnHostAccess)) {

@@ -5,6 +5,7 @@ import type { Log } from '../../../contract/ports'
 import type { Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
 import type { Folder, HostCode } from '../hosts'
+import type { Activity } from './activity'
 import type { ClusterFile, HostOf, PlacedMember } from './cluster-file'
 
 /** Returns a member's failure domain, or null if it has none. */
@@ -25,12 +26,16 @@ export interface ManagedClustersOptions {
   readonly onState: (state: ManagedClusterState) => void
   /** Called when nodes are added or removed. */
   readonly onMembers: (clusterId: string) => void
+  /** Resumes the interrupted change of a cluster that has started. Resolves once it runs again. */
+  readonly onStarted: (clusterId: string) => Promise<void>
   readonly onLoadState: (state: LoadState) => void
   readonly onLoadSample: (clusterId: string, sample: LoadSample) => void
 }
 
 export interface ClusterOptions {
   readonly file: ClusterFile
+  /** It outlives a `Cluster` that another console's change replaces. */
+  readonly activity: Activity
   /** The cluster's folder on the local machine. */
   readonly home: Folder
   readonly hostOf: HostOf

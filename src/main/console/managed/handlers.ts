@@ -13,16 +13,22 @@ import type {
   OptionsPlan,
 } from '../../../contract/managed'
 import { checkShards } from '../../../contract/shards'
-import { checkShape, PROTOCOLS, OPTIONS, type OptionChange } from '../../../core/protocols'
-import type { Handlers } from '../../../wire/handlers'
+import { checkShape, PROTOCOLS } from '../../../core/protocols'
+import type { Caller, Handlers } from '../../../wire/handlers'
 import { isHostAccessError, type Hosts } from '../hosts'
 import type { Registry } from '../registry'
-import { remoteHostsOf, risksWrites, waitForLeaders, type ClusterFile, type ManagedClusters } from '.'
+import { remoteHostsOf, waitForLeaders, type ClusterFile, type ManagedClusters } from '.'
 import type { Notices } from '../system'
 import type { Topic } from '../../../wire/topic'
 import { consoleEvent, faultEvent, lossEvents, type NewEvent } from '../clusters'
+import type { ManagedCommands } from './commands'
+import { describeChanges } from './options-plan'
+import type { ChangeEvents } from './verbs/target'
+
+const MEMBERS_CHANGED = 'operation-members-changed'
 
 export interface ManagedHandlersOptions {
+  readonly commandsOf: (caller: Caller) => ManagedCommands
   readonly managed: ManagedClusters
   readonly hosts: Hosts
   readonly registry: Registry
@@ -347,133 +353,129 @@ function memberEvent(change: ManagedMemberChange, name: string): ConsoleMessageK
     : `event.members-${change.kind}`
 }
 
-/** They need no caller, so verbs use them too. */
-export type MemberHandlers = {
-  readonly [Name in 'sandbox.member' | 'sandbox.transfer' | 'sandbox.recover' | 'sandbox.restartTerms']: (
-    input: InputOf<(typeof managedContract)[Name]>,
-  ) => ReturnType<Handlers<typeof managedContract>[Name]>
-}
-
-/** Returns the membership handlers. Every change is recorded as an event, including one whose outcome is unknown. */
-export function memberHandlers({
-  managed,
-  hosts,
-  registry,
-  onEvent,
-  nowMs,
-  onConnectRequested,
-}: ManagedHandlersOptions): MemberHandlers {
-  const recordOutcome = (
-    clusterId: string,
+/** Returns a function that records a change, also one whose outcome is unknown. */
+const outcomeRecorder =
+  (clusterId: string, { onEvent, nowMs }: ManagedHandlersOptions) =>
+  (
     nodeId: string | null,
     key: ConsoleMessageKey,
     outcome: Result<unknown>,
     parameters: Record<string, string> = {},
     unknownKey: ConsoleMessageKey = 'event.members-unknown',
   ): void => {
-    const eventContext = nodeId === null ? { atMs: nowMs(), clusterId } : { atMs: nowMs(), clusterId, nodeId }
-    if (outcome.ok) onEvent(consoleEvent('operation-members-changed', key, eventContext, parameters))
-    else if (outcome.error.code === 'unknown-outcome') {
+    const context = { atMs: nowMs(), clusterId, ...(nodeId !== null && { nodeId }) }
+    if (outcome.ok) onEvent(consoleEvent(MEMBERS_CHANGED, key, context, parameters))
+    else if (outcome.error.code === 'unknown-outcome')
       onEvent(
         consoleEvent(
-          'operation-members-changed',
+          MEMBERS_CHANGED,
           unknownKey,
-          { ...eventContext, severity: 'warning' },
+          { ...context, severity: 'warning' },
           { reason: outcome.error.message },
         ),
       )
-    }
   }
+
+export function changeEvents(clusterId: string, options: ManagedHandlersOptions): ChangeEvents {
+  const [{ managed, onEvent, nowMs }, record] = [options, outcomeRecorder(clusterId, options)]
+  const context = () => ({ atMs: nowMs(), clusterId })
+  const recordLoss = (key: ConsoleMessageKey, nodeId: string, parameters = {}): void =>
+    onEvent(
+      consoleEvent(
+        MEMBERS_CHANGED,
+        key,
+        { ...context(), nodeId, severity: 'critical' },
+        { name: nodeId, ...parameters },
+      ),
+    )
   return {
-    'sandbox.member': async ({
-      clusterId,
-      change,
-      sshConfig = managed.cluster(clusterId)?.state().sshConfig,
-      acceptNew = false,
-      allowCommands = false,
-    }) => {
-      onConnectRequested()
-      const host =
-        'host' in change && change.host !== undefined
-          ? await hosts.resolve(change.host.name, {
-              address: change.host.address ?? null,
-              config: sshConfig ?? null,
-              acceptNew,
-              allowCommands,
-            })
-          : null
-      if (host?.ok === false) return host
-      const cluster = managed.cluster(clusterId)
-      const abandonedNodeId =
-        cluster && 'acceptLoss' in change && change.acceptLoss && risksWrites(cluster, change.nodeId)
-          ? change.nodeId
-          : null
-      const changed = await managed.changeMembers(clusterId, change, host?.value)
-      if (changed.ok && abandonedNodeId !== null)
-        onEvent(
-          consoleEvent(
-            'operation-members-changed',
-            'event.members-given-up',
-            { atMs: nowMs(), clusterId, nodeId: abandonedNodeId, severity: 'critical' },
-            { name: abandonedNodeId },
-          ),
-        )
+    member(change, result, isLossy) {
+      if (result.ok && isLossy && 'nodeId' in change) recordLoss('event.members-given-up', change.nodeId)
       // In a sharded cluster these changes have only started. The event is recorded when they finish.
-      if (changed.ok && cluster?.file.shards !== undefined && (change.kind === 'add' || change.kind === 'remove'))
-        return changed
-      const name = changed.ok ? changed.value.nodeId : ''
-      recordOutcome(
-        clusterId,
-        changed.ok ? name : null,
-        memberEvent(change, name),
-        changed,
-        change.kind === 'replace' || change.kind === 'refill' ? { name, old: change.nodeId } : { name },
+      if (result.ok && managed.cluster(clusterId)?.file.shards && ['add', 'remove'].includes(change.kind)) return
+      const name = result.ok ? result.value.nodeId : ''
+      const parameters = change.kind === 'replace' || change.kind === 'refill' ? { name, old: change.nodeId } : { name }
+      record(result.ok ? name : null, memberEvent(change, name), result, parameters)
+    },
+    recovery(result) {
+      if (!result.ok) return record(null, 'event.members-recovered', result)
+      const { nodeId, lost, losses } = result.value
+      if (losses === undefined) recordLoss('event.members-recovered', nodeId, { lost: lost.join(', ') || 'others' })
+      else for (const event of lossEvents(losses, { ...context(), severity: 'critical' })) onEvent(event)
+    },
+    terms: (result) => record(null, 'event.terms-restarted', result),
+    options: (plan) => onEvent(changeEvent(plan, context())),
+    upgrade: () => onEvent(consoleEvent(MEMBERS_CHANGED, 'event.upgrade-begun', context())),
+    shards(change, { added, slots, replicas }) {
+      const group =
+        change.kind === 'remove' ? change.group : change.kind === 'move' ? change.to : (added[0]?.group ?? 0)
+      onEvent(
+        consoleEvent('operation-shards-changed', `event.shards-${change.kind}`, context(), {
+          group,
+          slots,
+          replicas: replicas.length,
+        }),
       )
+    },
+  }
+}
+
+/** Connects to the host of a new member. */
+export function resolveMemberHost(
+  { name, address }: { readonly name: string; readonly address?: string },
+  {
+    clusterId,
+    sshConfig,
+    acceptNew = false,
+    allowCommands = false,
+  }: InputOf<(typeof managedContract)['sandbox.reach']>,
+  { managed, hosts, onConnectRequested }: ManagedHandlersOptions,
+): ReturnType<Hosts['resolve']> {
+  onConnectRequested()
+  const config = sshConfig ?? managed.cluster(clusterId)?.state().sshConfig ?? null
+  return hosts.resolve(name, { address: address ?? null, config, acceptNew, allowCommands })
+}
+
+type MemberHandlers = Pick<
+  Handlers<typeof managedContract>,
+  'sandbox.member' | 'sandbox.transfer' | 'sandbox.recover' | 'sandbox.restartTerms'
+>
+
+function memberHandlers(options: ManagedHandlersOptions): MemberHandlers {
+  const { managed, registry, commandsOf } = options
+  return {
+    'sandbox.member': async ({ change, ...input }, { caller }) => {
+      options.onConnectRequested()
+      const host = 'host' in change ? await resolveMemberHost(change.host, input, options) : null
+      if (host?.ok === false) return host
+      const changed = await commandsOf(caller).changeMembers(input.clusterId, change, host?.value)
+      if (!changed.ok && host && !managed.cluster(input.clusterId)?.operations.busyError)
+        managed.closeIfUnused(host.value)
       return changed
     },
-    'sandbox.transfer': async ({ clusterId, to, group }) => {
-      const done = await managed.transferLeadership(clusterId, to, group)
-      recordOutcome(
-        clusterId,
+    'sandbox.transfer': async ({ clusterId, to, group }, { caller }) => {
+      const done = await commandsOf(caller).transferLeadership(clusterId, to, group)
+      const key = to === null ? 'event.leadership-handed-on' : 'event.leadership-handed-to'
+      outcomeRecorder(clusterId, options)(
         to,
-        to === null ? 'event.leadership-handed-on' : 'event.leadership-handed-to',
+        key,
         done,
         to === null ? {} : { name: to },
         'event.leadership-unconfirmed',
       )
       return done
     },
-    'sandbox.restartTerms': async ({ clusterId, name }) => {
-      if (!confirmsName(name, registry.get(clusterId)?.name ?? ''))
-        return fail('name-mismatch', 'The name given is not the name of this cluster.')
-      const done = await managed.restartTerms(clusterId)
-      recordOutcome(clusterId, null, 'event.terms-restarted', done)
-      return done
-    },
-    'sandbox.recover': async ({ clusterId, name }) => {
+    'sandbox.restartTerms': ({ clusterId, name }, { caller }) =>
+      confirmsName(name, registry.get(clusterId)?.name ?? '')
+        ? commandsOf(caller).restartTerms(clusterId)
+        : fail('name-mismatch', 'The name given is not the name of this cluster.'),
+    'sandbox.recover': async ({ clusterId, name }, { caller }) => {
       const known = registry.get(clusterId)
       if (!known || !managed.has(clusterId)) return managed.notManaged(clusterId)
       if (!confirmsName(name, known.name))
         return fail('name-mismatch', 'The name given is not the name of this cluster.', `Its name is ${known.name}.`)
-      const done = await managed.recover(clusterId)
-      if (!done.ok) {
-        recordOutcome(clusterId, null, 'event.members-recovered', done)
-        return done
-      }
-      const { nodeId, lost, losses } = done.value
-      if (losses !== undefined) {
-        for (const event of lossEvents(losses, { atMs: nowMs(), clusterId, severity: 'critical' })) onEvent(event)
-        return ok({ nodeId, losses })
-      }
-      onEvent(
-        consoleEvent(
-          'operation-members-changed',
-          'event.members-recovered',
-          { atMs: nowMs(), clusterId, nodeId, severity: 'critical' },
-          { name: nodeId, lost: lost.length > 0 ? lost.join(', ') : 'others' },
-        ),
-      )
-      return ok({ nodeId })
+      const done = await commandsOf(caller).recover(clusterId)
+      return done.ok ? ok({ nodeId: done.value.nodeId, ...(done.value.losses && { losses: done.value.losses }) }) : done
     },
   }
 }
@@ -530,15 +532,6 @@ function watch<State extends { readonly clusterId: string }>(
   )
 }
 
-function formatValue(value: OptionChange['from']): string {
-  if (typeof value === 'boolean') return value ? 'on' : 'off'
-  return typeof value === 'object' && value.length === 0 ? '–' : String(value)
-}
-const describeChanges = (changes: readonly OptionChange[]): string =>
-  changes
-    .map(({ option, from, to }) => `${OPTIONS[option].notation} ${formatValue(from)} → ${formatValue(to)}`)
-    .join(', ')
-
 /** Returns the event for the start of a change. `operationEvents` reports the progress of the restarts. */
 function changeEvent({ changes, restarts }: OptionsPlan, context: Parameters<typeof consoleEvent>[2]): NewEvent {
   const key =
@@ -558,20 +551,11 @@ type OptionsHandlers = Pick<
   'sandbox.planOptions' | 'sandbox.setOptions' | 'sandbox.upgrade' | 'sandbox.cancel'
 >
 
-function optionsHandlers({ managed, nowMs, onEvent }: ManagedHandlersOptions): OptionsHandlers {
+function optionsHandlers({ managed, commandsOf }: ManagedHandlersOptions): OptionsHandlers {
   return {
     'sandbox.planOptions': ({ clusterId, options }) => managed.planOptions(clusterId, options),
-    'sandbox.setOptions': async ({ clusterId, options }) => {
-      const set = await managed.setOptions(clusterId, options)
-      if (set.ok) onEvent(changeEvent(set.value, { atMs: nowMs(), clusterId }))
-      return set
-    },
-    'sandbox.upgrade': async ({ clusterId }) => {
-      const started = await managed.upgrade(clusterId)
-      if (started.ok)
-        onEvent(consoleEvent('operation-members-changed', 'event.upgrade-begun', { atMs: nowMs(), clusterId }))
-      return started
-    },
-    'sandbox.cancel': ({ clusterId, kind }) => managed.cancel(clusterId, kind),
+    'sandbox.setOptions': ({ clusterId, options }, { caller }) => commandsOf(caller).setOptions(clusterId, options),
+    'sandbox.upgrade': ({ clusterId }, { caller }) => commandsOf(caller).upgrade(clusterId),
+    'sandbox.cancel': ({ clusterId, kind }, { caller }) => commandsOf(caller).cancel(clusterId, kind),
   }
 }

@@ -2,13 +2,12 @@
 import path from 'node:path'
 import { fail, ok, type Result } from '../../../core/base'
 import type { LoadSettings } from '../../../contract/load'
-import type { Operation } from '../../../contract/managed-change'
-import type { OptionsPlan, OptionsErrorCode, ManagedMemberChange, ManagedClusterState } from '../../../contract/managed'
+import type { OptionsPlan, ManagedClusterState } from '../../../contract/managed'
 import type { ProtocolName } from '../../../core/machine'
 import type { ProtocolOptions } from '../../../core/protocols'
 import type { ExpectedMember } from '../../../core/observation'
-import { planOptions, type OptionsCode, type PlanCode } from './options-plan'
-import { withLifecycleLock } from './locks'
+import { planOptions, type PlanCode } from './options-plan'
+import { setOperationLock, withLifecycleLock } from './locks'
 import { cleanUpCluster, formerHostsOf } from './cleanup'
 import { Cluster } from './cluster'
 import {
@@ -32,17 +31,14 @@ import {
   type HostVisitor,
 } from './manifests'
 import { createLoadGenerator } from './client-processes'
-import { resumeInterrupted } from './resume'
+import { Activity } from './activity'
 import { MANAGED_LIMITS } from './limits'
-import type { MemberCode } from './add-remove-member'
-import { changeMembers, transferLeadership, type TransferCode } from './membership'
 import type { LifecycleCode } from './node'
 import type { Host, HostSpec, HostCode } from '../hosts'
 import { withTimeoutOr } from '../time/with-timeout'
 import type { ManagedClustersOptions } from './dependencies'
-import { recoverCluster, type RecoverCode, type Recovered } from './recovery'
-import { restartTerms, type RestartTermsCode } from './restart-terms'
-import { beginRollout, beginUpgrade } from './rollout'
+import { transferToPreferredLeader } from './preferred-leader'
+import { forceViewChangesForRebuild } from './rebuild'
 import { trackRunningPlan } from './shards/change'
 import type { LoadGenerator } from '../lab'
 import { waitUntil } from '../time/wait'
@@ -103,6 +99,7 @@ export class ManagedClusters {
   async load(): Promise<FoundClusters> {
     const found = await readClusterFiles(this.options.directory)
     for (const file of found.files) this.register(file)
+    await Promise.all([...this.entries.values()].map(({ cluster }) => cluster.operations.load(this.options.nowMs())))
     this.unreadable = found.unreadable
     return found
   }
@@ -212,7 +209,8 @@ export class ManagedClusters {
     const { clusterId } = cluster.file
     const saved = await saveAdopted(cluster.options.home, updated)
     if (!saved.ok) return saved
-    await cluster.operations.close()
+    // A plan that is only tracked is found again in the new cluster.
+    if (cluster.operations.current === null) cluster.operations.show(null)
     cluster.stopPolling()
     this.running.delete(clusterId)
     this.register(updated.file)
@@ -289,9 +287,20 @@ export class ManagedClusters {
     const { busyError, operation } = entry.cluster.operations
     if (busyError !== null && operation?.kind === 'options' && operation.steps.every(({ step }) => step === 'waiting'))
       return fail('start-failed', 'Its options are being changed at this moment.', 'Start it again in a moment.')
-    const [persisted, started] = await Promise.all([this.saveRunning(entry, true), entry.cluster.start()])
-    await resumeInterrupted(entry.cluster)
+    const [persisted, started] = await Promise.all([
+      this.saveRunning(entry, true),
+      entry.cluster.start().finally(() => this.resume(entry.cluster)),
+    ])
     return started.ok ? persisted : started
+  }
+
+  /** Resumes whatever an earlier console left unfinished. */
+  private async resume(cluster: Cluster): Promise<void> {
+    if (cluster.phase !== 'running' || this.closed) return
+    const { operations, file } = cluster
+    for (const { nodeId, refills } of file.nodes) if (refills) void forceViewChangesForRebuild(cluster, nodeId)
+    void transferToPreferredLeader(cluster, () => operations.current?.run.plan.verb !== 'options')
+    await (operations.resuming ??= this.options.onStarted(file.clusterId).finally(() => (operations.resuming = null)))
   }
 
   stop(clusterId: string): Promise<Result<null, LifecycleCode | NotManagedCode>> {
@@ -323,12 +332,13 @@ export class ManagedClusters {
     if (removed.ok) this.running.delete(clusterId)
     else {
       this.entries.set(clusterId, entry)
+      entry.cluster.operations.isClosed = false
       entry.cluster.startPolling()
     }
     return removed
   }
 
-  /** Returns the cluster for direct actions on nodes and links. Changes to the cluster itself go through this class. */
+  /** Returns the cluster for direct actions on nodes and links. Changes to the cluster itself are operations. */
   cluster(clusterId: string): Cluster | undefined {
     return this.entries.get(clusterId)?.cluster
   }
@@ -358,49 +368,14 @@ export class ManagedClusters {
     return this.entries.get(clusterId)?.cluster.expected() ?? []
   }
 
-  /** Changes the membership and returns the affected node. */
-  async changeMembers(
-    clusterId: string,
-    change: ManagedMemberChange,
-    host?: HostSpec,
-  ): Promise<Result<{ readonly nodeId: string }, NotManagedCode | MemberCode>> {
-    const entry = this.entries.get(clusterId)
-    if (!entry) return this.notManaged(clusterId)
-    const changed = await changeMembers(entry.cluster, change, host)
-    if (!changed.ok && host && entry.cluster.operations.busyError === null) this.unusedHosts([host])[0]?.close()
-    // A change committed by the group must survive a console crash.
-    await entry.writing
-    return changed
+  /** Closes the connection to a host, unless a cluster has a member there. */
+  closeIfUnused(host: HostSpec): void {
+    this.unusedHosts([host])[0]?.close()
   }
 
-  async transferLeadership(
-    clusterId: string,
-    to: string | null,
-    group?: number,
-  ): Promise<Result<null, NotManagedCode | TransferCode>> {
-    const entry = this.entries.get(clusterId)
-    if (!entry) return this.notManaged(clusterId)
-    const { busyError, operation } = entry.cluster.operations
-    return busyError !== null && operation?.kind === 'options'
-      ? { ok: false, error: busyError }
-      : transferLeadership(entry.cluster, to, group)
-  }
-
-  /** Forces recovery without the majority, which is declared lost. */
-  async recover(clusterId: string): Promise<Result<Recovered, NotManagedCode | RecoverCode>> {
-    const entry = this.entries.get(clusterId)
-    if (!entry) return this.notManaged(clusterId)
-    const recovered = await recoverCluster(entry.cluster)
-    await entry.writing
-    return recovered
-  }
-
-  async restartTerms(clusterId: string): Promise<Result<null, NotManagedCode | RestartTermsCode>> {
-    const cluster = this.entries.get(clusterId)?.cluster
-    return (
-      cluster?.operations.start({ kind: 'restart-terms', begin: () => restartTerms(cluster) }) ??
-      this.notManaged(clusterId)
-    )
+  /** Resolves once the cluster file holds the changes so far. */
+  async saved(clusterId: string): Promise<void> {
+    await this.entries.get(clusterId)?.writing
   }
 
   async planOptions(
@@ -411,32 +386,6 @@ export class ManagedClusters {
     if (!entry) return this.notManaged(clusterId)
     const planned = await planOptions(entry.cluster, requested)
     return planned.ok ? ok(planned.value.plan) : planned
-  }
-
-  async setOptions(
-    clusterId: string,
-    requested: ProtocolOptions,
-  ): Promise<Result<OptionsPlan, NotManagedCode | OptionsCode>> {
-    const cluster = this.entries.get(clusterId)?.cluster
-    return cluster === undefined ? this.notManaged(clusterId) : beginRollout(cluster, requested, () => this.closed)
-  }
-
-  /** Starts a rolling restart of the members not running this console's program version. Resolves once it has begun. */
-  async upgrade(clusterId: string): Promise<Result<null, NotManagedCode | OptionsErrorCode | LifecycleCode>> {
-    const cluster = this.entries.get(clusterId)?.cluster
-    return cluster === undefined ? this.notManaged(clusterId) : beginUpgrade(cluster)
-  }
-
-  /**
-   * Cancels an operation. Members already restarted with new options retain them; a replacement removes its new node.
-   */
-  async cancel(clusterId: string, kind: Operation['kind']): Promise<Result<null, NotManagedCode | 'wrong-state'>> {
-    const cluster = this.entries.get(clusterId)?.cluster
-    if (!cluster) return this.notManaged(clusterId)
-    await trackRunningPlan(cluster)
-    return (await cluster.operations.cancel(kind))
-      ? ok(null)
-      : fail('wrong-state', 'No such operation is in progress.', 'Check its outcome.')
   }
 
   async startLoad(
@@ -454,7 +403,7 @@ export class ManagedClusters {
   poll(): void {
     for (const entry of this.closed ? [] : this.entries.values()) {
       entry.cluster.poll()
-      void trackRunningPlan(entry.cluster)
+      trackRunningPlan(entry.cluster)
       if (entry.isGone || performance.now() - entry.checkedAtMs < MANAGED_LIMITS.copyLookEveryMs) continue
       entry.checkedAtMs = performance.now()
       if (entry.cluster.operations.busyError === null)
@@ -503,8 +452,18 @@ export class ManagedClusters {
     const { directory, hostOf, zoneOf, log, nowMs, onObservation, onState } = this.options
     const folder = clusterFolder(directory, clusterId)
     const home = this.options.isReadOnly === true ? readOnlyFolder(folder) : folder
+    const current = (): Cluster => this.cluster(clusterId) ?? cluster
+    const activity =
+      this.cluster(clusterId)?.operations ??
+      new Activity({
+        folder: home,
+        isSharded: file.shards !== undefined,
+        onChange: () => onState(current().state()),
+        setLock: (isHeld) => setOperationLock(current(), isHeld),
+      })
     const cluster: Cluster = new Cluster({
       file,
+      activity,
       home,
       hostOf,
       zoneOf,
@@ -567,7 +526,7 @@ export class ManagedClusters {
   private write(
     entry: ClusterEntry,
     change: () => boolean,
-    isOwn = entry.cluster.operations.busyError !== null,
+    isOwn = entry.cluster.operations.isLocked,
   ): ClusterEntry['writing'] {
     const written = entry.writing.then(async () => {
       const { file } = entry.cluster

@@ -1,32 +1,16 @@
 /** Membership changes of a running cluster. The group decides, and processes are started and stopped to match. */
-import * as v from 'valibot'
 import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
-import { MEMBER_KINDS } from '../../../core/machine'
 import { derive, leaderOf } from '../../../core/observe'
 import { hasConfigurationGroup, PROTOCOLS, supported } from '../../../core/protocols'
 import { CONFIGURATION_GROUP } from '../../../core/shards'
-import { acceptLoss, managedNodeId } from '../../../contract/fields'
 import type { ManagedMemberChange } from '../../../contract/managed'
-import type { OperationSpec } from './changes'
-import type { HostSpec } from '../hosts'
 import type { Cluster } from './cluster'
-import { hostSpecSchema } from './cluster-file'
-import { withRetries, type ControlCode } from './control-requests'
-import {
-  addMember,
-  holdersAtRisk,
-  memberAddress,
-  nextNodeId,
-  removeMember,
-  type MemberChangeResult,
-  type MemberCode,
-} from './add-remove-member'
-import { rebuildInPlace } from './rebuild'
-import { replacementOperation, swapOf } from './replacement'
+import type { ControlCode } from './control-requests'
+import { holdersAtRisk, memberAddress, type MemberChangeResult, type MemberCode } from './add-remove-member'
 import { highestCommitted, hasCaughtUp } from './rollout-rules'
 import { transferInGroup } from './shards/leaders'
-import { changeShardMembers, checkShardMemberChange } from './shards/members'
+import { checkShardMemberChange } from './shards/members'
 import { stableMoment } from './stable-moment'
 
 export type TransferCode = ControlCode | 'protocol-unsupported' | 'wrong-state' | 'not-found'
@@ -54,72 +38,6 @@ export async function checkMemberChange(
       ? []
       : holdersAtRisk(cluster, change.nodeId)
   return holders.length > 0 ? writeLossError(holders) : ok(null)
-}
-
-/** Starts a membership change. `host` is the requested host for a new node, if any. */
-export async function changeMembers(
-  cluster: Cluster,
-  change: ManagedMemberChange,
-  host?: HostSpec,
-): Promise<MemberChangeResult> {
-  const checked = await checkMemberChange(cluster, change)
-  if (!checked.ok) return checked
-  if (cluster.file.shards !== undefined) return changeShardMembers(cluster, change, host)
-  if (change.kind === 'replace' || (change.kind === 'refill' && supported(cluster.protocol, 'change-members').ok))
-    return cluster.operations.start(
-      replacementOperation(cluster, {
-        ...swapOf(cluster, change.nodeId, host),
-        ...(change.acceptLoss && { acceptLoss: true }),
-      }),
-    )
-  if (change.kind === 'add')
-    return cluster.operations.start(
-      memberChangeOperation(cluster, {
-        kind: 'add',
-        by: nextNodeId(cluster),
-        member: change.member ?? 'voter',
-        ...(host && { host }),
-      }),
-    )
-  if (change.kind === 'remove') return cluster.operations.start(memberChangeOperation(cluster, change))
-  return cluster.operations.start({
-    kind: change.kind,
-    begin: () =>
-      change.kind === 'promote' ? promoteMember(cluster, change.nodeId) : rebuildInPlace(cluster, change.nodeId),
-  })
-}
-
-/** `by` is the id of the node to add. */
-export const memberChangeSchema = v.variant('kind', [
-  v.object({
-    kind: v.literal('add'),
-    by: managedNodeId,
-    member: v.picklist(MEMBER_KINDS),
-    host: v.exactOptional(hostSpecSchema),
-  }),
-  v.object({ kind: v.literal('remove'), nodeId: managedNodeId, acceptLoss }),
-])
-
-/**
- * Returns an idempotent add or remove operation. With `isResumed`, an earlier console may have done part of it, and a
- * leader may have to be elected first.
- */
-export function memberChangeOperation(
-  cluster: Cluster,
-  change: v.InferOutput<typeof memberChangeSchema>,
-  isResumed = false,
-): OperationSpec<{ readonly nodeId: string }, MemberCode> {
-  if (change.kind === 'remove') {
-    const remove = () => removeMember(cluster, change.nodeId, change.acceptLoss)
-    return { kind: 'remove', data: change, begin: () => (isResumed ? withRetries(remove) : remove()) }
-  }
-  const { by, member, host } = change
-  return {
-    kind: 'add',
-    data: change,
-    begin: () => addMember(cluster, by, member, { place: host && { host }, isResumed }),
-    undo: () => removeMember(cluster, by, true),
-  }
 }
 
 function checkMemberKind({ protocol }: Cluster, change: ManagedMemberChange): Result<null, 'protocol-unsupported'> {
@@ -185,7 +103,7 @@ async function checkRebuild(cluster: Cluster, nodeId: string): Promise<Result<nu
 }
 
 /** Promotes a learner only if it has caught up: a lagging voter can stall writes. */
-async function promoteMember(cluster: Cluster, nodeId: string): Promise<MemberChangeResult> {
+export async function promoteMember(cluster: Cluster, nodeId: string): Promise<MemberChangeResult> {
   const committed = highestCommitted((await cluster.refresh()).observations)
   const moment = await cluster.refresh()
   if (
@@ -206,12 +124,8 @@ async function promoteMember(cluster: Cluster, nodeId: string): Promise<MemberCh
   return promoted.ok ? ok({ nodeId }) : promoted
 }
 
-/** Transfers leadership to `to`, or to the most up-to-date voter if it is null. `group` applies to sharded clusters. */
-export async function transferLeadership(
-  cluster: Cluster,
-  to: string | null,
-  group?: number,
-): Promise<Result<null, TransferCode>> {
+/** Returns why leadership cannot be transferred. Changes nothing. */
+export function checkTransfer(cluster: Cluster, to: string | null, group?: number): Result<null, TransferCode> {
   const transferable = supported(cluster.protocol, 'transfer-leadership')
   if (!transferable.ok) return transferable
   if (cluster.phase !== 'running') return cluster.notRunningError()
@@ -222,8 +136,20 @@ export async function transferLeadership(
       `${to} holds writes that the others have lost, so it would return different data.`,
       'Copy its directory, then replace it.',
     )
-  if (cluster.file.shards !== undefined) return transferInGroup(cluster, group ?? CONFIGURATION_GROUP, to)
-  return group === undefined
-    ? cluster.control({ kind: 'transfer-leadership', to })
+  return group === undefined || cluster.file.shards !== undefined
+    ? ok(null)
     : fail('not-found', 'This cluster has a single group.', 'Do not specify a group.')
+}
+
+/** Transfers leadership to `to`, or to the most up-to-date voter if it is null. `group` applies to sharded clusters. */
+export async function transferLeadership(
+  cluster: Cluster,
+  to: string | null,
+  group?: number,
+): Promise<Result<null, TransferCode>> {
+  const checked = checkTransfer(cluster, to, group)
+  if (!checked.ok) return checked
+  return cluster.file.shards === undefined
+    ? cluster.control({ kind: 'transfer-leadership', to })
+    : transferInGroup(cluster, group ?? CONFIGURATION_GROUP, to)
 }

@@ -72,7 +72,7 @@ export async function planOptions(
 }
 
 /** Returns the leader of each group. The first is restarted last. */
-export const leadersIn = (cluster: Cluster, derivation: ClusterDerivation): readonly (string | null)[] =>
+const leadersIn = (cluster: Cluster, derivation: ClusterDerivation): readonly (string | null)[] =>
   cluster.file.shards === undefined
     ? [leaderOf(derivation)]
     : groupsIn(cluster.moment().observations).map(({ leaderId }) => leaderId)
@@ -167,3 +167,12 @@ export function quorumRefusal(
     'Bring back the members that are not responding, and try again.',
   )
 }
+
+function formatValue(value: OptionChange['from']): string {
+  if (typeof value === 'boolean') return value ? 'on' : 'off'
+  return typeof value === 'object' && value.length === 0 ? '–' : String(value)
+}
+export const describeChanges = (changes: readonly OptionChange[]): string =>
+  changes
+    .map(({ option, from, to }) => `${OPTIONS[option].notation} ${formatValue(from)} → ${formatValue(to)}`)
+    .join(', ')

@@ -13,24 +13,24 @@ import type { Host } from '../hosts'
 import {
   polledManagedClusters,
   FakeAgent,
+  type FakeConsole,
   fakeEnvironment,
   baseObservation,
   startCluster,
   stateIn,
   raftObservation,
 } from './agents.fixture'
-import type { ManagedClusters } from './managed-clusters'
 
 let directory: string
 let host: Host
-let sandbox: ManagedClusters
+let sandbox: FakeConsole
 let agents: FakeAgent[]
 let logged: string[]
 let prepare: (agent: FakeAgent) => void
 let membersTold: number
 
 const log = (text: string): void => void logged.push(text)
-const make = (): ManagedClusters =>
+const make = (): FakeConsole =>
   polledManagedClusters(onTestFinished, directory, () => host, {
     log: { info: log, warn: log, error: log },
     onMembers: () => void (membersTold += 1),

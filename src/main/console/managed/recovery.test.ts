@@ -3,12 +3,12 @@ import { ok, present } from '../../../core/base'
 import {
   polledManagedClusters,
   FakeAgent,
+  type FakeConsole,
   fakeEnvironment,
   startCluster,
   stateIn,
   raftObservation,
 } from './agents.fixture'
-import type { ManagedClusters } from './managed-clusters'
 
 it('members that were given up never start again, though the console ends before the others go on: they could elect another leader', async () => {
   let members = ['n1', 'n2', 'n3']
@@ -24,7 +24,7 @@ it('members that were given up never start again, though the console ends before
   }
   const { directory, host, agents } = fakeEnvironment(onTestFinished, (pid, name) => new Member(pid, name))
   const started = (): readonly string[] => agents.map(({ name }) => name.split('/')[1] ?? '')
-  const make = (): ManagedClusters => polledManagedClusters(onTestFinished, directory, () => host)
+  const make = (): FakeConsole => polledManagedClusters(onTestFinished, directory, () => host)
   let sandbox = make()
   const clusterId = await startCluster(sandbox)
   for (const nodeId of ['n1', 'n2']) await sandbox.cluster(clusterId)?.act(nodeId, 'kill')

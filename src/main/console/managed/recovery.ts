@@ -14,7 +14,7 @@ import { mostUpToDateFirst, leadershipOrder, membersByLeader } from './leadershi
 import { MANAGED_LIMITS } from './limits'
 import type { MemberCode } from './add-remove-member'
 import type { LifecycleCode } from './node'
-import { planRecovery, recoverGroups } from './shards/recovery'
+import { observeLostGroups, recoverGroups } from './shards/recovery'
 import { stableMoment } from './stable-moment'
 import { waitUntil } from '../time/wait'
 
@@ -27,22 +27,6 @@ export interface Recovered {
   readonly lost: readonly string[]
   /** Present only for a sharded cluster. */
   readonly losses?: RecoveryLosses
-}
-
-export async function recoverCluster(cluster: Cluster): Promise<Result<Recovered, RecoverCode>> {
-  // A slot move waiting for a lost group would block that group's recovery.
-  const losses =
-    cluster.operations.busyError !== null && cluster.file.shards !== undefined ? await planRecovery(cluster) : null
-  if (losses?.ok === true && losses.value.groups.length > 0) {
-    await cluster.operations.abandon(
-      fail(
-        'wrong-state',
-        'A group is being recovered by force.',
-        'Check the shards afterwards: the move resumes, or is rolled back.',
-      ).error,
-    )
-  }
-  return cluster.operations.start({ kind: 'recover', begin: () => recover(cluster) })
 }
 
 interface Survivors {
@@ -87,10 +71,17 @@ export async function findSurvivors(cluster: Cluster): Promise<Result<Survivors,
   return ok({ survivor, remaining: responding.map(({ nodeId }) => nodeId), lost })
 }
 
-async function recover(cluster: Cluster): Promise<Result<Recovered, RecoverCode>> {
+/** Polls the members, and returns why there is nothing to recover, or no way to. Changes nothing. */
+export async function checkRecovery(cluster: Cluster): Promise<Result<unknown, RecoverCode>> {
   const recoverable = supported(cluster.protocol, 'recover')
   if (!recoverable.ok) return recoverable
   if (cluster.phase !== 'running') return cluster.notRunningError('Start it first: its members may all be there.')
+  if (cluster.file.shards !== undefined) return observeLostGroups(cluster)
+  return cluster.lost.length > 0 ? ok(null) : findSurvivors(cluster)
+}
+
+export async function recoverCluster(cluster: Cluster): Promise<Result<Recovered, RecoverCode>> {
+  if (cluster.phase !== 'running') return cluster.notRunningError()
   if (cluster.file.shards !== undefined) {
     const losses = await recoverGroups(cluster)
     return losses.ok ? ok({ ...(await removeLostNodes(cluster)), losses: losses.value }) : losses

@@ -1,5 +1,5 @@
 /** A member is replaced in a cluster of made-up processes: step by step, and what is left where a step fails. */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ok } from '../../../core/base'
@@ -11,12 +11,12 @@ import type { Host } from '../hosts'
 import {
   polledManagedClusters,
   FakeAgent,
+  type FakeConsole,
   fakeEnvironment,
   startCluster,
   stateIn,
   raftObservation,
 } from './agents.fixture'
-import type { ManagedClusters } from './managed-clusters'
 
 /** Long enough for a busy machine, but where running out of it is the story. */
 const patience = vi.hoisted(() => ({ catchUpMs: 20_000, changeMs: 20_000 }))
@@ -38,7 +38,7 @@ vi.mock('./limits', async (original) => {
 
 let directory: string
 let host: Host
-let sandbox: ManagedClusters
+let sandbox: FakeConsole
 let told: Operation[]
 /** Who the members are, by the word of the group; n1 leads it. */
 let members: Map<string, MemberKind>
@@ -93,7 +93,7 @@ beforeEach(() => {
   ;({ directory, host } = fakeEnvironment(onTestFinished, (pid, name) => new Member(pid, name)))
   sandbox = make()
 })
-const make = (): ManagedClusters =>
+const make = (): FakeConsole =>
   polledManagedClusters(onTestFinished, directory, () => host, {
     onState: ({ operation }) => {
       if (operation?.kind === 'replace' && operation !== told.at(-1)) told.push(operation)
@@ -179,11 +179,7 @@ describe('a member that is replaced', () => {
     'goes all the same if the console ends in the middle ($at, $how): the next one goes on',
     async ({ at, how }) => {
       const clusterId = await running()
-      const journal = path.join(directory, clusterId, 'operation.json')
-      const isAt = (): boolean =>
-        existsSync(journal) &&
-        readFileSync(journal, 'utf8').includes(at === 'joining' ? '"isBegun": false' : `"step": "${at}"`) &&
-        asked.length === (at === 'changing' ? 2 : 1)
+      const isAt = (): boolean => asked.length === (at === 'changing' ? 2 : 1)
       appliedBy = (nodeId) => (nodeId === 'n4' && at === 'catching-up' ? 99n : 100n)
       if (at === 'joining') heard = how
       const begun = replace(clusterId, 'n2')
@@ -204,7 +200,7 @@ describe('a member that is replaced', () => {
         ['n3', 'voter'],
         ['n4', 'voter'],
       ])
-      await expect.poll(() => readFileSync(journal, 'utf8').trim()).toBe('null')
+      expect(sandbox.operations.latestRun(clusterId)).toMatchObject({ state: 'done', plan: { verb: 'replace' } })
     },
   )
 
@@ -384,5 +380,100 @@ describe('a replacement is refused at once', () => {
     const clusterId = await running()
     expect(await replace(clusterId, 'n9')).toMatchObject({ error: { code: 'not-found' } })
     expect(await replace(await running('pbft', 4), 'n2')).toMatchObject({ error: { code: 'protocol-unsupported' } })
+  })
+})
+
+async function reopen(clusterId: string, meanwhile = (): void => {}): Promise<void> {
+  await sandbox.close()
+  meanwhile()
+  sandbox = make()
+  await sandbox.load()
+  await sandbox.start(clusterId)
+}
+
+it('a replacement that was cancelled stays cancelled in the next console', async () => {
+  const clusterId = await running()
+  appliedBy = (nodeId) => (nodeId === 'n4' ? 99n : 100n)
+  await replace(clusterId, 'n2')
+  heard = 'lost'
+  await sandbox.cancel(clusterId, 'replace')
+  await reopen(clusterId, () => {
+    heard = 'answered'
+    appliedBy = () => 100n
+  })
+  await ended(clusterId, 'cancelled')
+  expect([...members.keys()]).toEqual(['n1', 'n2', 'n3'])
+})
+
+it('nothing is changed while another console holds the lock, and a run releases it', async () => {
+  const clusterId = await running()
+  const setLock = vi.spyOn(host, 'setLock').mockResolvedValue(false)
+  const remove = () => sandbox.changeMembers(clusterId, { kind: 'remove', nodeId: 'n3' })
+  expect(await remove()).toMatchObject({
+    error: { code: 'wrong-state', message: 'Another console is changing this cluster.' },
+  })
+  expect(asked).toEqual([])
+  setLock.mockClear().mockResolvedValue(true)
+  expect(await remove()).toMatchObject({ ok: true })
+  await expect.poll(() => setLock.mock.calls.map(([, isHeld]) => isHeld).slice(-2)).toEqual([true, false])
+})
+
+describe('the operation.json of an earlier version', () => {
+  const fileOf = (clusterId: string): string => path.join(directory, clusterId, 'operation.json')
+  const journalOf = (kind: string, data: object, step = 'waiting', more = {}): string =>
+    JSON.stringify({
+      version: 1,
+      operation: { kind, startedAtMs: 1, steps: [{ nodeId: 'n4', step }] },
+      isBegun: step !== 'waiting',
+      data,
+      ...more,
+    })
+  const SWAP = { old: 'n2', by: 'n4', kind: 'voter' }
+
+  /** Returns a cluster with the learner n4, in a console that has not started it, and whose functions veto all. */
+  async function leftWith(journal: string): Promise<string> {
+    const clusterId = await running()
+    await sandbox.changeMembers(clusterId, { kind: 'add', member: 'learner' })
+    await sandbox.close()
+    rmSync(path.join(directory, '.operations'), { recursive: true })
+    writeFileSync(fileOf(clusterId), journal)
+    sandbox = make()
+    const veto = {
+      id: 'veto',
+      at: 'before',
+      title: { en: '', 'zh-CN': '' },
+      command: '',
+      timeoutMs: 1_000,
+      isRequired: true,
+    } as const
+    sandbox.participants.push({ name: 'functions', steps: () => [veto], run: () => Promise.reject(new Error('No.')) })
+    await sandbox.load()
+    return clusterId
+  }
+
+  it.each([
+    ['n1 n3 n4', 'done', journalOf('replace', SWAP)],
+    ['n1 n3 n4', 'done', journalOf('replace', SWAP, 'changing', { isCancelled: true })],
+    ['n1 n2 n3', 'cancelled', journalOf('replace', SWAP, 'catching-up', { isCancelled: true })],
+    ['n1 n2 n4', 'done', journalOf('remove', { kind: 'remove', nodeId: 'n3' })],
+    ['n1 n2 n3 n4 n5', 'done', journalOf('add', { kind: 'add', by: 'n5', member: 'learner' })],
+    ['n1 n2 n3 n4', 'done', journalOf('options', { options: { forwarding: true }, nodeIds: ['n4'] })],
+    ['n1 n2 n3 n4', 'failed', '{"version'],
+  ] as const)('is finished with %s, as %s (%#)', async (after, phase, journal) => {
+    const clusterId = await leftWith(journal)
+    await sandbox.start(clusterId)
+    await ended(clusterId, phase)
+    expect([nodesOf(clusterId).join(' '), [...members.keys()].join(' ')]).toEqual([after, after])
+    await expect.poll(() => readFileSync(fileOf(clusterId), 'utf8').trim()).toBe('null')
+  })
+
+  it('holds back other changes, and never demotes a member that was swapped in', async () => {
+    const clusterId = await leftWith(journalOf('replace', SWAP, 'changing'))
+    members.set('n4', 'voter').delete('n2')
+    expect(await sandbox.setOptions(clusterId, { forwarding: true })).toMatchObject({ error: { code: 'wrong-state' } })
+    asked = []
+    await sandbox.start(clusterId)
+    await ended(clusterId, 'done')
+    expect([nodesOf(clusterId), asked.every(isSwap)]).toEqual([['n1', 'n3', 'n4'], true])
   })
 })

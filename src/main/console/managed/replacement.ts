@@ -3,77 +3,21 @@
  * so fault tolerance never drops: by joint consensus in Raft, and in a single configuration change in Paxos. The old
  * member may be down. Any failure before the swap leaves the old node a member and the new one a learner.
  */
-import * as v from 'valibot'
-import type { Result } from '../../../core/base'
-import { fail, ok } from '../../../core/base'
-import { MEMBER_KINDS, type MemberChange } from '../../../core/machine'
+import { fail, ok, type Result } from '../../../core/base'
+import type { MemberChange, MemberKind } from '../../../core/machine'
 import { derive, leaderOf } from '../../../core/observe'
-import { acceptLoss, managedNodeId } from '../../../contract/fields'
-import type { MemberStep } from '../../../contract/managed-change'
-import type { OperationStep, OperationSpec } from './changes'
-import type { HostSpec } from '../hosts'
 import type { Cluster } from './cluster'
-import { hostSpecSchema } from './cluster-file'
 import { isRetryable } from './control-requests'
-import {
-  addMember,
-  memberAddress,
-  nextNodeId,
-  removalOf,
-  removeMember,
-  startJoiningNode,
-  type MemberCode,
-} from './add-remove-member'
+import { memberAddress, removalOf, type Poll } from './add-remove-member'
 import { MANAGED_LIMITS } from './limits'
 import { highestCommitted, hasCaughtUp } from './rollout-rules'
 
 /** `by` replaces `old` and gets the same member kind. */
-export const swapSchema = v.object({
-  old: managedNodeId,
-  by: managedNodeId,
-  kind: v.picklist(MEMBER_KINDS),
-  acceptLoss,
-  /** Host of `by`. Defaults to the host of `old`. */ host: v.exactOptional(hostSpecSchema),
-})
-type Swap = v.InferOutput<typeof swapSchema>
-
-export const swapOf = (cluster: Cluster, old: string, host?: HostSpec): Swap => ({
-  old,
-  by: nextNodeId(cluster),
-  kind: cluster.file.nodes.find(({ nodeId }) => nodeId === old)?.member ?? 'voter',
-  ...(host && { host }),
-})
-
-/**
- * Returns the replacement operation, which has begun once the new node has joined. With `isResumed`, an earlier console
- * may have requested the swap.
- */
-export function replacementOperation(
-  cluster: Cluster,
-  swap: Swap,
-  isResumed = false,
-): OperationSpec<{ readonly nodeId: string }, MemberCode> {
-  const { old, by, kind } = swap
-  const place = swap.host === undefined ? cluster.file.nodes.find(({ nodeId }) => nodeId === old) : { host: swap.host }
-  const [catchUp, exchange] = [catchUpStep(cluster, swap), swapStep(cluster, swap, isResumed)]
-  return {
-    kind: 'replace',
-    data: swap,
-    // A witness has nothing to catch up on, so the group first learns of it in the swap.
-    undo: () => removeMember(cluster, by, true),
-    begin: () =>
-      kind === 'witness'
-        ? startJoiningNode(cluster, by, kind, place)
-        : addMember(cluster, by, 'learner', { place, isResumed }),
-    steps: [
-      {
-        nodeId: by,
-        from: kind === 'witness' ? 'changing' : 'catching-up',
-        run: (at, forMs) => (at === 'changing' ? exchange(at, forMs) : catchUp(at, forMs)),
-      },
-      { nodeId: old, from: 'waiting', run: (_at, forMs) => removeOldMember(cluster, swap, forMs) },
-    ],
-  }
+export interface Swap {
+  readonly old: string
+  readonly by: string
+  readonly kind: MemberKind
+  readonly acceptLoss: boolean
 }
 
 const unchangedMessage = ({ old, by }: Swap): string => `${by} stays a learner and ${old} a member.`
@@ -81,10 +25,10 @@ const manualStepsHint = ({ old, by }: Swap): string =>
   `promote ${by} and then remove ${old}; or remove ${by} and start again.`
 
 /** Waits until the new node has applied what was committed at the previous poll, so it lags by at most one poll. */
-function catchUpStep(cluster: Cluster, swap: Swap): OperationStep['run'] {
+export function successorCatchUp(cluster: Cluster, swap: Swap): Poll {
   const { by } = swap
   let target: bigint | null = null
-  return async (_at, forMs) => {
+  return async (forMs) => {
     const moment = await cluster.refresh()
     if (cluster.phase !== 'running')
       return fail(
@@ -100,9 +44,9 @@ function catchUpStep(cluster: Cluster, swap: Swap): OperationStep['run'] {
         target,
       )
     )
-      return ok('changing')
+      return ok(true)
     target = highestCommitted(observations)
-    if (forMs < MANAGED_LIMITS.replaceCatchUpTimeoutMs) return ok('catching-up')
+    if (forMs < MANAGED_LIMITS.replaceCatchUpTimeoutMs) return ok(false)
     return fail(
       'not-caught-up',
       `${by} has not caught up within ${MANAGED_LIMITS.replaceCatchUpTimeoutMs / 1000} s. ${unchangedMessage(swap)}`,
@@ -115,10 +59,10 @@ function catchUpStep(cluster: Cluster, swap: Swap): OperationStep['run'] {
  * Swaps the members, and retries after an unknown outcome. The swap is atomic, so it is done if the group no longer
  * knows the old member.
  */
-function swapStep(cluster: Cluster, swap: Swap, isResumed: boolean): OperationStep['run'] {
+export function swapMembers(cluster: Cluster, swap: Swap, isResumed: boolean): Poll {
   const { old, by, kind } = swap
   let mayBeDone = isResumed
-  return async (_at, forMs) => {
+  return async (forMs) => {
     if (cluster.node(by) === undefined)
       return fail('not-found', `The addition of ${by} was rolled back, and ${old} stays a member.`, 'Replace it again.')
     const changes: readonly MemberChange[] = [
@@ -133,11 +77,11 @@ function swapStep(cluster: Cluster, swap: Swap, isResumed: boolean): OperationSt
       mode: kind === 'learner' ? 'auto' : 'joint',
       changes,
     })
-    if (changed.ok || (mayBeDone && changed.error.code === 'no-such-member')) return ok('done')
+    if (changed.ok || (mayBeDone && changed.error.code === 'no-such-member')) return ok(true)
     const { code, message, hint } = changed.error
     mayBeDone ||= code === 'unknown-outcome'
     if (cluster.phase === 'running' && isRetryable(changed.error) && forMs < MANAGED_LIMITS.replaceChangeTimeoutMs)
-      return ok('changing')
+      return ok(false)
     // Its membership is unknown, so leave the process running: the group may depend on it.
     if (mayBeDone)
       return fail(
@@ -160,14 +104,16 @@ function swapStep(cluster: Cluster, swap: Swap, isResumed: boolean): OperationSt
  * Removes the old node, then waits briefly for the leader to report the new member's kind. The wait is only for
  * display, as the swap is complete.
  */
-async function removeOldMember(cluster: Cluster, { old, by, kind }: Swap, forMs: number): Promise<Result<MemberStep>> {
+export async function removeOldMember(
+  cluster: Cluster,
+  { old, by, kind }: Swap,
+  forMs: number,
+): Promise<Result<boolean>> {
   const removed = await cluster.removeNode(old)
   if (!removed.ok) return removed
   await cluster.refresh()
   return ok(
     cluster.file.nodes.find(({ nodeId }) => nodeId === by)?.member === kind ||
-      forMs >= MANAGED_LIMITS.replaceToldTimeoutMs
-      ? 'done'
-      : 'removing',
+      forMs >= MANAGED_LIMITS.replaceToldTimeoutMs,
   )
 }

@@ -21,7 +21,10 @@ interface Terms {
   readonly highestInLog: number
 }
 
-export async function restartTerms(cluster: Cluster): Promise<Result<null, RestartTermsCode>> {
+/** Polls the members, and returns those to restart and their new term. Changes nothing. */
+export async function planTerms(
+  cluster: Cluster,
+): Promise<Result<{ readonly exhausted: readonly Terms[]; readonly term: number }, RestartTermsCode>> {
   const restartable = supported(cluster.protocol, 'restart-terms')
   if (!restartable.ok) return restartable
   if (cluster.file.shards !== undefined)
@@ -57,6 +60,13 @@ export async function restartTerms(cluster: Cluster): Promise<Result<null, Resta
       'The logs themselves hold entries of the last terms, so there is no term after them.',
       'Create a new cluster and copy the data.',
     )
+  return ok({ exhausted, term })
+}
+
+export async function restartTerms(cluster: Cluster): Promise<Result<null, RestartTermsCode>> {
+  const planned = await planTerms(cluster)
+  if (!planned.ok) return planned
+  const { exhausted, term } = planned.value
   const nodes = exhausted.flatMap(({ nodeId }) => cluster.node(nodeId) ?? [])
   await Promise.all(nodes.map((node) => node.stop()))
   const started = await Promise.all(nodes.map((node) => node.startAfter(term)))

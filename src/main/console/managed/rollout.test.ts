@@ -13,17 +13,17 @@ import type { Host } from '../hosts'
 import {
   polledManagedClusters,
   FakeAgent,
+  type FakeConsole,
   fakeEnvironment,
   startCluster,
   stateIn,
   raftObservation,
 } from './agents.fixture'
-import type { ManagedClusters } from './managed-clusters'
 
 const VOTERS = ['n1', 'n2', 'n3']
 let directory: string
 let host: Host
-let sandbox: ManagedClusters
+let sandbox: FakeConsole
 let agents: FakeAgent[]
 let states: ManagedClusterState[]
 let leader: string
@@ -61,7 +61,7 @@ class Member extends FakeAgent {
 }
 
 let voters: readonly string[]
-const make = (): ManagedClusters =>
+const make = (): FakeConsole =>
   polledManagedClusters(onTestFinished, directory, () => host, { onState: (state) => void states.push(state) })
 
 beforeEach(() => {
@@ -268,6 +268,7 @@ describe('an option that members may hold differently', () => {
     await sandbox.setOptions(clusterId, { snapshotAfterEntries: 500 })
     await expect.poll(() => stateOf(clusterId).operation?.steps[0]?.step).toBe('restarting')
     const stopped = sandbox.stop(clusterId)
+    await expect.poll(() => stateOf(clusterId).phase).toBe('stopping')
     member?.end({ code: 0, signal: null })
     await stopped
     await expect.poll(() => phaseOf(clusterId)).toBe('failed')

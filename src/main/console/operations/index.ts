@@ -11,7 +11,15 @@ import { Execution, JOURNAL_FAILED } from './execution'
 import { NO_FENCE, type Fence } from './fence'
 import type { PlanBasis } from './journal'
 import { additionsTo } from './participants'
-import { allConditions, freshSnapshot, makePlan, snapshotOf, whyNotAllowed } from './planner'
+import {
+  allConditions,
+  freshSnapshot,
+  makeDirectPlan,
+  makePlan,
+  snapshotOf,
+  whyNotAllowed,
+  type DirectRequest,
+} from './planner'
 import type { OperableCluster, OperationsPorts } from './ports'
 import { checkConditions, isSatisfied, topologyChange } from './preflight'
 import type { Change } from './progress'
@@ -34,6 +42,8 @@ export type { Logins, OperableCluster, OperationsPorts } from './ports'
 const CLOSE_TIMEOUT_MS = 3_000
 /** The members of a run that stays stuck are asked less and less often. */
 const RECOVERY_PAUSE = { shareOfAge: 0.02, msMax: 5_000 }
+/** Under this key, a persistent run remembers for the next console that it is to stop. */
+const CANCELLING = 'cancelling'
 
 const NO_CLUSTER = fail('not-found', 'There is no such cluster.', 'It may have been detached or deleted.')
 const NO_OPERATION = fail(
@@ -122,12 +132,7 @@ export class Operations {
         id,
         ({ progress: { plan } }, run, cluster) =>
           run !== null ? refusals.ALREADY_APPLIED : this.#whyNotApply(plan, cluster, confirm),
-        async (restored) => {
-          const refusal = await this.#preflight(restored)
-          if (refusal !== null) return refusal
-          const change = { type: 'applied', operator: caller.name, reason: reason ?? null } as const
-          return this.#store.begin(restored.operation, change) ? () => restored.runner.forward() : NO_JOURNAL
-        },
+        async (restored) => (await this.#preflight(restored)) ?? this.#begin(restored, caller.name, reason ?? null),
       ),
     'operations.continue': ({ id, waive }) => this.#resume(id, 'continue', { waive }),
     'operations.undo': ({ id, waive }) => this.#resume(id, 'undo', { waive }),
@@ -137,7 +142,7 @@ export class Operations {
       const run = this.#store.runOf(operation)
       if (!run?.canCancel) return ok({ refusal: refusals.wrongState(run) })
       const running = isRunning(run) ? this.#running.get(id) : undefined
-      running?.runner.cancel()
+      if (running !== undefined) this.cancel(id)
       const refusal = running === undefined ? await this.#stop(operation, 'abandoned', run.failure) : null
       return ok(refusal === null ? { run: this.#store.runOf(operation) ?? run } : { refusal })
     },
@@ -155,6 +160,46 @@ export class Operations {
       for (const run of this.#store.latestRuns()) sink.push(run, run.plan.id)
       return ok(this.subscribe((run) => sink.push(run, run.plan.id)))
     },
+  }
+
+  /** Plans and applies for a call that shows no plan. The guard has checked that call's role and approval. */
+  async perform(clusterId: string, request: DirectRequest): Promise<RunResult> {
+    await this.#starting.get(clusterId)
+    const cluster = await this.#ports.cluster(clusterId)
+    if (cluster === null || this.#isClosed) return NO_CLUSTER
+    const whyNot = (): Refusal | null => {
+      const busy = request.hasBegun ? null : refusals.whyBlocking(this.latestRun(clusterId), request.verb)
+      return busy && { code: 'busy', ...busy }
+    }
+    const made = whyNot() ?? (await makeDirectPlan(cluster, request, this.#ports))
+    if ('code' in made) return ok({ refusal: made })
+    if (!this.#store.add(made.header, made.basis)) return ok({ refusal: NO_JOURNAL })
+    return this.#start(made.header.plan.id, whyNot, (restored) => this.#begin(restored, request.author, null))
+  }
+
+  /** Resumes an interrupted run in the direction that it had. */
+  async resume(id: string): Promise<void> {
+    const progress = this.#store.get(id)?.progress
+    const run = progress?.toRun(true)
+    const isCancelling = progress?.memory.get(CANCELLING) === 'yes' || run?.recovery === 'undo'
+    await this.#resume(id, isCancelling && run?.canUndo ? 'undo' : 'continue', {})
+    if (isCancelling) this.cancel(id)
+  }
+
+  /** Ends an interrupted run as failed. */
+  async giveUp(id: string, failure: Explanation): Promise<void> {
+    await this.#starting.get(this.clusterOf(id) ?? '')
+    const operation = this.#store.get(id)
+    if (operation && this.#store.runOf(operation)?.state === 'interrupted')
+      await this.#stop(operation, 'failed', failure)
+  }
+
+  /** Rolls a run in progress back, as soon as that is possible. */
+  cancel(id: string): void {
+    const running = this.#running.get(id)
+    running?.runner.cancel()
+    if (running?.operation.progress.plan.isPersistent)
+      this.#store.record(running.operation, { type: 'remembered', key: CANCELLING, value: 'yes' })
   }
 
   /** Calls the listener with each change of a run. Returns the unsubscribe function. */
@@ -196,7 +241,9 @@ export class Operations {
     const running = [...this.#running.values()]
     const awaited = running.filter(
       ({ operation: { progress } }) =>
-        isRunning(progress.toRun(true) ?? { state: 'done' }) && (progress.isPaused || !progress.isPastPointOfNoReturn),
+        !progress.plan.isPersistent &&
+        isRunning(progress.toRun(true) ?? { state: 'done' }) &&
+        (progress.isPaused || !progress.isPastPointOfNoReturn),
     )
     for (const { runner } of awaited) runner.cancel()
     await withTimeoutOr<unknown>(Promise.all(awaited.map(({ ended }) => ended)), CLOSE_TIMEOUT_MS, null)
@@ -209,6 +256,8 @@ export class Operations {
 
   #whyNotApply(plan: Plan, cluster: OperableCluster, confirm: string | undefined): Refusal | null {
     const { name, critical } = cluster.info
+    // Only its own call applies a direct plan, since that call has the approval.
+    if (plan.isDirect) return refusals.ALREADY_APPLIED
     if (this.#ports.nowMs() > plan.expiresAtMs) return refusals.EXPIRED
     const busy = this.#whyBusy(cluster, plan.verb)
     if (busy !== null && !busy.canWaive) return { code: 'busy', ...busy }
@@ -218,6 +267,7 @@ export class Operations {
 
   /** A plan keeps the requirement that it was made under, and gets one that was set since. */
   #whyNotApproved(plan: Plan, { info }: OperableCluster): Refusal | null {
+    if (plan.isDirect) return null
     return plan.needsApproval || needsApproval(info) ? this.#ports.requireApproval(plan) : null
   }
 
@@ -247,6 +297,22 @@ export class Operations {
     return conditions.every(isSatisfied)
       ? null
       : refusals.conditionsNotMet({ ...operation.progress.plan, conditions, canApply: false })
+  }
+
+  async #begin(
+    { operation, runner }: Restored,
+    operator: string,
+    reason: string | null,
+  ): Promise<Refusal | (() => Promise<void>)> {
+    const { clusterId, verb } = operation.progress.plan
+    const latest = this.latestRun(clusterId)
+    const yielding = latest && refusals.yieldsTo(latest, verb) ? this.#running.get(latest.plan.id) : undefined
+    if (yielding !== undefined) {
+      yielding.runner.execution.detach()
+      this.#store.record(yielding.operation, { type: 'state', state: 'failed', failure: refusals.SUPERSEDED })
+      await yielding.ended
+    }
+    return this.#store.begin(operation, { type: 'applied', operator, reason }) ? () => runner.forward() : NO_JOURNAL
   }
 
   /** Ends a run that no runner has. That sends nothing, so an isolated server needs no waiver for it. */
@@ -306,6 +372,8 @@ export class Operations {
         const cause = isTakeover ? (this.#store.runOf(operation)?.failure ?? null) : null
         const change = { type: 'state', state, failure: cause } as const
         if (!this.#store.begin(operation, change)) this.#store.record(operation, change)
+        if (operation.progress.memory.has(CANCELLING))
+          this.#store.record(operation, { type: 'remembered', key: CANCELLING, value: 'no' })
         return direction === 'undo' ? () => runner.rollBack(cause) : () => runner.forward()
       },
       waive.includes(HA_CONDITION),
@@ -359,6 +427,8 @@ export class Operations {
     const cluster = operation && (await this.#ports.cluster(operation.progress.plan.clusterId))
     if (!operation || !cluster || whyNotAllowed(cluster.info, this.#ports) !== null) return false
     if (signal.aborted || this.#starting.has(cluster.info.id) || this.#running.has(id)) return false
+    // It resumes when its cluster starts.
+    if (operation.progress.plan.isPersistent && this.#store.runOf(operation)?.state === 'interrupted') return false
     const fence = this.#shared.claimUnasked(operation)
     if (fence === null) return false
     const restored = await this.#restore(operation, cluster, fence).catch(() => null)

@@ -8,6 +8,7 @@ import {
   type Explanation,
   type Plan,
   type PlanStep,
+  type VerbId,
   type VerbInput,
 } from '../../../contract/plans'
 import { retry } from '../time/wait'
@@ -16,7 +17,7 @@ import type { JournalHeader, PlanBasis } from './journal'
 import { additionsTo, withAdditions } from './participants'
 import type { OperableCluster, OperationsPorts } from './ports'
 import { checkConditions, isSatisfied } from './preflight'
-import { NO_OTHER_OPERATION, type Busy } from './refusals'
+import { NO_OTHER_OPERATION, type Busy, noSuchVerb } from './refusals'
 import { Session } from './session'
 import { electionConditions } from './shared'
 import {
@@ -206,12 +207,55 @@ export async function makePlan(
     }
     const conditions = await checkConditions(session, asked, waive)
     const plan = describePlan(basis, verb, procedure, { conditions, author, createdAtMs: ports.nowMs() })
-    const safePoints = procedure.steps.flatMap(({ isSafePoint }, i) => (isSafePoint ? [i] : []))
-    return { header: { version: 1, plan, safePoints }, basis }
+    return { header: headerOf(plan, procedure), basis }
   } finally {
     session.close()
   }
 }
+
+/** What a call has found out by its own checks, which stand in for the verb's inspection and conditions. */
+export interface DirectPlan<Facts = unknown> {
+  readonly verb: VerbId
+  /** With members as ids. */
+  readonly input: VerbInput
+  readonly facts: Facts
+}
+
+export interface DirectRequest extends DirectPlan {
+  readonly author: string
+  /** An earlier version has begun the change, so it is too late to refuse or veto it. */
+  readonly hasBegun?: true
+}
+
+export async function makeDirectPlan(
+  cluster: OperableCluster,
+  { verb: id, input, facts, author, hasBegun }: DirectRequest,
+  ports: OperationsPorts,
+): ReturnType<typeof makePlan> {
+  const verbs = await cluster.verbs()
+  const verb = verbs.find((each) => each.id === id)
+  if (verb === undefined)
+    return noSuchVerb(
+      id,
+      verbs.map((each) => each.id),
+    )
+  const [snapshot, request] = [snapshotOf(cluster, ports), { ...input, waive: [] }]
+  const own = verb.plan(snapshot, request, facts)
+  if ('code' in own) return own
+  const additions = hasBegun
+    ? []
+    : additionsTo(own, { cluster: snapshot, verb: id, input }, ports.participants?.() ?? [])
+  const [basis, procedure] = [{ snapshot, request, facts, additions }, withAdditions(own, additions)]
+  const made = { conditions: [], author, createdAtMs: ports.nowMs() }
+  const { needsApproval: _needsApproval, ...plan } = describePlan(basis, verb, procedure, made)
+  return { header: headerOf({ ...plan, needsConfirmation: false, isDirect: true }, procedure), basis }
+}
+
+const headerOf = (plan: Plan, { steps }: Procedure<unknown>): JournalHeader => ({
+  version: 1,
+  plan,
+  safePoints: steps.flatMap(({ isSafePoint }, i) => (isSafePoint ? [i] : [])),
+})
 
 function describePlan(
   { snapshot: { info, moment, derivation }, request: { waive: _waive, ...input } }: PlanBasis,
@@ -261,5 +305,6 @@ function describePlan(
     canApply: made.conditions.every(isSatisfied),
     needsConfirmation: info.critical && risk !== 'none',
     ...(needsApproval(info) && { needsApproval: true }),
+    ...(procedure.isPersistent && { isPersistent: true }),
   }
 }

@@ -34,6 +34,17 @@ export const NOT_REPRODUCIBLE: Refusal = {
     '请检查集群；如操作已开始则将其取消，然后重新生成计划。',
   ),
 }
+export const SUPERSEDED: Explanation = {
+  message: text('A group is being recovered by force.', '正在强制恢复一个组。'),
+  advice: text(
+    'Check the shards afterwards: the move resumes, or is rolled back.',
+    '之后请检查分片：迁移会继续或被回滚。',
+  ),
+}
+/** A move that waits for a lost group must not block that group's recovery. */
+export const yieldsTo = (run: Run, nextVerb: string): boolean =>
+  isRunning(run) && run.plan.verb === 'reshard' && nextVerb === 'recover'
+
 export const STARTING: Explanation = {
   message: text('Another operation is starting on this cluster.', '此集群上有另一个操作正在启动。'),
   advice: text('Wait until it has finished.', '请等待其完成。'),
@@ -78,7 +89,7 @@ export type Busy = Explanation & { readonly canWaive?: true }
 
 /** Returns why the latest run of a cluster keeps one of `nextVerb` from starting, or null. */
 export function whyBlocking(run: Run | null, nextVerb: string): Busy | null {
-  if (run === null || !(isRunning(run) || needsDecision(run))) return null
+  if (run === null || !(isRunning(run) || needsDecision(run)) || yieldsTo(run, nextVerb)) return null
   const { id, verb } = run.plan
   if (isRunning(run))
     return {

@@ -141,7 +141,8 @@ export class Runner {
 
   async #stop({ explanation, isUnknown = false, isFinal }: StepFailure, step: Step<unknown>): Promise<void> {
     const { isPastPointOfNoReturn, isPaused } = this.#progress
-    if (!isPastPointOfNoReturn) return this.rollBack(explanation)
+    const stays = this.#progress.plan.isPersistent && !this.#cancellation.signal.aborted && this.#hasBegun(0)
+    if (!isPastPointOfNoReturn && !stays) return this.rollBack(explanation)
     // A step that both pauses and resumes writes leaves their state to the engine.
     const isHalted = isPaused && !(step.pausesWrites && step.resumesWrites)
     const state = isHalted ? 'halted' : isUnknown && step.isPointOfNoReturn ? 'unknown' : 'failed'
@@ -357,7 +358,7 @@ export class Runner {
     const progress = this.#progress
     const isAsPlanned = !this.#procedure.steps.some((each, i) => changesTopology(each) && progress.mayBeInEffect(i))
     const change =
-      (isAsPlanned
+      (isAsPlanned && !progress.plan.isDirect
         ? topologyChange(this.#session.snapshot.moment, (await context.observe()).moment, progress.plan.input.group)
         : null) ?? (await this.#procedure.guard?.(context, step))
     if (change) throw new OperationError(change)

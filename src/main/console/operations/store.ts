@@ -58,7 +58,7 @@ export class OperationStore {
   /** The plans that were not applied and have not expired, newest first. */
   openPlans(): Plan[] {
     const plans = [...this.#all.values()].flatMap((each) => (this.runOf(each) ? [] : [each.progress.plan]))
-    return plans.filter(({ expiresAtMs }) => expiresAtMs >= this.#ports.nowMs()).reverse()
+    return plans.filter(({ expiresAtMs, isDirect }) => !isDirect && expiresAtMs >= this.#ports.nowMs()).reverse()
   }
 
   /** The latest run of each cluster. */

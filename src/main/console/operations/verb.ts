@@ -157,8 +157,6 @@ export interface VerbRequest extends VerbInput {
 
 export interface Verb<Control, Facts = unknown> extends VerbDescription {
   readonly id: VerbId
-  /** A run of this verb does not block it, but fails when it starts. */
-  readonly supersedes?: VerbId
   /** Returns why the cluster does not offer the verb, or null. Pure. */
   whyNot?(cluster: ClusterSnapshot): Explanation | null
   /**

@@ -1,6 +1,6 @@
 /** Joins tuning to the history, the engines' guidance and the managed clusters. */
 import { needsApproval } from '../../../contract/approvals'
-import { isOperationInProgress } from '../../../contract/managed-change'
+import { CHANGE_CALL, isOperationInProgress } from '../../../contract/managed-change'
 import type { Mode } from '../../../contract/operation-settings'
 import type { Tuning, TuningAction, TuningAdvice, tuningContract } from '../../../contract/tuning'
 import { fail, ok, type Result } from '../../../core/base'
@@ -118,9 +118,9 @@ async function perform({ connect }: Sources, clusterId: string, action: TuningAc
   connect(far, { name: 'automatic rebalancing', access: 'operate', channel: 'api' })
   const client = clientOver(near)
   try {
-    if (action.kind === 'move') return await client.call('shards.change', { clusterId, change: action })
+    if (action.kind === 'move') return await client.call('shards.change', { clusterId, change: action }, CHANGE_CALL)
     if (action.kind !== 'switchover') return ok(null)
-    return await client.call('sandbox.transfer', { clusterId, to: action.to, group: Number(action.group) })
+    return await client.call('sandbox.transfer', { clusterId, to: action.to, group: Number(action.group) }, CHANGE_CALL)
   } finally {
     near.close()
   }

@@ -7,7 +7,7 @@ import { changeTable, firstTable } from '../../../../core/shards'
 import { checkShards, type ShardChange } from '../../../../contract/shards'
 import { polledManagedClusters, FakeAgent, fakeEnvironment, startCluster, stateIn } from '../agents.fixture'
 import { readClusterFiles } from '../cluster-file'
-import { changeShards, planShards } from './change'
+import { planShards } from './change'
 import { startShardedCluster } from './sharded-cluster.fixture'
 import { slotProgress } from './progress'
 
@@ -58,14 +58,14 @@ it('its file is of a kind that an older console does not know, so that console n
 it('a cluster that was made without shards gets none, and is told what to do', async () => {
   const { directory, host } = fakeEnvironment(onTestFinished, (pid, name) => new FakeAgent(pid, name))
   const sandbox = polledManagedClusters(onTestFinished, directory, () => host)
-  const cluster = sandbox.cluster(await startCluster(sandbox))
-  expect(cluster && (await changeShards(cluster, { kind: 'add' }))).toMatchObject({
+  const clusterId = await startCluster(sandbox)
+  expect(await sandbox.changeShards(clusterId, { kind: 'add' })).toMatchObject({
     error: { code: 'not-sharded', hint: expect.stringContaining('--shards') as unknown },
   })
 })
 
 it('a dry run says what would move, and wrong input changes nothing', async () => {
-  const { cluster, fleet } = await startShardedCluster(onTestFinished, 3, 1)
+  const { cluster, fleet, sandbox, clusterId } = await startShardedCluster(onTestFinished, 3, 1)
   expect(await planShards(cluster, { kind: 'add' })).toMatchObject(
     ok({ added: [{ group: 2 }], moves: [{ from: 1, to: 2, bytes: 512_000 }], slots: 512, refused: null }),
   )
@@ -77,14 +77,14 @@ it('a dry run says what would move, and wrong input changes nothing', async () =
     { kind: 'move', slots: '1024', to: 1 },
   ]
   for (const change of wrong)
-    expect(await changeShards(cluster, change)).toMatchObject({ error: { code: 'invalid-input' } })
+    expect(await sandbox.changeShards(clusterId, change)).toMatchObject({ error: { code: 'invalid-input' } })
   expect([fleet.table.version, cluster.operations.operation]).toEqual([1, null])
 })
 
 it('a group is added: the move waits and says why, is cancelled, goes on, is taken back with its reason, and ends at last', async () => {
   const { cluster, fleet, sandbox, clusterId } = await startShardedCluster(onTestFinished, 3, 1)
   const operation = () => cluster.operations.operation
-  await changeShards(cluster, { kind: 'add' })
+  await sandbox.changeShards(clusterId, { kind: 'add' })
   fleet.advance(['moving'])
   fleet.progress = [{ id: 1, copiedBytes: 1, totalBytes: 2, waitsFor: { transaction: '1-7' } }]
   await expect
@@ -94,14 +94,14 @@ it('a group is added: the move waits and says why, is cancelled, goes on, is tak
       phase: 'running',
       shards: { slots: 512, slotsMoved: 0, waitsFor: { transaction: '1-7' } },
     })
-  expect(await changeShards(cluster, { kind: 'balance' })).toMatchObject({ error: { code: 'wrong-state' } })
+  expect(await sandbox.changeShards(clusterId, { kind: 'balance' })).toMatchObject({ error: { code: 'wrong-state' } })
   await sandbox.cancel(clusterId, 'shards')
   await expect.poll(() => fleet.table.moves[0]?.state).toBe('taking-back')
   expect(operation()?.phase).toBe('cancelling')
   fleet.advance(['taken-back'])
   await expect.poll(operation).toMatchObject({ phase: 'cancelled' })
 
-  await changeShards(cluster, { kind: 'continue' })
+  await sandbox.changeShards(clusterId, { kind: 'continue' })
   fleet.advance(['moving', 'taking-back', 'taken-back'], 'no-space')
   await expect
     .poll(operation)
@@ -109,14 +109,14 @@ it('a group is added: the move waits and says why, is cancelled, goes on, is tak
       phase: 'failed',
       failure: { message: expect.stringContaining('the disk of the target is full') as unknown },
     })
-  await changeShards(cluster, { kind: 'continue' })
+  await sandbox.changeShards(clusterId, { kind: 'continue' })
   fleet.advance(['moving', 'ending', 'done'])
   await expect.poll(operation).toMatchObject({ phase: 'done' })
 })
 
 it('a removal whose group does not end can be cancelled', async () => {
   const { cluster, fleet, sandbox, clusterId } = await startShardedCluster(onTestFinished, 3, 2)
-  await changeShards(cluster, { kind: 'remove', group: 2 })
+  await sandbox.changeShards(clusterId, { kind: 'remove', group: 2 })
   fleet.advance(['moving', 'ending', 'done'])
   await sandbox.cancel(clusterId, 'shards')
   await expect.poll(() => cluster.operations.operation).toMatchObject({ phase: 'cancelled' })
@@ -125,7 +125,7 @@ it('a removal whose group does not end can be cancelled', async () => {
 
 it('the next console goes on watching, and a plan that no journal names is shown from the table', async () => {
   const { cluster, fleet, sandbox, clusterId, open } = await startShardedCluster(onTestFinished, 3, 1)
-  await changeShards(cluster, { kind: 'add' })
+  await sandbox.changeShards(clusterId, { kind: 'add' })
   const { startedAtMs } = cluster.operations.operation ?? {}
   await sandbox.close()
   const next = open()

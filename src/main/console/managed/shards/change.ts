@@ -1,16 +1,14 @@
 /**
- * A shard change as an operation. The console commits it to the shard table; the members execute it, whether or not a
+ * A shard change. The console commits it to the shard table; the members execute it, whether or not a
  * console is connected.
  */
-import * as v from 'valibot'
 import { fail, ok, type Result } from '../../../../core/base'
 import type { NodeObservation, ShardTable } from '../../../../core/observation'
 import { placementIn } from '../../../../core/observe'
 import { changeTable, CONFIGURATION_GROUP, groupOf, isPlanRunning, type PlanChange } from '../../../../core/shards'
-import { managedNodeId } from '../../../../contract/fields'
-import { shardGroupId, type ShardChange, type ShardsPlan, type ShardsErrorCode } from '../../../../contract/shards'
-import type { ProgressWatcher, OperationSpec } from '../changes'
-import type { HostCode } from '../../hosts'
+import type { ShardsProgress } from '../../../../contract/managed-change'
+import type { ShardChange, ShardsPlan } from '../../../../contract/shards'
+import { sleep } from '../../time/wait'
 import type { Cluster } from '../cluster'
 import type { ControlCode } from '../control-requests'
 import { MANAGED_LIMITS } from '../limits'
@@ -28,13 +26,15 @@ import {
 } from './table'
 
 /** `replicas` lists the groups whose members change, with their previous members. */
-export const shardOperationSchema = v.object({
-  planId: v.number(),
-  replicas: v.array(v.object({ group: shardGroupId, from: v.pipe(v.array(managedNodeId), v.readonly()) })),
-})
-type ShardOperationData = v.InferOutput<typeof shardOperationSchema>
+export interface WatchedPlan {
+  readonly planId: number
+  readonly replicas: readonly { readonly group: number; readonly from: readonly string[] }[]
+}
 
-async function planAgainstCluster(
+/** Polls the members, and returns their progress or how they have ended. It changes something only to cancel. */
+type PlanWatcher = (isCancelling: boolean) => Promise<Result<ShardsProgress | 'done' | 'cancelled'>>
+
+export async function planAgainstCluster(
   cluster: Cluster,
   wanted: ShardChange,
 ): Promise<Result<PlannedShardChange, TableCode | 'invalid-input'>> {
@@ -68,28 +68,11 @@ export async function planShards(
   return result.ok ? ok(result.value.plan) : result
 }
 
-/** Starts a shard change. Resolves once it is in the table. */
-export async function changeShards(
-  cluster: Cluster,
-  wanted: ShardChange,
-): Promise<Result<ShardsPlan, TableCode | ShardsErrorCode | ControlCode | HostCode | 'invalid-input'>> {
-  const result = await planAgainstCluster(cluster, wanted)
-  if (!result.ok) return result
-  const { plan, change } = result.value
-  if (plan.refused !== null) return { ok: false, error: plan.refused }
-  const data = { planId: plan.table.plan.id, replicas: plan.replicas.map(({ group, from }) => ({ group, from })) }
-  const begun = await cluster.operations.start({
-    ...shardOperation(cluster, data),
-    begin: () => propose(cluster, change),
-  })
-  return begun.ok ? ok(plan) : begun
-}
-
 /**
  * Proposes the change. The table rejects duplicates, so after an unknown outcome the change is resent and the table
  * then checked.
  */
-async function propose(cluster: Cluster, change: PlanChange): Promise<Result<null, ControlCode>> {
+export async function propose(cluster: Cluster, change: PlanChange): Promise<Result<null, ControlCode>> {
   const sent = await sendChange(cluster, change)
   if (sent.ok || sent.error.code !== 'unknown-outcome') return sent
   const isApplied =
@@ -98,25 +81,29 @@ async function propose(cluster: Cluster, change: PlanChange): Promise<Result<nul
   return isApplied ? ok(null) : sent
 }
 
-/**
- * Returns the operation that watches a plan. Also used to resume, since the table shows whether the change has begun.
- */
-export const shardOperation = (cluster: Cluster, data: ShardOperationData): OperationSpec<null, never> => ({
-  kind: 'shards',
-  data,
-  begin: () => Promise.resolve(ok(null)),
-  watch: watchPlan(cluster, data),
-})
-
-/** Shows a running plan as an operation, even if another console started it. */
-export async function trackRunningPlan(cluster: Cluster): Promise<void> {
-  if (cluster.file.shards === undefined || cluster.phase !== 'running' || cluster.operations.busyError !== null) return
+/** Shows the progress of a plan that has no run in this console, until it ends or a run starts. */
+export function trackRunningPlan(cluster: Cluster): void {
+  const { operations, file, phase, options } = cluster
+  if (file.shards === undefined || phase !== 'running' || operations.busyError || operations.resuming) return
   const table = currentTable(cluster.moment().observations)
-  if (table !== null && isPlanRunning(table))
-    await cluster.operations.track('shards', watchPlan(cluster, { planId: table.plan.id, replicas: [] }))
+  if (table === null || !isPlanRunning(table)) return
+  operations.show({ kind: 'shards', startedAtMs: options.nowMs(), phase: 'running', steps: [], failure: null })
+  void showProgress(cluster, watchPlan(cluster, { planId: table.plan.id, replicas: [] }))
 }
 
-function watchPlan(cluster: Cluster, { planId, replicas }: ShardOperationData): ProgressWatcher {
+async function showProgress({ operations, options }: Cluster, watch: PlanWatcher): Promise<void> {
+  for (const startedAtMs = operations.operation?.startedAtMs; ; await sleep(MANAGED_LIMITS.leaderSearchEveryMs)) {
+    const progress = await watch(operations.operation?.phase === 'cancelling')
+    const { operation, isClosed } = operations
+    if (isClosed || operation === null || operation.startedAtMs !== startedAtMs) return
+    const ended = { ...operation, endedAtMs: options.nowMs() }
+    if (!progress.ok) return operations.show({ ...ended, phase: 'failed', failure: progress.error })
+    if (typeof progress.value === 'string') return operations.show({ ...ended, phase: progress.value })
+    operations.show({ ...operation, shards: progress.value })
+  }
+}
+
+export function watchPlan(cluster: Cluster, { planId, replicas }: WatchedPlan): PlanWatcher {
   const [progressOf, hasTimedOut] = [slotProgress(), blockerTimeout()]
   let leadersDueMs: number | undefined
   return async (isCancelling) => {
@@ -170,7 +157,7 @@ function watchPlan(cluster: Cluster, { planId, replicas }: ShardOperationData): 
 async function restoreMembers(
   cluster: Cluster,
   table: ShardTable,
-  replicas: ShardOperationData['replicas'],
+  replicas: WatchedPlan['replicas'],
 ): Promise<boolean> {
   const groups = replicas.map(({ group: id, from: wanted }) => ({
     id,

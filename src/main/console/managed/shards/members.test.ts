@@ -1,7 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { ok } from '../../../../core/base'
 import type { ManagedMemberChange } from '../../../../contract/managed'
-import { changeShards } from './change'
 import { startShardedCluster, type FakeShardedCluster } from './sharded-cluster.fixture'
 
 const votersOf = (fleet: FakeShardedCluster): readonly string[] =>
@@ -86,7 +85,7 @@ it('a recovery forces the groups without a majority, gives up one without member
     version: 1,
     groups: seats.map((wanted, at) => ({ id: at + 1, wanted, preferredLeader: wanted[0] ?? '' })),
   })
-  await changeShards(cluster, { kind: 'remove', group: 1 })
+  await sandbox.changeShards(clusterId, { kind: 'remove', group: 1 })
   const doubt = { id: '1-7', coordinator: 1, groups: [1, 2], keys: ['ann'], keyCount: 1, forMs: 9_000 }
   fleet.prepared.set(2, [doubt, { ...doubt, id: '2-1', coordinator: 2, groups: [2] }])
   fleet.behind.add('n4/0')

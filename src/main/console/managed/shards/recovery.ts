@@ -59,25 +59,33 @@ export async function planRecovery(cluster: Cluster): Promise<Result<RecoveryLos
 
 type Code = LifecycleCode | 'no-leader' | 'still-quorate' | 'wrong-state' | 'unknown-outcome'
 
-/**
- * Recovers the groups and returns once all run without the lost nodes. An earlier console may already have forced some
- * of them.
- */
-export async function recoverGroups(cluster: Cluster): Promise<Result<RecoveryLosses, Code>> {
+/** Polls the members, and returns their observations if a group needs a recovery and one is possible. */
+export async function observeLostGroups(cluster: Cluster): Promise<Result<readonly NodeObservation[], Code>> {
   const observations = await stableObservations(cluster)
   if (placementIn(observations) === null)
     return fail('no-leader', 'No responding member can be used for recovery.', 'Start one of them first.')
-  const [losses, withoutQuorum] = [
-    lossesIn(observations),
-    groupsWithoutQuorum(observations).filter(({ observations }) => observations.length > 0),
-  ]
-  if (losses.groups.length === 0 && cluster.lost.length === 0) {
+  if (lossesIn(observations).groups.length === 0 && cluster.lost.length === 0) {
     return fail(
       'still-quorate',
       'No group has lost its majority: enough members of each one respond.',
       'Change the members in the ordinary way, or heal the links.',
     )
   }
+  return ok(observations)
+}
+
+/**
+ * Recovers the groups and returns once all run without the lost nodes. An earlier console may already have forced some
+ * of them.
+ */
+export async function recoverGroups(cluster: Cluster): Promise<Result<RecoveryLosses, Code>> {
+  const observed = await observeLostGroups(cluster)
+  if (!observed.ok) return observed
+  const observations = observed.value
+  const [losses, withoutQuorum] = [
+    lossesIn(observations),
+    groupsWithoutQuorum(observations).filter(({ observations }) => observations.length > 0),
+  ]
   // An earlier console may have forced the configuration group and then stopped.
   const mayMissIds = cluster.lost.length > 0 || withoutQuorum.some(({ id }) => id === CONFIGURATION_GROUP)
   const lost = [...new Set([...cluster.lost, ...losses.groups.flatMap((group) => group.lost)])]

@@ -14,9 +14,15 @@ import type {
   ShardTable,
 } from '../../../../core/observation'
 import { changeTable, decodeTableChange, isUnfinished, slotsIn, type TableChange } from '../../../../core/shards'
-import { polledManagedClusters, FakeAgent, fakeEnvironment, baseObservation, raftObservation } from '../agents.fixture'
+import {
+  polledManagedClusters,
+  FakeAgent,
+  type FakeConsole,
+  fakeEnvironment,
+  baseObservation,
+  raftObservation,
+} from '../agents.fixture'
 import type { ManagedClustersOptions } from '../dependencies'
-import type { ManagedClusters } from '../managed-clusters'
 
 export class FakeShardedCluster {
   table!: ShardTable
@@ -149,7 +155,7 @@ export async function startShardedCluster(
     }
   }
   const { directory, host } = fakeEnvironment(atEnd, (pid, name) => new Member(pid, name))
-  const open = (): ManagedClusters => polledManagedClusters(atEnd, directory, () => host, overrides)
+  const open = (): FakeConsole => polledManagedClusters(atEnd, directory, () => host, overrides)
   const sandbox = open()
   const created = await sandbox.create('shop', nodes, 'raft', undefined, { shards })
   const { clusterId } = present(created.ok ? created.value : null, 'the cluster')

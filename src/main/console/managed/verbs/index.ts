@@ -2,13 +2,15 @@
 import type { ClusterInfo, ClusterView } from '../../../../contract/clusters'
 import type { OperableCluster } from '../../operations/ports'
 import { OperationError, text } from '../../operations/verb'
-import { memberHandlers, type ManagedHandlersOptions } from '../handlers'
+import type { ManagedClusters } from '../managed-clusters'
 import { explain } from './failures'
 import { memberVerbs } from './members'
+import { changeOptions } from './options'
+import { reshard } from './reshard'
 import { hasGroupWithoutQuorum, recover, restartTerms } from './recover'
 import { restart, upgrade } from './restart'
 import { switchover } from './switchover'
-import { RunLock, type Target } from './target'
+import { openLock, type Target } from './target'
 
 const DELETED = { message: text('The cluster was deleted.', '集群已被删除。') }
 
@@ -16,16 +18,17 @@ const DELETED = { message: text('The cluster was deleted.', '集群已被删除�
 export function operableManagedCluster(
   info: ClusterInfo,
   view: () => ClusterView,
-  options: ManagedHandlersOptions,
+  { managed, ...ports }: Pick<Target, 'events' | 'resolveHost'> & { readonly managed: ManagedClusters },
 ): OperableCluster | null {
-  if (!options.managed.has(info.id)) return null
+  if (!managed.has(info.id)) return null
   const target: Target = {
     cluster: () => {
-      const found = options.managed.cluster(info.id)
+      const found = managed.cluster(info.id)
       if (found === undefined) throw new OperationError(DELETED)
       return found
     },
-    handlers: memberHandlers(options),
+    saved: () => managed.saved(info.id),
+    ...ports,
   }
   const isSharded = target.cluster().file.shards !== undefined
   return {
@@ -36,17 +39,18 @@ export function operableManagedCluster(
         switchover(target),
         restart(target),
         ...memberVerbs(target),
+        changeOptions(target),
         upgrade(target),
         recover(target),
-        ...(isSharded ? [] : [restartTerms(target)]),
+        isSharded ? reshard(target) : restartTerms(target),
       ]),
     view,
     observe: () => target.cluster().refresh().then(view),
-    openControl: () => new RunLock(target),
+    openControl: (_memberId, _logins, mayChange) => openLock(target, mayChange),
     whyBusy: () => {
-      const { busyError } = target.cluster().operations
+      const { whyBlocked } = target.cluster().operations
       // A change that waits for a lost group must not block its recovery.
-      return busyError === null || hasGroupWithoutQuorum(target.cluster()) ? null : explain(busyError)
+      return whyBlocked === null || hasGroupWithoutQuorum(target.cluster()) ? null : explain(whyBlocked)
     },
   }
 }

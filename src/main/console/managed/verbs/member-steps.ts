@@ -1,144 +1,182 @@
-/**
- * The steps of a membership change. The cluster's own runner (../changes) performs and journals the change, and resumes
- * it in the next console. These steps start it and observe it.
- */
-import type { ManagedMemberChange } from '../../../../contract/managed'
-import { isOperationInProgress, type Operation } from '../../../../contract/managed-change'
+/** The steps of a membership change. The group ignores a request that it has carried out, so each can be repeated. */
+import type { ManagedMemberChange, MemberChanged } from '../../../../contract/managed'
+import { fail, ok, type Result } from '../../../../core/base'
 import type { MemberKind } from '../../../../core/machine'
-import { AttemptTimeout } from '../../operations/session'
+import type { HostSpec } from '../../hosts'
 import { OperationError, text, type Context, type Step } from '../../operations/verb'
-import { waitUntil } from '../../time/wait'
-import { nextNodeId } from '../add-remove-member'
+import { addMember, checkRoom, nextNodeId, removeMember, risksWrites, startJoiningNode } from '../add-remove-member'
+import type { Cluster } from '../cluster'
+import { withRetries } from '../control-requests'
 import { MANAGED_LIMITS } from '../limits'
-import { resumeInterrupted } from '../resume'
+import { checkMemberChange, promoteMember } from '../membership'
+import { isSwapping } from '../older-journal'
+import { rebuildInPlace } from '../rebuild'
+import { removeOldMember, successorCatchUp, swapMembers, type Swap } from '../replacement'
 import type { RestartStatus } from '../rollout-rules'
-import { explain, orThrow } from './failures'
+import { tableCatchUp } from '../shards/members'
+import { groupReconciler } from '../shards/reconcile-groups'
 import { statusOf } from './observed'
+import { begin, CHANGE_TIMEOUT_MS, observing, orFail, repeat, runOn } from './steps'
 import type { RunLock, Target } from './target'
 
-/** The change has shorter timeouts of its own, and fails with a reason. */
-const CHANGE_TIMEOUT_MS = 4 * MANAGED_LIMITS.replicaCopyTimeoutMs
+/** The journal's key for the first request: `sent` or `taken`. Earlier versions wrote `yes` before they sent it. */
 const BEGUN = 'begun'
 
 type StepText = Pick<Step<RunLock>, 'id' | 'title' | 'command'>
+type Request = (cluster: Cluster, isRepeated: boolean) => Promise<Result<MemberChanged>>
+
+export interface MemberPlan {
+  readonly change: ManagedMemberChange
+  /** The id of the new member, if there is one. */
+  readonly newId: string | null
+  /** Set by a direct call, which has resolved the host, and does not wait for a member that needs no further step. */
+  readonly direct?: { readonly host?: HostSpec | undefined } | undefined
+}
+
+/** Polls the members, and returns why the change cannot start now. */
+export async function checkMemberPlan(cluster: Cluster, { change, newId }: MemberPlan): Promise<Result<null>> {
+  const checked = await checkMemberChange(cluster, change)
+  if (!checked.ok || newId === null) return checked
+  return newId === nextNodeId(cluster)
+    ? checkRoom(cluster)
+    : fail('wrong-state', `The name ${newId} has been used.`, 'Make a new plan.')
+}
 
 export class MemberSteps {
   readonly #target: Target
-  readonly #change: ManagedMemberChange
-  /** The id that the plan gives to a new member. */
-  readonly #newId: string | null
-  /** True once this attempt has started or joined the change. */
-  #isFollowing = false
-  /** The cluster's last operation before this one, whose failure is not ours. */
-  #earlier: Operation | null = null
+  readonly #plan: MemberPlan
+  readonly #isSharded: boolean
+  readonly #acceptLoss: boolean
 
-  constructor(target: Target, change: ManagedMemberChange, newId: string | null) {
+  constructor(target: Target, plan: MemberPlan) {
     this.#target = target
-    this.#change = change
-    this.#newId = newId
+    this.#plan = plan
+    this.#isSharded = target.cluster().file.shards !== undefined
+    this.#acceptLoss = 'acceptLoss' in plan.change && plan.change.acceptLoss
   }
 
   add(nodeId: string, kind: MemberKind): Step<RunLock>[] {
     const title = text(`Start ${nodeId} and add it`, `启动 ${nodeId} 并将其加入`)
     const command = `start ${nodeId}\nchange-members add ${nodeId} ${kind}`
+    // A sharded cluster chooses its voters itself.
+    const add = this.#final(nodeId, { id: 'add', title, command }, (context) =>
+      this.#begin(context, this.#join(nodeId, this.#isSharded ? 'learner' : kind)),
+    )
+    const regroup = this.#step(nodeId, catchUpText(nodeId), async (context) => {
+      const [run, cluster] = [runOn(this.#target), this.#target.cluster()]
+      run.mark(nodeId, 'catching-up')
+      await repeat(run, context, tableCatchUp(cluster, nodeId))
+      run.mark(nodeId, 'changing')
+      await repeat(run, context, groupReconciler(cluster, { leaving: [], by: nodeId }))
+    })
     return [
-      this.#final(nodeId, { id: 'add', title, command }, () => this.#kindOf(nodeId) !== undefined),
-      // A sharded cluster chooses its voters itself.
-      this.#catchUp(nodeId, () => this.#target.cluster().file.shards !== undefined || this.#kindOf(nodeId) === kind),
+      { ...add, undo: (context) => this.#leave(context, nodeId) },
+      ...(this.#isSharded ? [regroup] : this.#catchUp(nodeId, () => this.#stored(nodeId)?.member === kind)),
     ]
   }
 
   promote(nodeId: string): Step<RunLock>[] {
     const title = text(`Make ${nodeId} a voter`, `将 ${nodeId} 设为投票成员`)
     const command = `change-members set ${nodeId} voter`
-    return [this.#final(nodeId, { id: 'promote', title, command }, () => this.#kindOf(nodeId) === 'voter')]
+    return [
+      this.#final(nodeId, { id: 'promote', title, command }, async (context) => {
+        await this.#begin(context, (cluster) => promoteMember(cluster, nodeId))
+        await this.#target.cluster().refresh()
+      }),
+    ]
   }
 
   remove(nodeId: string): Step<RunLock>[] {
     const title = text(`Remove ${nodeId} and delete its directory`, `移除 ${nodeId} 并删除其目录`)
     const command = `change-members remove ${nodeId}\nstop ${nodeId}`
-    return [this.#final(nodeId, { id: 'remove', title, command }, () => this.#kindOf(nodeId) === undefined)]
+    return [
+      this.#final(nodeId, { id: 'remove', title, command }, async (context) => {
+        const run = runOn(this.#target)
+        run.mark(nodeId, 'removing')
+        await this.#begin(context, async (cluster, isRepeated) => {
+          if (this.#isSharded || cluster.node(nodeId) === undefined) return ok({ nodeId })
+          const remove = () => removeMember(cluster, nodeId, this.#acceptLoss)
+          return isRepeated ? withRetries(remove) : remove()
+        })
+        if (!this.#isSharded) return
+        await repeat(run, context, groupReconciler(this.#target.cluster(), { leaving: [nodeId] }))
+        orFail(run, await this.#target.cluster().removeNode(nodeId))
+      }),
+    ]
   }
 
-  replace(old: string, by: string): Step<RunLock>[] {
-    const isReplaced = (): boolean => this.#kindOf(old) === undefined
-    const isCaughtUp = (): boolean => {
-      const { operation } = this.#target.cluster().operations
-      const step = isOperationInProgress(operation) && operation?.steps.find(({ nodeId }) => nodeId === by)?.step
-      return step === 'changing' || step === 'done' || isReplaced()
-    }
-    const join = {
+  replace(old: string, by: string, kind: MemberKind): Step<RunLock>[] {
+    const [target, swap] = [this.#target, { old, by, kind, acceptLoss: this.#acceptLoss }]
+    const joinText = {
       id: 'join',
       title: text(`Start ${by}, and let it catch up`, `启动 ${by} 并等待其追上进度`),
       command: `start ${by}\nchange-members add ${by} learner`,
     }
-    const swap = {
+    const swapText = {
       id: 'swap',
       title: text(`Swap ${old} for ${by}, and delete its directory`, `用 ${by} 换下 ${old} 并删除其目录`),
       command: `change-members promote ${by}, remove ${old}\nstop ${old}`,
     }
+    const mayVote = (): boolean => this.#stored(old) === undefined || isSwapping(target.cluster().operations.older)
+    const isCaughtUp = observing(target, () =>
+      this.#isSharded ? tableCatchUp(target.cluster(), by) : successorCatchUp(target.cluster(), swap),
+    )
+    let hasJoined = false
+    const join = this.#step(by, joinText, async (context) => {
+      runOn(target).mark(by, kind === 'witness' ? 'changing' : 'catching-up')
+      // A witness has nothing to catch up on, so the group first learns of it in the swap.
+      await this.#begin(context, this.#join(by, kind === 'witness' ? null : 'learner', old))
+      hasJoined = true
+    })
     return [
-      { ...this.#step(by, join, isCaughtUp), undo: (context) => this.#cancelReplacement(context, old, by) },
-      this.#final(old, swap, isReplaced),
+      {
+        ...join,
+        isDone: async () => hasJoined && (kind === 'witness' || mayVote() || isCaughtUp()),
+        undo: async (context) => {
+          if (!mayVote()) return this.#leave(context, by)
+          throw new OperationError({
+            message: text(`${by} may have replaced ${old}.`, `${by} 可能已经替换了 ${old}。`),
+          })
+        },
+      },
+      this.#final(old, swapText, (context) => this.#swap(context, swap)),
     ]
   }
 
   /** For a fixed membership: the member returns under its own name. */
   rebuild(nodeId: string): Step<RunLock>[] {
     const title = text(`Delete the log of ${nodeId} and start it`, `删除 ${nodeId} 的日志并启动它`)
-    const cluster = this.#target.cluster
     return [
-      this.#final(nodeId, { id: 'rebuild', title, command: `start ${nodeId}` }, () =>
-        ['starting', 'running'].includes(cluster().node(nodeId)?.state ?? ''),
+      this.#final(nodeId, { id: 'rebuild', title, command: `start ${nodeId}` }, (context) =>
+        this.#begin(context, async (cluster, isRepeated) => {
+          if (['starting', 'running'].includes(cluster.node(nodeId)?.state ?? '')) return ok({ nodeId })
+          const checked = isRepeated ? await checkMemberPlan(cluster, this.#plan) : ok(null)
+          return checked.ok ? rebuildInPlace(cluster, nodeId) : checked
+        }),
       ),
-      this.#catchUp(nodeId, () => !cluster().file.nodes.some((each) => each.nodeId === nodeId && each.refills)),
+      ...this.#catchUp(nodeId, () => this.#stored(nodeId)?.refills !== true),
     ]
   }
 
-  #kindOf(nodeId: string): MemberKind | undefined {
-    return this.#target.cluster().file.nodes.find((each) => each.nodeId === nodeId)?.member
+  #stored(nodeId: string | undefined) {
+    return this.#target.cluster().file.nodes.find((each) => each.nodeId === nodeId)
   }
 
-  /** True while the change runs, or waits in the journal of an earlier console. */
-  async #isUnfinished(): Promise<boolean> {
-    const { operations } = this.#target.cluster()
-    const pending = await operations.readInterrupted()
-    return (pending !== null && pending !== 'unreadable') || operations.busyError !== null
+  #step(memberId: string, about: StepText, send: (context: Context<RunLock>) => Promise<void>): Step<RunLock> {
+    // A change that the group has committed must survive a crash of the console.
+    const sendAndSave = (context: Context<RunLock>): Promise<void> => send(context).finally(this.#target.saved)
+    return { ...about, memberId, changesTopology: true, timeoutMs: CHANGE_TIMEOUT_MS, send: sendAndSave }
   }
 
-  #step(memberId: string, about: StepText, isReached: () => boolean | Promise<boolean>): Step<RunLock> {
-    return {
-      ...about,
-      memberId,
-      changesTopology: true,
-      timeoutMs: CHANGE_TIMEOUT_MS,
-      isDone: async () => {
-        if (await isReached()) return true
-        if (!this.#isFollowing || (await this.#isUnfinished())) return false
-        const { operation } = this.#target.cluster().operations
-        if (operation?.failure && operation !== this.#earlier) throw new OperationError(explain(operation.failure))
-        // The leader reports a change a moment after it has made it.
-        await this.#target.cluster().refresh()
-        if (await waitUntil(isReached, { timeoutMs: MANAGED_LIMITS.steadyTimeoutMs, intervalMs: 100 })) return true
-        throw new AttemptTimeout()
-      },
-      send: (context) => this.#begin(context),
-    }
+  #final(memberId: string, about: StepText, send: (context: Context<RunLock>) => Promise<void>): Step<RunLock> {
+    return { ...this.#step(memberId, about, send), isPointOfNoReturn: true }
   }
 
-  /** The step with which the change ends. */
-  #final(memberId: string, about: StepText, isApplied: () => boolean): Step<RunLock> {
-    const isReached = async (): Promise<boolean> => !(await this.#isUnfinished()) && isApplied()
-    return { ...this.#step(memberId, about, isReached), isPointOfNoReturn: true }
-  }
-
-  #catchUp(nodeId: string, isReady: () => boolean): Step<RunLock> {
+  #catchUp(nodeId: string, isReady: () => boolean): Step<RunLock>[] {
     let status: (() => RestartStatus) | undefined
-    return {
-      id: 'catch-up',
+    const step: Step<RunLock> = {
+      ...catchUpText(nodeId),
       memberId: nodeId,
-      title: text(`Wait until ${nodeId} has caught up`, `等待 ${nodeId} 追上进度`),
-      command: '',
       timeoutMs: 2 * MANAGED_LIMITS.replaceCatchUpTimeoutMs,
       advice: text('Check its status and its links, then continue.', '请检查其状态和链路，然后继续此操作。'),
       isDone: async () => {
@@ -146,47 +184,72 @@ export class MemberSteps {
         return isReady() && (status ??= statusOf(this.#target.cluster(), nodeId))().isCaughtUp()
       },
     }
+    return this.#plan.direct ? [] : [step]
   }
 
-  /** Returns true if an earlier attempt of this run left the change in progress. */
-  async #rejoin(context: Context<RunLock>): Promise<boolean> {
-    if (context.recall(BEGUN) === undefined || !(await this.#isUnfinished())) return false
-    // A console that was opened for one command resumes nothing by itself.
-    if (this.#target.cluster().operations.busyError === null) await resumeInterrupted(this.#target.cluster())
-    return true
+  /** Returns how far the first request has come, here or in an earlier console. */
+  #stage(context: Context<RunLock>): 'new' | 'sent' | 'taken' {
+    const [own, { older }] = [context.recall(BEGUN), this.#target.cluster().operations]
+    if (own === 'taken') return own
+    if (older?.data) return older.isBegun ? 'taken' : 'sent'
+    if (own === 'yes' && this.#stored(this.#plan.newId ?? '') !== undefined) return 'taken'
+    return own === undefined ? 'new' : 'sent'
   }
 
-  async #begin(context: Context<RunLock>): Promise<void> {
-    if (!this.#isFollowing && !(await this.#rejoin(context))) {
-      const { cluster, handlers } = this.#target
-      if (this.#newId !== null && this.#newId !== nextNodeId(cluster()))
-        throw new OperationError({
-          message: text(`The name ${this.#newId} has been used.`, `名称 ${this.#newId} 已被使用。`),
-          advice: text('Check the members, and make a new plan.', '请检查各成员，然后重新生成计划。'),
-        })
-      context.remember(BEGUN, 'yes')
-      this.#isFollowing = true
-      this.#earlier = cluster().operations.operation
-      orThrow(await handlers['sandbox.member']({ clusterId: cluster().file.clusterId, change: this.#change }))
+  async #begin(context: Context<RunLock>, request: Request): Promise<void> {
+    const [run, cluster, stage] = [runOn(this.#target), this.#target.cluster(), this.#stage(context)]
+    if (stage === 'taken') return begin(run, ok(null))
+    // Functions have run since the plan was checked.
+    if (stage === 'new') orFail(run, await checkMemberPlan(cluster, this.#plan), true)
+    const { change } = this.#plan
+    const isLossy = this.#acceptLoss && 'nodeId' in change && risksWrites(cluster, change.nodeId)
+    context.remember(BEGUN, 'sent')
+    const result = await request(cluster, stage === 'sent')
+    await this.#target.saved()
+    if (result.ok) context.remember(BEGUN, 'taken')
+    if (!run.isOver) this.#target.events.member(change, result, isLossy)
+    begin(run, result)
+  }
+
+  /** Starts a member, by default on the host of `beside`. Without a kind, the group does not learn of it. */
+  #join(nodeId: string, kind: MemberKind | null, beside?: string): Request {
+    const { change, direct } = this.#plan
+    return async (cluster, isResumed) => {
+      const host = !direct && 'host' in change ? await this.#target.resolveHost(change.host) : ok(direct?.host)
+      if (!host.ok) return host
+      const place = host.value ? { host: host.value } : this.#stored(beside)
+      return kind === null
+        ? startJoiningNode(cluster, nodeId, 'witness', place)
+        : addMember(cluster, nodeId, kind, { place, isResumed })
     }
-    this.#isFollowing = true
   }
 
-  async #cancelReplacement(context: Context<RunLock>, old: string, by: string): Promise<void> {
-    const { operations } = this.#target.cluster()
-    if ((await this.#rejoin(context)) && operations.operation?.steps.some(({ nodeId }) => nodeId === by)) {
-      await operations.cancel('replace')
-      const { signal } = context
-      await waitUntil(() => operations.busyError === null, { timeoutMs: CHANGE_TIMEOUT_MS, intervalMs: 100, signal })
-    }
-    if (this.#kindOf(by) === undefined) return
-    throw new OperationError(
-      this.#kindOf(old) === undefined
-        ? { message: text(`${by} has already replaced ${old}.`, `${by} 已经替换了 ${old}。`) }
-        : {
-            message: text(`${by} is still a member.`, `${by} 仍是成员。`),
-            advice: text(`Remove ${by}, then replace ${old} again.`, `请移除 ${by}，然后重新替换 ${old}。`),
-          },
+  async #leave(context: Context<RunLock>, nodeId: string): Promise<void> {
+    if (this.#stage(context) === 'new' || this.#stored(nodeId) === undefined) return
+    const [run, cluster] = [runOn(this.#target), this.#target.cluster()]
+    orFail(run, await cluster.operations.lock())
+    orFail(run, await withRetries(() => removeMember(cluster, nodeId, true)))
+    await this.#target.saved()
+  }
+
+  async #swap(context: Context<RunLock>, swap: Swap): Promise<void> {
+    const [run, cluster, { old, by }] = [runOn(this.#target), this.#target.cluster(), swap]
+    begin(run, ok({ nodeId: by }))
+    run.mark(by, 'changing')
+    await repeat(
+      run,
+      context,
+      this.#isSharded ? groupReconciler(cluster, { leaving: [old], by }) : swapMembers(cluster, swap, run.isResumed),
     )
+    run.mark(by, 'done')
+    run.mark(old, 'removing')
+    if (this.#isSharded) orFail(run, await cluster.removeNode(old))
+    else await repeat(run, context, (forMs) => removeOldMember(cluster, swap, forMs))
   }
 }
+
+const catchUpText = (nodeId: string): StepText => ({
+  id: 'catch-up',
+  title: text(`Wait until ${nodeId} has caught up`, `等待 ${nodeId} 追上进度`),
+  command: '',
+})

@@ -2,18 +2,18 @@
 import type { Translations } from '../../../../contract/engines'
 import type { ManagedMemberChange } from '../../../../contract/managed'
 import type { Explanation } from '../../../../contract/plans'
-import { fail, ok, type Result } from '../../../../core/base'
 import type { MemberKind } from '../../../../core/machine'
 import { hasConfigurationGroup, PROTOCOLS, supported } from '../../../../core/protocols'
+import type { HostSpec } from '../../hosts'
+import type { DirectPlan } from '../../operations/planner'
 import { text, type ClusterSnapshot, type Condition, type Procedure } from '../../operations/verb'
-import { checkRoom, holdersAtRisk, nextNodeId } from '../add-remove-member'
+import { holdersAtRisk, nextNodeId } from '../add-remove-member'
 import type { Cluster } from '../cluster'
 import { remoteHostsOf } from '../manifests'
-import { checkMemberChange } from '../membership'
 import { listOf, whyFailed } from './failures'
-import { MemberSteps } from './member-steps'
+import { checkMemberPlan, MemberSteps, type MemberPlan } from './member-steps'
 import { CONDITION_TIMEOUT_MS, electionTimeoutMs, holdsSoon, isResponding, statusOf } from './observed'
-import { whyUnavailable, type ManagedVerb, type RunLock, type Target } from './target'
+import { locking, whyUnavailable, type ManagedVerb, type RunLock, type Target } from './target'
 import { toleranceOf, type Member } from './tolerance'
 
 interface Facts {
@@ -24,6 +24,11 @@ interface Facts {
   readonly holders: readonly string[]
   /** The write pause when the member leaves; null if there is none. */
   readonly pauseMs: number | null
+  /** `kind` is that of a replaced member, which may have left already. */
+  readonly direct?: NonNullable<MemberPlan['direct']> & {
+    readonly acceptLoss: boolean
+    readonly kind?: MemberKind | undefined
+  }
 }
 
 const membersOf = (cluster: Cluster): Member[] =>
@@ -59,17 +64,12 @@ const toleranceAfter = (cluster: Cluster, members: readonly Member[], change: Ma
   cluster.file.shards === undefined ? toleranceOf(cluster.file, membersAfter(members, change)) : null
 
 function conditionsOf({ cluster }: Target, change: ManagedMemberChange, newId: string | null): Condition<RunLock>[] {
-  const checkName = (): Result<null> =>
-    newId === nextNodeId(cluster())
-      ? checkRoom(cluster())
-      : fail('wrong-state', `The name ${newId} has been used.`, 'Make a new plan.')
   return [
     {
       code: 'change-possible',
       text: text('The cluster can make this change now', '集群当前可以执行此变更'),
       timeoutMs: CONDITION_TIMEOUT_MS,
-      check: async () =>
-        whyFailed(await checkMemberChange(cluster(), change)) ?? whyFailed(newId === null ? ok() : checkName()),
+      check: async () => whyFailed(await checkMemberPlan(cluster(), { change, newId })),
     },
     {
       code: 'keeps-quorum',
@@ -91,13 +91,13 @@ function conditionsOf({ cluster }: Target, change: ManagedMemberChange, newId: s
 /** Returns the parts of a procedure that all membership changes have. */
 function common(
   target: Target,
-  { derivation }: ClusterSnapshot,
+  snapshot: ClusterSnapshot,
   { members, holders, pauseMs }: Facts,
   change: ManagedMemberChange,
   newId: string | null,
 ): Omit<Procedure<RunLock>, 'summary' | 'undo' | 'steps'> {
   const after = toleranceAfter(target.cluster(), members, change)
-  const { canLose } = derivation.margin
+  const { canLose } = snapshot.derivation.margin
   const silent = membersAfter(members, change).flatMap((each) => (each.isResponding ? [] : each.id))
   const [silentNames, holderNames] = [listOf(silent), listOf(holders)]
   return {
@@ -114,7 +114,9 @@ function common(
       silent.length > 0 && text(`Not responding: ${silentNames.en}.`, `无响应：${silentNames['zh-CN']}。`),
       after === 0 && text('Afterwards, one more failure stops writes.', '此后再有一个成员故障，写入就会停止。'),
     ].filter((each) => each !== false),
+    isPersistent: true,
     conditions: conditionsOf(target, change, newId),
+    guard: locking(snapshot),
   }
 }
 
@@ -127,8 +129,9 @@ const onHost = (host: string | undefined): Translations =>
   host ? text(` on ${host}`, `（位于 ${host}）`) : text('', '')
 const hostInput = (cluster: Cluster) => (remoteHostsOf(cluster.file).length > 0 ? { host: 'optional' as const } : {})
 
-/** Only a loss that the plan states is accepted. */
-const lossField = ({ holders }: Facts) => (holders.length > 0 ? { acceptLoss: true } : {})
+/** Only a loss that the plan states, or that the call accepts, is accepted. */
+const lossField = ({ holders, direct }: Facts) =>
+  (direct?.acceptLoss ?? holders.length > 0) ? { acceptLoss: true } : {}
 
 /** Returns the fields of a verb that takes a member away. Only a leaderless cluster can lose writes by it. */
 function leaving(
@@ -189,7 +192,7 @@ function add(target: Target, kind: MemberKind): ManagedVerb<Facts> {
           `添加 ${newId}${where['zh-CN']}，身份为${role['zh-CN']}。`,
         ),
         undo: text(`Remove ${newId}.`, `移除 ${newId}。`),
-        steps: new MemberSteps(target, change, newId).add(newId, kind),
+        steps: new MemberSteps(target, { change, newId, direct: facts.direct }).add(newId, kind),
       }
     },
   }
@@ -210,7 +213,7 @@ const promote = (target: Target): ManagedVerb<Facts> => ({
       : because('No member is a learner.', '没有成员是学习者。')),
   inspect: () => Promise.resolve(inspect(target.cluster(), undefined)),
   plan: (snapshot, { member: nodeId = '' }, facts) => {
-    if (!facts.members.some(({ id, kind }) => id === nodeId && kind === 'learner'))
+    if (!facts.direct && !facts.members.some(({ id, kind }) => id === nodeId && kind === 'learner'))
       return { code: 'no-candidate', ...because(`${nodeId} is not a learner.`, `${nodeId} 不是学习者。`) }
     const change = { kind: 'promote', nodeId } as const
     const { conditions, ...procedure } = common(target, snapshot, facts, change, null)
@@ -232,7 +235,7 @@ const promote = (target: Target): ManagedVerb<Facts> => ({
       summary: text(`Promotes ${nodeId} to a voter.`, `将 ${nodeId} 提升为投票成员。`),
       undo: text(`Remove ${nodeId}, and add a learner.`, `移除 ${nodeId}，再添加一个学习者。`),
       conditions: [...conditions, caughtUp],
-      steps: new MemberSteps(target, change, null).promote(nodeId),
+      steps: new MemberSteps(target, { change, newId: null, direct: facts.direct }).promote(nodeId),
     }
   },
 })
@@ -258,7 +261,7 @@ const remove = (target: Target): ManagedVerb<Facts> => ({
       ...common(target, snapshot, facts, change, null),
       summary: text(`Removes ${nodeId}.`, `移除 ${nodeId}。`),
       undo: DIRECTORY_DELETED,
-      steps: new MemberSteps(target, change, null).remove(nodeId),
+      steps: new MemberSteps(target, { change, newId: null, direct: facts.direct }).remove(nodeId),
     }
   },
 })
@@ -270,6 +273,7 @@ function replacement(
   change: Extract<ManagedMemberChange, { kind: 'replace' | 'refill' }>,
 ): Procedure<RunLock> {
   const [{ nodeId }, { newId }] = [change, facts]
+  const kind = facts.direct?.kind ?? facts.members.find(({ id }) => id === nodeId)?.kind ?? 'voter'
   const where = onHost('host' in change ? change.host.name : undefined)
   return {
     ...common(target, snapshot, facts, change, newId),
@@ -278,7 +282,7 @@ function replacement(
       `Cancel it while ${newId} catches up. After the swap, the directory of ${nodeId} is deleted.`,
       `可在 ${newId} 追赶进度期间取消。替换完成后，${nodeId} 的目录会被删除。`,
     ),
-    steps: new MemberSteps(target, change, newId).replace(nodeId, newId),
+    steps: new MemberSteps(target, { change, newId, direct: facts.direct }).replace(nodeId, newId, kind),
   }
 }
 
@@ -322,7 +326,7 @@ const rebuild = (target: Target): ManagedVerb<Facts> => ({
       ...common(target, snapshot, { ...facts, pauseMs }, change, null),
       summary: text(`Rebuilds ${nodeId} from the other members.`, `从其他成员重建 ${nodeId}。`),
       undo: DIRECTORY_DELETED,
-      steps: new MemberSteps(target, change, null).rebuild(nodeId),
+      steps: new MemberSteps(target, { change, newId: null, direct: facts.direct }).rebuild(nodeId),
     }
   },
 })
@@ -338,4 +342,36 @@ export function memberVerbs(target: Target): readonly ManagedVerb<Facts>[] {
     replace(target),
     rebuild(target),
   ]
+}
+
+/** `newId` and `kind` are those of a change that an earlier version began. */
+export function directMemberChange(
+  cluster: Cluster,
+  change: ManagedMemberChange,
+  {
+    host,
+    newId = nextNodeId(cluster),
+    kind,
+  }: { readonly host?: HostSpec | undefined; readonly newId?: string; readonly kind?: MemberKind | undefined },
+): DirectPlan<Facts> {
+  const acceptLoss = 'acceptLoss' in change && change.acceptLoss
+  const leavingId = change.kind === 'add' || change.kind === 'promote' ? undefined : change.nodeId
+  return {
+    verb:
+      change.kind === 'add'
+        ? ADDITIONS[change.member ?? 'voter'].id
+        : change.kind === 'refill'
+          ? 'rebuild'
+          : change.kind,
+    input: {
+      ...('nodeId' in change && { member: change.nodeId }),
+      ...(host && { host: host.name }),
+      ...(acceptLoss && { acceptLoss }),
+    },
+    facts: {
+      ...inspect(cluster, leavingId),
+      newId,
+      direct: { acceptLoss, ...(host && { host }), ...(kind && { kind }) },
+    },
+  }
 }

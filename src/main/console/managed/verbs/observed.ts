@@ -4,7 +4,7 @@ import { retry } from '../../time/wait'
 import type { Cluster } from '../cluster'
 import { MANAGED_LIMITS } from '../limits'
 import { timingOf } from '../node-config'
-import { restartStatusOf } from '../rollout'
+import { restartStatusOf } from '../restart-status'
 import type { RestartStatus } from '../rollout-rules'
 
 /** A member that lags by more than this at a preflight is not caught up. */

@@ -5,22 +5,25 @@ import { CREATE_TIMEOUT_MS } from '../../../../contract/managed'
 import { ok, type Result } from '../../../../core/base'
 import { EPOCH_END } from '../../../../core/machine'
 import { isUnknown, type ClusterMoment } from '../../../../core/observation'
-import { OperationError, text } from '../../operations/verb'
+import { text } from '../../operations/verb'
 import type { Cluster } from '../cluster'
-import { findSurvivors } from '../recovery'
+import { findSurvivors, recoverCluster } from '../recovery'
+import { restartTerms as restartWithLowerTerms } from '../restart-terms'
 import { lossesIn, planRecovery } from '../shards/recovery'
 import { explain, listOf, orThrow } from './failures'
 import { CONDITION_TIMEOUT_MS, currentLeader, electionTimeoutMs, isResponding } from './observed'
-import { whyUnavailable, type ManagedVerb, type Target } from './target'
+import { begin, orFail, runOn } from './steps'
+import { locking, whyUnavailable, type ManagedVerb, type Target } from './target'
 import { toleranceOf } from './tolerance'
 
 interface Losses {
   readonly lost: readonly string[]
   readonly inShards?: RecoveryLosses
+  readonly isDirect?: true
 }
 
 /** Polls the members, and returns what a recovery would lose now. An unfinished one has already chosen. */
-async function findLosses(cluster: Cluster): Promise<Result<Losses>> {
+export async function findLosses(cluster: Cluster): Promise<Result<Losses>> {
   if (cluster.file.shards !== undefined) {
     const planned = await planRecovery(cluster)
     if (!planned.ok) return planned
@@ -58,7 +61,7 @@ export const hasGroupWithoutQuorum = (cluster: Cluster): boolean =>
 
 const HAS_QUORUM = { message: text('The cluster has not lost its quorum.', '集群并未失去法定人数。') }
 
-export const recover = ({ cluster, handlers }: Target): ManagedVerb<Losses> => ({
+export const recover = (target: Target): ManagedVerb<Losses> => ({
   id: 'recover',
   title: text('Force recovery', '强制恢复'),
   description: text(
@@ -68,20 +71,22 @@ export const recover = ({ cluster, handlers }: Target): ManagedVerb<Losses> => (
   risk: 'can-lose-data',
   inputs: { acceptLoss: 'required' },
   whyNot: ({ derivation: { state } }) =>
-    whyUnavailable(cluster(), 'recover') ??
-    ((state === 'quorate' || state === 'at-risk') && cluster().lost.length === 0 && !hasGroupWithoutQuorum(cluster())
+    whyUnavailable(target.cluster(), 'recover') ??
+    ((state === 'quorate' || state === 'at-risk') &&
+    target.cluster().lost.length === 0 &&
+    !hasGroupWithoutQuorum(target.cluster())
       ? HAS_QUORUM
       : null),
-  inspect: async () => orThrow(await findLosses(cluster())),
-  plan: ({ info, moment }, _request, { lost, inShards }) => {
-    if (lost.length === 0) return { code: 'not-offered', ...HAS_QUORUM }
+  inspect: async () => orThrow(await findLosses(target.cluster())),
+  plan: (snapshot, _request, { lost, inShards, isDirect }) => {
+    if (lost.length === 0 && !isDirect) return { code: 'not-offered', ...HAS_QUORUM }
     const names = listOf(lost)
-    const remaining = moment.expected.flatMap(({ id }) =>
+    const remaining = snapshot.moment.expected.flatMap(({ id }) =>
       lost.includes(id) ? [] : ({ id, kind: 'voter', isResponding: true } as const),
     )
     return {
       summary: text(`Continues without ${names.en}.`, `放弃 ${names['zh-CN']}，以剩余成员继续运行。`),
-      tolerates: { during: 0, after: inShards ? null : toleranceOf(cluster().file, remaining) },
+      tolerates: { during: 0, after: inShards ? null : toleranceOf(target.cluster().file, remaining) },
       loss: text(
         `Writes, even acknowledged ones, that exist only on ${names.en}.`,
         `仅存在于 ${names['zh-CN']} 上的写入，包括已确认的写入。`,
@@ -100,7 +105,7 @@ export const recover = ({ cluster, handlers }: Target): ManagedVerb<Losses> => (
           ),
           timeoutMs: CONDITION_TIMEOUT_MS,
           check: async () => {
-            const now = await findLosses(cluster())
+            const now = await findLosses(target.cluster())
             if (!now.ok) return explain(now.error)
             if (now.value.lost.join() === lost.join()) return null
             return {
@@ -110,6 +115,7 @@ export const recover = ({ cluster, handlers }: Target): ManagedVerb<Losses> => (
           },
         },
       ],
+      guard: locking(snapshot),
       steps: [
         {
           id: 'recover',
@@ -118,11 +124,12 @@ export const recover = ({ cluster, handlers }: Target): ManagedVerb<Losses> => (
           command: `change-members --force remove ${lost.join(' ')}`,
           isPointOfNoReturn: true,
           timeoutMs: CREATE_TIMEOUT_MS,
-          isDone: () => Promise.resolve(lost.every((each) => cluster().node(each) === undefined)),
           send: async () => {
-            const done = await handlers['sandbox.recover']({ clusterId: info.id, name: info.name })
-            // Only a repeated request removes the lost members, so there is nothing to wait for.
-            if (!done.ok) throw new OperationError(explain(done.error))
+            const run = runOn(target)
+            if (run.isResumed && lost.every((each) => target.cluster().node(each) === undefined)) return
+            const done = await recoverCluster(target.cluster()).finally(target.saved)
+            if (!run.isOver) target.events.recovery(done)
+            run.report({ begun: { value: orFail(run, done) } })
           },
         },
       ],
@@ -133,26 +140,26 @@ export const recover = ({ cluster, handlers }: Target): ManagedVerb<Losses> => (
 const hasExhaustedTerms = ({ observations }: ClusterMoment): boolean =>
   observations.some(({ groups: [group] }) => group && !isUnknown(group.fence) && group.fence.value > EPOCH_END)
 
-export const restartTerms = ({ cluster, handlers }: Target): ManagedVerb => ({
+export const restartTerms = (target: Target): ManagedVerb<{ readonly isDirect: true } | undefined> => ({
   id: 'restart-terms',
   title: text('Reset exhausted terms', '重置已耗尽的任期'),
   description: text('Resets terms that are too high for another election.', '重置因过高而无法再选举的任期。'),
   risk: 'pauses-writes',
   inputs: {},
   whyNot: ({ moment }) =>
-    whyUnavailable(cluster(), 'restart-terms') ??
+    whyUnavailable(target.cluster(), 'restart-terms') ??
     (hasExhaustedTerms(moment) ? null : { message: text('The terms are not exhausted.', '任期并未耗尽。') }),
-  plan: ({ info, moment }) => ({
+  plan: (snapshot, _request, facts) => ({
     summary: text('Restarts the members whose terms are exhausted.', '重启任期已耗尽的成员。'),
     tolerates: { during: 0, after: null },
-    pause: { expectedMs: 2 * electionTimeoutMs(cluster()) },
+    pause: { expectedMs: 2 * electionTimeoutMs(target.cluster()) },
     undo: text('None is needed: the logs stay as they are.', '无需撤销：日志保持不变。'),
     conditions: [
       {
         code: 'all-respond',
         text: text('Every member responds', '所有成员均有响应'),
         check: () =>
-          moment.expected.every(({ id }) => isResponding(cluster(), id))
+          snapshot.moment.expected.every(({ id }) => isResponding(target.cluster(), id))
             ? null
             : {
                 message: text(
@@ -163,6 +170,7 @@ export const restartTerms = ({ cluster, handlers }: Target): ManagedVerb => ({
               },
       },
     ],
+    guard: locking(snapshot),
     steps: [
       {
         id: 'restart-terms',
@@ -171,8 +179,16 @@ export const restartTerms = ({ cluster, handlers }: Target): ManagedVerb => ({
         command: 'restart-terms',
         isPointOfNoReturn: true,
         timeoutMs: 60_000,
-        isDone: async () => !hasExhaustedTerms(await cluster().refresh()) && currentLeader(cluster()) !== null,
-        send: async () => void orThrow(await handlers['sandbox.restartTerms']({ clusterId: info.id, name: info.name })),
+        // A direct call does not wait for the election.
+        ...(!facts?.isDirect && {
+          isDone: async () =>
+            !hasExhaustedTerms(await target.cluster().refresh()) && currentLeader(target.cluster()) !== null,
+        }),
+        send: async () => {
+          const [run, done] = [runOn(target), await restartWithLowerTerms(target.cluster())]
+          target.events.terms(done)
+          begin(run, done)
+        },
       },
     ],
   }),

@@ -5,24 +5,25 @@ import type { Translations } from '../../../../contract/engines'
 import type { Explanation } from '../../../../contract/plans'
 import { hasConfigurationGroup, supported } from '../../../../core/protocols'
 import { AGENT_LIMITS } from '../../../../contract/agent'
-import { present } from '../../../../core/base'
+import type { DirectPlan } from '../../operations/planner'
+import { inTurn, RESTART_VERB, type MemberRestart } from '../../operations/restart/rolling'
 import { text, type ClusterSnapshot, type Condition, type Procedure, type Step } from '../../operations/verb'
 import type { Cluster } from '../cluster'
 import { MANAGED_LIMITS } from '../limits'
 import { preferredLeadersOf, transferToPreferredLeader } from '../preferred-leader'
-import { checkNotNewer } from '../rollout'
-import { isVoter, leaderLast, type RestartStatus } from '../rollout-rules'
-import { listOf, orThrow, whyFailed } from './failures'
+import { checkNotNewer } from '../upgrade'
+import { isVoter, leaderLast } from '../rollout-rules'
+import { listOf, whyFailed } from './failures'
 import { CONDITION_TIMEOUT_MS, electionTimeoutMs, holdsSoon, isResponding, statusOf } from './observed'
 import { TRANSFER_PAUSE_MS } from './switchover'
-import { lockOf, whyUnavailable, type ManagedVerb, type RunLock, type Target } from './target'
+import { restartSteps, type Rollout } from './restart-steps'
+import { begin, runOn } from './steps'
+import { locking, whyUnavailable, type ManagedVerb, type RunLock, type Target } from './target'
 
 /** How long a member's turn waits for the others to be able to spare it. */
 const SPARE_TIMEOUT_MS = 20_000
-/** A member replays its log before it is ready. */
-const RESTART_TIMEOUT_MS = 10 * 60_000
 
-interface Facts {
+export interface RestartFacts {
   /** In the order of their restarts. */
   readonly nodeIds: readonly string[]
   /** Those that hand over first. */
@@ -33,9 +34,10 @@ interface Facts {
   /** Null if writes do not pause. */
   readonly pauseMs: number | null
   readonly hasPreferredLeader: boolean
+  readonly rollout?: Rollout
 }
 
-function inspect(cluster: Cluster, nodeIds: readonly string[]): Facts {
+export function inspectRestart(cluster: Cluster, nodeIds: readonly string[]): RestartFacts {
   const statuses = nodeIds.map((nodeId) => ({ nodeId, ...statusOf(cluster, nodeId)() }))
   const leaders = statuses.flatMap(({ nodeId, leads }) => (leads ? nodeId : []))
   const canTransfer = supported(cluster.protocol, 'transfer-leadership').ok
@@ -59,7 +61,7 @@ const BRING_BACK = text('Bring back the members that are not responding.', '请�
 async function whyNotSpared(
   cluster: Cluster,
   nodeIds: readonly string[],
-  { down }: Facts,
+  { down }: RestartFacts,
   timeoutMs?: number,
 ): Promise<Explanation | null> {
   const isSpared = (nodeId: string): boolean =>
@@ -80,7 +82,7 @@ async function whyNotSpared(
   }
 }
 
-function conditionsOf(target: Target, facts: Facts): Condition<RunLock>[] {
+function conditionsOf(target: Target, facts: RestartFacts): Condition<RunLock>[] {
   const { nodeIds, down } = facts
   return [
     {
@@ -118,67 +120,25 @@ function conditionsOf(target: Target, facts: Facts): Condition<RunLock>[] {
   ]
 }
 
-function stepsOf({ cluster }: Target, nodeId: string, { leading }: Facts): Step<RunLock>[] {
-  const pidKey = `pid-${nodeId}`
-  const node = () => present(cluster().node(nodeId), `${nodeId} is a member`)
-  const pid = (): string => String(node().describe().pid)
-  const leads = (): boolean => statusOf(cluster(), nodeId)().leads
-  const handOver = (): Promise<void> => statusOf(cluster(), nodeId)().transferLeadership()
-  let catchingUp: (() => RestartStatus) | undefined
-  const handOverStep: Step<RunLock> = {
-    id: `hand-over-${nodeId}`,
-    memberId: nodeId,
-    title: text(`Transfer leadership away from ${nodeId}`, `从 ${nodeId} 转出领导权`),
-    command: 'transfer-leadership',
-    pausesWrites: true,
-    resumesWrites: true,
-    isDone: () => Promise.resolve(!leads()),
-    send: handOver,
+function restartOf(target: Target, nodeId: string, facts: RestartFacts): MemberRestart<RunLock> {
+  const { rollout, leading } = facts
+  return {
+    steps: restartSteps(target, nodeId, { rollout, handsOver: leading.includes(nodeId) }),
+    guard: async (_context, { stopsMember, pausesWrites }) =>
+      (stopsMember ?? pausesWrites) ? whyNotSpared(target.cluster(), [nodeId], facts, SPARE_TIMEOUT_MS) : null,
   }
-  return [
-    ...(leading.includes(nodeId) ? [handOverStep] : []),
-    {
-      id: `restart-${nodeId}`,
-      memberId: nodeId,
-      title: text(`Restart ${nodeId}`, `重启 ${nodeId}`),
-      command: `stop ${nodeId}\nstart ${nodeId}`,
-      stopsMember: true,
-      isPointOfNoReturn: true,
-      timeoutMs: RESTART_TIMEOUT_MS,
-      isDone: (context) => Promise.resolve(node().state === 'running' && (context.recall(pidKey) ?? pid()) !== pid()),
-      send: async (context) => {
-        context.remember(pidKey, pid())
-        // It may have won an election since the plan was made.
-        if (leads() && supported(cluster().protocol, 'transfer-leadership').ok) await handOver()
-        orThrow(await cluster().restartRunning(node()))
-        if (cluster().phase !== 'running') orThrow(cluster().notRunningError())
-      },
-    },
-    {
-      id: `catch-up-${nodeId}`,
-      memberId: nodeId,
-      title: text(`Wait until ${nodeId} has caught up`, `等待 ${nodeId} 追上进度`),
-      command: '',
-      isSafePoint: true,
-      timeoutMs: MANAGED_LIMITS.rolloutCatchUpTimeoutMs,
-      advice: text('Check its status and its links, then continue.', '请检查其状态和链路，然后继续此操作。'),
-      isDone: async () => {
-        await cluster().refresh()
-        return (catchingUp ??= statusOf(cluster(), nodeId))().isCaughtUp()
-      },
-    },
-  ]
 }
 
-function procedureOf(
+export function restartProcedure(
   target: Target,
   snapshot: ClusterSnapshot,
-  facts: Facts,
+  facts: RestartFacts,
   summary: Translations,
 ): Procedure<RunLock> {
-  const { nodeIds, down, pauseMs, hasPreferredLeader } = facts
+  const { nodeIds, down, pauseMs, hasPreferredLeader, rollout } = facts
   const { canLose } = snapshot.derivation.margin
   const costsVote = nodeIds.some((each) => each !== down && isVoter(snapshot.derivation, each))
+  const { steps, guard } = inTurn(nodeIds.map((each) => restartOf(target, each, facts)))
   const preferredLeaderStep: Step<RunLock> = {
     id: 'preferred-leader',
     memberId: null,
@@ -196,32 +156,24 @@ function procedureOf(
       'A restart cannot be undone. A cancelled run stops after the current member.',
       '重启无法撤销。取消后，操作会在当前成员完成后停止。',
     ),
+    ...(rollout && { isPersistent: true }),
     conditions: conditionsOf(target, facts),
-    guard: async (context, { id, memberId }) => {
-      await lockOf(context, snapshot).acquire()
-      return memberId === null || id.startsWith('catch-up')
-        ? null
-        : whyNotSpared(target.cluster(), [memberId], facts, SPARE_TIMEOUT_MS)
-    },
-    steps: [
-      ...nodeIds.flatMap((each) => stepsOf(target, each, facts)),
-      ...(hasPreferredLeader ? [preferredLeaderStep] : []),
-    ],
+    guard: async (context, step) => (await locking(snapshot)(context)) ?? guard(context, step),
+    steps: [...steps, ...(hasPreferredLeader ? [preferredLeaderStep] : [])],
   }
 }
 
-export const restart = (target: Target): ManagedVerb<Facts> => ({
-  id: 'restart',
-  title: text('Restart', '重启'),
+export const restart = (target: Target): ManagedVerb<RestartFacts> => ({
+  ...RESTART_VERB,
   description: text(
     'Restarts one member, or all in turn with the leader last.',
     '重启一个成员，或依次重启全部成员（领导者最后）。',
   ),
-  risk: 'pauses-writes',
-  inputs: { member: 'optional', all: 'optional', maxPauseMs: 'optional' },
   whyNot: () => whyUnavailable(target.cluster()),
   inspect: (_context, { moment }, { member }) =>
-    Promise.resolve(inspect(target.cluster(), member === undefined ? moment.expected.map(({ id }) => id) : [member])),
+    Promise.resolve(
+      inspectRestart(target.cluster(), member === undefined ? moment.expected.map(({ id }) => id) : [member]),
+    ),
   plan: (snapshot, _request, facts) => {
     const [names, outdated] = [listOf(facts.nodeIds), listOf(facts.outdated)]
     const upgrades = text(
@@ -229,13 +181,13 @@ export const restart = (target: Target): ManagedVerb<Facts> => ({
       `这也会将 ${outdated['zh-CN']} 升级到此控制台的可执行文件。`,
     )
     return {
-      ...procedureOf(target, snapshot, facts, text(`Restarts ${names.en}.`, `重启 ${names['zh-CN']}。`)),
+      ...restartProcedure(target, snapshot, facts, text(`Restarts ${names.en}.`, `重启 ${names['zh-CN']}。`)),
       warnings: facts.outdated.length > 0 ? [upgrades] : [],
     }
   },
 })
 
-export const upgrade = (target: Target): ManagedVerb<Facts> => ({
+export const upgrade = (target: Target): ManagedVerb<RestartFacts> => ({
   id: 'upgrade',
   title: text('Upgrade', '升级'),
   description: text(
@@ -253,9 +205,31 @@ export const upgrade = (target: Target): ManagedVerb<Facts> => ({
       ? { message: text('No member runs an older binary.', '没有成员在运行旧的可执行文件。') }
       : whyFailed(unknown)
   },
-  inspect: () => Promise.resolve(inspect(target.cluster(), target.cluster().upgradeCandidates)),
+  inspect: () => Promise.resolve(inspectRestart(target.cluster(), target.cluster().upgradeCandidates)),
   plan: (snapshot, _request, facts) => {
     const names = listOf(facts.nodeIds)
-    return procedureOf(target, snapshot, facts, text(`Upgrades ${names.en}.`, `升级 ${names['zh-CN']}。`))
+    const procedure = restartProcedure(
+      target,
+      snapshot,
+      facts,
+      text(`Upgrades ${names.en}.`, `升级 ${names['zh-CN']}。`),
+    )
+    const check: Step<RunLock> = {
+      id: 'check',
+      memberId: null,
+      title: text('Check that no member runs a newer binary', '确认没有成员在运行更新的可执行文件'),
+      command: '',
+      send: async () => {
+        begin(runOn(target), checkNotNewer(target.cluster()))
+        target.events.upgrade()
+      },
+    }
+    return facts.rollout ? { ...procedure, steps: [check, ...procedure.steps] } : procedure
   },
+})
+
+export const directUpgrade = (cluster: Cluster, nodeIds = cluster.upgradeCandidates): DirectPlan<RestartFacts> => ({
+  verb: 'upgrade',
+  input: {},
+  facts: { ...inspectRestart(cluster, nodeIds), down: null, rollout: 'upgrade' },
 })

@@ -3,7 +3,8 @@ import type { Translations } from '../../../../contract/engines'
 import type { Refusal } from '../../../../contract/operations'
 import type { NodeObservation } from '../../../../core/observation'
 import { CONFIGURATION_GROUP, rangesOf } from '../../../../core/shards'
-import { text, type Condition } from '../../operations/verb'
+import { text, type ClusterSnapshot, type Condition, type Procedure } from '../../operations/verb'
+import type { DirectPlan } from '../../operations/planner'
 import type { Cluster } from '../cluster'
 import { mostUpToDateFirst } from '../leadership'
 import { transferLeadership } from '../membership'
@@ -12,7 +13,8 @@ import { hasCaughtUp, highestCommitted } from '../rollout-rules'
 import { groupIn, groupsIn } from '../shards/groups'
 import { orThrow } from './failures'
 import { CONDITION_TIMEOUT_MS, currentLeader, electionTimeoutMs, holdsSoon } from './observed'
-import { lockOf, whyUnavailable, type ManagedVerb, type RunLock, type Target } from './target'
+import { begin, runOn } from './steps'
+import { locking, whyUnavailable, type ManagedVerb, type RunLock, type Target } from './target'
 
 export const TRANSFER_PAUSE_MS = 100
 
@@ -46,6 +48,7 @@ interface Facts {
   readonly candidates: readonly string[]
   readonly preferred: readonly string[]
   readonly electionTimeoutMs: number
+  readonly isDirect?: true
 }
 
 /** Observations call group 0 `configuration`. */
@@ -103,11 +106,67 @@ function candidateReady(target: Target, id: number | undefined, to: string): Con
   }
 }
 
+const TRANSFER = {
+  id: 'transfer',
+  pausesWrites: true,
+  resumesWrites: true,
+  isPointOfNoReturn: true,
+  isSafePoint: true,
+} as const
+
+const ofGroup = (id: number | undefined): Translations =>
+  id === undefined ? text('', '') : text(` of group ${id}`, `组 ${id} 的`)
+
 const noCandidate = (message: Translations): Refusal => ({
   code: 'no-candidate',
   message,
   advice: text('Bring back the members that are not responding.', '请先恢复无响应的成员。'),
 })
+
+export function directTransfer(cluster: Cluster, to: string | null, group: number | undefined): DirectPlan<Facts> {
+  const id = cluster.file.shards === undefined ? undefined : (group ?? CONFIGURATION_GROUP)
+  return {
+    verb: 'switchover',
+    input: { ...(to !== null && { to }), ...(group !== undefined && { group: String(group) }) },
+    facts: { ...inspect(cluster, id), isDirect: true },
+  }
+}
+
+/** For a direct call, the group checks the candidate, or chooses one, and reports the outcome. */
+function leftToGroup(
+  target: Target,
+  snapshot: ClusterSnapshot,
+  {
+    leaderId,
+    to,
+    id,
+  }: { readonly leaderId: string | null; readonly to: string | null; readonly id: number | undefined },
+): Procedure<RunLock> {
+  const [{ canLose }, group] = [snapshot.derivation.margin, ofGroup(id)]
+  const successor = to === null ? text('the most up-to-date voter', '日志最新的投票成员') : text(to, ` ${to}`)
+  return {
+    summary: text(
+      `Transfers leadership${group.en} to ${successor.en}.`,
+      `将${group['zh-CN']}领导权转移给${successor['zh-CN']}。`,
+    ),
+    ...(to !== null && { candidate: { memberId: to, why: null } }),
+    tolerates: { during: canLose, after: canLose },
+    pause: { expectedMs: TRANSFER_PAUSE_MS },
+    undo: text('Transfer leadership again.', '再次转移领导权。'),
+    conditions: [],
+    guard: locking(snapshot),
+    steps: [
+      {
+        ...TRANSFER,
+        memberId: leaderId,
+        title: text('Transfer leadership', '转移领导权'),
+        command: `transfer-leadership ${to ?? ''}`.trim(),
+        timeoutMs: 60_000,
+        send: async () => begin(runOn(target), await transferLeadership(target.cluster(), to, id)),
+      },
+    ],
+  }
+}
 
 export function switchover(target: Target): ManagedVerb<Facts> {
   const isSharded = target.cluster().file.shards !== undefined
@@ -120,8 +179,13 @@ export function switchover(target: Target): ManagedVerb<Facts> {
     inputs: { to: 'optional', ...(isSharded && { group: 'optional' }), maxPauseMs: 'optional' },
     whyNot: () => whyUnavailable(target.cluster(), 'transfer-leadership'),
     inspect: (_context, _snapshot, { group }) => Promise.resolve(inspect(target.cluster(), groupIdOf(group))),
-    plan: (snapshot, request, { groupIds, leaderId, candidates, preferred, electionTimeoutMs: timeoutMs }) => {
+    plan: (
+      snapshot,
+      request,
+      { groupIds, leaderId, candidates, preferred, electionTimeoutMs: timeoutMs, isDirect },
+    ) => {
       const id = groupIdOf(request.group)
+      if (isDirect) return leftToGroup(target, snapshot, { leaderId, to: request.to ?? null, id })
       if (id !== undefined && !groupIds.includes(id))
         return {
           code: 'bad-argument',
@@ -140,7 +204,7 @@ export function switchover(target: Target): ManagedVerb<Facts> {
       const why = preferred.includes(to)
         ? text('It is the first preferred leader that can take over.', '它是可以接任的首选领导者。')
         : text('No other voter has a more recent log.', '没有其他投票成员的日志比它更新。')
-      const group = id === undefined ? text('', '') : text(` of group ${id}`, `组 ${id} 的`)
+      const group = ofGroup(id)
       const { canLose } = snapshot.derivation.margin
       return {
         summary: text(
@@ -164,20 +228,13 @@ export function switchover(target: Target): ManagedVerb<Facts> {
             ),
         ].filter((each) => each !== false),
         conditions: [candidateReady(target, id, to)],
-        guard: (context) =>
-          lockOf(context, snapshot)
-            .acquire()
-            .then(() => null),
+        guard: locking(snapshot),
         steps: [
           {
-            id: 'transfer',
+            ...TRANSFER,
             memberId: leaderId,
             title: text(`Transfer leadership to ${to}`, `将领导权转移给 ${to}`),
             command: `transfer-leadership ${to}`,
-            pausesWrites: true,
-            resumesWrites: true,
-            isPointOfNoReturn: true,
-            isSafePoint: true,
             timeoutMs: 20_000,
             advice: text('Check which member leads, then plan it again.', '请查看当前的领导者，然后重新生成计划。'),
             // Members report a change of their role by themselves, so no poll waits for a bystander.

@@ -3,7 +3,7 @@ import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Failure, Result } from '../../../../core/base'
 import type { Behaviour } from '../../../../contract/agent'
-import type { CancellableOperation } from '../../../../contract/managed-change'
+import { CHANGE_CALL, type CancellableOperation } from '../../../../contract/managed-change'
 import {
   type NodeProcessState,
   type Fault,
@@ -98,7 +98,7 @@ export function useManagedCluster(clusterId: string) {
     stop: () => runAction('life', t('sandbox.failed.stopAll'), () => client.call('sandbox.stop', { clusterId })),
     // These calls show no toast; the caller reports the result. `name` repeats the cluster's name as confirmation.
     planOptions: (options: ProtocolOptions) => client.call('sandbox.planOptions', { clusterId, options }),
-    setOptions: (options: ProtocolOptions) => client.call('sandbox.setOptions', { clusterId, options }),
+    setOptions: (options: ProtocolOptions) => client.call('sandbox.setOptions', { clusterId, options }, CHANGE_CALL),
     remove: (name: string) => client.call('sandbox.delete', { clusterId, name }),
   }
 }

@@ -4,7 +4,7 @@ import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { ArrowRightLeft, Plus, Scale } from 'lucide-vue-next'
-import { isOperationInProgress } from '../../../../contract/managed-change'
+import { CHANGE_CALL, isOperationInProgress } from '../../../../contract/managed-change'
 import type { ShardChange } from '../../../../contract/shards'
 import { isMoveFinished } from '../../../../core/observe'
 import { slotOf } from '../../../../core/shards'
@@ -37,7 +37,7 @@ const planning = useRequest((signal, requested: ShardChange) =>
   client.call('shards.plan', { clusterId: props.clusterId, change: requested }, { signal }),
 )
 const starting = useRequest((signal, requested: ShardChange) =>
-  client.call('shards.change', { clusterId: props.clusterId, change: requested }, { signal }),
+  client.call('shards.change', { clusterId: props.clusterId, change: requested }, { ...CHANGE_CALL, signal }),
 )
 const plan = computed(() =>
   change.value === null || planning.busy.value || planning.failure.value ? null : planning.value.value,

@@ -1,1 +1,0 @@
-export { OperationRunner, type OperationStep, type ProgressWatcher, type OperationSpec } from './runner'

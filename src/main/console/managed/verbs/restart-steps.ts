@@ -1,0 +1,154 @@
+/** The steps that restart one member of a managed cluster. */
+import { AGENT_LIMITS } from '../../../../contract/agent'
+import { fail, ok, present } from '../../../../core/base'
+import { derive, renderMessage } from '../../../../core/observe'
+import { supported } from '../../../../core/protocols'
+import { text, type Step } from '../../operations/verb'
+import type { Cluster } from '../cluster'
+import { MANAGED_LIMITS } from '../limits'
+import { statusOf } from './observed'
+import { CHANGE_TIMEOUT_MS, observing, orFail, runOn } from './steps'
+import type { RunLock, Target } from './target'
+
+/** A member replays its log before it is ready. */
+const RESTART_TIMEOUT_MS = 10 * 60_000
+const RETRY_HINT = 'Then request the change again.'
+const STOPPED = fail(
+  'wrong-state',
+  'The cluster was stopped meanwhile.',
+  'The change takes effect on all members when the cluster is started.',
+)
+
+/** What the restarts bring to the members. A member that has it by its turn, or has no process, is skipped. */
+export type Rollout = 'options' | 'upgrade'
+
+const isSkipped = (cluster: Cluster, nodeId: string, rollout: Rollout | undefined): boolean =>
+  rollout !== undefined && !(rollout === 'options' ? cluster.outdated() : cluster.upgradeCandidates).includes(nodeId)
+
+function summaryOf(cluster: Cluster): string {
+  const moment = cluster.moment()
+  return renderMessage(derive(moment, moment.atMs).sentence)
+}
+
+const awaitTurn = (target: Target, nodeId: string, rollout: Rollout): Step<RunLock> => ({
+  id: `await-${nodeId}`,
+  memberId: nodeId,
+  title: text(`Wait until the cluster can spare ${nodeId}`, `等待集群可以暂时缺少 ${nodeId}`),
+  command: '',
+  timeoutMs: CHANGE_TIMEOUT_MS,
+  isDone: observing(target, (run) => async (forMs) => {
+    const cluster = target.cluster()
+    await cluster.refresh()
+    if (cluster.phase !== 'running') return STOPPED
+    const state = cluster.node(nodeId)?.state
+    if (isSkipped(cluster, nodeId, rollout) || (state === 'running' && statusOf(cluster, nodeId)().isSpared))
+      return ok(true)
+    run.mark(nodeId, state === 'running' ? 'awaiting-quorum' : 'awaiting-member')
+    const timeoutMs = MANAGED_LIMITS.rolloutSpareTimeoutMs
+    if (forMs < timeoutMs) return ok(false)
+    const why =
+      state === 'running'
+        ? `the cluster could not spare it for ${timeoutMs / 1000} s. ${summaryOf(cluster)}`
+        : `it is ${state ?? 'gone'}.`
+    return fail(
+      'would-lose-quorum',
+      `${nodeId} was not restarted: ${why}`,
+      `Bring back the members that are not responding. ${RETRY_HINT}`,
+    )
+  }),
+})
+
+const catchUp = (target: Target, nodeId: string, rollout: Rollout | undefined): Step<RunLock> => ({
+  id: `catch-up-${nodeId}`,
+  memberId: nodeId,
+  title: text(`Wait until ${nodeId} has caught up`, `等待 ${nodeId} 追上进度`),
+  command: '',
+  isSafePoint: true,
+  timeoutMs: CHANGE_TIMEOUT_MS,
+  isDone: observing(target, (run) => {
+    const cluster = target.cluster()
+    const status = statusOf(cluster, nodeId)
+    const wasRestarted = run.details.members?.[nodeId] === 'restarting'
+    const isLater = rollout !== undefined && !wasRestarted && cluster.node(nodeId)?.state !== 'running'
+    run.mark(nodeId, isLater ? 'later' : 'catching-up')
+    return async (forMs) => {
+      await cluster.refresh()
+      if (cluster.phase !== 'running') return STOPPED
+      if (isLater) return ok(true)
+      const [isCaughtUp, timeoutMs] = [status().isCaughtUp(), MANAGED_LIMITS.rolloutCatchUpTimeoutMs]
+      if (isCaughtUp) run.mark(nodeId, 'done')
+      if (isCaughtUp || forMs < timeoutMs) return ok(isCaughtUp)
+      return fail(
+        'unknown-outcome',
+        `${nodeId} was restarted and has not caught up within ${timeoutMs / 1000} s. ${summaryOf(cluster)}`,
+        `Check its status and its links. ${RETRY_HINT}`,
+      )
+    }
+  }),
+})
+
+export function restartSteps(
+  target: Target,
+  nodeId: string,
+  { rollout, handsOver }: { readonly rollout: Rollout | undefined; readonly handsOver: boolean },
+): Step<RunLock>[] {
+  const [{ cluster }, pidKey] = [target, `pid-${nodeId}`]
+  const node = () => present(cluster().node(nodeId), `${nodeId} is a member`)
+  const pid = (): string => String(node().describe().pid)
+  const leads = (): boolean => statusOf(cluster(), nodeId)().leads
+  const handOver = (): Promise<void> => {
+    runOn(target).mark(nodeId, 'handing-over')
+    return statusOf(cluster(), nodeId)().transferLeadership()
+  }
+  let hasTried = false
+  const handOverStep: Step<RunLock> = {
+    id: `hand-over-${nodeId}`,
+    memberId: nodeId,
+    title: text(`Transfer leadership away from ${nodeId}`, `从 ${nodeId} 转出领导权`),
+    command: 'transfer-leadership',
+    pausesWrites: true,
+    resumesWrites: true,
+    // A rollout has no budget: it waits until the protocol gives the transfer up.
+    ...(rollout && { isPointOfNoReturn: true }),
+    timeoutMs: 3 * AGENT_LIMITS.controlTimeoutMs,
+    // A rollout goes on whatever the outcome, since an election may return leadership to the same member.
+    isDone: async () => !leads() || hasTried || isSkipped(cluster(), nodeId, rollout),
+    send: async () => {
+      await handOver()
+      hasTried = rollout !== undefined
+    },
+  }
+  const restartStep: Step<RunLock> = {
+    id: `restart-${nodeId}`,
+    memberId: nodeId,
+    title: text(`Restart ${nodeId}`, `重启 ${nodeId}`),
+    command: `stop ${nodeId}\nstart ${nodeId}`,
+    stopsMember: true,
+    isPointOfNoReturn: true,
+    timeoutMs: RESTART_TIMEOUT_MS,
+    isDone: async (context) => {
+      const before = context.recall(pidKey)
+      return before === undefined
+        ? isSkipped(cluster(), nodeId, rollout)
+        : node().state === 'running' && before !== pid()
+    },
+    send: async (context) => {
+      const run = runOn(target)
+      context.remember(pidKey, pid())
+      // It may have won an election since the plan was made.
+      if (leads() && !hasTried && (rollout ?? supported(cluster().protocol, 'transfer-leadership').ok)) await handOver()
+      run.mark(nodeId, 'restarting')
+      const restarted = await cluster().restartRunning(node())
+      if (cluster().phase !== 'running') orFail(run, STOPPED)
+      if (restarted.ok) return
+      const { message, hint = 'Start it from the list of processes.' } = restarted.error
+      orFail(run, fail('start-failed', `${nodeId} did not start again: ${message}`, `${hint} ${RETRY_HINT}`))
+    },
+  }
+  return [
+    ...(rollout ? [awaitTurn(target, nodeId, rollout)] : []),
+    ...(handsOver ? [handOverStep] : []),
+    restartStep,
+    catchUp(target, nodeId, rollout),
+  ]
+}
