@@ -10,6 +10,7 @@ import { withTimeoutOr } from '../time/with-timeout'
 import { Execution, JOURNAL_FAILED } from './execution'
 import { NO_FENCE, type Fence } from './fence'
 import type { PlanBasis } from './journal'
+import { managerConditions } from './manager-condition'
 import { additionsTo } from './participants'
 import {
   allConditions,
@@ -291,7 +292,11 @@ export class Operations {
       idle: this.#whyBusy(session.cluster, verb.id),
     })
     const election = electionConditions(this.#ports, session.cluster.info.id)
-    const conditions = await checkConditions(session, [...election, ...asked], request.waive)
+    const conditions = await checkConditions(
+      session,
+      [...election, ...managerConditions(procedure, now), ...asked],
+      request.waive,
+    )
     // A condition that timed out may still occupy a connection.
     session.close()
     return conditions.every(isSatisfied)

@@ -14,6 +14,7 @@ import {
 import { retry } from '../time/wait'
 import { resolveArguments } from './arguments'
 import type { JournalHeader, PlanBasis } from './journal'
+import { managerConditions } from './manager-condition'
 import { additionsTo, withAdditions } from './participants'
 import type { OperableCluster, OperationsPorts } from './ports'
 import { checkConditions, isSatisfied } from './preflight'
@@ -194,6 +195,7 @@ export async function makePlan(
     const basis = { snapshot, request, facts, ...(additions.length > 0 && { additions }) }
     const asked = [
       ...electionConditions(ports, info.id),
+      ...managerConditions(procedure, snapshot),
       ...allConditions(verb, procedure, request, { allowed: whyNotAllowed(info, ports, verb.id), idle: whyBusy() }),
     ]
     const unknownCode = waive.find((code) => !asked.some((each) => each.code === code))
