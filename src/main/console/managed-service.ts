@@ -2,6 +2,7 @@
 import type { ClusterInfo } from '../../contract/clusters'
 import type { LoadState } from '../../contract/load'
 import type { ManagedClusterState } from '../../contract/managed'
+import type { NodeObservation } from '../../core/observation'
 import { createTopic } from '../../wire/topic'
 import { nodeExitEvent, operationEvents, type Recorder } from './clusters'
 import { conflictHandlers } from './conflicts'
@@ -38,6 +39,8 @@ interface Ports extends Pick<
   readonly options: ConsoleOptions
   readonly directory: DataDirectory
   readonly live: Live
+  /** Adds what only the console knows. */
+  readonly annotate: (observation: NodeObservation) => NodeObservation
   readonly recorder: Recorder
   readonly placements: Placements
   readonly operations: () => Operations
@@ -62,7 +65,7 @@ export class ManagedService {
       log: options.log,
       nowMs: options.nowMs,
       zoneOf: (clusterId, { nodeId, host }) => placements.zoneOf(clusterId, nodeId, host?.name),
-      onObservation: live.observe,
+      onObservation: (observation) => live.observe(ports.annotate(observation)),
       onState: (state) => this.onState(state),
       onMembers: expectMembers,
       onStarted: async (clusterId) => {

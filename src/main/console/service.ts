@@ -302,6 +302,7 @@ export class ConsoleService {
       onStep: this.connectionTraces.recordStep,
     })
     this.managed = new ManagedService({
+      annotate: (observation) => this.routes.annotate(observation),
       options,
       directory,
       hosts: this.hosts,
@@ -648,9 +649,8 @@ export class ConsoleService {
       kubernetes: this.kubernetes,
       onObservation: (observation) => {
         this.placements.observe(observation)
-        this.live.observe(
-          this.dependencies.annotate(this.canaries.annotate(this.operationSettings.managers.annotate(observation))),
-        )
+        const annotators = [this.operationSettings.managers, this.canaries, this.dependencies, this.routes]
+        this.live.observe(annotators.reduce((annotated, each) => each.annotate(annotated), observation))
       },
       onExpected: (clusterId, expected) => this.placements.expect(clusterId, expected),
       onAttached: ({ id, name, isDeclared }) => {

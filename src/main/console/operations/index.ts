@@ -11,7 +11,7 @@ import { Execution, JOURNAL_FAILED } from './execution'
 import { NO_FENCE, type Fence } from './fence'
 import type { PlanBasis } from './journal'
 import { managerConditions } from './manager-condition'
-import { additionsTo } from './participants'
+import { additionsTo, withChecks } from './participants'
 import {
   allConditions,
   freshSnapshot,
@@ -285,9 +285,10 @@ export class Operations {
     )
       return refusals.SETTINGS_CHANGED
     const planned = { cluster: snapshot, verb: verb.id, input: operation.progress.plan.input }
-    if (toJson(additionsTo(procedure, planned, this.#ports.participants?.() ?? [])) !== toJson(basis.additions ?? []))
+    const participants = this.#ports.participants?.() ?? []
+    if (toJson(additionsTo(procedure, planned, participants)) !== toJson(basis.additions ?? []))
       return refusals.ADDITIONS_CHANGED
-    const asked = allConditions(verb, procedure, request, {
+    const asked = allConditions(verb, withChecks(procedure, planned, participants), request, {
       allowed: null,
       idle: this.#whyBusy(session.cluster, verb.id),
     })

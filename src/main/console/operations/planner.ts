@@ -15,7 +15,7 @@ import { retry } from '../time/wait'
 import { resolveArguments } from './arguments'
 import type { JournalHeader, PlanBasis } from './journal'
 import { managerConditions } from './manager-condition'
-import { additionsTo, withAdditions } from './participants'
+import { additionsTo, withAdditions, withChecks } from './participants'
 import type { OperableCluster, OperationsPorts } from './ports'
 import { checkConditions, isSatisfied } from './preflight'
 import { NO_OTHER_OPERATION, type Busy, noSuchVerb } from './refusals'
@@ -189,9 +189,10 @@ export async function makePlan(
     const promised = own.steps.find((step) => step.undo === undefined && pauseRollsBack({ steps: [step] }))
     if (promised !== undefined) throw new Error(`The step ${promised.id} pauses writes, and has no undo.`)
     const operation = { cluster: snapshot, verb: verb.id, input: resolved.input }
-    const additions = additionsTo(own, operation, ports.participants?.() ?? [])
+    const participants = ports.participants?.() ?? []
+    const additions = additionsTo(own, operation, participants)
     const warnings = [...(cluster.warnings?.(snapshot) ?? []), ...(own.warnings ?? [])]
-    const procedure = withAdditions({ ...own, warnings }, additions)
+    const procedure = withAdditions(withChecks({ ...own, warnings }, operation, participants), additions)
     const basis = { snapshot, request, facts, ...(additions.length > 0 && { additions }) }
     const asked = [
       ...electionConditions(ports, info.id),
