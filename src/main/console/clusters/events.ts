@@ -1,7 +1,7 @@
 /** Events that the console service itself adds to the event log. */
 import type { ConsoleMessageKey } from '../../../contract/console-messages'
 import type { RecordedEvent } from '../../../contract/history'
-import type { Operation } from '../../../contract/managed-change'
+import { isOperationInProgress, type Operation } from '../../../contract/managed-change'
 import type { Fault, ManagedNode } from '../../../contract/managed'
 import type { Run } from '../../../contract/plans'
 import type { RecoveryLosses } from '../../../contract/shards'
@@ -144,7 +144,9 @@ export function operationEvents(
   const events = restarted.map(({ nodeId }) =>
     consoleEvent('operation-options-changed', 'event.options-member', { ...context, nodeId }, { name: nodeId }),
   )
-  return phase === before.phase || phase === 'cancelling'
+  // A single request records its own success.
+  const isRecorded = phase === 'done' && steps.length === 0 && kind !== 'shards'
+  return phase === before.phase || isOperationInProgress(after) || isRecorded
     ? events
     : [
         ...events,
