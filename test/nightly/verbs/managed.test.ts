@@ -113,6 +113,15 @@ test('a sharded cluster', async () => {
     await quorate.perform('switchover', '--group', '1')
     await quorate.perform('switchover')
     await quorate.perform('restart', '--all')
+    for (const wrong of [
+      ['reshard', '--change', 'split'],
+      ['reshard', '--change', 'remove 9'],
+      ['options', '--set', 'colour=red'],
+    ])
+      expect((await quorate.plan(...wrong)).code).toBe(2)
+    await quorate.perform('reshard', '--change', 'add')
+    await quorate.perform('options', '--set', 'forwarding=on', 'snapshot-after=5000')
+    expect((await nodes()).map(({ runsWith }) => runsWith?.snapshotAfterEntries)).toEqual([5_000, 5_000, 5_000])
     await quorate.perform('add')
     await quorate.perform('replace', 'n1')
     await quorate.perform('remove', 'n2')
@@ -168,7 +177,7 @@ test.each([[[]], [['--shards', '2']]])('recovers only with the loss accepted: %j
   await quorate.succeed('data', 'put', 'key', 'value')
 })
 
-test('the next console continues a restart, and a replacement', async () => {
+test('the next console continues a restart on request, and a change of members by itself', async () => {
   const managed = await operatedManagedCluster()
   const { quorate, store } = managed
   const { lost } = await underWriter(store, async () => {
@@ -179,7 +188,12 @@ test('the next console continues a restart, and a replacement', async () => {
     ] as const) {
       const plan = await quorate.readyPlan(...argv)
       await quorate.applyAndKill(plan, { phase, stepId })
-      await quorate.recover(plan, 'continue')
+      if (plan.isPersistent) {
+        await quorate.restart()
+        const stateOfRun = async () => (await quorate.cli('operations', 'show', plan.id)).run?.state
+        await expect.poll(stateOfRun, { timeout: 60_000 }).toBe('done')
+        await quorate.succeed('operations', 'continue', plan.id)
+      } else await quorate.recover(plan, 'continue')
     }
   })
   expect([lost, await kindsOf(managed)]).toEqual([0, 'n3 voter, n4 voter'])
