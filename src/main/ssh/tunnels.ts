@@ -42,6 +42,8 @@ export interface Tunnel {
   findBrokenHop(ms: number): Promise<SshRouteFailure | null>
   /** Opens a connection directly, without the socket file. */
   dial(): Promise<Result<Duplex, SshErrorCode>>
+  /** Resets the connection to the host unless that responds, so that what is queued in it is never delivered. */
+  discardUnsent(): void
   close(): void
 }
 
@@ -97,11 +99,13 @@ export class Tunnels {
   }
 
   open(to: Destination): Tunnel {
+    let used: Connection | undefined
     let refusal: TunnelFailure | null = null
     const dial = async (): Promise<Result<Duplex, SshErrorCode>> => {
       const connected = await this.connectHost()
       if (!connected.ok) return connected
       const dialled = await connected.value.dial(to)
+      if (dialled.ok) used = connected.value
       refusal = dialled.ok ? null : { ...dialled.error, isBehindHost: dialled.error.code === 'not-reached' }
       return dialled
     }
@@ -117,6 +121,7 @@ export class Tunnels {
       file,
       dial,
       findBrokenHop,
+      discardUnsent: () => void used?.check(),
       close,
       get failure() {
         return failure()

@@ -32,6 +32,8 @@ export interface Tunnel {
   findBrokenHop(ms: number): Promise<RouteFailure | null>
   /** Opens a stream to the member without the Unix socket. */
   dial(): Promise<Result<Duplex, ConnectionErrorCode>>
+  /** Resets the connection to the host unless that responds, so that what is queued in it is never delivered. */
+  discardUnsent?(): void
   close(): void
 }
 export interface TunnelFailure extends Failure<ConnectionErrorCode> {

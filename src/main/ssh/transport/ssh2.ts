@@ -12,6 +12,7 @@ import {
   type Step,
 } from '../connection'
 import { SSH_LIMITS } from '../limits'
+import { resetOnDestroy } from '../reset'
 import type { HostSettings } from '../settings'
 import { SHELL_COMMAND, scriptLine } from '../shell'
 import type { HostKeyVerifier } from '../host-key-verification'
@@ -260,6 +261,7 @@ class Ssh2Session {
 
   private abort(failure: Failure<SshErrorCode>): void {
     this.refusal ??= failure
+    if (this.stage === 'open') resetOnDestroy(this.options.stream)
     this.client.destroy()
     this.options.stream.destroy()
     this.end(this.refusal)

@@ -1,10 +1,11 @@
 /** HTTP client for a member, using the cluster's certificates and tunnel. Redirects are never followed. */
-import { Agent as HttpAgent, request as httpRequest } from 'node:http'
+import { Agent as HttpAgent, request as httpRequest, type ClientRequest } from 'node:http'
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https'
-import type { Socket } from 'node:net'
-import { TLSSocket, type DetailedPeerCertificate } from 'node:tls'
+import { connect, type NetConnectOpts, type Socket } from 'node:net'
+import { connect as connectTls, TLSSocket, type DetailedPeerCertificate } from 'node:tls'
 import { gunzipSync } from 'node:zlib'
 import { isSocketFile } from '../../../../contract/engines'
+import { resetOnDestroy } from '../../../ssh/reset'
 import type { ConnectionConfig } from '../engine'
 import { POLL_RESPONSE_BYTES_MAX, CHAIN_LENGTH_MAX } from '../limits'
 import { tlsOptionsOf } from './tls'
@@ -61,6 +62,11 @@ export class HttpClient {
   readonly #mayChange: boolean
   /** By path. */
   readonly #backoffs = new Map<string, Backoff>()
+  readonly #tunnel: ConnectionConfig['tunnel']
+  /** The changing requests without a response. */
+  readonly #commands = new Set<ClientRequest>()
+  /** By TLS socket: the one under it, which alone can be reset. */
+  readonly #plainSockets = new WeakMap<Socket, Socket>()
   #onClosed: ConnectionConfig['onClosed']
 
   constructor(
@@ -83,6 +89,16 @@ export class HttpClient {
             maxCachedSessions: 0,
             ...tlsOptionsOf(tls, splitEndpoint(endpoint).host),
           })
+    this.#tunnel = tunnel
+    if (tls !== null && mayChange)
+      Object.assign(this.#agent, {
+        createConnection: (target: NetConnectOpts): Socket => {
+          const socket = connect(target)
+          const secure = connectTls({ ...target, socket })
+          this.#plainSockets.set(secure, socket)
+          return secure
+        },
+      })
   }
 
   /**
@@ -116,12 +132,13 @@ export class HttpClient {
     const line = `${options.method} ${path}`
     assertMaySend({ mayChange: this.#mayChange }, reads.test(line), line)
     const request = (this.#isSecure ? httpsRequest : httpRequest)(options)
+    if (!reads.test(line)) this.#commands.add(request)
     let timer: NodeJS.Timeout | undefined
     const received = new Promise<Omit<HttpResponse, 'text'> & { readonly body: Buffer; readonly isPacked: boolean }>(
       (resolve, reject) => {
         const stop = (error: Error): void => {
           reject(error)
-          request.destroy()
+          this.#abandon(request)
         }
         // AbortSignal.timeout would wake the process and create an error for each request, long after its response.
         timer = setTimeout(
@@ -166,6 +183,7 @@ export class HttpClient {
     )
     const { body, isPacked, ...head } = await received.finally(() => {
       clearTimeout(timer)
+      this.#commands.delete(request)
     })
     return { ...head, text: (isPacked ? decompress(body, bytesMax) : body).toString('utf8') }
   }
@@ -179,7 +197,16 @@ export class HttpClient {
 
   close(): void {
     this.#onClosed = undefined
+    for (const request of this.#commands) this.#abandon(request)
     this.#agent.destroy()
+  }
+
+  #abandon(request: ClientRequest): void {
+    if (this.#commands.has(request) && request.socket !== null) {
+      resetOnDestroy(this.#plainSockets.get(request.socket) ?? request.socket)
+      this.#tunnel?.discardUnsent?.()
+    }
+    request.destroy()
   }
 
   /** An idle socket may close without an `end` event. After `timeout`, it is the agent that closes it. */

@@ -2,9 +2,10 @@
  * The connection to one member. A driver opens all its sockets here, so that each uses the tunnel, has a size limit,
  * and closes with this object.
  */
-import { connect, type Socket } from 'node:net'
+import { connect, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls'
+import { resetOnDestroy } from '../../../ssh/reset'
 import type { ConnectionConfig } from '../engine'
 import type { Destination } from '../ports'
 import { certificateChainExpiryMs, HttpClient, type HttpClientOptions } from './http-client'
@@ -53,7 +54,7 @@ export class MemberConnection {
   }
 
   upgradeToTls(socket: Socket): TLSSocket {
-    return this.trackSocket(connectTls({ socket, ...this.tlsOptions }))
+    return this.trackSocket(connectTls({ socket, ...this.tlsOptions }), socket)
   }
 
   /** Opens a socket, with TLS from the start if the cluster uses it. */
@@ -61,11 +62,23 @@ export class MemberConnection {
     return this.tlsOptions === null ? this.openPlainSocket() : this.upgradeToTls(this.openPlainSocket())
   }
 
-  /** Takes ownership of a socket, such as one that a library opened. */
-  trackSocket<Stream extends Duplex>(socket: Stream): Stream {
-    const resource = this.#register({ close: () => void socket.destroy() })
+  /** Takes ownership of a socket, such as one that a library opened. `plain` is the one under its TLS. */
+  trackSocket<Stream extends Duplex>(socket: Stream, plain: Duplex = socket): Stream {
+    const sentBytes = (): number => (this.access.mayChange && socket instanceof Socket ? socket.bytesWritten : 0)
+    let answeredBytes = 0
+    const resource = this.#register({
+      close: () => {
+        // A command without a reply must not be delivered later.
+        if (!socket.destroyed && sentBytes() > answeredBytes) {
+          resetOnDestroy(plain)
+          this.access.tunnel?.discardUnsent?.()
+        }
+        socket.destroy()
+      },
+    })
     // Unlike `on`, this does not start the flow of data before the reader is attached.
     socket.prependListener('data', (part: Buffer | string) => {
+      answeredBytes = sentBytes()
       this.#bytes += part.length
       if (this.#bytes > this.responseBytesMax)
         socket.destroy((this.abortError = new DriverError(responseTooLargeError(this.endpoint, this.responseBytesMax))))

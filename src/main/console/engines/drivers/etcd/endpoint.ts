@@ -1,16 +1,19 @@
 /** The gRPC channel to one member. Every call has its own deadline, so a dead member does not block the others. */
+import type { Socket } from 'node:net'
 import {
   Client,
   connectivityState,
   credentials,
   Metadata,
   status as Code,
+  type ChannelCredentials,
   type ChannelOptions,
   type MethodDefinition,
   type ServiceError,
 } from '@grpc/grpc-js'
 import * as v from 'valibot'
 import { fail, ok, type Result } from '../../../../../core/base'
+import { resetOnDestroy } from '../../../../ssh/reset'
 import { KEEPALIVE_MS, KEEPALIVE_TIMEOUT_MS, RECONNECT_BACKOFF_MS_MAX } from './limits'
 import type { ConnectionConfig } from '../../engine'
 import { POLL_RESPONSE_BYTES_MAX } from '../../limits'
@@ -64,6 +67,25 @@ function channelCredentials(tls: TlsMaterial | null) {
   return credentials.createSsl(buffer(tls.ca), buffer(tls.key), buffer(tls.certificate))
 }
 
+/** gRPC shows its sockets only to the credentials. Without TLS, both are the same. */
+function reportingSockets(
+  inner: ChannelCredentials,
+  report: (plain: Socket, secure: Socket) => void,
+): ChannelCredentials {
+  const create = inner._createSecureConnector.bind(inner)
+  inner._createSecureConnector = (...args) => {
+    const connector = create(...args)
+    const connect = connector.connect.bind(connector)
+    connector.connect = async (plain) => {
+      const connected = await connect(plain)
+      report(plain, connected.socket)
+      return connected
+    }
+    return connector
+  }
+  return inner
+}
+
 function metadataOf(token: string | null): Metadata {
   const metadata = new Metadata()
   if (token !== null) metadata.set('token', token)
@@ -75,17 +97,24 @@ export class EtcdEndpoint {
   readonly #tls: TlsMaterial | null
   readonly #tunnel: Tunnel | null
   readonly #mayChange: boolean
+  /** It then sends no keepalives, whose failure would close the socket without a reset. */
+  readonly #resetsOnClose: boolean
   #client: Client
   #isWatched = false
+  /** The calls that may still be delivered. */
+  #unanswered = 0
+  #reset: (() => void) | null = null
 
   constructor(
     endpoint: string,
     { tls, tunnel, mayChange = false }: Pick<ConnectionConfig, 'tls' | 'tunnel' | 'mayChange'>,
+    { resetsOnClose = false } = {},
   ) {
     this.endpoint = endpoint
     this.#tls = tls
     this.#tunnel = tunnel
     this.#mayChange = mayChange
+    this.#resetsOnClose = resetsOnClose
     this.#client = this.#createClient()
   }
 
@@ -104,8 +133,14 @@ export class EtcdEndpoint {
           }
     return new Client(
       this.#tunnel === null ? this.endpoint : `unix:${this.#tunnel.file}`,
-      channelCredentials(this.#tls),
-      options,
+      reportingSockets(channelCredentials(this.#tls), (plain, secure) => {
+        this.#reset = () => {
+          if (!secure.writableEnded) resetOnDestroy(plain)
+          secure.destroy()
+          this.#tunnel?.discardUnsent?.()
+        }
+      }),
+      { ...options, ...(this.#resetsOnClose && { 'grpc.keepalive_time_ms': -1 }) },
     )
   }
 
@@ -208,6 +243,7 @@ export class EtcdEndpoint {
   }
 
   close(): void {
+    if (this.#resetsOnClose && this.#unanswered > 0) this.#reset?.()
     this.#client.close()
   }
 
@@ -221,6 +257,7 @@ export class EtcdEndpoint {
     const metadata = metadataOf(token)
     // With this header, a member without a leader fails the call immediately instead of waiting for an election.
     if (method === METHODS.authenticate) metadata.set('hasleader', 'true')
+    this.#unanswered += 1
     const outcome = await new Promise<CallOutcome<object>>((resolve) => {
       this.#clientFor(method.path).makeUnaryRequest(
         method.path,
@@ -230,6 +267,7 @@ export class EtcdEndpoint {
         metadata,
         { deadline: deadlineMs },
         (error, value) => {
+          if (error?.code !== Code.DEADLINE_EXCEEDED) this.#unanswered -= 1
           if (error !== null) resolve({ ok: false, error })
           else resolve({ ok: true, value: value ?? {} })
         },

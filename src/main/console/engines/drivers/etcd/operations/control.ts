@@ -46,7 +46,7 @@ export class EtcdControl {
   #token: Promise<string | null> | null = null
 
   constructor(endpoint: string, access: ConnectionConfig) {
-    this.#channel = new EtcdEndpoint(endpoint, access)
+    this.#channel = new EtcdEndpoint(endpoint, access, { resetsOnClose: access.mayChange === true })
     this.#auth = access.auth
   }
 
