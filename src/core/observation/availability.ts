@@ -56,3 +56,13 @@ export interface DependencyStatus {
 export type RouteFault =
   | { readonly name: string; readonly kind: 'empty' | 'failed' | 'unknown' }
   | { readonly name: string; readonly kind: 'astray'; readonly member: string }
+
+/** An operation that holds its cluster up. */
+export interface UnfinishedOperation {
+  readonly id: string
+  readonly verb: string
+  /** `paused`: it has not resumed writes. `unknown`: a command can still act. */
+  readonly state: 'paused' | 'unknown' | 'stopped'
+  /** The way out. A running console takes those with `auto-` by itself. */
+  readonly next: 'wait' | 'decide' | 'undo' | 'continue' | 'auto-undo' | 'auto-continue'
+}

@@ -5,7 +5,7 @@
  * Every value is reported by `nodeId` at `atMs`, which are stated once per observation. A quantity that was not
  * measured is Unknown with a reason, never 0. 64-bit quantities are bigint.
  */
-import type { CanaryResult, DependencyStatus, Ineligibility, RouteFault } from './availability'
+import type { CanaryResult, DependencyStatus, Ineligibility, RouteFault, UnfinishedOperation } from './availability'
 import type { PlacementObservation, ShardObservation } from './shards'
 import type { MemberLocation } from './location'
 import type { Manager } from './manager'
@@ -505,6 +505,8 @@ export interface NodeObservation {
   readonly canary?: CanaryResult
   /** Added by the console to the observation of every member. */
   readonly routeFaults?: readonly RouteFault[]
+  /** Added by the console to the observation of every member. */
+  readonly operation?: UnfinishedOperation
   /** Added by the console if the cluster depends on another. */
   readonly dependency?: DependencyStatus
   /** Drivers report the one whose mark they see. The console puts the cluster's on every member, also one that is down. */

@@ -24,6 +24,7 @@ import { overviewWithShardTerms, withShardTerms } from './shards/summary'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import { topologyOf } from './topology'
 import type { ClusterDerivation, Thresholds } from './types'
+import { withUnfinishedOperation } from './unfinished-operation'
 import { metricIssuesOf } from './metric-issues'
 import { downgradeIfOthersWrite, refusingRule, withRefusals } from './writes'
 
@@ -103,7 +104,7 @@ export function derive(
     ranking === null
       ? asCluster(deriveOnlyGroup(moment, asOfMs, thresholds, before))
       : deriveMultiGroup(ranking, asOfMs, thresholds, before)
-  return withStaleness(withRouteFaults(derived, moment), nowMs, thresholds)
+  return withStaleness(withUnfinishedOperation(withRouteFaults(derived, moment), moment), nowMs, thresholds)
 }
 
 /**

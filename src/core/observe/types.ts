@@ -218,6 +218,7 @@ export type IssueCode =
   | 'canary-refused'
   | 'canary-failed'
   | 'route-down'
+  | 'operation-unfinished'
   | 'dependency-down'
   | 'transaction-in-doubt'
   | 'saga-stuck'

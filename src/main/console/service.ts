@@ -649,7 +649,13 @@ export class ConsoleService {
       kubernetes: this.kubernetes,
       onObservation: (observation) => {
         this.placements.observe(observation)
-        const annotators = [this.operationSettings.managers, this.canaries, this.dependencies, this.routes]
+        const annotators = [
+          this.operationSettings.managers,
+          this.canaries,
+          this.dependencies,
+          this.routes,
+          this.operations,
+        ]
         this.live.observe(annotators.reduce((annotated, each) => each.annotate(annotated), observation))
       },
       onExpected: (clusterId, expected) => this.placements.expect(clusterId, expected),
@@ -688,6 +694,7 @@ export class ConsoleService {
             ...cluster,
             verbs: async () => [...(await cluster.verbs()), ...own],
             lastResponses: () => this.live.lastResponses(clusterId),
+            promotedAtMs: () => this.operations.promotedAtMs(clusterId),
           }
         )
       },

@@ -10,6 +10,7 @@ const COMMON_RULES = [
   'link-unstable',
   'certificate-expiry',
   'route-down',
+  'operation-unfinished',
   'runs-out',
   'anomaly',
   'dependency-down',
@@ -20,6 +21,7 @@ const ATTACHED_ONLY_RULES = [
   'cannot-take-over',
   'canary-refused',
   'canary-failed',
+  'operation-unfinished',
   'dependency-down',
 ]
 

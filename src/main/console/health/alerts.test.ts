@@ -120,6 +120,7 @@ describe('one alert', () => {
       'no-leader',
       'node-failed',
       'not-observed',
+      'operation-unfinished',
       'primary-unconfirmed',
       'quorum-at-risk',
       'quorum-lost',

@@ -27,6 +27,7 @@ export const DEFAULT_RULES: readonly AlertRule[] = [
   rule('cannot-take-over', 10_000, 5_000, true),
   rule('canary-refused', 1_000, 3_000, true),
   rule('canary-failed', 15_000, 3_000, true),
+  rule('operation-unfinished', 2_000, 3_000, true),
   rule('route-down', 2_000, 3_000, true),
   rule('dependency-down', 2_000, 2_000, true),
   rule('data-lost', 0, 5_000, true),

@@ -8,7 +8,14 @@ import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { countWritableGroups } from './leader-terms'
 
 /** Issue codes that a switchover never suppresses. */
-export const NEVER_SUPPRESSED = ['data-lost', 'member-damaged', 'misbehaviour', 'not-observed', 'dependency-down']
+export const NEVER_SUPPRESSED = [
+  'data-lost',
+  'member-damaged',
+  'misbehaviour',
+  'not-observed',
+  'dependency-down',
+  'operation-unfinished',
+]
 
 /** A period in which writes pause or the leaders change. */
 interface LeaderChange {

@@ -5,6 +5,7 @@ import { HA_CONDITION } from '../../../contract/ha'
 import type { operationsContract, Refusable, Refusal } from '../../../contract/operations'
 import { isRunning, type Explanation, type Plan, type Run, type RunState } from '../../../contract/plans'
 import { fail, confirmsName, ok, toJson, type Result } from '../../../core/base'
+import type { NodeObservation } from '../../../core/observation'
 import type { Handlers } from '../../../wire/handlers'
 import { withTimeoutOr } from '../time/with-timeout'
 import { Execution, JOURNAL_FAILED } from './execution'
@@ -24,6 +25,7 @@ import {
 import type { OperableCluster, OperationsPorts } from './ports'
 import { checkConditions, isSatisfied, topologyChange } from './preflight'
 import type { Change } from './progress'
+import { Promotions } from './promotions'
 import { recover } from './recovery'
 import * as refusals from './refusals'
 import { restoreProcedure } from './restore'
@@ -31,6 +33,7 @@ import { Runner } from './runner'
 import { Session } from './session'
 import { electionConditions, SharedOperations, TERM_ENDED } from './shared'
 import { OperationStore, type StoredOperation } from './store'
+import { withUnfinishedRun } from './unfinished'
 import type { Procedure, Verb } from './verb'
 import { Watcher } from './watcher'
 
@@ -81,6 +84,7 @@ export class Operations {
     },
     recover: (id, signal) => this.#recover(id, signal).catch(() => false),
   })
+  readonly #promotions = new Promotions()
   #isClosed = false
 
   constructor(ports: OperationsPorts) {
@@ -216,6 +220,16 @@ export class Operations {
     }
     this.subscribe((run) => this.#watcher.consider(run))
     for (const run of this.#store.runs()) this.#watcher.consider(run)
+  }
+
+  /** Takes each observation of an attached cluster, and adds the run that holds the cluster up. */
+  annotate(observation: NodeObservation): NodeObservation {
+    this.#promotions.observe(observation)
+    return withUnfinishedRun(observation, this.latestRun(observation.clusterId))
+  }
+
+  promotedAtMs(clusterId: string): Record<string, number> {
+    return this.#promotions.of(clusterId, this.#store.runs())
   }
 
   latestRun(clusterId: string): Run | null {

@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto'
 import * as v from 'valibot'
 import type { Translations } from '../../../contract/engines'
 import { isDown, type ClusterMoment, type Reachability } from '../../../core/observation'
-import { sleep } from '../time/wait'
+import { sleep, waitUntil } from '../time/wait'
 import { withTimeoutOr } from '../time/with-timeout'
 import { cancellation, GONE, registration } from './host-command'
 import { PENDING_KEY, type Progress } from './progress'
@@ -14,6 +14,7 @@ import type { Session, Tracking } from './session'
 import { memberName, OperationError, text } from './verb'
 
 const CANCEL = { timeoutMs: 5_000, intervalMs: 200, waitMs: 2_000 }
+const NEXT_POLL = { timeoutMs: 1_500, intervalMs: 20 }
 /** A new connection is tried this often, because TCP backs off from one that began during a partition. */
 const END_SESSION_TIMEOUT_MS = 3_000
 /** A stop outlives the command that requested it. systemd waits as long before it kills a service. */
@@ -185,8 +186,9 @@ export class PendingCommands {
 
   async #noteStopped(memberId: string): Promise<void> {
     const { cluster } = this.#session
-    await withTimeoutOr<unknown>(cluster.observe(), CANCEL.intervalMs, null)
-    if (!isDown(reachabilityOf(cluster.view().moment, this.#session.ownId(memberId)))) return
+    cluster.observe().catch(() => undefined)
+    const isStopped = (): boolean => isDown(reachabilityOf(cluster.view().moment, this.#session.ownId(memberId)))
+    if (!(await waitUntil(isStopped, NEXT_POLL))) return
     for (const each of this.#commands) {
       if (each.kind !== 'stop' || each.memberId !== memberId) continue
       if (isLingeringStop(each)) this.#commands.delete(each)
@@ -216,7 +218,8 @@ export class PendingCommands {
         return false
       })
     }
-    if (quietSinceMs !== undefined) return Date.now() - quietSinceMs >= STOP_LINGERS_MS
+    if (quietSinceMs !== undefined)
+      return this.#progress.isDone(command.stepIndex) || Date.now() - quietSinceMs >= STOP_LINGERS_MS
     const script = cancellation(id, kind !== 'script')
     if (kind === 'start' && reachability === 'ok') return true
     const { output } = await session.attempt((context) => context.shell(memberId, script), CANCEL.timeoutMs)

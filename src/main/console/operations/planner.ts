@@ -47,6 +47,7 @@ export function snapshotOf(cluster: OperableCluster, ports: OperationsPorts, vie
     services,
     operatorUser: operatorUser ?? cluster.monitoringUser,
     replicationUser,
+    promotedAtMs: cluster.promotedAtMs?.() ?? {},
     lastResponses: (cluster.lastResponses?.() ?? []).filter(
       (last) =>
         !moment.observations.some(({ nodeId, reachability }) => nodeId === last.nodeId && reachability === 'ok'),

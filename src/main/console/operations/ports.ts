@@ -37,6 +37,7 @@ export interface OperableCluster {
   observe(): Promise<ClusterView>
   /** Returns each member's last successful observation. */
   lastResponses?(): readonly NodeObservation[]
+  promotedAtMs?(): Readonly<Record<string, number>>
   /**
    * Returns what `Context.control` gives to the verbs, without connecting. Throws if it may not get the logins. Without
    * `mayChange`, it refuses to send anything but reads.

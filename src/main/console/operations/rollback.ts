@@ -4,6 +4,7 @@ import { isDown, type ClusterMoment } from '../../../core/observation'
 import { sleep } from '../time/wait'
 import { POLL_INTERVAL_MS, STEP_TIMEOUT_MS, type Execution } from './execution'
 import { reachabilityOf, type PendingCommand } from './pending-commands'
+import { AttemptTimeout } from './session'
 import { successorsOf } from './successors'
 import { joined, memberName, OperationError, text, type Step } from './verb'
 
@@ -22,8 +23,11 @@ export function rivalsIn({ progress, session }: Execution, now: ClusterMoment): 
   return memberId ? successorsOf(memberId, session.snapshot.moment, now) : []
 }
 
-function assertNoRival(execution: Execution, now: ClusterMoment): void {
-  const [rival] = rivalsIn(execution, now)
+function assertNoRival(execution: Execution, step: Step<unknown>): void {
+  const { pauseIndex, rollbackLimit, plan } = execution.progress
+  const pause = pauseIndex >= rollbackLimit ? plan.steps[pauseIndex] : undefined
+  if (pause === undefined || pause.resumesWrites || step.memberId !== pause.memberId) return
+  const [rival] = rivalsIn(execution, execution.session.cluster.view().moment)
   if (rival === undefined) return
   const name = memberName(execution.session.snapshot, rival)
   throw new UnsafeUndo({
@@ -40,18 +44,14 @@ function assertNoRival(execution: Execution, now: ClusterMoment): void {
 
 /** Tries until the step's timeout, or once. Returns false if a command of the step can still act. */
 async function undo(execution: Execution, step: Step<unknown>, index: number, isOnce: boolean): Promise<boolean> {
-  const { session, pending, progress } = execution
+  const { session, pending } = execution
   const endMs = performance.now() + (step.timeoutMs ?? STEP_TIMEOUT_MS)
   const isOwn = ({ stepIndex, isUndo }: PendingCommand): boolean => stepIndex === index && !isUndo
   for (let repeats = 0; ;) {
     // Only an undo that began after the end of the step's commands is final. An earlier one still resumes writes.
     const isFinal = (await pending.remaining(isOwn)).length === 0
     if (step.undo === undefined) return isFinal
-    if (
-      progress.pauseIndex >= progress.rollbackLimit &&
-      step.memberId === progress.plan.steps[progress.pauseIndex]?.memberId
-    )
-      assertNoRival(execution, session.cluster.view().moment)
+    assertNoRival(execution, step)
     const tracking = pending.track({ stepIndex: index, isUndo: true })
     try {
       await execution.attempt((context) => step.undo?.(context), endMs - performance.now(), tracking)
@@ -84,7 +84,10 @@ export async function undoSteps(execution: Execution, seen?: ClusterMoment): Pro
       // A late stop begins another pause.
       if (progress.provisional.has(index) && step.stopsMember && isDown(reachability))
         record({ type: 'step', index, status: 'sent' })
-      if (isSent && step.undo && reachability === 'timeout' && step.host === undefined) throw new Error('No response')
+      if (isSent && step.undo && reachability === 'timeout' && step.host === undefined) {
+        assertNoRival(execution, step)
+        throw new AttemptTimeout()
+      }
       await session.fence.commit()
       const isFinal = !isSent || (await undo(execution, step, index, seen !== undefined))
       pending.flush()

@@ -30,6 +30,8 @@ export interface ClusterSnapshot extends Pick<ClusterView, 'moment' | 'derivatio
   readonly replicationUser: string | null
   /** The last successful observation of each member that does not respond now, if this console has one. */
   readonly lastResponses?: readonly NodeObservation[]
+  /** By member id: when it last became a primary, as far as this console knows. */
+  readonly promotedAtMs?: Readonly<Record<string, number>>
 }
 
 export interface ShellResult {

@@ -150,8 +150,10 @@ async function firstReason<Control>(
   conditions: readonly Condition<Control>[],
   context: Context<Control>,
 ): Promise<Explanation | null> {
-  const reasons = await Promise.all(conditions.map(async (each) => each.check(context)))
-  return reasons.find((reason) => reason !== null) ?? null
+  const checks = conditions.map(async (each) => each.check(context))
+  // One that is unknown, and so may be waived, must not hide one that is not met.
+  const reasons = await Promise.all(checks.map((check) => check.catch(() => null)))
+  return reasons.find((reason) => reason !== null) ?? Promise.all(checks).then(() => null)
 }
 
 /** Several hand-overs have conditions with the same code. Each becomes one, which holds if all of them do. */

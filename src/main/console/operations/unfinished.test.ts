@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest'
+import { derive } from '../../../core/observe'
+import { expectedMembers, NOW, responding } from '../../../core/observe/cluster.fixture'
+import { formatInEnglish } from '../messages'
+import { withUnfinishedRun } from './unfinished'
+
+function derived(fields) {
+  const plan = { id: '0000000a', verb: 'switchover', pause: { budgetMs: 5_000 }, steps: [{ pausesWrites: true }] }
+  const [run, ids] = [{ plan, pausedSinceMs: NOW - 60_000, ...fields }, ['n1', 'n2', 'n3']]
+  const observations = ids.map((id) => withUnfinishedRun(responding(id, { leader: null }), run))
+  return derive({ clusterId: 'c', atMs: NOW, expected: expectedMembers(ids), observations }, NOW)
+}
+
+test.each([
+  [{ state: 'halted', recovery: 'undo', isWatched: true }, /by itself.*operations undo 0000000a/],
+  [{ state: 'halted', recovery: 'continue', isWatched: false }, /No console.*operations continue 0000000a/],
+  [{ state: 'interrupted' }, /operations show 0000000a/],
+  [{ state: 'rolling-back' }, /operations wait 0000000a/],
+])('the summary names a run that is %o, and the way out', (fields, wayOut) => {
+  const { sentence, issues } = derived(fields)
+  expect(formatInEnglish(sentence)).toMatch(wayOut)
+  expect(issues[0]).toMatchObject({ code: 'operation-unfinished', severity: 'critical' })
+  expect(issues.find(({ code }) => code === 'no-leader').advice).toBe('advice.operation')
+})
+
+test.each([
+  { state: 'running', pausedSinceMs: NOW - 1_000 },
+  { state: 'abandoned', recovery: 'watch' },
+])('a run that is %o raises nothing', (fields) =>
+  expect(derived(fields).issues.map(({ code }) => code)).not.toContain('operation-unfinished'),
+)
