@@ -42,12 +42,17 @@ describe.skipIf(!redisInstalled()).each(VERSIONS)('$name', ({ programs }) => {
     }
   })
 
-  test('Cluster: there and straight back', async () => {
-    const { primary, replica, quorate, store, findPrimary } = await operatedCluster(programs)
+  test('Cluster: there and straight back, but not there again', async () => {
+    const { redis, primary, replica, quorate, store, findPrimary } = await operatedCluster(programs)
     const { lost } = await underWriter(store, async () => {
       for (const to of [replica, primary]) await quorate.perform('switchover', '--to', to)
     })
     expect({ lost, primary: await findPrimary() }).toEqual({ lost: 0, primary })
+    await redis.cli(replica, 'config', 'set', 'cluster-node-timeout', '120000')
+    await quorate.restart()
+    const isSpaced = !(await redis.cli(replica, 'info', 'server')).includes('valkey_version')
+    const { plan } = await quorate.plan('switchover', '--to', replica)
+    expect(blockersOf(plan)).toEqual(isSpaced ? ['election-allowed: not-met'] : [])
   })
 
   test('Cluster: a switchover, and a failover once the primary is dead', async () => {

@@ -17,6 +17,17 @@ export const follows = (replica: Fields, primary: Fields): boolean =>
 export const disconnectClients = (context: RedisContext, { id }: Server): Promise<unknown> =>
   context.control(id).send('client', 'kill', 'type', 'normal')
 
+/** Persists a role as soon as it has changed. A rejection is left to `saveConfiguration` to report. */
+export async function tryToSave(context: RedisContext, { id, hasConfigFile }: Server): Promise<void> {
+  try {
+    if (hasConfigFile) await context.control(id).send('config', 'rewrite')
+  } catch (error) {
+    if (!(error instanceof OperationError)) throw error
+  }
+}
+
+export const rewriteLine = ({ hasConfigFile }: Server): string => (hasConfigFile ? '\nCONFIG REWRITE' : '')
+
 export const redirectClients = ({ primary }: Roles): Step<RedisControl> => ({
   id: 'redirect-clients',
   memberId: primary.id,
@@ -28,8 +39,8 @@ export const redirectClients = ({ primary }: Roles): Step<RedisControl> => ({
 
 const forgetsRole = (names: string): Translations =>
   text(
-    `The configuration file of ${names} is not updated. Edit it, or a restart brings back the old role.`,
-    `${names} 的配置文件未更新。请手动修改，否则重启后会恢复原来的角色。`,
+    `The configuration file of ${names} is not updated. Correct replicaof in it, or a restart brings back the old role.`,
+    `${names} 的配置文件未更新。请手动更正其中的 replicaof，否则重启后会恢复原来的角色。`,
   )
 
 export function unsavedWarnings(servers: readonly Server[]): Translations[] {
@@ -38,8 +49,8 @@ export function unsavedWarnings(servers: readonly Server[]): Translations[] {
     ? []
     : [
         text(
-          `There is no configuration file on ${names}. Update the start command, or a restart brings back the old role.`,
-          `${names} 没有配置文件。请更新启动命令，否则重启后会恢复原来的角色。`,
+          `There is no configuration file on ${names}. Update --replicaof in the start command, or a restart brings back the old role.`,
+          `${names} 没有配置文件。请更新启动命令中的 --replicaof，否则重启后会恢复原来的角色。`,
         ),
       ]
 }

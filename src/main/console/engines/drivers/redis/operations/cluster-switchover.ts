@@ -1,10 +1,11 @@
 /** The switchover of a Redis Cluster shard. CLUSTER FAILOVER pauses and drains the primary by itself. */
 import { askOrFail } from '../../../../operations/members'
-import { text, type Condition, type VerbRequest } from '../../../../operations/verb'
+import { text, type ClusterSnapshot, type Condition, type VerbRequest } from '../../../../operations/verb'
 import { retry } from '../../../../time/wait'
 import type { ClusterNode } from '../cluster'
 import { candidateReady, catchUp, primaryCanFollow, whyNotReady, type Handover, type Roles } from './candidate'
 import type { RedisControl } from './control'
+import { electionAllowed } from './election'
 import type { Group } from './group'
 import { bystandersRespond, permitted, PROBES } from './members'
 import { failOver, GOSSIP, isPromoted, MANUAL_FAILOVER_MS, primariesVote, readNodes, settleShard } from './shard'
@@ -62,7 +63,12 @@ const shardReady = ({ primary, candidate }: Roles): Condition<RedisControl> => (
   },
 })
 
-export function clusterSwitchover(roles: Roles, { servers, others }: Group, request: VerbRequest): Handover {
+export function clusterSwitchover(
+  cluster: ClusterSnapshot,
+  roles: Roles,
+  { servers, others }: Group,
+  request: VerbRequest,
+): Handover {
   const { primary, candidate, bystanders } = roles
   const fixedBudget = text(
     'Redis Cluster cannot end the pause early: if the hand-over fails, writes pause for 5 s, whatever --max-pause says.',
@@ -75,6 +81,7 @@ export function clusterSwitchover(roles: Roles, { servers, others }: Group, requ
       candidateReady(roles),
       primaryCanFollow(roles),
       shardReady(roles),
+      electionAllowed(cluster, roles),
       primariesVote(candidate, primary, [...servers, ...others]),
       permitted([[candidate, PROBES.clusterFailover]]),
       bystandersRespond([...bystanders, ...others]),

@@ -1,6 +1,8 @@
 /** The connections of an operation to one server: one for commands, and one that reads with the monitoring login. */
 import type { Explanation } from '../../../../../../contract/plans'
+import { CommandTracker } from '../../../../operations/command-tracker'
 import { OperationError, text, type Context } from '../../../../operations/verb'
+import { withTimeoutOr } from '../../../../time/with-timeout'
 import { MemberConnection } from '../../../connection/member-connection'
 import { DriverError } from '../../../connection/errors'
 import type { ConnectionConfig, ControlConfig } from '../../../engine'
@@ -16,6 +18,8 @@ export type RedisContext = Context<RedisControl>
 const ALWAYS_VALID = ['+client|unpause', '+config|rewrite']
 const UNKNOWN_COMMAND = /^ERR unknown (sub)?command/i
 const UNKNOWN_TO_DRYRUN = /^ERR Command .* not found/
+/** Sentinels replace a demoted primary after 20 s at the earliest. A SENTINEL FAILOVER must be withdrawn by then. */
+const COMMAND_TIMEOUT_MS = 12_000
 
 /** Connects on demand, and again after the connection broke: a failover disconnects all clients. */
 class Link {
@@ -28,6 +32,10 @@ class Link {
   }
 
   async call(...command: Command): Promise<unknown> {
+    return (await this.open()).call(...command)
+  }
+
+  async open(): Promise<RedisConnection> {
     const previous = this.#connection
     const isOpen = await previous?.then((connection) => connection.isOpen()).catch(() => false)
     if (this.#isClosed) throw new Error('the connection is closed')
@@ -35,7 +43,7 @@ class Link {
       this.#connection = logIn(this.#transport)
     const connection = await this.#connection
     this.#transport.resetByteCount()
-    return connection.call(...command)
+    return connection
   }
 
   close(): void {
@@ -45,6 +53,9 @@ class Link {
 }
 
 export class RedisControl {
+  readonly tracker = new CommandTracker((session) => this.#endSession(session))
+  /** The server's run ID, and the client's id. */
+  readonly #sessions = new WeakMap<RedisConnection, string>()
   readonly #endpoint: string
   readonly #access: ControlConfig
   readonly #commands: Link
@@ -71,7 +82,8 @@ export class RedisControl {
 
   /** Throws an OperationError if the server rejects the command or the login. */
   async send(...command: Command): Promise<unknown> {
-    return this.#commands.call(...command).catch((error: unknown) => {
+    const sent = this.tracker.journal === null ? this.#commands.call(...command) : this.#sendTracked(command)
+    return sent.catch((error: unknown) => {
       const refusal = this.#explain(error)
       throw refusal === null ? error : new OperationError(refusal, { hadNoEffect: true })
     })
@@ -110,6 +122,35 @@ export class RedisControl {
 
   get #user(): string {
     return this.#access.auth?.user ?? DEFAULT_USER
+  }
+
+  async #sendTracked(command: Command): Promise<unknown> {
+    const connection = await this.#commands.open()
+    const session = this.#sessions.get(connection) ?? (await this.#identify(connection))
+    this.#sessions.set(connection, session)
+    const sent = this.tracker.send(
+      session,
+      () => connection.call(...command),
+      (error) => error instanceof ErrorReply,
+    )
+    const reply = await withTimeoutOr(sent, COMMAND_TIMEOUT_MS, undefined)
+    if (reply === undefined) throw new Error(`${this.#endpoint} does not respond`)
+    return reply
+  }
+
+  /** HELLO needs no permission, unlike CLIENT ID. Before Redis 6 the client stays unknown. */
+  async #identify(connection: RedisConnection): Promise<string> {
+    const greeting = connection.call('hello', '2')
+    const [failure, info] = await Promise.all([errorReplyOf(greeting), this.info()])
+    const fields = failure === null ? [await greeting].flat() : []
+    return `${info.get('run_id')?.slice(0, 40)} ${Number(fields[fields.indexOf('id') + 1])}`
+  }
+
+  /** Redis frees a client, with what it has not executed, before it replies to CLIENT KILL. */
+  async #endSession(session: string): Promise<boolean> {
+    const [runId, id = ''] = session.split(' ')
+    if ((await this.info()).get('run_id') === runId) await this.send('client', 'kill', 'id', id)
+    return true
   }
 
   async #isDenied(command: Command): Promise<boolean> {

@@ -251,6 +251,7 @@ export const FAILOVER: Verb<RedisControl, readonly Replica[]> = {
           title: text(`Promote ${candidate.name}`, `提升 ${candidate.name}`),
           command: 'CLUSTER FAILOVER FORCE',
           isPointOfNoReturn: true,
+          promotes: true,
           timeoutMs: 3 * MANUAL_FAILOVER_MS,
           send: (context) => failOver(context, candidate, 'force'),
           isDone: (context) => isPromoted(context, candidate),

@@ -1,9 +1,11 @@
 import type { EngineOperations } from '../../../engine'
 import { RedisControl } from './control'
 import { FAILOVER } from './failover'
+import { restartHook } from './restart'
 import { SWITCHOVER } from './switchover'
 
 export const OPERATIONS: EngineOperations<RedisControl> = {
   openControl: (endpoint, access) => new RedisControl(endpoint, access),
   verbs: [SWITCHOVER, FAILOVER],
+  restartHook,
 }

@@ -6,7 +6,7 @@ import { splitEndpoint } from '../../../connection/transport'
 import { addressOf } from '../fields'
 import { isPrimary } from '../info'
 import { isFailingOver } from '../switchover'
-import { follows, redirectClients, saveConfiguration, SETTLE_TIMEOUT_MS, unsavedWarnings } from './aftermath'
+import { follows, redirectClients, saveConfiguration, SETTLE_TIMEOUT_MS, tryToSave, unsavedWarnings } from './aftermath'
 import {
   candidateReady,
   catchUp,
@@ -35,6 +35,7 @@ function handOver(roles: Roles, host: string, port: string, { maxPauseMs = 0 }: 
     pausesWrites: true,
     resumesWrites: true,
     isPointOfNoReturn: true,
+    promotes: true,
     timeoutMs: Math.min(maxPauseMs, PAUSE.capMs) + 15_000,
     advice: text(
       `Check ${candidate.name}. If it is down for good, FAILOVER ABORT on ${primary.name} resumes writes there.`,
@@ -96,6 +97,14 @@ export function plainSwitchover(roles: Roles, request: VerbRequest): Handover {
       )
     },
   }
+  const saveDemotion: Step<RedisControl> = {
+    id: 'save-demotion',
+    memberId: primary.id,
+    title: text(`Have ${primary.name} start as a replica`, `让 ${primary.name} 今后以副本身份启动`),
+    command: 'CONFIG REWRITE',
+    isOptional: true,
+    send: (context) => tryToSave(context, primary),
+  }
   const rewrite = ({ hasConfigFile }: Server) => (hasConfigFile ? [PROBES.configRewrite] : [])
   return {
     pause: PAUSE,
@@ -128,6 +137,7 @@ export function plainSwitchover(roles: Roles, request: VerbRequest): Handover {
       catchUp(roles),
       handOver(roles, host, port, request),
       redirectClients(roles),
+      ...(primary.hasConfigFile && repointed.length > 0 ? [saveDemotion] : []),
       ...repointed.map(repoint),
       ...saveConfiguration(changed),
       settle,

@@ -15,8 +15,10 @@ import {
   disconnectClients,
   follows,
   redirectClients,
+  rewriteLine,
   saveConfiguration,
   SETTLE_TIMEOUT_MS,
+  tryToSave,
   unsavedWarnings,
 } from './aftermath'
 import {
@@ -65,6 +67,8 @@ const PAUSE_MARGIN_MS_MAX = 2_000
  */
 const UNDO_GRACE_MS = 8_000
 const POLL_INTERVAL_MS = 10
+/** The journal's key for a demotion that may be in the configuration file. */
+const SAVED = 'demotion-saved'
 
 const CONTINUE = text(
   'Continue the operation instead: quorate operations continue',
@@ -174,12 +178,12 @@ function demote(parties: Parties): Step<RedisControl> {
     },
     async undo(context) {
       const control = context.control(primary.id)
-      // This also closes the connection on which REPLICAOF may still be in flight.
-      await disconnectClients(context, primary)
-      if (isPrimary(await control.info())) return
-      const unsafe = await whyUndoIsUnsafe(context, parties)
-      if (unsafe !== null) throw new OperationError(unsafe)
-      await control.send('replicaof', 'no', 'one')
+      if (!isPrimary(await control.info())) {
+        const unsafe = await whyUndoIsUnsafe(context, parties)
+        if (unsafe !== null) throw new OperationError(unsafe)
+        await control.send('replicaof', 'no', 'one')
+      }
+      if (context.recall(SAVED) !== undefined) await tryToSave(context, primary)
     },
   }
 }
@@ -205,7 +209,10 @@ function promote(parties: Parties): Step<RedisControl> {
       await context.control(lead.id).send('sentinel', 'failover', master)
     },
     async isDone(context) {
-      const view = await readLead(context, sentinels)
+      const view =
+        (await askOrNull(context, lead, () => readLead(context, sentinels))) ??
+        (await readViews(context, sentinels)).sort((a, b) => epochIn(b) - epochIn(a))[0]
+      if (view === undefined) throw new Error('No sentinel responds')
       if (epochIn(view) === epoch) return false
       if (namesCandidate(view, parties) || isSwitchingPrimary(view.primary))
         return isPrimary(await context.control(candidate.id).info())
@@ -302,10 +309,12 @@ export function sentinelSwitchover(roles: Roles, sentinels: Sentinels, request: 
       `Disconnect the clients of ${primary.name}, and compare the offsets again`,
       `断开 ${primary.name} 的客户端，并再次比较偏移量`,
     ),
-    command: 'CLIENT KILL TYPE normal\nCLIENT UNPAUSE',
+    command: `CLIENT KILL TYPE normal\nCLIENT UNPAUSE${rewriteLine(primary)}`,
     async send(context) {
       await disconnectClients(context, primary)
       await unpause(context, roles)
+      context.remember(SAVED, 'yes')
+      await tryToSave(context, primary)
       while (!(await isDrained(context, roles))) await sleep(POLL_INTERVAL_MS)
     },
   }

@@ -17,6 +17,11 @@ const WATCH = { timeoutMs: MANUAL_FAILOVER_MS + 1_000, intervalMs: 10 }
 /** A node learns the new role of another only from that node's next ping. */
 export const GOSSIP = { timeoutMs: 5_000, intervalMs: 100 }
 
+const AWAIT_ELECTION = text(
+  'Check its log. After an election, a shard may have to wait four times cluster-node-timeout for the next.',
+  '请检查其日志。一次选举之后，分片可能要等待四倍的 cluster-node-timeout 才能再次选举。',
+)
+
 export const readNodes = async (control: RedisControl): Promise<ClusterNode[]> =>
   parseNodes(parseString(await control.read('cluster', 'nodes')))
 
@@ -65,10 +70,7 @@ export async function failOver(context: RedisContext, candidate: Member, ...opti
         `${candidate.name} was not elected within 5 s, and Redis has given up.`,
         `${candidate.name} 未能在 5 秒内当选，Redis 已放弃。`,
       ),
-      advice: text(
-        'Check its log. After an election, a shard may have to wait four times cluster-node-timeout for the next.',
-        '请检查其日志。一次选举之后，分片可能要等待四倍的 cluster-node-timeout 才能再次选举。',
-      ),
+      advice: AWAIT_ELECTION,
     },
     { hadNoEffect: true },
   )
@@ -90,6 +92,11 @@ export const settleShard = (
   isSafePoint: true,
   async isDone(context) {
     const info = await context.control(candidate.id).info()
+    if (!isPrimary(info))
+      throw new OperationError({
+        message: text(`${candidate.name} has lost the slots again.`, `${candidate.name} 又失去了这些槽位。`),
+        advice: AWAIT_ELECTION,
+      })
     const results = await Promise.all([
       holdsForAll(context, request, [...replicas, ...others], async (control) =>
         slotOwners(await readNodes(control)).some(({ id }) => id === candidate.id),

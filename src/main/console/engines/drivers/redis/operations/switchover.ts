@@ -9,6 +9,7 @@ import { groupsOf, namesOf, noCandidate, selectGroup, type Group, type Member } 
 import { plainSwitchover } from './plain-switchover'
 import { sentinelSwitchover } from './sentinel-switchover'
 import { inspectSentinels, type Sentinels } from './sentinels'
+import { argumentWarnings } from './startup'
 import { testingPermissions } from './members'
 
 interface Facts {
@@ -89,7 +90,7 @@ export const SWITCHOVER: Verb<RedisControl, Facts | null> = {
       sentinels !== null
         ? sentinelSwitchover(roles, sentinels, request)
         : group.mode === 'cluster'
-          ? clusterSwitchover(roles, group, request)
+          ? clusterSwitchover(cluster, roles, group, request)
           : plainSwitchover(roles, request)
     const { canLose } = cluster.derivation.margin
     return testingPermissions(['prefer', 'catch-up'], {
@@ -102,7 +103,7 @@ export const SWITCHOVER: Verb<RedisControl, Facts | null> = {
       // The candidate cannot be spared while it takes over.
       tolerates: { during: 0, after: canLose },
       undo: text(`Switch over to ${primary.name} again.`, `再切换回 ${primary.name} 即可。`),
-      warnings: [...warnings, ...(procedure.warnings ?? [])],
+      warnings: [...warnings, ...argumentWarnings(cluster, roles), ...(procedure.warnings ?? [])],
     })
   },
 }

@@ -1,0 +1,41 @@
+/**
+ * Redis Cluster spaces the elections of a shard: a replica stands once in four times cluster-node-timeout, and a primary
+ * is voted out once in two. A manual failover before that pauses writes and moves nothing. Valkey 8.1 has neither limit.
+ */
+import { askOrFail } from '../../../../operations/members'
+import { text, type ClusterSnapshot, type Condition } from '../../../../operations/verb'
+import { numericField } from '../fields'
+import type { Roles } from './candidate'
+import type { RedisControl } from './control'
+
+const NODE_TIMEOUT_MS = { default: 15_000, min: 1_000 }
+
+export const electionAllowed = (
+  { promotedAtMs = {} }: ClusterSnapshot,
+  { candidate, bystanders }: Roles,
+): Condition<RedisControl> => ({
+  code: 'election-allowed',
+  text: text('The last election of the shard is long enough ago', '距分片上一次选举已足够久'),
+  async check(context) {
+    const [info, setting] = await askOrFail(context, candidate, (control) =>
+      Promise.all([control.info(), control.setting('cluster-node-timeout')]),
+    )
+    if ((info.get('valkey_version') ?? '0').localeCompare('8.1', 'en', { numeric: true }) >= 0) return null
+    const timeoutMs = Math.max(NODE_TIMEOUT_MS.min, Number(setting) || NODE_TIMEOUT_MS.default)
+    const agoMs = (id: string): number => Date.now() - (promotedAtMs[id] ?? 0)
+    const hasRestarted = (numericField(info, 'uptime_in_seconds') + 1) * 1_000 < agoMs(candidate.id)
+    const leftMs = Math.max(
+      (hasRestarted ? 2 : 4) * timeoutMs - agoMs(candidate.id),
+      ...bystanders.map(({ id }) => 2 * timeoutMs - agoMs(id)),
+    )
+    if (leftMs <= 0) return null
+    const seconds = Math.ceil(leftMs / 1_000)
+    return {
+      message: text(
+        `Redis would not elect ${candidate.name} so soon after an earlier election, with cluster-node-timeout at ${timeoutMs} ms.`,
+        `距之前的选举太近（cluster-node-timeout 为 ${timeoutMs} ms），Redis 不会选出 ${candidate.name}。`,
+      ),
+      advice: text(`Try again in ${seconds} s.`, `请在 ${seconds} 秒后重试。`),
+    }
+  },
+})
