@@ -21,7 +21,6 @@ const APP: Login = { user: 'app', password: 'app-password' }
 const REFERENCE = path.join(import.meta.dirname, '../../../../docs/reference/engines/mysql.md')
 const CONNECT_TIMEOUT_MS = 2_000
 const SMALL = [
-  '--no-defaults',
   ...(process.getuid?.() === 0 ? ['--user=root'] : []),
   ...'--innodb-buffer-pool-size=16M --innodb-redo-log-capacity=8M --innodb-log-buffer-size=1M'.split(' '),
   ...'--innodb-doublewrite=OFF --innodb-flush-method=nosync --innodb-use-native-aio=OFF --mysqlx=OFF'.split(' '),
@@ -55,7 +54,7 @@ async function initialise(servers: Servers): Promise<string> {
   ]
   const folder = servers.folder('data')
   const options = [`--datadir=${folder}`, `--init-file=${servers.file('users.sql', statements.join('\n'))}`]
-  await servers.run([mysqld(), ...SMALL, '--initialize-insecure', '--skip-log-bin', ...options])
+  await servers.run([mysqld(), '--no-defaults', ...SMALL, '--initialize-insecure', '--skip-log-bin', ...options])
   rmSync(path.join(folder, 'auto.cnf'))
   return folder
 }
@@ -108,7 +107,9 @@ export class MysqlCluster {
           ? ['plugin-load-add=group_replication.so', ...group]
           : ['plugin-load-add=semisync_source.so;semisync_replica.so', 'rpl-semi-sync-replica-enabled=ON']),
       ]
-      const command = [mysqld(), ...SMALL, ...options.map((option) => `--${option}`)] as const
+      // --no-defaults would also ignore the persisted variables.
+      const defaults = `--defaults-file=${this.servers.file(`${index}.cnf`, '')}`
+      const command = [mysqld(), defaults, ...SMALL, ...options.map((option) => `--${option}`)] as const
       this.servers.start(name, firewall?.wrap(name, command) ?? command)
     }
   }

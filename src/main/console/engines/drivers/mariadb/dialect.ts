@@ -17,7 +17,7 @@ export interface Dialect {
   /** The statement that unblocks a host. */
   readonly flushHosts: string
   /** The session variable that limits the time of a statement. */
-  readonly statementTimeout: string
+  readonly statementTimeout: { readonly variable: string; readonly unitMs: number }
 }
 
 /** For plugins that would send the password itself to any server that responds. */
@@ -34,7 +34,7 @@ export const MARIADB_DIALECT: Dialect = {
   }),
   identified: 'IDENTIFIED VIA mysql_native_password',
   flushHosts: 'FLUSH HOSTS',
-  statementTimeout: 'max_statement_time',
+  statementTimeout: { variable: 'max_statement_time', unitMs: 1_000 },
 }
 
 export interface ServerIdentity {

@@ -73,5 +73,5 @@ export const DIALECT: Dialect = {
   }),
   identified: 'IDENTIFIED WITH caching_sha2_password',
   flushHosts: 'TRUNCATE performance_schema.host_cache',
-  statementTimeout: 'max_execution_time',
+  statementTimeout: { variable: 'max_execution_time', unitMs: 1 },
 }

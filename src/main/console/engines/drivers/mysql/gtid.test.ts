@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { countOf, describeSet, parseGtidSet, positionOf, subtract } from './gtid'
+import { countOf, describeSet, parseGtidSet, positionOf, subtract, union } from './gtid'
 import { uuid } from './servers.fixture'
 
 test('a set has gaps, tags, and a line break after each comma', () => {
@@ -18,7 +18,7 @@ test.each(['0-1-8', uuid(1), `${uuid(1)}:5-3`, `${uuid(1)}:4:2`, `${uuid(1)}:1-`
   expect(() => parseGtidSet(text)).toThrow(/GTID set/),
 )
 
-test('the difference of two sets is that of their numbers', () => {
+test('the difference and union of two sets are those of their numbers', () => {
   const setOf = (bits: readonly boolean[]) => {
     const runs = [...bits.map(Number).join('').matchAll(/1+/g)].map(({ 0: run, index }) => [
       index + 1,
@@ -29,6 +29,8 @@ test('the difference of two sets is that of their numbers', () => {
   const bits = fc.array(fc.boolean(), { maxLength: 16, size: 'max' })
   fc.assert(
     fc.property(bits, bits, (one, other) => {
+      const either = Array.from({ length: 16 }, (_, at) => one[at] === true || other[at] === true)
+      expect(union(setOf(one), setOf(other))).toEqual(setOf(either))
       const expected = setOf(one.map((bit, at) => bit && other[at] !== true))
       expect(describeSet(subtract(setOf(one), setOf(other)))).toBe(describeSet(expected))
     }),

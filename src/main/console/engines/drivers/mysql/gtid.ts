@@ -57,6 +57,20 @@ export const subtract = (set: GtidSet, ...others: readonly GtidSet[]): GtidSet =
     }),
   )
 
+export function union(...sets: readonly GtidSet[]): GtidSet {
+  const merged = new Map<string, Interval[]>()
+  for (const source of new Set(sets.flatMap((set) => [...set.keys()]))) {
+    const intervals: [bigint, bigint][] = []
+    for (const [first, last] of sets.flatMap((set) => set.get(source) ?? []).sort(([a], [b]) => Number(a - b))) {
+      const previous = intervals.at(-1)
+      if (previous === undefined || first > previous[1] + 1n) intervals.push([first, last])
+      else if (last > previous[1]) previous[1] = last
+    }
+    merged.set(source, intervals)
+  }
+  return merged
+}
+
 export const withoutWriters = (set: GtidSet, uuids: readonly string[]): GtidSet =>
   new Map([...set].filter(([source]) => !uuids.some((uuid) => source.startsWith(uuid))))
 
@@ -68,7 +82,7 @@ export const countOf = (set: GtidSet): bigint => lengthOf([...set.values()].flat
 export const countsBySource = (set: GtidSet): Record<string, bigint> =>
   Object.fromEntries([...set].map(([source, intervals]) => [source, lengthOf(intervals)]))
 
-const formatSet = (set: GtidSet): string =>
+export const formatSet = (set: GtidSet): string =>
   [...set]
     .map(([source, intervals]) => [source, ...intervals.map(([a, b]) => (a === b ? a : `${a}-${b}`))].join(':'))
     .join(',')

@@ -52,13 +52,21 @@ export function missingPrivileges(version: string, grants: readonly string[], ne
   )
 }
 
+async function readMissing(control: MariadbControl, needed: readonly string[]): Promise<string[]> {
+  const [version = ''] = await queryColumn(control, 'SELECT VERSION()')
+  return missingPrivileges(version, await queryColumn(control, 'SHOW GRANTS'), needed)
+}
+
+/** True if the login for changes has one of these global privileges. */
+export const holdsAny = async (control: MariadbControl, privileges: readonly string[]): Promise<boolean> =>
+  (await readMissing(control, privileges)).length < privileges.length
+
 async function whyDenied(
   control: MariadbControl,
   server: Member,
   needed: readonly string[],
 ): Promise<Explanation | null> {
-  const [version = ''] = await queryColumn(control, 'SELECT VERSION()')
-  const missing = missingPrivileges(version, await queryColumn(control, 'SHOW GRANTS'), needed)
+  const missing = await readMissing(control, needed)
   if (missing.length === 0) return null
   const [current = ''] = await queryColumn(control, 'SELECT CURRENT_USER()')
   const at = current.lastIndexOf('@')

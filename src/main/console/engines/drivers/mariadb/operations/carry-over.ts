@@ -2,13 +2,12 @@
 import * as v from 'valibot'
 import type { Translations } from '../../../../../../contract/engines'
 import { text } from '../../../../operations/verb'
-import { FIELDS, replicasSchema, rows, QUERIES } from '../responses'
+import { FIELDS, rows } from '../responses'
 import type { MariadbContext } from './control'
-import { queryColumn, readState, type Member, type Replica, type Server } from './state'
-import { setGlobal, type MariadbStep, type Settings } from './takeover'
+import { needsLock, setGlobal, type MariadbStep, type ReplicationDialect, type Roles, type Settings } from './dialect'
+import { shortList } from './hazards'
+import type { Member, Server } from './state'
 
-const EVENTS_SHOWN_MAX = 20
-const ENABLED_EVENTS = `SELECT CONCAT(db, '.', name) FROM mysql.event WHERE status = 'ENABLED' ORDER BY 1 LIMIT 200`
 const binlogSchema = rows(v.object({ Binlog_Do_DB: FIELDS.text, Binlog_Ignore_DB: FIELDS.text }))
 
 /** What the login for changes may not read is null. The condition `privileges` reports what is required. */
@@ -20,14 +19,19 @@ export interface Extras {
   readonly seenAs: string
 }
 
-export async function readExtras(context: MariadbContext, primary: Member, candidate: Member): Promise<Extras> {
+export async function readExtras(
+  context: MariadbContext,
+  dialect: ReplicationDialect,
+  primary: Member,
+  candidate: Member,
+): Promise<Extras> {
   const control = context.control(primary.id)
   const orNull = <Value>(result: Promise<Value>): Promise<Value | null> => result.catch(() => null)
-  const [own, theirs, binlog, replicas] = await Promise.all([
-    orNull(queryColumn(control, ENABLED_EVENTS)),
-    orNull(queryColumn(context.control(candidate.id), ENABLED_EVENTS)),
-    orNull(control.query('SHOW MASTER STATUS').then((result) => v.parse(binlogSchema, result)[0])),
-    orNull(control.query(QUERIES.replicas).then((result) => v.parse(replicasSchema, result))),
+  const [own, theirs, binlog, seenAs] = await Promise.all([
+    orNull(dialect.readEvents(control, true)),
+    orNull(dialect.readEvents(context.control(candidate.id), true)),
+    orNull(dialect.readBinlogStatus(control).then((result) => v.parse(binlogSchema, result)[0])),
+    orNull(dialect.readHostOf(control, candidate)),
   ])
   return {
     events: { primary: own, candidate: theirs },
@@ -36,27 +40,29 @@ export async function readExtras(context: MariadbContext, primary: Member, candi
           .flatMap(([name, list]) => (list === '' ? [] : [`${name.toLowerCase()}=${list}`]))
           .join(' ')
       : null,
-    seenAs: replicas?.find(({ Server_id }) => Server_id === candidate.id)?.Host ?? '',
+    seenAs: seenAs ?? '',
   }
 }
 
 /** Returns the settings that make commits on the candidate wait as they do on the primary. */
-export function semiSyncSettings({ server }: Server): Settings {
-  if (!server.rpl_semi_sync_master_enabled) return {}
-  const { rpl_semi_sync_master_timeout, rpl_semi_sync_master_wait_point, rpl_semi_sync_master_wait_no_slave } = server
-  return {
-    rpl_semi_sync_master_timeout,
-    rpl_semi_sync_master_wait_point,
-    rpl_semi_sync_master_wait_no_slave,
-    rpl_semi_sync_master_enabled: true,
-  }
+export function semiSyncSettings({ dialect, primary }: Roles): Settings {
+  const { isSource, settings } = dialect.semiSync(primary)
+  return isSource ? settings : {}
 }
 
 /** An event runs with its definer's privileges, so `read_only` may not stop it. */
-export const movesScheduler = (primary: Server, { events }: Extras): boolean =>
-  primary.server.event_scheduler === 'ON' && [events.primary, events.candidate].some((list) => Boolean(list?.length))
+export const movesScheduler = ({ dialect, primary }: Roles, { events }: Extras): boolean =>
+  needsLock(dialect) &&
+  primary.server.event_scheduler === 'ON' &&
+  [events.primary, events.candidate].some((list) => Boolean(list?.length))
 
-function setScheduler(id: string, member: Server, value: 'ON' | 'OFF', title: Translations): MariadbStep {
+function setScheduler(
+  dialect: ReplicationDialect,
+  id: string,
+  member: Server,
+  value: 'ON' | 'OFF',
+  title: Translations,
+): MariadbStep {
   const statements = setGlobal({ event_scheduler: value })
   return {
     id,
@@ -64,12 +70,13 @@ function setScheduler(id: string, member: Server, value: 'ON' | 'OFF', title: Tr
     title,
     command: statements.join('\n'),
     send: (context) => context.control(member.id).change(context, ...statements),
-    isDone: async (context) => (await readState(context, member)).server.event_scheduler === value,
+    isDone: async (context) => (await dialect.readState(context, member)).server.event_scheduler === value,
   }
 }
 
-export const stopEvents = (primary: Server): MariadbStep => ({
+export const stopEvents = ({ dialect, primary }: Roles): MariadbStep => ({
   ...setScheduler(
+    dialect,
     'stop-events',
     primary,
     'OFF',
@@ -78,8 +85,9 @@ export const stopEvents = (primary: Server): MariadbStep => ({
   undo: (context) => context.control(primary.id).change(context, ...setGlobal({ event_scheduler: 'ON' })),
 })
 
-export const startEvents = (candidate: Server): MariadbStep => ({
+export const startEvents = ({ dialect, candidate }: Roles): MariadbStep => ({
   ...setScheduler(
+    dialect,
     'start-events',
     candidate,
     'ON',
@@ -88,23 +96,31 @@ export const startEvents = (candidate: Server): MariadbStep => ({
   isOptional: true,
 })
 
-export function carryOverWarnings(primary: Server, candidate: Replica, extras: Extras): Translations[] {
-  const { events, binlogFilter } = extras
-  const left = (movesScheduler(primary, extras) ? (events.primary ?? []) : []).filter(
-    (each) => !events.candidate?.includes(each),
-  )
-  const list = [...left.slice(0, EVENTS_SHOWN_MAX), ...(left.length > EVENTS_SHOWN_MAX ? ['…'] : [])].join(', ')
+/** Replicated events are disabled on a replica. `events` is null if they could not be read. */
+export function eventWarnings({ name, server }: Server, events: readonly string[] | null): Translations[] {
+  if (events?.length === 0 || (events === null && server.event_scheduler !== 'ON')) return []
+  return [
+    events === null
+      ? text(
+          `Events stay disabled on ${name}, and could not be listed. The check needs GRANT EVENT ON *.*.`,
+          `${name} 上的事件将保持禁用，但无法列出这些事件。此检查需要 GRANT EVENT ON *.*。`,
+        )
+      : text(
+          `These events will not run until you enable them on ${name} with ALTER EVENT … ENABLE, and event_scheduler is ON: ${shortList(events)}.`,
+          `以下事件在 ${name} 上用 ALTER EVENT … ENABLE 启用且 event_scheduler 为 ON 之前不会运行：${shortList(events)}。`,
+        ),
+  ]
+}
+
+export function carryOverWarnings({ primary, candidate }: Roles, { events, binlogFilter }: Extras): Translations[] {
+  const running = primary.server.event_scheduler === 'ON' ? events.primary : []
   const weaker = (['sync_binlog', 'innodb_flush_log_at_trx_commit'] as const).filter(
     (name) => primary.server[name] === 1 && candidate.server[name] !== 1,
   )
   const { Master_SSL_CA_File, Master_SSL_CA_Path, Master_SSL_Cert, Master_SSL_Key } = candidate.channel
   const files = [Master_SSL_CA_File, Master_SSL_CA_Path, Master_SSL_Cert, Master_SSL_Key].filter(Boolean).join(', ')
   const warnings = [
-    list !== '' &&
-      text(
-        `These events will not run until you enable them on ${candidate.name} with ALTER EVENT … ENABLE: ${list}.`,
-        `以下事件在 ${candidate.name} 上用 ALTER EVENT … ENABLE 启用之前不会运行：${list}。`,
-      ),
+    ...eventWarnings(candidate, running && running.filter((each) => !events.candidate?.includes(each))),
     ...weaker.map((name) =>
       text(
         `${candidate.name} is less durable: ${name} is ${candidate.server[name]} there, and 1 on ${primary.name}.`,

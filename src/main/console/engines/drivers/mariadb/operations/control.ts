@@ -1,7 +1,9 @@
 /** The connections of an operation to one server: one with the login for changes, one with the monitoring login. */
+import { randomBytes } from 'node:crypto'
 import { escape } from 'mysql2'
 import * as v from 'valibot'
 import type { Login } from '../../../../../../contract/engines'
+import { CommandTracker } from '../../../../operations/command-tracker'
 import { OperationError, text, type Context } from '../../../../operations/verb'
 import { DriverError } from '../../../connection/errors'
 import { MemberConnection } from '../../../connection/member-connection'
@@ -17,6 +19,10 @@ export const ERRNO = { noSuchThread: 1094, notOwner: 1095, lockTimeout: 1205, ta
 const INTERRUPTED = [1053, 1317, 1927, 3169]
 /** A named lock, held by the one session that may change the server. */
 const OPERATION_LOCK = 'quorate-operation'
+/** Each session that changes something holds a lock of its own. Unlike its id, no later session has that name. */
+const SESSION_LOCK = /^quorate-[\da-f]{24}$/
+/** The server ends a read that nobody awaits any more. */
+const READ_TIMEOUT_MS = 5_000
 
 export const quote = (value: string): string => escape(value)
 
@@ -25,6 +31,7 @@ const valueSchema = v.strictTuple([v.object({ value: v.nullable(FIELDS.text) })]
 interface OpenSession {
   readonly client: Client
   readonly id: string
+  readonly lockName: string
   ownsServer: boolean
   holdsReadLock: boolean
 }
@@ -65,11 +72,21 @@ class Link {
   async #logIn(): Promise<OpenSession> {
     const client = new Client(this.#transport, this.#dialect)
     await client.logIn()
+    const { mayChange = false } = this.#transport.access
+    const { variable, unitMs } = this.#dialect.statementTimeout
     // `quote` relies on backslash escapes.
-    await client.query(`SET SESSION sql_mode = '', autocommit = 1, ${this.#dialect.statementTimeout} = 0`)
-    await client.query('SET SESSION TRANSACTION READ WRITE')
+    await client.query(
+      `SET SESSION sql_mode = '', autocommit = 1, ${variable} = ${mayChange ? 0 : READ_TIMEOUT_MS / unitMs}`,
+    )
+    await client.query(`SET SESSION TRANSACTION READ ${mayChange ? 'WRITE' : 'ONLY'}`)
     const id = v.parse(FIELDS.digits, await queryValue(client, 'CONNECTION_ID()'))
-    return { client, id, ownsServer: false, holdsReadLock: false }
+    return {
+      client,
+      id,
+      lockName: `quorate-${randomBytes(12).toString('hex')}`,
+      ownsServer: false,
+      holdsReadLock: false,
+    }
   }
 }
 
@@ -78,6 +95,11 @@ export class MariadbControl {
   readonly user: string
   readonly monitoringUser: string
   readonly replication: Login | null
+  readonly tracker = new CommandTracker((lockName) => this.#endSession(lockName))
+  readonly #access: ControlConfig
+  readonly #dialect: Dialect
+  /** Ends sessions, so it must not wait behind a command. */
+  readonly #cancels: Link
   readonly #commands: Link
   readonly #reads: Link
 
@@ -86,8 +108,11 @@ export class MariadbControl {
     this.user = access.auth?.user ?? ''
     this.monitoringUser = access.monitoringAuth?.user ?? ''
     this.replication = access.replication
+    this.#access = access
+    this.#dialect = dialect
+    this.#cancels = new Link(endpoint, access, dialect)
     this.#commands = new Link(endpoint, access, dialect)
-    this.#reads = new Link(endpoint, { ...access, auth: access.monitoringAuth }, dialect)
+    this.#reads = new Link(endpoint, { ...access, auth: access.monitoringAuth, mayChange: false }, dialect)
   }
 
   /** Reads with the monitoring login, and never waits behind a command. */
@@ -100,6 +125,18 @@ export class MariadbControl {
     return this.#commands.use(({ client }) => client.query(sql)).catch((error: unknown) => this.#rethrow(error))
   }
 
+  /** Throws unless the server accepts the replication login from the console's host. */
+  async tryReplicationLogin(): Promise<void> {
+    const connection = new MemberConnection(this.endpoint, { ...this.#access, auth: this.replication })
+    const client = new Client(connection, this.#dialect)
+    try {
+      await client.logIn()
+    } finally {
+      client.close()
+      connection.close()
+    }
+  }
+
   /** Returns the ids of both sessions. */
   sessionIds(): Promise<string[]> {
     return Promise.all([this.#commands, this.#reads].map((link) => link.use(({ id }) => Promise.resolve(id))))
@@ -108,7 +145,7 @@ export class MariadbControl {
   /** Runs the statements in order. Throws an OperationError if the server rejects one. */
   async change(context: MariadbContext, ...statements: readonly string[]): Promise<void> {
     for (const [index, statement] of statements.entries())
-      await this.#change(context, index === 0, ({ client }) => client.query(statement))
+      await this.#change(context, index === 0, (session) => this.#send(context, session, statement))
   }
 
   /** Resolves once no statement that this run sent on an earlier connection can take effect any more. */
@@ -119,7 +156,7 @@ export class MariadbControl {
   /** The lock ends with the connection. */
   async takeReadLock(context: MariadbContext, statement: string): Promise<void> {
     await this.#change(context, true, async (session) => {
-      await session.client.query(statement)
+      await this.#send(context, session, statement)
       session.holdsReadLock = true
     })
   }
@@ -144,6 +181,7 @@ export class MariadbControl {
 
   close(): void {
     this.#commands.close()
+    this.#cancels.close()
     this.#reads.close()
   }
 
@@ -161,9 +199,31 @@ export class MariadbControl {
       .catch((error: unknown) => this.#rethrow(error, isFirst))
   }
 
+  #send({ signal }: MariadbContext, { client, lockName }: OpenSession, statement: string): Promise<unknown> {
+    const send = (): Promise<unknown> => {
+      signal.throwIfAborted()
+      return client.query(statement)
+    }
+    return this.tracker.send(
+      lockName,
+      send,
+      (error) => error === signal.reason || (error as MysqlError).sqlState !== undefined,
+    )
+  }
+
+  #endSession(lockName: string): Promise<boolean> {
+    return this.#cancels.use(async ({ client }) => {
+      const findHolder = `IS_USED_LOCK('${v.parse(v.pipe(v.string(), v.regex(SESSION_LOCK)), lockName)}')`
+      const holder = await queryValue(client, findHolder)
+      if (holder !== null) await killSession(client, holder)
+      return holder === null || (await queryValue(client, findHolder)) === null
+    })
+  }
+
   /** The server frees a named lock only after the last statement of its session has ended. */
   async #takeOver(context: MariadbContext, session: OpenSession): Promise<void> {
-    const { client, id } = session
+    const { client, id, lockName } = session
+    if ((await queryValue(client, `GET_LOCK('${lockName}', 0)`)) !== '1') throw new Error('A named lock was refused')
     const key = `session ${this.endpoint}`
     const holder = await queryValue(client, `IS_USED_LOCK('${OPERATION_LOCK}')`)
     const isOwn = holder !== null && holder === context.recall(key)

@@ -1,66 +1,125 @@
 /** The steps of a switchover on the old primary: stopping its writes, and making it a replica. */
-import { OperationError, text } from '../../../../operations/verb'
-import { waitUntil } from '../../../../time/wait'
-import { formatGtids } from '../gtid'
-import { quote, type MariadbContext } from './control'
-import { positionOf, queryColumn, readState, stateOrNull, type Member, type Server } from './state'
-import { followAdvice, isFollowing, isPromoted, REPLAN, secondPrimary, setGlobal, sourceOptions } from './takeover'
-import { whyDiverged, type MariadbStep, type Takeover } from './takeover'
 import type { Explanation } from '../../../../../../contract/plans'
+import { isDown } from '../../../../../../core/observation'
+import { namesOf } from '../../../../operations/members'
+import { OperationError, text } from '../../../../operations/verb'
+import { isIoRunning } from '../channels'
+import { quote, type MariadbContext } from './control'
+import { needsLock, semiSyncName, setGlobal, type MariadbStep, type Roles } from './dialect'
+import { persistRole, persistStatements, rememberPersisted, restorePersisted } from './start-role'
+import { observationOf, stateOrNull, type Member, type Replica } from './state'
+import { followAdvice, hasLeft, isFollowing, isPromoted, otherSource, REPLAN, secondPrimary } from './takeover'
 
 /** While writes are paused, a member that hangs gets no longer. */
-export const GLANCE_MS = 300
-const DEMOTE_TIMEOUT_MS = 15_000
-const DISCONNECT = { timeoutMs: 2_000, intervalMs: 5 }
+const GLANCE_MS = 300
+const DEMOTE_TIMEOUT_MS = 20_000
+/** Nobody promotes a replica by hand this soon after the pause should have ended. */
+const UNATTENDED_MS = 20_000
+const UNATTENDED_UNTIL = 'unattended-until'
 /** Only the pause budget limits these steps. */
 export const WHILE_PAUSED_MS = 600_000
 
 /** The server gives up by itself, also if the console is gone: other writes queue behind a lock request. */
-export const limitLockWait = (context: MariadbContext): string =>
+const limitLockWait = (context: MariadbContext): string =>
   `SET SESSION lock_wait_timeout = ${Math.max(1, Math.ceil(context.pauseLeftMs() / 1_000))}`
-export const LONG_WRITE = text(
+const LONG_WRITE = text(
   'Look for a long write or LOCK TABLES in SHOW PROCESSLIST, and plan again once it has ended.',
   '请在 SHOW PROCESSLIST 中查找耗时的写入或 LOCK TABLES，待其结束后重新生成计划。',
 )
 
-/**
- * Returns why `primary` is no longer the only one that may accept writes, or null. `others` are as they were planned.
- */
-export async function whyReplaced(
-  context: MariadbContext,
-  primary: Member,
-  others: readonly Server[],
-): Promise<Explanation | null> {
-  const [own, ...states] = await Promise.all([
-    readState(context, primary),
-    ...others.map((each) => stateOrNull(context, each, GLANCE_MS)),
-  ])
-  if (own.sources.length > 0)
-    return { message: text(`${primary.name} has become a replica.`, `${primary.name} 已成为副本。`), advice: REPLAN }
-  const promoted = others.find((each, i) => states[i] && isPromoted(each, states[i]))
-  return promoted ? secondPrimary(promoted) : null
+interface Survey {
+  /** Why the primary is no longer the only one that may accept writes, or null. */
+  readonly reason: Explanation | null
+  readonly silent: readonly Member[]
 }
 
-export function setReadOnly(primary: Server, replicas: readonly Server[]): MariadbStep {
+/** `replicas` are as they were planned. */
+async function survey(
+  context: MariadbContext,
+  { dialect, primary }: Roles,
+  replicas: readonly Replica[],
+  timeoutMs?: number,
+): Promise<Survey> {
+  const states = await Promise.all(replicas.map((each) => stateOrNull(context, dialect, each, timeoutMs)))
+  const own = await dialect.readState(context, primary)
+  const reasons = replicas.flatMap((each, i): Explanation[] => {
+    const now = states[i]
+    if (!now) return []
+    if (isPromoted(each, now)) return [secondPrimary(each)]
+    if (hasLeft(each, now)) return [otherSource(each)]
+    const hasWritten =
+      !now.sources.some(isIoRunning) && dialect.gtids.hasErrant(now, own) && !dialect.gtids.hasErrant(each, own)
+    return hasWritten
+      ? [
+          {
+            message: text(`${each.name} has accepted writes of its own.`, `${each.name} 已接受了本地写入。`),
+            advice: REPLAN,
+          },
+        ]
+      : []
+  })
+  const demoted = {
+    message: text(`${primary.name} has become a replica.`, `${primary.name} 已成为副本。`),
+    advice: REPLAN,
+  }
+  return {
+    reason: own.sources.length > 0 ? demoted : (reasons[0] ?? null),
+    silent: replicas.filter((_, i) => !states[i]),
+  }
+}
+
+export const whyReplaced = async (
+  context: MariadbContext,
+  roles: Roles,
+  replicas: readonly Replica[],
+): Promise<Explanation | null> => (await survey(context, roles, replicas, GLANCE_MS)).reason
+
+/**
+ * Throws unless the primary may accept writes again. After a long pause, a silent replica may have been promoted. It is
+ * then awaited, unless it is down. Replicas that all refuse connections are more likely behind a firewall.
+ */
+async function assertMayResume(context: MariadbContext, roles: Roles): Promise<void> {
+  const replicas = [roles.candidate, ...roles.siblings]
+  const isPrompt = Date.now() < Number(context.recall(UNATTENDED_UNTIL))
+  const { reason, silent } = await survey(context, roles, replicas, isPrompt ? GLANCE_MS : undefined)
+  if (reason !== null) throw new OperationError(reason)
+  if (isPrompt || silent.length === 0) return
+  const view = await context.observe()
+  const areDown = silent.every((each) => isDown(observationOf(view, each)?.reachability))
+  if (areDown && (silent.length < replicas.length || replicas.length === 1)) return
+  throw new Error(
+    `No response from ${namesOf(silent)}, which may have been promoted. If not, run SET GLOBAL read_only = 0 on ${roles.primary.name}`,
+  )
+}
+
+export function setReadOnly(roles: Roles): MariadbStep {
+  const { dialect, primary } = roles
   const { id, name } = primary
-  const command = 'SET GLOBAL read_only = 1'
+  const command = `SET GLOBAL ${dialect.readOnly} = 1`
   return {
     id: 'read-only',
     memberId: id,
     title: text(`Make ${name} read-only`, `将 ${name} 设为只读`),
-    command,
+    command: [command, ...persistStatements(dialect, true)].join('\n'),
     pausesWrites: true,
-    // A restart of the server ends it.
+    // A restart of the server may end it.
     lapses: true,
     advice: LONG_WRITE,
-    send: (context) => context.control(id).change(context, limitLockWait(context), command),
-    isDone: async (context) => (await readState(context, primary)).server.read_only,
+    async send(context) {
+      if (context.recall(UNATTENDED_UNTIL) === undefined)
+        context.remember(UNATTENDED_UNTIL, String(Date.now() + context.pauseLeftMs() + UNATTENDED_MS))
+      await rememberPersisted(context, dialect, primary)
+      await context.control(id).change(context, limitLockWait(context), command)
+      await persistRole(context, dialect, primary, true)
+    },
+    isDone: async (context) => (await dialect.readState(context, primary)).server[dialect.readOnly] === true,
     async undo(context) {
       await context.control(id).fenceEarlierSessions(context)
-      if (!(await readState(context, primary)).server.read_only) return
-      const reason = await whyReplaced(context, primary, replicas)
-      if (reason !== null) throw new OperationError(reason)
-      await context.control(id).change(context, 'SET GLOBAL read_only = 0')
+      if ((await dialect.readState(context, primary)).server.read_only) {
+        await assertMayResume(context, roles)
+        await context.control(id).change(context, 'SET GLOBAL read_only = 0')
+      }
+      await restorePersisted(context, dialect, primary)
     },
   }
 }
@@ -83,88 +142,72 @@ export function lock({ id, name }: Member): MariadbStep {
   }
 }
 
-/** Ends the writes that wait for the lock, and makes pools look for the primary again. */
-export function disconnect({ id, name }: Member): MariadbStep {
+export function disconnect({ dialect, primary }: Roles): MariadbStep {
+  const { id, name } = primary
   return {
     id: 'disconnect',
     memberId: id,
     title: text(`Disconnect the clients of ${name}`, `断开 ${name} 的客户端`),
-    command: 'KILL CONNECTION <each client session>\nUNLOCK TABLES',
+    command: `KILL CONNECTION <each client session>${needsLock(dialect) ? '\nUNLOCK TABLES' : ''}`,
     isOptional: true,
     timeoutMs: DEMOTE_TIMEOUT_MS,
-    async send(context) {
-      const control = context.control(id)
-      const clients = `FROM information_schema.PROCESSLIST WHERE ID <> CONNECTION_ID()
-        AND USER NOT IN ('system user', 'event_scheduler', 'unauthenticated user') AND COMMAND NOT IN ('Binlog Dump', 'Daemon')
-        AND NOT (USER = ${quote(control.monitoringUser)} AND DB IS NULL AND IFNULL(STATE, '') NOT LIKE 'Waiting for%')`
-      const [last = '0'] = await queryColumn(control, `SELECT IFNULL(MAX(ID), 0) ${clients}`)
-      await waitUntil(async () => {
-        // A later session may stay, unless it is about to write.
-        const ids = await queryColumn(
-          control,
-          `SELECT ID ${clients} AND (ID <= ${quote(last)} OR STATE = 'Waiting for backup lock') ORDER BY COMMAND = 'Killed' LIMIT 200`,
-        )
-        for (const each of ids) await control.kill(context, each)
-        return ids.length === 0
-      }, DISCONNECT)
-      await control.releaseReadLock()
-    },
+    send: (context) => dialect.disconnect(context, primary),
   }
 }
 
 /** It replicates the way the candidate did, with the replication login. */
-export function demote(primary: Server, takeover: Takeover, user: string): MariadbStep {
-  const { id, name, server } = primary
-  const { candidate, address } = takeover
-  const { channel } = candidate
+export function demote(roles: Roles, user: string): MariadbStep {
+  const { dialect, primary, candidate, address } = roles
+  const [{ id, name }, { channel }, { source, replica }] = [primary, candidate, dialect.keywords]
   const files = Object.entries({
     CA: channel.Master_SSL_CA_File,
     CAPATH: channel.Master_SSL_CA_Path,
     CERT: channel.Master_SSL_Cert,
     KEY: channel.Master_SSL_Key,
-  }).flatMap(([option, file]) => (file === '' ? [] : [`MASTER_SSL_${option} = ${quote(file)}`]))
-  const verifies = `MASTER_SSL_VERIFY_SERVER_CERT = ${Number(channel.Master_SSL_Verify_Server_Cert === 'Yes')}`
-  const tls = channel.Master_SSL_Allowed === 'Yes' ? ['MASTER_SSL = 1', verifies, ...files] : ['MASTER_SSL = 0']
-  const statements = (position: string, password: string): string[] => [
-    'STOP SLAVE',
-    ...setGlobal({
-      read_only: true,
-      ...(server.rpl_semi_sync_master_enabled && { rpl_semi_sync_master_enabled: false }),
-      ...([primary, candidate].some((each) => each.server.rpl_semi_sync_master_enabled) && {
-        rpl_semi_sync_slave_enabled: true,
-      }),
-      gtid_slave_pos: position,
+  }).flatMap(([option, file]) => (file === '' ? [] : [`SSL_${option} = ${quote(file)}`]))
+  const verifies = `SSL_VERIFY_SERVER_CERT = ${Number(channel.Master_SSL_Verify_Server_Cert === 'Yes')}`
+  const tls = channel.Master_SSL_Allowed === 'Yes' ? ['SSL = 1', verifies, ...files] : ['SSL = 0']
+  const settings = {
+    [dialect.readOnly]: true,
+    ...(dialect.semiSync(primary).isSource && { [semiSyncName(dialect, 'source')]: false }),
+    ...([primary, candidate].some((each) => dialect.semiSync(each).isSource) && {
+      [semiSyncName(dialect, 'replica')]: true,
     }),
-    `CHANGE MASTER TO ${[
-      ...sourceOptions(address, channel),
-      `MASTER_CONNECT_RETRY = ${channel.Connect_Retry}`,
-      `MASTER_USER = ${quote(user)}`,
-      `MASTER_PASSWORD = ${password}`,
-      ...tls,
-    ].join(', ')}`,
-    'START SLAVE',
-  ]
+  }
+  const statements = (assignments: readonly string[], position: string, password: string): string[] => {
+    const own = [`CONNECT_RETRY = ${channel.Connect_Retry}`, `USER = ${quote(user)}`, `PASSWORD = ${password}`, ...tls]
+    const options = [...dialect.sourceOptions(address, channel), ...own.map((option) => `${source}_${option}`)]
+    return [`STOP ${replica}`, ...assignments, ...dialect.follow(channel, options, position)]
+  }
   let isSent = false
   return {
     id: 'demote',
     memberId: id,
     title: text(`Make ${name} a replica of ${candidate.name}`, `让 ${name} 成为 ${candidate.name} 的副本`),
-    command: statements('<its last position>', '<password>').join('\n'),
+    command: [
+      ...persistStatements(dialect, true),
+      ...statements(setGlobal(settings), '<its last position>', '<password>'),
+    ].join('\n'),
     isOptional: true,
     timeoutMs: DEMOTE_TIMEOUT_MS,
-    advice: followAdvice(primary),
+    advice: followAdvice(dialect, primary),
     async send(context) {
       const control = context.control(id)
-      const { gtid_binlog_pos, gtid_slave_pos } = (await readState(context, primary)).server
-      const reason = await whyDiverged(context, primary, candidate)
+      const position = dialect.gtids.resumesAt(await dialect.readState(context, primary))
+      const reason = await dialect.gtids.whyDiverged(context, primary, candidate)
       if (reason !== null) throw new OperationError(reason, { hadNoEffect: true })
-      const position = formatGtids(positionOf(gtid_binlog_pos, gtid_slave_pos))
+      // An earlier console may have stopped before it had persisted that.
+      await persistRole(context, dialect, primary, true)
+      const assignments = await dialect.statementsFor(context, primary, settings)
       isSent = true
-      await control.change(context, ...statements(quote(position), quote(control.replication?.password ?? '')))
+      await control.change(
+        context,
+        ...statements(assignments, quote(position), quote(control.replication?.password ?? '')),
+      )
     },
     async isDone(context) {
-      if (!isFollowing((await readState(context, primary)).sources[0], takeover, isSent)) return false
-      const reason = isSent ? await whyDiverged(context, primary, candidate) : null
+      if (!isFollowing(roles, primary, (await dialect.readState(context, primary)).sources[0], isSent)) return false
+      const reason = isSent ? await dialect.gtids.whyDiverged(context, primary, candidate) : null
       if (reason !== null) throw new OperationError(reason)
       return true
     },

@@ -3,38 +3,32 @@ import type { Translations } from '../../../../../../contract/engines'
 import type { Refusal } from '../../../../../../contract/operations'
 import type { Explanation } from '../../../../../../contract/plans'
 import { isUnknown, type NodeObservation } from '../../../../../../core/observation'
-import { memberName, OperationError, text } from '../../../../operations/verb'
+import { commandFailure } from '../../../../operations/command-failure'
+import { namesOf } from '../../../../operations/members'
+import { joined, memberName, OperationError, text } from '../../../../operations/verb'
 import type { ClusterSnapshot, Condition, Verb, VerbRequest } from '../../../../operations/verb'
 import { isIoRunning } from '../channels'
-import { formatGtids } from '../gtid'
-import { permitted, PRIVILEGES, replicationLogin } from './accounts'
+import { permitted } from './accounts'
+import { eventWarnings } from './carry-over'
 import type { MariadbContext, MariadbControl } from './control'
-import { addressOf, membersOf, noCandidate, primariesOf, replicasOf, whyIneligible, whyNoPromotion } from './layout'
+import { semiSyncName, type MariadbStep, type ReplicationDialect, type Takeover } from './dialect'
+import { readOrNull } from './hazards'
+import { addressOf, bestFirst, membersOf, noCandidate, primariesOf, replicasOf, whyIneligible } from './layout'
+import { demotedWarnings, primaryWarnings } from './start-role'
+import { channelOf, readServers, stateOrFail, stateOrNull } from './state'
+import type { Channel, Member, Replica, Server, State } from './state'
 import {
-  appliedBy,
-  channelOf,
-  countMissing,
-  namesOf,
-  positionOf,
-  readServers,
-  readState,
-  receivedBy,
-  stateOrFail,
-  stateOrNull,
-} from './state'
-import type { Member, Replica, Server, State } from './state'
-import {
-  bystandersRespond,
   detach,
-  endingAtSafePoint,
-  isPromoted,
   promote,
   protect,
   repoint,
+  bystandersRespond,
+  endingAtSafePoint,
+  isPromoted,
+  isStopped,
   secondPrimary,
   takeoverWarnings,
 } from './takeover'
-import type { MariadbStep } from './takeover'
 
 const FENCED = 'old-primary-fenced'
 const STOP_TIMEOUT_MS = 60_000
@@ -46,38 +40,57 @@ const SWITCH_OVER = text(
   '请改用不丢失数据的切换。如果主节点刚刚故障，请在副本错过一次心跳后重试。',
 )
 
-interface Roles {
+/** The client errors of a source that cannot be reached. */
+const CONNECTION_ERRNOS = [2002, 2003, 2005, 2013]
+
+interface Roles extends Takeover {
   readonly old: Member
-  readonly candidate: Replica
-  readonly siblings: readonly Replica[]
 }
 
+interface Facts {
+  readonly servers: readonly Server[]
+  /** What the members' events and start options give cause for. */
+  readonly warnings: readonly Translations[]
+}
+
+/** An IO thread that has used up its retries was not stopped on purpose, so it is started after the failover. */
+const asRetrying = (channel: Channel): Channel =>
+  channel.Slave_IO_Running === 'No' && CONNECTION_ERRNOS.includes(channel.Last_IO_Errno)
+    ? { ...channel, Slave_IO_Running: 'Connecting' }
+    : channel
+
 /** Without GTIDs, only the state of the SQL thread tells. */
-const hasAppliedAll = (state: State): boolean =>
-  countMissing(appliedBy(state), receivedBy(state)) === 0 &&
+const hasAppliedAll = (dialect: ReplicationDialect, state: State): boolean =>
+  dialect.gtids.countMissing(dialect.gtids.applied(state), dialect.gtids.received(state)) === 0 &&
   state.sources.every(
     (each) =>
-      each.Using_Gtid !== 'No' ||
+      dialect.usesGtids(each) ||
       each.Slave_SQL_Running === 'No' ||
       each.Slave_SQL_Running_State.includes('read all relay log'),
   )
 
-function whyUnfit(replica: Member, state: State): Explanation | null {
-  const isStuck = !hasAppliedAll(state) && state.sources.some(({ Slave_SQL_Running }) => Slave_SQL_Running === 'No')
-  if (!isStuck) return whyIneligible(replica, state)
+function whyUnfit(dialect: ReplicationDialect, replica: Member, state: State): Explanation | null {
+  const isStuck =
+    !hasAppliedAll(dialect, state) && state.sources.some(({ Slave_SQL_Running }) => Slave_SQL_Running === 'No')
+  if (!isStuck) return whyIneligible(dialect, replica, state)
   return {
     message: text(
       `${replica.name} has received more than it has applied, and its SQL thread is stopped.`,
       `${replica.name} 尚有已接收但未应用的事务，且其 SQL 线程已停止。`,
     ),
     advice: text(
-      'Run START SLAVE SQL_THREAD there, without stopping the IO thread: that would discard the relay log.',
-      '请在其上运行 START SLAVE SQL_THREAD，且不要停止 IO 线程，否则中继日志会被丢弃。',
+      `Run START ${dialect.keywords.replica} SQL_THREAD there, without stopping the IO thread: that can discard the relay log.`,
+      `请在其上运行 START ${dialect.keywords.replica} SQL_THREAD，且不要停止 IO 线程，否则中继日志可能被丢弃。`,
     ),
   }
 }
 
-function select(cluster: ClusterSnapshot, { to }: VerbRequest, servers: readonly Server[]): Roles | Refusal {
+function select(
+  dialect: ReplicationDialect,
+  cluster: ClusterSnapshot,
+  { to }: VerbRequest,
+  servers: readonly Server[],
+): Roles | Refusal {
   const members = membersOf(cluster)
   const primaries = primariesOf(cluster)
   const silent = members.filter(({ id }) => !servers.some((each) => each.id === id))
@@ -95,11 +108,17 @@ function select(cluster: ClusterSnapshot, { to }: VerbRequest, servers: readonly
       text('The replicas have different sources.', '各副本的复制源不同。'),
       text('Name a replica of the failed primary with --to.', '请用 --to 指定故障主节点的一个副本。'),
     )
-  const replicas = found?.replicas ?? []
+  const replicas = bestFirst(dialect, found?.replicas ?? [])
   const candidate =
-    replicas.find((each) => (to === undefined ? whyUnfit(each, each) === null : each.id === to)) ?? replicas[0]
+    replicas.find((each) => (to === undefined ? whyUnfit(dialect, each, each) === null : each.id === to)) ?? replicas[0]
   if (found !== undefined && candidate !== undefined)
-    return { old: found.old, candidate, siblings: replicas.filter((each) => each !== candidate) }
+    return {
+      dialect,
+      old: found.old,
+      candidate,
+      address: addressOf(candidate),
+      siblings: replicas.filter((each) => each !== candidate),
+    }
   const name = to && memberName(cluster, to)
   return noCandidate(
     name
@@ -129,10 +148,10 @@ function hears({ moment }: ClusterSnapshot, old: Member, replica: Replica, state
 async function whyNotFailed(
   context: MariadbContext,
   cluster: ClusterSnapshot,
-  { old, candidate, siblings }: Roles,
+  { dialect, old, candidate, siblings }: Roles,
 ): Promise<Explanation | null> {
   const replicas = [candidate, ...siblings]
-  const [own, ...states] = await Promise.all([old, ...replicas].map((each) => stateOrNull(context, each)))
+  const [own, ...states] = await Promise.all([old, ...replicas].map((each) => stateOrNull(context, dialect, each)))
   const hearing = replicas.find((each, i) => hears(cluster, old, each, states[i] ?? null))
   if (hearing)
     return {
@@ -147,13 +166,19 @@ async function whyNotFailed(
   return promoted ? secondPrimary(promoted) : null
 }
 
-async function whyNotBest(context: MariadbContext, { candidate, siblings }: Roles): Promise<Explanation | null> {
-  const [state, others] = await Promise.all([stateOrFail(context, candidate), readServers(context, siblings)])
+async function whyNotBest(
+  context: MariadbContext,
+  { dialect, candidate, siblings }: Roles,
+): Promise<Explanation | null> {
+  const [state, others] = await Promise.all([
+    stateOrFail(context, dialect, candidate),
+    readServers(context, dialect, siblings),
+  ])
   const ahead = others.find(
-    (each) => whyUnfit(each, each) === null && countMissing(receivedBy(state), receivedBy(each)) > 0,
+    (each) => whyUnfit(dialect, each, each) === null && dialect.gtids.countLacking(state, each) > 0,
   )
   return (
-    whyUnfit(candidate, state) ??
+    whyUnfit(dialect, candidate, state) ??
     (ahead === undefined
       ? null
       : {
@@ -190,7 +215,8 @@ const fenced = ({ name }: Member, willStop: boolean): Condition<MariadbControl> 
   },
 })
 
-function stop({ id, name }: Member, { host, stop: command }: ClusterSnapshot['services'][string]): MariadbStep {
+function stop({ id, name }: Member, service: ClusterSnapshot['services'][string]): MariadbStep {
+  const { host, stop: command } = service
   const advice = text(
     `Stop it yourself, and plan again with --waive ${FENCED}.`,
     `请手动停止它，然后加上 --waive ${FENCED} 重新生成计划。`,
@@ -205,41 +231,42 @@ function stop({ id, name }: Member, { host, stop: command }: ClusterSnapshot['se
     changesTopology: true,
     advice,
     async send(context) {
-      const { exitCode, output } = await context.shell(id, command)
-      if (exitCode === 0) return
-      const message = text(
-        `The stop command exited with ${exitCode}: ${output}`,
-        `停止命令的退出码为 ${exitCode}：${output}`,
-      )
-      throw new OperationError({ message, advice })
+      const result = await context.shell(id, command)
+      if (result.exitCode !== 0)
+        throw new OperationError({ ...commandFailure({ name, service }, result, command), advice })
     },
   }
 }
 
-const applyRelayLog = (candidate: Replica): MariadbStep => ({
+const applyRelayLog = ({ dialect, candidate }: Roles): MariadbStep => ({
   id: 'apply-relay-log',
   memberId: candidate.id,
   title: text(`Wait until ${candidate.name} has applied what it received`, `等待 ${candidate.name} 应用完已接收的事务`),
   command: '',
   timeoutMs: RELAY_LOG_TIMEOUT_MS,
   async isDone(context) {
-    const state = await readState(context, candidate)
-    const reason = whyUnfit(candidate, state)
+    const state = await dialect.readState(context, candidate)
+    const reason = whyUnfit(dialect, candidate, state)
     if (reason !== null) throw new OperationError(reason)
-    return hasAppliedAll(state)
+    return hasAppliedAll(dialect, state)
   },
 })
 
-function lossOf({ old, candidate, siblings }: Roles, response: NodeObservation | undefined): Translations {
-  const received = receivedBy(candidate)
-  const end = formatGtids(received) || "''"
-  const last = response?.groups[0]?.log.last
-  const seen = last === undefined || isUnknown(last) ? undefined : last.streams?.label
+function lossOf({ dialect, old, candidate, siblings }: Roles, response: NodeObservation | undefined): Translations {
+  const { gtids } = dialect
+  const received = gtids.received(candidate)
+  const [end, counts, last] = [received || "''", gtids.counts(received), response?.groups[0]?.log.last]
+  const streams = last === undefined || isUnknown(last) ? undefined : last.streams
+  const seen = streams?.label
   const known = Math.max(
-    ...[positionOf(seen ?? ''), ...siblings.map(receivedBy)].map((position) => countMissing(received, position)),
+    Object.entries(streams?.counts ?? {}).reduce(
+      (sum, [stream, count]) => sum + Math.max(0, Number(count - (counts[stream] ?? 0n))),
+      0,
+    ),
+    ...siblings.map((each) => gtids.countLacking(candidate, each)),
   )
   const at = response && new Date(response.atMs).toISOString().replace(/\.\d+/, '')
-  const parts = [
+  return joined(
     text(
       `Every write after GTID ${end}, the last that ${candidate.name} received, is lost.`,
       `${candidate.name} 最后收到的是 GTID ${end}，此后的所有写入都将丢失。`,
@@ -251,37 +278,44 @@ function lossOf({ old, candidate, siblings }: Roles, response: NodeObservation |
           `${old.name} 最后一次响应时（${at}）位于 ${seen}，此后的写入情况未知。`,
         ),
     text(`Transactions known to be lost: ${known}.`, `已知丢失的事务数：${known}。`),
-  ]
-  return text(parts.map(({ en }) => en).join(' '), parts.map((each) => each['zh-CN']).join(''))
+  )
 }
 
-function warningsOf({ old, candidate: { name, server } }: Roles, isSemiSync: boolean): Translations[] {
+async function readWarnings(
+  context: MariadbContext,
+  cluster: ClusterSnapshot,
+  { dialect, old, candidate }: Roles,
+): Promise<Translations[]> {
+  const [events, failed, promoted] = await Promise.all([
+    readOrNull(context, candidate, (control) => dialect.readEvents(control, false)),
+    dialect.readStartMode(context, cluster, old),
+    dialect.readStartMode(context, cluster, candidate),
+  ])
   return [
-    text(
-      `If ${old.name} starts again, it may accept writes. Put read_only in its option file first.`,
-      `${old.name} 再次启动后可能接受写入。请先在其配置文件中加入 read_only。`,
-    ),
-    text(
-      `Events stay disabled on ${name}. Enable them with ALTER EVENT … ENABLE, and check event_scheduler.`,
-      `${name} 上的事件仍处于禁用状态。请用 ALTER EVENT … ENABLE 启用，并检查 event_scheduler。`,
-    ),
-    ...(isSemiSync || (!server.rpl_semi_sync_master_enabled && server.rpl_semi_sync_slave_enabled)
-      ? [
-          isSemiSync
-            ? text(
-                `${name} will be semi-synchronous with its own timeout, ${server.rpl_semi_sync_master_timeout} ms.`,
-                `${name} 将使用半同步复制，超时沿用其自身的设置：${server.rpl_semi_sync_master_timeout} ms。`,
-              )
-            : text(
-                `${name} will not wait for a replica. For semi-synchronous replication, set rpl_semi_sync_master_enabled once one follows it.`,
-                `${name} 不会等待副本确认。如需半同步复制，请在有副本跟随后设置 rpl_semi_sync_master_enabled。`,
-              ),
-        ]
-      : []),
+    ...demotedWarnings(dialect, old, failed),
+    ...(promoted.loadsPersisted ? [] : primaryWarnings(dialect, candidate, promoted)),
+    ...eventWarnings(candidate, events),
   ]
 }
 
-export const FAILOVER: Verb<MariadbControl, readonly Server[]> = {
+function semiSyncWarnings({ dialect, candidate }: Roles, isSemiSync: boolean): Translations[] {
+  const [{ name }, { isSource, isReplica, timeoutMs }] = [candidate, dialect.semiSync(candidate)]
+  if (!isSemiSync && (isSource || !isReplica)) return []
+  return [
+    isSemiSync
+      ? text(
+          `${name} will be semi-synchronous with its own timeout, ${timeoutMs} ms.`,
+          `${name} 将使用半同步复制，超时沿用其自身的设置：${timeoutMs} ms。`,
+        )
+      : text(
+          `${name} will not wait for a replica. For semi-synchronous replication, set ${semiSyncName(dialect, 'source')} once one follows it.`,
+          `${name} 不会等待副本确认。如需半同步复制，请在有副本跟随后设置 ${semiSyncName(dialect, 'source')}。`,
+        ),
+  ]
+}
+
+/** Earlier releases stored only the servers. */
+export const failoverOf = (dialect: ReplicationDialect): Verb<MariadbControl, Facts | readonly Server[]> => ({
   id: 'failover',
   title: text('Fail over', '故障转移'),
   description: text(
@@ -290,25 +324,28 @@ export const FAILOVER: Verb<MariadbControl, readonly Server[]> = {
   ),
   risk: 'can-lose-data',
   inputs: { to: 'optional', acceptLoss: 'required' },
-  whyNot: whyNoPromotion,
-  inspect: (context, cluster) => readServers(context, membersOf(cluster)),
-  plan(cluster, request, servers) {
-    const roles = select(cluster, request, servers)
+  whyNot: (cluster) => dialect.whyNoPromotion(cluster),
+  async inspect(context, cluster, request) {
+    const responding = await readServers(context, dialect, membersOf(cluster))
+    const servers = responding.map((each) => ({ ...each, sources: each.sources.map(asRetrying) }))
+    const roles = select(dialect, cluster, request, servers)
+    return { servers, warnings: 'code' in roles ? [] : await readWarnings(context, cluster, roles) }
+  },
+  plan(cluster, request, facts) {
+    const { servers, warnings } = 'servers' in facts ? facts : { servers: facts, warnings: [] }
+    const roles = select(dialect, cluster, request, servers)
     if ('code' in roles) return roles
-    const { old, candidate, siblings } = roles
-    const takeover = { candidate, siblings, address: addressOf(candidate) }
+    const [{ old, candidate }, { privileges }] = [roles, dialect]
+    const siblings = roles.siblings.filter(({ channel }) => dialect.canRepoint(channel))
     const bystanders = membersOf(cluster).filter(({ id }) => id !== old.id && id !== candidate.id)
     const service = request.waive.includes(FENCED) ? undefined : cluster.services[old.id]
     const response = cluster.lastResponses?.find(({ nodeId }) => nodeId === old.id)
-    // Without a replica that acknowledges, every commit would wait.
+    const { isSource, replicaCount } = dialect.semiSync(candidate)
+    // Without enough replicas that acknowledge, every commit would wait.
     const isSemiSync =
-      response?.extras?.['rpl_semi_sync_master_status'] !== undefined &&
-      siblings.some(
-        (each) =>
-          each.server.rpl_semi_sync_slave_enabled &&
-          each.channel.Slave_IO_Running !== 'No' &&
-          each.channel.Slave_SQL_Running !== 'No',
-      )
+      response?.extras?.[semiSyncName(dialect, 'source', 'status')] !== undefined &&
+      isSource !== undefined &&
+      siblings.filter((each) => dialect.semiSync(each).isReplica && !isStopped(each)).length >= replicaCount
     const why = text(
       'Of the replicas that may be promoted, it has received the most.',
       '在可以提升的副本中，它接收的事务最多。',
@@ -325,7 +362,12 @@ export const FAILOVER: Verb<MariadbControl, readonly Server[]> = {
         `None. ${old.name} has the only copy of the lost writes, so keep its binary logs before you rebuild it.`,
         `无法撤销。丢失的写入只存在于 ${old.name} 上，重建之前请保留其二进制日志。`,
       ),
-      warnings: [...warningsOf(roles, isSemiSync), ...takeoverWarnings(takeover, bystanders, servers)],
+      warnings: [
+        ...warnings,
+        ...semiSyncWarnings(roles, isSemiSync),
+        ...takeoverWarnings(roles, bystanders, servers),
+        ...(dialect.warnings?.(roles) ?? []),
+      ],
       conditions: [
         {
           code: 'primary-failed',
@@ -342,22 +384,22 @@ export const FAILOVER: Verb<MariadbControl, readonly Server[]> = {
           check: (context) => whyNotBest(context, roles),
         },
         permitted([
-          [candidate, [...PRIVILEGES.candidate, ...(isSemiSync ? PRIVILEGES.semiSync : [])]],
-          ...siblings.map((each) => [each, PRIVILEGES.replica] as const),
+          [candidate, [...privileges.candidate, ...(isSemiSync ? privileges.semiSync : [])]],
+          ...siblings.map((each) => [each, privileges.replica] as const),
         ]),
-        replicationLogin(candidate, siblings),
-        bystandersRespond(bystanders),
+        ...dialect.failoverConditions(roles),
+        bystandersRespond(dialect, bystanders),
       ],
       steps: endingAtSafePoint([
         ...(service === undefined ? [] : [stop(old, service)]),
-        ...protect(candidate),
-        applyRelayLog(candidate),
+        ...protect(roles),
+        applyRelayLog(roles),
         {
-          ...detach(candidate, isSemiSync ? { rpl_semi_sync_master_enabled: true } : {}),
+          ...detach(roles, isSemiSync ? { [semiSyncName(dialect, 'source')]: true } : {}),
           timeoutMs: DETACH_TIMEOUT_MS,
         },
-        ...promote(candidate),
-        ...siblings.map((each) => repoint(takeover, each)),
+        ...promote(roles),
+        ...siblings.map((each) => repoint(roles, each)),
       ]),
       guard: async (context, { id }) =>
         ['stop-primary', 'detach', 'promote'].includes(id)
@@ -366,4 +408,4 @@ export const FAILOVER: Verb<MariadbControl, readonly Server[]> = {
           : null,
     }
   },
-}
+})

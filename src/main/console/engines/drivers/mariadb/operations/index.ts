@@ -1,11 +1,16 @@
 import type { EngineOperations } from '../../../engine'
 import { MariadbControl } from './control'
-import { FAILOVER } from './failover'
-import { restartHook } from './restart'
-import { SWITCHOVER } from './switchover'
+import { failoverOf } from './failover'
+import { isGalera } from './layout'
+import { MARIADB_REPLICATION } from './mariadb-dialect'
+import { mayBeFailedPrimary, restartHookOf, restartReplica } from './restart'
+import { switchoverOf } from './switchover'
 
 export const OPERATIONS: EngineOperations<MariadbControl> = {
   openControl: (endpoint, access) => new MariadbControl(endpoint, access),
-  verbs: [SWITCHOVER, FAILOVER],
-  restartHook,
+  verbs: [switchoverOf(MARIADB_REPLICATION), failoverOf(MARIADB_REPLICATION)],
+  restartHook: restartHookOf(MARIADB_REPLICATION, (follower) => {
+    if (isGalera(follower.cluster)) return {}
+    return mayBeFailedPrimary(follower) ? null : restartReplica(follower)
+  }),
 }

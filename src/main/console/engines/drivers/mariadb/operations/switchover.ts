@@ -1,15 +1,16 @@
 /**
- * The verb `switchover`. `read_only` stops applications and outlives the console; a global read lock also stops
- * privileged users while the candidate applies the last write.
+ * The verb `switchover`. A read-only setting stops applications and outlives the console. Where privileged users bypass
+ * it, a global read lock stops them while the candidate applies the last write.
  */
+import type { Translations } from '../../../../../../contract/engines'
 import type { Refusal } from '../../../../../../contract/operations'
-import type { Explanation, VerbDescription } from '../../../../../../contract/plans'
+import type { Explanation } from '../../../../../../contract/plans'
+import { namesOf } from '../../../../operations/members'
 import { memberName, OperationError, text } from '../../../../operations/verb'
 import type { ClusterSnapshot, Condition, Procedure, Verb, VerbRequest } from '../../../../operations/verb'
 import { retry } from '../../../../time/wait'
 import { isReplicating } from '../channels'
-import { formatGtids } from '../gtid'
-import { IS_WRITING, permitted, PRIVILEGES, readOnlyBinds, replicationLogin } from './accounts'
+import { IS_WRITING, permitted } from './accounts'
 import {
   carryOverWarnings,
   movesScheduler,
@@ -20,53 +21,44 @@ import {
   type Extras,
 } from './carry-over'
 import type { MariadbContext, MariadbControl } from './control'
-import { addressOf, membersOf, noCandidate, primariesOf, replicasOf, whyIneligible, whyNoPromotion } from './layout'
 import { demote, disconnect, lock, setReadOnly, WHILE_PAUSED_MS, whyReplaced } from './demotion'
+import { needsLock, type MariadbStep, type ReplicationDialect, type Roles } from './dialect'
+import { LONG_WRITE_SECONDS, transactionWarnings } from './hazards'
+import { addressOf, bestFirst, membersOf, noCandidate, primariesOf, replicasOf, whyIneligible } from './layout'
+import { demotedWarnings, overridesSafeguard, primaryWarnings } from './start-role'
+import { channelOf, queryColumn, readServers, stateOrFail, type Member, type Replica, type Server } from './state'
 import {
-  appliedBy,
-  channelOf,
-  countMissing,
-  errantGtids,
-  namesOf,
-  positionOf,
-  queryColumn,
-  readServers,
-  readState,
-  stateOrFail,
-} from './state'
-import type { Member, Replica, Server } from './state'
-import {
-  bystandersRespond,
   detach,
-  DETACHED,
-  endingAtSafePoint,
   follows,
   promote,
   protect,
-  REPLAN,
   repoint,
+  bystandersRespond,
+  DETACHED,
+  endingAtSafePoint,
+  REPLAN,
   takeoverWarnings,
-  whyDiverged,
+  whyNotApplying,
 } from './takeover'
-import type { MariadbStep } from './takeover'
 
 export const CATCH_UP = { timeoutMs: 2_000, intervalMs: 20 }
-const LONG_WRITE_SECONDS = 2
 const PAUSE_EXPECTED_MS = 500
 
-interface Facts {
+export interface SwitchoverFacts {
   readonly servers: readonly Server[]
   /** Null if there is no candidate. */
   readonly extras: Extras | null
+  /** What the members' transactions and start options give cause for. */
+  readonly warnings?: readonly Translations[]
+  /** The servers are in the order of preference already. */
+  readonly isRanked?: true
 }
 
-interface Roles {
-  readonly primary: Server
-  readonly candidate: Replica
-  readonly siblings: readonly Replica[]
-}
-
-function selectPrimary(cluster: ClusterSnapshot, servers: readonly Server[]): Server | Refusal {
+function selectPrimary(
+  { keywords: { replica } }: ReplicationDialect,
+  cluster: ClusterSnapshot,
+  servers: readonly Server[],
+): Server | Refusal {
   const primaries = primariesOf(cluster)
   const primary = servers.find(({ id }) => id === primaries[0]?.id)
   if (primaries.length > 1)
@@ -89,15 +81,20 @@ function selectPrimary(cluster: ClusterSnapshot, servers: readonly Server[]): Se
       `${primary.name} 自身还有复制源，该复制源无法随之迁移。`,
     ),
     text(
-      'If it is a leftover, remove it with STOP SLAVE and RESET SLAVE ALL.',
-      '如果只是残留配置，请用 STOP SLAVE 和 RESET SLAVE ALL 清除。',
+      `If it is a leftover, remove it with STOP ${replica} and RESET ${replica} ALL.`,
+      `如果只是残留配置，请用 STOP ${replica} 和 RESET ${replica} ALL 清除。`,
     ),
   )
 }
 
 /** Returns null if `to` does not respond. */
-function select(cluster: ClusterSnapshot, { to }: VerbRequest, servers: readonly Server[]): Roles | Refusal | null {
-  const primary = selectPrimary(cluster, servers)
+function select(
+  dialect: ReplicationDialect,
+  cluster: ClusterSnapshot,
+  { to }: VerbRequest,
+  { servers, extras, isRanked }: SwitchoverFacts,
+): Roles | Refusal | null {
+  const primary = selectPrimary(dialect, cluster, servers)
   if ('code' in primary) return primary
   const chooseAnother = text(
     'Choose a replica of it with --to, or leave that out.',
@@ -105,11 +102,21 @@ function select(cluster: ClusterSnapshot, { to }: VerbRequest, servers: readonly
   )
   if (to === primary.id)
     return noCandidate(text(`${primary.name} is already the primary.`, `${primary.name} 已经是主节点。`), chooseAnother)
-  const replicas = replicasOf(primary, servers, membersOf(cluster))
+  const direct = replicasOf(primary, servers, membersOf(cluster))
+  const replicas = isRanked ? direct : bestFirst(dialect, direct)
   const isSound = (each: Replica): boolean =>
-    whyIneligible(each, each) === null && isReplicating(each.channel) && errantGtids(each, primary).length === 0
+    whyIneligible(dialect, each, each) === null &&
+    isReplicating(each.channel) &&
+    !dialect.gtids.hasErrant(each, primary)
   const candidate = to === undefined ? (replicas.find(isSound) ?? replicas[0]) : replicas.find(({ id }) => id === to)
-  if (candidate !== undefined) return { primary, candidate, siblings: replicas.filter((each) => each !== candidate) }
+  if (candidate !== undefined)
+    return {
+      dialect,
+      primary,
+      candidate,
+      address: addressOf(candidate, extras?.seenAs),
+      siblings: replicas.filter((each) => each !== candidate),
+    }
   if (to === undefined)
     return noCandidate(
       text(`No replica of ${primary.name} responds.`, `${primary.name} 没有副本响应。`),
@@ -123,32 +130,43 @@ function select(cluster: ClusterSnapshot, { to }: VerbRequest, servers: readonly
   )
 }
 
-const readPosition = async (context: MariadbContext, primary: Member): Promise<string> =>
-  formatGtids(positionOf((await readState(context, primary)).server.gtid_binlog_pos))
-const countBehind = async (context: MariadbContext, candidate: Member, position: string): Promise<number> =>
-  countMissing(appliedBy(await readState(context, candidate)), positionOf(position))
+const readPosition = async (context: MariadbContext, { dialect, primary }: Roles): Promise<string> =>
+  dialect.gtids.logged(await dialect.readState(context, primary))
 
-export const readyText = ({ name }: Pick<Member, 'name'>): Condition<MariadbControl>['text'] =>
+/** Throws an OperationError if the candidate is behind and applies nothing, unless this run has stopped it. */
+async function countBehind(context: MariadbContext, { dialect, candidate }: Roles, position: string): Promise<number> {
+  const state = await dialect.readState(context, candidate)
+  const count = dialect.gtids.countMissing(dialect.gtids.applied(state), position)
+  const channels = state.sources.filter((each) => context.recall(DETACHED) === undefined || each.Last_SQL_Error !== '')
+  const reason = count > 0 ? whyNotApplying(dialect, candidate, channels) : null
+  if (reason !== null) throw new OperationError(reason)
+  return count
+}
+
+const readyText = ({ name }: Pick<Member, 'name'>): Condition<MariadbControl>['text'] =>
   text(`${name} replicates, has caught up, and may be promoted`, `${name} 正在复制、已追平，且可以被提升`)
 export const LAGS = text(
   'Wait until it has caught up, or choose another replica with --to.',
   '请等待其追平，或用 --to 选择其他副本。',
 )
 
-const candidateReady = ({ primary, candidate }: Roles): Condition<MariadbControl> => ({
+const candidateReady = (roles: Roles): Condition<MariadbControl> => ({
   code: 'candidate-ready',
-  text: readyText(candidate),
+  text: readyText(roles.candidate),
+  timeoutMs: 10_000,
   async check(context) {
+    const { dialect, primary, candidate } = roles
     const { name } = candidate
-    const state = await stateOrFail(context, candidate)
+    const state = await stateOrFail(context, dialect, candidate)
     const channel = channelOf(state, candidate)
-    const reason = whyIneligible(candidate, state) ?? (await whyDiverged(context, candidate, primary))
+    const reason =
+      whyIneligible(dialect, candidate, state) ?? (await dialect.gtids.whyDiverged(context, candidate, primary))
     if (reason !== null) return reason
     if (!follows(channel, primary)) {
       const detail =
         channel?.Last_IO_Error ||
         channel?.Last_SQL_Error ||
-        `Slave_IO_Running=${channel?.Slave_IO_Running}, Slave_SQL_Running=${channel?.Slave_SQL_Running}`
+        `IO_Running=${channel?.Slave_IO_Running}, SQL_Running=${channel?.Slave_SQL_Running}`
       return {
         message: text(
           `${name} does not replicate from ${primary.name}: ${detail}.`,
@@ -160,9 +178,9 @@ const candidateReady = ({ primary, candidate }: Roles): Condition<MariadbControl
         ),
       }
     }
-    const position = await readPosition(context, primary)
+    const position = await readPosition(context, roles)
     const behind = await retry(
-      () => countBehind(context, candidate, position),
+      () => countBehind(context, roles, position),
       (count) => count > 0,
       CATCH_UP,
     )
@@ -174,18 +192,12 @@ const candidateReady = ({ primary, candidate }: Roles): Condition<MariadbControl
   },
 })
 
-export const primaryReady = (
-  primary: Member,
-  read: (
-    context: MariadbContext,
-    member: Member,
-  ) => Promise<{ readonly server: { readonly read_only: boolean } }> = stateOrFail,
-): Condition<MariadbControl> => ({
+const primaryReady = ({ dialect, primary }: Roles): Condition<MariadbControl> => ({
   code: 'primary-ready',
   text: text(`${primary.name} is writable, and runs no long write`, `${primary.name} 可写，且没有耗时的写入`),
   async check(context) {
     const { name } = primary
-    if ((await read(context, primary)).server.read_only)
+    if ((await stateOrFail(context, dialect, primary)).server.read_only)
       return {
         message: text(`${name} is read-only.`, `${name} 为只读。`),
         advice: text(
@@ -208,7 +220,8 @@ export const primaryReady = (
   },
 })
 
-function catchUp({ primary, candidate }: Roles): MariadbStep {
+function catchUp(roles: Roles): MariadbStep {
+  const { candidate } = roles
   let position: string | undefined
   return {
     id: 'catch-up',
@@ -218,12 +231,12 @@ function catchUp({ primary, candidate }: Roles): MariadbStep {
     timeoutMs: 10_000,
     advice: LAGS,
     isDone: async (context) =>
-      (await countBehind(context, candidate, (position ??= await readPosition(context, primary)))) === 0,
+      (await countBehind(context, roles, (position ??= await readPosition(context, roles)))) === 0,
   }
 }
 
-const isDrained = async (context: MariadbContext, { primary, candidate }: Roles): Promise<boolean> =>
-  (await countBehind(context, candidate, await readPosition(context, primary))) === 0
+const isDrained = async (context: MariadbContext, roles: Roles): Promise<boolean> =>
+  (await countBehind(context, roles, await readPosition(context, roles))) === 0
 
 function drain(roles: Roles): MariadbStep {
   const { candidate } = roles
@@ -233,77 +246,108 @@ function drain(roles: Roles): MariadbStep {
     title: text(`Wait until ${candidate.name} has applied the last write`, `等待 ${candidate.name} 应用最后一次写入`),
     command: '',
     timeoutMs: WHILE_PAUSED_MS,
-    // A privileged user may have written after the lock of an earlier console had lapsed.
+    // The primary may have accepted writes since an earlier console detached the candidate.
     async send(context) {
-      if (context.recall(DETACHED) !== undefined)
-        await detach(candidate, semiSyncSettings(roles.primary)).undo?.(context)
+      if (context.recall(DETACHED) !== undefined) await detach(roles, semiSyncSettings(roles)).undo?.(context)
     },
     isDone: (context) => isDrained(context, roles),
   }
 }
 
 async function guard(context: MariadbContext, roles: Roles, stepId: string): Promise<Explanation | null> {
-  const { primary, candidate, siblings } = roles
-  if (stepId === 'read-only') return whyReplaced(context, primary, [candidate, ...siblings])
-  if (stepId === 'lock' || stepId === 'detach') return whyReplaced(context, primary, [candidate])
+  const { dialect, primary, candidate, siblings } = roles
+  if (stepId === 'read-only') {
+    // Logs in before the pause.
+    await Promise.all([primary, candidate].map(({ id }) => context.control(id).sessionIds()))
+    return whyReplaced(context, roles, [candidate, ...siblings])
+  }
+  if (stepId === 'lock' || stepId === 'detach') return whyReplaced(context, roles, [candidate])
   if (stepId !== 'promote') return null
-  const reason = await whyDiverged(context, candidate, primary)
+  const reason = await dialect.gtids.whyDiverged(context, candidate, primary)
+  if (reason !== null) return reason
+  const state = await dialect.readState(context, primary)
+  const isFinal =
+    state.server[dialect.readOnly] === true && (await countBehind(context, roles, dialect.gtids.logged(state))) === 0
   // The lock is asked last, so it was held when the position was read.
-  if (reason !== null || ((await isDrained(context, roles)) && (await context.control(primary.id).holdsReadLock())))
-    return reason
-  return { message: text(`The lock on ${primary.name} was lost.`, `${primary.name} 上的锁已丢失。`), advice: REPLAN }
+  if (isFinal && (!needsLock(dialect) || (await context.control(primary.id).holdsReadLock()))) return null
+  return {
+    message: text(`Writes on ${primary.name} are no longer blocked.`, `${primary.name} 上的写入已不再被阻止。`),
+    advice: REPLAN,
+  }
 }
 
 function procedureOf(
   cluster: ClusterSnapshot,
   roles: Roles,
-  servers: readonly Server[],
+  { servers, warnings = [] }: SwitchoverFacts,
   extras: Extras,
 ): Pick<Procedure<MariadbControl>, 'warnings' | 'conditions' | 'steps' | 'guard'> {
-  const { primary, candidate, siblings } = roles
-  const takeover = { candidate, siblings, address: addressOf(candidate, extras.seenAs) }
+  const { dialect, primary, candidate, siblings } = roles
+  const { privileges } = dialect
   const bystanders = membersOf(cluster).filter(({ id }) => id !== primary.id && id !== candidate.id)
-  const hasEvents = movesScheduler(primary, extras)
+  const hasEvents = movesScheduler(roles, extras)
   const optional = [
-    ...(primary.server.rpl_semi_sync_master_enabled ? PRIVILEGES.semiSync : []),
-    ...(hasEvents ? PRIVILEGES.events : []),
+    ...(dialect.semiSync(primary).isSource ? privileges.semiSync : []),
+    ...(hasEvents ? privileges.events : []),
   ]
-  const [open, forgetSource] = promote(candidate)
+  const [open, forgetSource] = promote(roles)
+  const following = [demote(roles, cluster.replicationUser ?? ''), ...siblings.map((each) => repoint(roles, each))]
   return {
-    warnings: [...carryOverWarnings(primary, candidate, extras), ...takeoverWarnings(takeover, bystanders, servers)],
+    warnings: [
+      ...warnings,
+      ...carryOverWarnings(roles, extras),
+      ...takeoverWarnings(roles, bystanders, servers),
+      ...(dialect.warnings?.(roles, primary) ?? []),
+    ],
     conditions: [
-      primaryReady(primary),
+      primaryReady(roles),
       candidateReady(roles),
       permitted([
-        [primary, [...PRIVILEGES.primary, ...optional]],
-        [candidate, [...PRIVILEGES.candidate, ...optional]],
-        ...siblings.map((each) => [each, PRIVILEGES.replica] as const),
+        [primary, [...privileges.primary, ...optional]],
+        [candidate, [...privileges.candidate, ...optional]],
+        ...siblings.map((each) => [each, privileges.replica] as const),
       ]),
-      replicationLogin(candidate, siblings, primary),
-      ...readOnlyBinds(primary),
-      bystandersRespond(bystanders),
+      ...dialect.switchoverConditions(roles),
+      bystandersRespond(dialect, bystanders),
     ],
     steps: endingAtSafePoint([
-      ...protect(candidate),
+      ...protect(roles),
       catchUp(roles),
-      ...(hasEvents ? [stopEvents(primary)] : []),
-      setReadOnly(primary, [candidate, ...siblings]),
-      lock(primary),
+      ...(hasEvents ? [stopEvents(roles)] : []),
+      setReadOnly(roles),
+      ...(needsLock(dialect) ? [lock(primary)] : []),
       drain(roles),
-      detach(candidate, semiSyncSettings(primary)),
+      detach(roles, semiSyncSettings(roles)),
       { ...open, resumesWrites: true },
       forgetSource,
-      disconnect(primary),
-      demote(primary, takeover, cluster.replicationUser ?? ''),
-      ...siblings.map((each) => repoint(takeover, each)),
-      ...(hasEvents ? [startEvents(candidate)] : []),
+      // Semi-synchronous commits wait for the first replica, so only a lock puts the clients first.
+      ...(needsLock(dialect) ? [disconnect(roles), ...following] : [...following, disconnect(roles)]),
+      ...(hasEvents ? [startEvents(roles)] : []),
     ]),
     guard: (context, { id }) => guard(context, roles, id),
   }
 }
 
+async function readWarnings(
+  context: MariadbContext,
+  cluster: ClusterSnapshot,
+  { dialect, primary, candidate }: Roles,
+): Promise<Translations[]> {
+  const [transactions, demoted, promoted] = await Promise.all([
+    transactionWarnings(context, primary),
+    dialect.readStartMode(context, cluster, primary),
+    dialect.readStartMode(context, cluster, candidate),
+  ])
+  return [
+    ...transactions,
+    ...(demoted.loadsPersisted ? [] : demotedWarnings(dialect, primary, demoted)),
+    ...(promoted.loadsPersisted && promoted.isReadOnly && demoted.isReadOnly ? [overridesSafeguard(candidate)] : []),
+    ...(promoted.loadsPersisted ? [] : primaryWarnings(dialect, candidate, promoted)),
+  ]
+}
+
 /** The steps depend on the candidate's settings, so a plan for one that did not respond has none. */
-export const silentCandidate = (name: string): Condition<MariadbControl> => ({
+const silentCandidate = (name: string): Condition<MariadbControl> => ({
   code: 'candidate-ready',
   text: readyText({ name }),
   check() {
@@ -317,17 +361,15 @@ export const silentCandidate = (name: string): Condition<MariadbControl> => ({
   },
 })
 
-export const DESCRIPTION = {
+type Switchover = Verb<MariadbControl, SwitchoverFacts>
+
+export const switchoverOf = (dialect: ReplicationDialect): Switchover & Required<Pick<Switchover, 'inspect'>> => ({
   id: 'switchover',
   title: text('Switch over', '主备切换'),
   description: text('Makes a replica the primary, without losing a write.', '让一个副本成为主节点，且不丢失任何写入。'),
   risk: 'pauses-writes',
   inputs: { to: 'optional', maxPauseMs: 'optional' },
-} as const satisfies VerbDescription
-
-export const SWITCHOVER: Verb<MariadbControl, Facts> = {
-  ...DESCRIPTION,
-  whyNot: whyNoPromotion,
+  whyNot: (cluster) => dialect.whyNoPromotion(cluster),
   async inspect(context, cluster, request) {
     const members = membersOf(cluster)
     const isPrimary = ({ id }: Member): boolean => primariesOf(cluster).some((each) => each.id === id)
@@ -335,18 +377,21 @@ export const SWITCHOVER: Verb<MariadbControl, Facts> = {
     const servers = [
       ...(await readServers(
         context,
+        dialect,
         members.filter((each) => !isPrimary(each)),
       )),
-      ...(await readServers(context, members.filter(isPrimary))),
+      ...(await readServers(context, dialect, members.filter(isPrimary))),
     ]
-    const roles = select(cluster, request, servers)
-    return {
-      servers,
-      extras: roles === null || 'code' in roles ? null : await readExtras(context, roles.primary, roles.candidate),
-    }
+    const roles = select(dialect, cluster, request, { servers, extras: null })
+    if (roles === null || 'code' in roles) return { servers, extras: null }
+    const [extras, warnings] = await Promise.all([
+      readExtras(context, dialect, roles.primary, roles.candidate),
+      readWarnings(context, cluster, roles),
+    ])
+    return { servers, extras, warnings }
   },
-  plan(cluster, request, { servers, extras }) {
-    const roles = select(cluster, request, servers)
+  plan(cluster, request, facts) {
+    const [roles, { extras }] = [select(dialect, cluster, request, facts), facts]
     if (roles !== null && 'code' in roles) return roles
     const memberId = roles?.candidate.id ?? request.to ?? ''
     const [name, old] = [memberName(cluster, memberId), namesOf(primariesOf(cluster))]
@@ -366,7 +411,7 @@ export const SWITCHOVER: Verb<MariadbControl, Facts> = {
       undo: text(`Switch over to ${old} again.`, `再切换回 ${old} 即可。`),
       ...(roles === null || extras === null
         ? { conditions: [silentCandidate(name)], steps: [] }
-        : procedureOf(cluster, roles, servers, extras)),
+        : procedureOf(cluster, roles, facts, extras)),
     }
   },
-}
+})

@@ -1,12 +1,13 @@
 /** Plans the change of a group's primary, which the group carries out itself. */
 import * as v from 'valibot'
+import type { Translations } from '../../../../../../contract/engines'
 import type { Refusal } from '../../../../../../contract/operations'
 import type { Explanation } from '../../../../../../contract/plans'
 import { leaderOf } from '../../../../../../core/observe'
 import { memberName, text, type ClusterSnapshot, type Procedure } from '../../../../operations/verb'
 import { retry } from '../../../../time/wait'
 import { permitted } from '../../mariadb/operations/accounts'
-import { quote } from '../../mariadb/operations/control'
+import { quote, type MariadbContext, type MariadbControl } from '../../mariadb/operations/control'
 import { membersOf, noCandidate } from '../../mariadb/operations/layout'
 import type { Member } from '../../mariadb/operations/state'
 import { CATCH_UP, LAGS } from '../../mariadb/operations/switchover'
@@ -14,7 +15,6 @@ import { REPLAN } from '../../mariadb/operations/takeover'
 import { isOnlinePrimary } from '../group'
 import { countOf, subtract } from '../gtid'
 import { groupSchema, QUERIES, type GroupRow } from '../responses'
-import type { MysqlContext, MysqlControl } from './control'
 import { executedBy, queryOn, readState } from './state'
 
 export const GROUP_PRIVILEGES = ['GROUP_REPLICATION_ADMIN']
@@ -23,10 +23,13 @@ const PAUSE_EXPECTED_MS = 1_500
 const ELECTION_SECONDS = 2
 const TRANSACTION_SECONDS_MAX = 10
 
-export const readGroup = async (context: MysqlContext, member: Member): Promise<GroupRow[]> =>
+export const isGroup = ({ moment }: ClusterSnapshot): boolean =>
+  moment.observations.some(({ extras }) => 'member_state' in extras)
+
+export const readGroup = async (context: MariadbContext, member: Member): Promise<GroupRow[]> =>
   v.parse(groupSchema, await queryOn(context, member)(QUERIES.group))
 
-async function whyNotReady(context: MysqlContext, primary: Member, candidate: Member): Promise<Explanation | null> {
+async function whyNotReady(context: MariadbContext, primary: Member, candidate: Member): Promise<Explanation | null> {
   const rows = await readGroup(context, candidate)
   const unready = rows.find(({ MEMBER_STATE }) => MEMBER_STATE !== 'ONLINE')
   if (unready !== undefined) {
@@ -60,7 +63,8 @@ async function whyNotReady(context: MysqlContext, primary: Member, candidate: Me
 export function planGroupSwitchover(
   cluster: ClusterSnapshot,
   to: string | undefined,
-): Procedure<MysqlControl> | Refusal {
+  warnings: readonly Translations[],
+): Procedure<MariadbControl> | Refusal {
   const observationOf = (id: string) => cluster.moment.observations.find(({ nodeId }) => nodeId === id)
   const queueOf = ({ id }: Member): number => observationOf(id)?.metrics?.['mysql.applier-queue'] ?? Infinity
   const online = membersOf(cluster).filter(({ id }) => observationOf(id)?.extras['member_state'] === 'ONLINE')
@@ -100,9 +104,10 @@ export function planGroupSwitchover(
     pause: { expectedMs: PAUSE_EXPECTED_MS },
     undo: text(`Switch over to ${primary.name} again.`, `再切换回 ${primary.name} 即可。`),
     warnings: [
+      ...warnings,
       text(
-        'Transactions that outlast the pause are disconnected. Once started, the change cannot be stopped, whatever --max-pause says.',
-        '超过暂停时长的事务会被断开。更换一旦开始，无论 --max-pause 如何设置都无法中止。',
+        'Once started, the change cannot be stopped, whatever --max-pause says.',
+        '更换一旦开始，无论 --max-pause 如何设置都无法中止。',
       ),
     ],
     conditions: [

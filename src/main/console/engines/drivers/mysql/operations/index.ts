@@ -1,10 +1,11 @@
 import type { EngineOperations } from '../../../engine'
-import { MysqlControl } from './control'
+import { MariadbControl } from '../../mariadb/operations/control'
+import { DIALECT } from '../dialect'
 import { restartHook } from './restart'
-import { SWITCHOVER } from './switchover'
+import { FAILOVER, SWITCHOVER } from './verbs'
 
-export const OPERATIONS: EngineOperations<MysqlControl> = {
-  openControl: (endpoint, access) => new MysqlControl(endpoint, access),
-  verbs: [SWITCHOVER],
+export const OPERATIONS: EngineOperations<MariadbControl> = {
+  openControl: (endpoint, access) => new MariadbControl(endpoint, access, DIALECT),
+  verbs: [SWITCHOVER, FAILOVER],
   restartHook,
 }

@@ -1,0 +1,251 @@
+/** MariaDB's side of the shared procedures. */
+import * as v from 'valibot'
+import type { Explanation } from '../../../../../../contract/plans'
+import { isUnknown } from '../../../../../../core/observation'
+import { text, type ClusterSnapshot } from '../../../../operations/verb'
+import { waitUntil } from '../../../../time/wait'
+import {
+  formatGtids,
+  latestPerDomain,
+  parseGtids,
+  parseGtidsOrEmpty,
+  sequenceIn,
+  sequencesByDomain,
+  type Gtid,
+} from '../gtid'
+import { containsGtid } from '../promotion'
+import {
+  FIELDS,
+  QUERIES,
+  replicasSchema,
+  replicationSchema,
+  rows,
+  sourceSchema,
+  variableRowsSchema,
+} from '../responses'
+import { PRIVILEGES, readOnlyBinds, replicationLogin } from './accounts'
+import { quote, type MariadbContext } from './control'
+import { setGlobal, type ReplicationDialect } from './dialect'
+import { isGalera } from './layout'
+import { modeBy, readOnHost, UNKNOWN_MODE } from './start-options'
+import { queryColumn, wrongServerError, type Member } from './state'
+
+const DISCONNECT = { timeoutMs: 2_000, intervalMs: 5 }
+const { count, flag, name } = FIELDS
+
+const settingsSchema = v.object({
+  ...v.pick(replicationSchema, [
+    'version',
+    'hostname',
+    'port',
+    'server_id',
+    'read_only',
+    'tx_read_only',
+    'transaction_read_only',
+    'innodb_read_only',
+    'innodb_force_recovery',
+    'log_bin',
+    'log_slave_updates',
+    'gtid_slave_pos',
+    'gtid_binlog_pos',
+    'gtid_binlog_state',
+    'gtid_current_pos',
+    'rpl_semi_sync_master_enabled',
+    'rpl_semi_sync_master_wait_no_slave',
+  ]).entries,
+  /** As text: it may exceed what a number holds. */
+  rpl_semi_sync_master_timeout: FIELDS.digits,
+  rpl_semi_sync_master_wait_point: v.picklist(['AFTER_SYNC', 'AFTER_COMMIT']),
+  rpl_semi_sync_slave_enabled: flag,
+  report_host: v.nullish(name, ''),
+  report_port: count,
+  event_scheduler: name,
+  sync_binlog: count,
+  innodb_flush_log_at_trx_commit: v.optional(count),
+})
+const SETTINGS = `SHOW GLOBAL VARIABLES WHERE Variable_name IN ('${Object.keys(settingsSchema.entries).join("', '")}')`
+
+const channelSchema = v.object({
+  ...sourceSchema.entries,
+  Master_User: name,
+  Master_Log_File: FIELDS.text,
+  /** NULL between two stages of the thread. */
+  Slave_SQL_Running_State: v.nullish(FIELDS.text, ''),
+  Connect_Retry: count,
+  Master_SSL_Allowed: name,
+  Master_SSL_Verify_Server_Cert: name,
+  Master_SSL_CA_File: FIELDS.text,
+  Master_SSL_CA_Path: FIELDS.text,
+  Master_SSL_Cert: FIELDS.text,
+  Master_SSL_Key: FIELDS.text,
+})
+
+interface MariadbState {
+  readonly server: v.InferOutput<typeof settingsSchema>
+  readonly sources: readonly v.InferOutput<typeof channelSchema>[]
+}
+
+async function readState(context: MariadbContext, member: Member): Promise<MariadbState> {
+  const connection = context.control(member.id)
+  const sources = v.parse(rows(channelSchema), await connection.read(QUERIES.sources))
+  const variables = v.parse(variableRowsSchema, await connection.read(SETTINGS))
+  const server = v.parse(settingsSchema, Object.fromEntries(variables.map((row) => [row.Variable_name, row.Value])))
+  if (server.server_id === member.id) return { server, sources }
+  throw wrongServerError(member, server.server_id)
+}
+
+/** A position that cannot be parsed must not pass for an empty one, which everybody has reached. */
+function positionOf(...lists: readonly string[]): Gtid[] {
+  return latestPerDomain(
+    lists.flatMap((list) => {
+      const gtids = parseGtids(list)
+      if (isUnknown(gtids)) throw new Error('A GTID position is malformed, or has too many domains')
+      return gtids
+    }),
+  )
+}
+
+const appliedBy = ({ server }: MariadbState): Gtid[] => positionOf(server.gtid_current_pos, server.gtid_slave_pos)
+const receivedBy = (state: MariadbState): Gtid[] =>
+  latestPerDomain([...appliedBy(state), ...positionOf(...state.sources.map(({ Gtid_IO_Pos }) => Gtid_IO_Pos))])
+
+/** Returns how many transactions of `target` are not in `position`. */
+const countMissing = (position: readonly Gtid[], target: readonly Gtid[]): number =>
+  target.reduce((sum, { domain, sequence }) => sum + Math.max(0, Number(sequence - sequenceIn(position, domain))), 0)
+
+/** Returns the writes of `state`'s own server that `other` lacks. `other` must have been read later. */
+const errantGtids = ({ server }: MariadbState, other: MariadbState): Gtid[] =>
+  parseGtidsOrEmpty(server.gtid_binlog_state).filter(
+    (gtid) => gtid.writer === server.server_id && !containsGtid(other, gtid),
+  )
+
+async function whyDiverged(context: MariadbContext, member: Member, source: Member): Promise<Explanation | null> {
+  const errant = formatGtids(errantGtids(await readState(context, member), await readState(context, source)))
+  if (errant === '') return null
+  return {
+    message: text(
+      `${member.name} has writes of its own that ${source.name} lacks, up to GTID ${errant}.`,
+      `${member.name} 上有 ${source.name} 所没有的本地写入，直至 GTID ${errant}。`,
+    ),
+    advice: text(
+      `Read them with mariadb-binlog and repeat on ${source.name} what is needed. Then rebuild ${member.name} from a backup of ${source.name}.`,
+      `请用 mariadb-binlog 读取这些写入，并在 ${source.name} 上重做需要的部分，然后用 ${source.name} 的备份重建 ${member.name}。`,
+    ),
+  }
+}
+
+function whyNoPromotion(cluster: ClusterSnapshot): Explanation | null {
+  const { observations, expected } = cluster.moment
+  if (isGalera(cluster))
+    return {
+      message: text('Galera has no primary: every node accepts writes.', 'Galera 没有主节点：每个节点都接受写入。'),
+      advice: text('Send the clients to another node that is Synced.', '请将客户端指向另一个状态为 Synced 的节点。'),
+    }
+  if (observations.some(({ readings = [] }) => readings.some(({ rule }) => rule === 'mariadb.galera-node')))
+    return {
+      message: text(
+        'A member is a Galera node, and read_only would not stop the other nodes from writing.',
+        '有成员是 Galera 节点，而 read_only 无法阻止其他节点写入。',
+      ),
+      advice: text('Stop the writes on all nodes, and promote by hand.', '请停止所有节点上的写入，然后手动提升。'),
+    }
+  return expected.length > 1
+    ? null
+    : {
+        message: text('No replica is known.', '没有已知的副本。'),
+        advice: text('Add one, or attach its address too.', '请添加副本，或同时接入其地址。'),
+      }
+}
+
+/** Also ends the writes that wait for the lock, and then releases it. */
+async function disconnect(context: MariadbContext, { id }: Member): Promise<void> {
+  const control = context.control(id)
+  const clients = `FROM information_schema.PROCESSLIST WHERE ID <> CONNECTION_ID()
+        AND USER NOT IN ('system user', 'event_scheduler', 'unauthenticated user') AND COMMAND NOT IN ('Binlog Dump', 'Daemon')
+        AND NOT (USER = ${quote(control.monitoringUser)} AND DB IS NULL AND IFNULL(STATE, '') NOT LIKE 'Waiting for%')`
+  const [last = '0'] = await queryColumn(control, `SELECT IFNULL(MAX(ID), 0) ${clients}`)
+  await waitUntil(async () => {
+    // A later session may stay, unless it is about to write.
+    const ids = await queryColumn(
+      control,
+      `SELECT ID ${clients} AND (ID <= ${quote(last)} OR STATE = 'Waiting for backup lock') ORDER BY COMMAND = 'Killed' LIMIT 200`,
+    )
+    for (const each of ids) await control.kill(context, each)
+    return ids.length === 0
+  }, DISCONNECT)
+  await control.releaseReadLock()
+}
+
+const optionGroups = (series: string): string[] => [
+  'server',
+  'client-server',
+  'galera',
+  ...['mysqld', 'mariadb', 'mariadbd'].flatMap((group) => [group, `${group}-${series}`]),
+]
+
+export const MARIADB_REPLICATION: ReplicationDialect<MariadbState> = {
+  keywords: { replica: 'SLAVE', source: 'MASTER', change: 'CHANGE MASTER' },
+  onChannel: (statement, { Connection_name }, rest) =>
+    [statement, Connection_name && quote(Connection_name), rest].filter(Boolean).join(' '),
+  // A new address resets the heartbeat unless that is given.
+  sourceOptions: ({ host, port }, like) => [
+    `MASTER_HOST = ${quote(host)}`,
+    `MASTER_PORT = ${port}`,
+    `MASTER_USE_GTID = ${like.Using_Gtid === 'Current_Pos' ? 'current_pos' : 'slave_pos'}`,
+    `MASTER_HEARTBEAT_PERIOD = ${like.Slave_heartbeat_period}`,
+  ],
+  follow: (_like, common, position) => [
+    `SET GLOBAL gtid_slave_pos = ${position}`,
+    `CHANGE MASTER TO ${common.join(', ')}`,
+    'START SLAVE',
+  ],
+  statementsFor: (_context, _member, settings) => Promise.resolve(setGlobal(settings)),
+  readEvents: (control, areEnabled) =>
+    queryColumn(
+      control,
+      `SELECT CONCAT(db, '.', name) FROM mysql.event
+        WHERE status = '${areEnabled ? 'ENABLED' : 'SLAVESIDE_DISABLED'}' ORDER BY 1 LIMIT 200`,
+    ),
+  readBinlogStatus: (control) => control.query('SHOW MASTER STATUS'),
+  readHostOf: async (source, { id }) =>
+    v.parse(replicasSchema, await source.query(QUERIES.replicas)).find(({ Server_id }) => Server_id === id)?.Host,
+  readState,
+  gtids: {
+    logged: ({ server }) => formatGtids(positionOf(server.gtid_binlog_pos)),
+    applied: (state) => formatGtids(appliedBy(state)),
+    received: (state) => formatGtids(receivedBy(state)),
+    resumesAt: ({ server }) => formatGtids(positionOf(server.gtid_binlog_pos, server.gtid_slave_pos)),
+    countMissing: (position, target) => countMissing(positionOf(position), positionOf(target)),
+    countLacking: (state, other) => countMissing(receivedBy(state), receivedBy(other)),
+    counts: (position) => sequencesByDomain(positionOf(position)),
+    hasErrant: (state, source) => errantGtids(state, source).length > 0,
+    whyDiverged,
+  },
+  usesGtids: ({ Using_Gtid }) => Using_Gtid !== 'No',
+  canRepoint: () => true,
+  semiSync: ({ server }) => ({
+    isSource: server.rpl_semi_sync_master_enabled,
+    isReplica: server.rpl_semi_sync_slave_enabled,
+    timeoutMs: server.rpl_semi_sync_master_timeout,
+    replicaCount: 1,
+    settings: {
+      rpl_semi_sync_master_timeout: server.rpl_semi_sync_master_timeout,
+      rpl_semi_sync_master_wait_point: server.rpl_semi_sync_master_wait_point,
+      rpl_semi_sync_master_wait_no_slave: server.rpl_semi_sync_master_wait_no_slave,
+      rpl_semi_sync_master_enabled: server.rpl_semi_sync_master_enabled,
+    },
+  }),
+  readOnly: 'read_only',
+  persistence: null,
+  readStartMode: async (context, cluster, member) =>
+    (await readOnHost(context, cluster, member, optionGroups, (options) => modeBy(options, 'read_only'))) ??
+    UNKNOWN_MODE,
+  disconnect,
+  privileges: PRIVILEGES,
+  whyNoPromotion,
+  switchoverConditions: ({ primary, candidate, siblings }) => [
+    replicationLogin(candidate, siblings, primary),
+    ...readOnlyBinds(primary),
+  ],
+  failoverConditions: ({ candidate, siblings }) => [replicationLogin(candidate, siblings)],
+}
