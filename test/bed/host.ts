@@ -201,8 +201,9 @@ export class Host {
     return `/proc/${this.pid}/root${path.resolve(DATA, file)}`
   }
 
+  /** Linux shares the processor among sessions. In this process's, a busy command would delay the writers. */
   #spawn(argv: readonly string[]): ChildProcessWithoutNullStreams {
-    return spawn('nsenter', [`--target=${this.pid}`, ...NAMESPACES, ...argv], { env: ENVIRONMENT })
+    return spawn('nsenter', [`--target=${this.pid}`, ...NAMESPACES, ...argv], { env: ENVIRONMENT, detached: true })
   }
 
   #signal(signal: NodeJS.Signals, program: string | undefined): number[] {

@@ -1,6 +1,7 @@
 /** A round as a pure function of its seed. */
+import type { Plan } from '../../../src/contract/plans'
 import { present, seededRandom, type Random } from '../../../src/core/base'
-import type { KillPoint, Plan } from '../../integration/engines/support/operations'
+import type { KillPoint } from '../../integration/engines/support/operations'
 import { MEMBERS } from '../engine'
 import type { Fault } from './fault'
 import type { Subject } from './subjects'

@@ -19,8 +19,8 @@ const ROUNDS = 8
 const ROUND_TIMEOUT_MS = 440_000
 const LOG_CHARACTERS = 30_000
 
-/** Deploying takes the processor, which the rounds in progress need to keep time. So two sites deploy at once. */
-const lanes: Promise<unknown>[] = [Promise.resolve(), Promise.resolve()]
+/** Deploying takes the processor, which the rounds in progress need to keep time. So only three sites deploy at once. */
+const lanes: Promise<unknown>[] = Array.from({ length: 3 }, () => Promise.resolve())
 
 async function play({ engine, settings }: Subject, draw: Draw, logs: string[]): Promise<History> {
   const deployed = Promise.resolve(lanes.shift()).then(() =>

@@ -1,11 +1,9 @@
 /** Plays a draw on a site, and records its history. */
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { setTimeout as delay } from 'node:timers/promises'
-import { isRunning, type Run } from '../../../src/contract/plans'
+import { isRunning, type Plan, type Run } from '../../../src/contract/plans'
 import { MEMBERS, ROUTE, type Site } from '..'
-import type { Plan } from '../../integration/engines/support/operations'
 import type { Writer } from '../../integration/engines/support/operations-writer'
-import { until } from '../../integration/support/until'
 import { stepOf, type Draw } from './draw'
 import { inject } from './fault'
 import type { History, Span } from './history'
@@ -15,10 +13,12 @@ const GRACE_MS = 45_000
 const POLL_MS = 1_000
 const APPLY_TIMEOUT_MS = 240_000
 
-/** Gives up silently: the oracle judges what did not happen. */
-async function allow(condition: () => Promise<boolean> | boolean): Promise<void> {
-  const endMs = performance.now() + GRACE_MS
-  while (!(await condition()) && performance.now() < endMs) await delay(POLL_MS)
+/** Waits for a condition, and returns false if it does not come. */
+async function allow<Value>(condition: () => Promise<Value | false> | Value | false): Promise<Value | false> {
+  for (const endMs = performance.now() + GRACE_MS; ; await delay(POLL_MS)) {
+    const value = await condition()
+    if (value !== false || performance.now() > endMs) return value
+  }
 }
 
 export class Round {
@@ -47,7 +47,7 @@ export class Round {
     await allow(async () => {
       const run = await this.#run()
       return (
-        !(run && isRunning(run)) &&
+        !(run && (isRunning(run) || run.recovery)) &&
         writers.every(({ writes }) => performance.now() - (writes.at(-1)?.atMs ?? 0) < POLL_MS)
       )
     })
@@ -110,19 +110,24 @@ export class Round {
 
   async #plan({ verb, member }: NonNullable<Draw['operation']>): Promise<Plan> {
     const { quorate, db } = this.#site
-    if (verb !== 'failover')
-      return quorate.readyPlan(verb, ...(verb === 'restart' ? [] : ['--to']), db.endpoint(member))
-    // As an operator would, it waives what cannot be known of the hosts that are down.
+    const clusterId = await quorate.clusterId()
+    const input = {
+      switchover: { to: db.endpoint(member) },
+      restart: { member: db.endpoint(member) },
+      failover: { acceptLoss: true },
+    }[verb]
     const waivers = new Set<string>()
-    let last = ''
-    const attempt = async () => {
-      const { plan, stdout } = await quorate.plan(verb, '--accept-loss', ...waivers)
-      for (const { code, status, canWaive } of plan?.conditions ?? [])
-        if (status === 'unknown' && canWaive) waivers.add(`--waive=${code}`)
-      last = stdout
-      return plan?.canApply === true && plan
-    }
-    return until('a plan for the failover', GRACE_MS, attempt, () => last)
+    let obstacles: unknown
+    const plan = await allow(async () => {
+      const reply = await quorate.call('operations.plan', { clusterId, verb, input, waive: [...waivers] })
+      const unmet = 'plan' in reply ? reply.plan.conditions.filter(({ status }) => status !== 'met') : []
+      // As an operator would, a failover waives what cannot be known of the hosts that are down.
+      for (const { code, canWaive } of unmet) if (verb === 'failover' && canWaive) waivers.add(code)
+      obstacles = 'plan' in reply ? unmet : reply
+      return 'plan' in reply && reply.plan.canApply && reply.plan
+    })
+    if (plan === false) throw new Error(`Cannot plan the ${verb}: ${JSON.stringify(obstacles)}`)
+    return plan
   }
 
   async #apply(plan: Plan): Promise<Omit<NonNullable<History['operation']>, 'final'>> {
@@ -134,11 +139,11 @@ export class Round {
         quorate.atStep({ phase, stepId: stepOf(plan, at) }, () => this.#beginFault())
     this.#planId = plan.id
     const { code, run, stdout } = await Promise.race([
-      quorate.apply(plan),
+      quorate.cli('apply', plan.id, '--yes'),
       delay(APPLY_TIMEOUT_MS, { code: null, run: undefined, stdout: '' }, { ref: false }),
     ])
     if (code === 1 && this.#fault === null) throw new Error(`The plan was refused: ${stdout}`)
-    const name = new Map(Object.entries(plan.members)).get(plan.candidate?.memberId ?? '')
+    const name = plan.members[plan.candidate?.memberId ?? '']
     const reached = plan.steps.slice(
       0,
       stepId === null ? undefined : plan.steps.findIndex(({ id }) => id === stepId) + 1,
