@@ -85,6 +85,8 @@ export class Operations {
     recover: (id, signal) => this.#recover(id, signal).catch(() => false),
   })
   readonly #promotions = new Promotions()
+  /** By plan id. A request to continue one of these only follows it. */
+  readonly #resumedUnasked = new Set<string>()
   #isClosed = false
 
   constructor(ports: OperationsPorts) {
@@ -139,7 +141,11 @@ export class Operations {
           run !== null ? refusals.ALREADY_APPLIED : this.#whyNotApply(plan, cluster, confirm),
         async (restored) => (await this.#preflight(restored)) ?? this.#begin(restored, caller.name, reason ?? null),
       ),
-    'operations.continue': ({ id, waive }) => this.#resume(id, 'continue', { waive }),
+    'operations.continue': ({ id, waive }) => {
+      const operation = this.#resumedUnasked.has(id) ? this.#store.get(id) : undefined
+      const run = operation && this.#store.runOf(operation)
+      return run?.state === 'running' || run?.state === 'done' ? ok({ run }) : this.#resume(id, 'continue', { waive })
+    },
     'operations.undo': ({ id, waive }) => this.#resume(id, 'undo', { waive }),
     'operations.cancel': async ({ id }) => {
       const operation = this.#store.get(id)
@@ -189,6 +195,7 @@ export class Operations {
     const isCancelling = progress?.memory.get(CANCELLING) === 'yes' || run?.recovery === 'undo'
     await this.#resume(id, isCancelling && run?.canUndo ? 'undo' : 'continue', {})
     if (isCancelling) this.cancel(id)
+    else this.#resumedUnasked.add(id)
   }
 
   /** Ends an interrupted run as failed. */
