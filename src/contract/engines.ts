@@ -34,11 +34,12 @@ export interface EngineRule extends EngineLimit {
 /** Returns the messages of rules in one language, under the keys that their issues use. */
 export const messagesOfRules = (rules: readonly EngineRule[], language: keyof Translations): Record<string, string> =>
   Object.fromEntries(
-    rules.flatMap(({ code, translations }) => {
+    rules.flatMap(({ code, translations, appendsDetail }) => {
       const { title, message, cause, advice } = translations[language]
       return [
         [`rule.${code}`, title],
         [`issue.${code}`, message],
+        ...(appendsDetail ? [[`issue.${code}.detail`, message.replace(/(?=[.。]$)/, ' ({detail})')] as const] : []),
         [`cause.${code}`, cause],
         [`advice.${code}`, advice],
       ]

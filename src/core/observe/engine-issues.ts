@@ -47,10 +47,10 @@ function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIs
   const found = new Map<string, HealthIssue>()
   const answeringCount = groupState.memberStates.filter((member) => member.answering).length
   for (const { id, name, answering, observation } of groupState.memberStates) {
-    for (const [reading, { severity, limit, isEffect, stopsWrites, stopsSomeWrites, isLayout = false }] of answering &&
-    observation !== null
-      ? violatedRules(observation, groupState.thresholds)
-      : []) {
+    for (const [
+      reading,
+      { severity, limit, isEffect, stopsWrites, stopsSomeWrites, appendsDetail, isLayout = false },
+    ] of answering && observation !== null ? violatedRules(observation, groupState.thresholds) : []) {
       const { rule: code, value, about = id, subject = '', detail = '' } = reading
       if (isLayout !== areLayouts) continue
       // Readings about an unreachable member are a consequence of that, and its own issue is more informative.
@@ -79,7 +79,7 @@ function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIs
         clusterId: groupState.moment.clusterId,
         ...(about !== null && { nodeId: about }),
         by,
-        sentence: message(`issue.${code}`, params),
+        sentence: message(appendsDetail && detail !== '' ? `issue.${code}.detail` : `issue.${code}`, params),
         cause: `cause.${code}`,
         advice: `advice.${code}`,
         ...(limit && value !== undefined && { measure: { value, limit: limit.value, unit: limit.unit } }),

@@ -284,6 +284,8 @@ export interface EngineLimit {
    * Used in `writesRefused`, it means that the cluster is read-only by design.
    */
   readonly isLayout?: true
+  /** Only some readings have a `detail`, which then follows the message. */
+  readonly appendsDetail?: true
 }
 
 export interface Thresholds {

@@ -1,6 +1,6 @@
 /** Restarts through Patroni whose order or waits differ: lowered settings, and a member fed from the archive. */
 import { describe, expect, test } from 'vitest'
-import { blockersOf } from '../../integration/engines/support/operations'
+import { blockersOf, CLUSTER } from '../../integration/engines/support/operations'
 import { Writer } from '../../integration/engines/support/operations-writer'
 import { patroniInstalled, type PatroniCluster } from '../../integration/engines/support/patroni'
 import { MEMBERS, operatedPatroni } from '../../integration/engines/support/patroni-operated'
@@ -31,12 +31,14 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     const switchover = await quorate.readyPlan('switchover')
     const writer = await Writer.start(store)
     await configure(cluster, { parameters: { max_connections: 60 } }, skip)
+    const observed = await quorate.cli('observe', CLUSTER)
     const alone = await quorate.plan('restart', second)
     const plan = await quorate.readyPlan('restart', '--all')
     await quorate.succeed('apply', plan.id, '--yes')
     expect(await valuesOf(cluster, 'max_connections')).toEqual(['60', '60', '60'])
     expect(plan.summary.en).toContain('max_connections: 100->60')
     expect(JSON.stringify(switchover.warnings)).toContain('carts')
+    expect(observed.stdout).toContain('changed settings (max_connections: 100->60)')
     expect(blockersOf(alone.plan)).toEqual(['settings-order: unknown'])
 
     await configure(cluster, { parameters: { max_connections: 50, max_wal_senders: 12 } }, skip)

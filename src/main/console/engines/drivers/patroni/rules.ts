@@ -316,6 +316,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'patroni.pending-restart',
+    appendsDetail: true,
     verb: 'restart',
     severity: 'info',
     limit: null,
