@@ -104,7 +104,6 @@ describe.skipIf(!postgresInstalled())('switchover', () => {
     const crash = `kill -QUIT $(head -n 1 ${db.servers.directory}/p1/postmaster.pid)`
     for (const [stop, maxPause, sentence] of [
       ['echo no such unit; exit 5', '1m', 'exited with 5: no such unit'],
-      ['sleep 600', '1s', 'exceeded its budget'],
       [`${hosts.serviceOf('p1').stop}; sleep 600`, '3s', 'exceeded its budget'],
       [crash, '1m', 'did not shut down cleanly'],
     ] as const) {
@@ -119,6 +118,16 @@ describe.skipIf(!postgresInstalled())('switchover', () => {
       })
       expect({ lost, primary: await findPrimary() }).toEqual({ lost: 0, primary: 'p1' })
     }
+  })
+
+  test('a stop command that hangs without effect leaves the outcome unknown, and writes go on', async () => {
+    const { quorate, store, findPrimary, setService } = await operatedPostgres()
+    await setService('p1', { stop: 'sleep 600' })
+    const { lost } = await underWriter(store, async () => {
+      const reply = await quorate.apply(await quorate.readyPlan('switchover', '--max-pause', '1s'))
+      expect([reply.code, reply.run?.state], outputOf(reply)).toEqual([8, 'unknown'])
+    })
+    expect({ lost, primary: await findPrimary() }).toEqual({ lost: 0, primary: 'p1' })
   })
 
   test('a candidate that hangs during the pause is rolled back', async () => {
