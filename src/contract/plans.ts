@@ -211,6 +211,8 @@ export interface Run {
   readonly pausedSinceMs: number | null
   /** The longest write pause that has ended, from sending its first step to observing its last; null if none has. */
   readonly pausedForMs: number | null
+  /** It ended without seeing a route lead to the primary, so the clients of that may be unable to write. */
+  readonly isRouteInDoubt?: true
   /** Why it did not complete. */
   readonly failure: Explanation | null
   /** What a step reports, such as the checksum of a backup. */

@@ -55,10 +55,10 @@ export const contactLost = (id: string): Outcome => ({
   exitCode: EXIT.unknownOutcome,
 })
 
-function exitCodeOfRun({ state, pausedSinceMs }: Run, wanted: readonly RunState[]): ExitCode {
+function exitCodeOfRun({ state, pausedSinceMs, isRouteInDoubt }: Run, wanted: readonly RunState[]): ExitCode {
   if (wanted.includes(state)) return EXIT.ok
   if (state === 'halted' || (state === 'interrupted' && pausedSinceMs !== null)) return EXIT.writesStopped
-  return state === 'unknown' || state === 'interrupted' ? EXIT.unknownOutcome : EXIT.failed
+  return state === 'unknown' || state === 'interrupted' || isRouteInDoubt ? EXIT.unknownOutcome : EXIT.failed
 }
 
 export interface FollowOptions {

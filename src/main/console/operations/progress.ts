@@ -35,6 +35,7 @@ export type Change =
 export const PENDING_KEY = 'pending-commands'
 /** The key of the pause that the clients of routes saw: milliseconds, or `unknown`. */
 export const CLIENTS_PAUSE_KEY = 'clients-paused-ms'
+export const ROUTE_IN_DOUBT_KEY = 'route-in-doubt'
 
 export class Progress {
   readonly plan: Plan
@@ -150,6 +151,7 @@ export class Progress {
       ...(clientsMs !== undefined && {
         pausedForMs: Number.isNaN(Number(clientsMs)) ? null : Math.max(this.#run.pausedForMs ?? 0, Number(clientsMs)),
       }),
+      ...(this.memory.get(ROUTE_IN_DOUBT_KEY) === 'true' && { isRouteInDoubt: true }),
       ...(this.#recovery && { recovery: isLatest ? this.#recovery : 'watch' }),
       steps: this.#statuses.map((status) => (status === 'rejected' ? 'failed' : status)),
       canCancel: canContinue || state === 'running',
