@@ -16,7 +16,7 @@ import { readOrNull } from './hazards'
 import { addressOf, bestFirst, membersOf, noCandidate, primariesOf, replicasOf, whyIneligible } from './layout'
 import { demotedWarnings, primaryWarnings } from './start-role'
 import { channelOf, readServers, stateOrFail, stateOrNull } from './state'
-import type { Channel, Member, Replica, Server, State } from './state'
+import type { Member, Replica, Server, State } from './state'
 import {
   detach,
   promote,
@@ -54,10 +54,14 @@ interface Facts {
 }
 
 /** An IO thread that has used up its retries was not stopped on purpose, so it is started after the failover. */
-const asRetrying = (channel: Channel): Channel =>
-  channel.Slave_IO_Running === 'No' && CONNECTION_ERRNOS.includes(channel.Last_IO_Errno)
-    ? { ...channel, Slave_IO_Running: 'Connecting' }
-    : channel
+const asRetrying = (server: Server): Server => ({
+  ...server,
+  sources: server.sources.map((channel) =>
+    channel.Slave_IO_Running === 'No' && CONNECTION_ERRNOS.includes(channel.Last_IO_Errno)
+      ? { ...channel, Slave_IO_Running: 'Connecting' }
+      : channel,
+  ),
+})
 
 /** Without GTIDs, only the state of the SQL thread tells. */
 const hasAppliedAll = (dialect: ReplicationDialect, state: State): boolean =>
@@ -327,7 +331,7 @@ export const failoverOf = (dialect: ReplicationDialect): Verb<MariadbControl, Fa
   whyNot: (cluster) => dialect.whyNoPromotion(cluster),
   async inspect(context, cluster, request) {
     const responding = await readServers(context, dialect, membersOf(cluster))
-    const servers = responding.map((each) => ({ ...each, sources: each.sources.map(asRetrying) }))
+    const servers = responding.map(asRetrying)
     const roles = select(dialect, cluster, request, servers)
     return { servers, warnings: 'code' in roles ? [] : await readWarnings(context, cluster, roles) }
   },

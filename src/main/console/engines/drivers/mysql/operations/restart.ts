@@ -4,7 +4,7 @@ import { permitted } from '../../mariadb/operations/accounts'
 import type { MariadbStep } from '../../mariadb/operations/dialect'
 import { mayBeFailedPrimary, restartHookOf, restartReplica, startReadOnly } from '../../mariadb/operations/restart'
 import type { Follower, RestartPart } from '../../mariadb/operations/restart'
-import { observationOf, type Member } from '../../mariadb/operations/state'
+import { observationOf, respondsIn, type Member } from '../../mariadb/operations/state'
 import { isInView } from '../group'
 import { MYSQL_REPLICATION } from './dialect'
 import { GROUP_PRIVILEGES, isGroup, readGroup } from './group-switchover'
@@ -36,11 +36,11 @@ function restartGroupMember(follower: Follower): RestartPart {
   const { cluster, member } = follower
   const last = cluster.lastResponses?.find(({ nodeId }) => nodeId === member.id)
   const afterStart = [rejoin(member)]
-  if ((last ?? observationOf(cluster, member))?.extras['group_replication_start_on_boot'] !== false)
+  if ((last ?? observationOf(cluster, member))?.extras['group_replication_start_on_boot'] === true)
     return { afterStart }
   const { conditions, beforeStop } = startReadOnly(follower)
   return {
-    conditions: [...(last ? [] : [permitted([[member, GROUP_PRIVILEGES]])]), ...conditions],
+    conditions: [...(respondsIn(cluster, member) ? [permitted([[member, GROUP_PRIVILEGES]])] : []), ...conditions],
     beforeStop,
     afterStart,
   }
