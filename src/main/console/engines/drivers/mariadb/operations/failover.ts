@@ -4,9 +4,10 @@ import type { Refusal } from '../../../../../../contract/operations'
 import type { Explanation } from '../../../../../../contract/plans'
 import { isUnknown, type NodeObservation } from '../../../../../../core/observation'
 import { commandFailure } from '../../../../operations/command-failure'
+import { FENCED, fencedCondition } from '../../../../operations/fenced-condition'
 import { namesOf } from '../../../../operations/members'
 import { joined, memberName, OperationError, text } from '../../../../operations/verb'
-import type { ClusterSnapshot, Condition, Verb, VerbRequest } from '../../../../operations/verb'
+import type { ClusterSnapshot, Verb, VerbRequest } from '../../../../operations/verb'
 import { isIoRunning } from '../channels'
 import { permitted } from './accounts'
 import { eventWarnings } from './carry-over'
@@ -30,7 +31,6 @@ import {
   takeoverWarnings,
 } from './takeover'
 
-const FENCED = 'old-primary-fenced'
 const STOP_TIMEOUT_MS = 60_000
 const RELAY_LOG_TIMEOUT_MS = 600_000
 /** STOP SLAVE on a semi-synchronous replica first tries to reach its source. */
@@ -198,27 +198,6 @@ async function whyNotBest(
   )
 }
 
-const fenced = ({ name }: Member, willStop: boolean): Condition<MariadbControl> => ({
-  code: FENCED,
-  text: willStop
-    ? text(`${name} is stopped by its host command`, `${name} 将由其主机命令停止`)
-    : text(`${name} is stopped or cut off from its clients`, `${name} 已停止，或已与其客户端隔离`),
-  canWaive: true,
-  check() {
-    if (willStop) return null
-    throw new OperationError({
-      message: text(
-        `Quorate cannot tell whether clients still write to ${name}.`,
-        `Quorate 无法判断是否仍有客户端写入 ${name}。`,
-      ),
-      advice: text(
-        `Make sure that it is down and stays down, and confirm that with --waive ${FENCED}. Or set its stop command with: quorate cluster service`,
-        `请确认它已停止且不会重启，并用 --waive ${FENCED} 确认。或用 quorate cluster service 设置其停止命令。`,
-      ),
-    })
-  },
-})
-
 function stop({ id, name }: Member, service: ClusterSnapshot['services'][string]): MariadbStep {
   const { host, stop: command } = service
   const advice = text(
@@ -378,7 +357,7 @@ export const failoverOf = (dialect: ReplicationDialect): Verb<MariadbControl, Fa
           text: text(`No replica hears ${old.name}`, `没有副本能收到 ${old.name} 的消息`),
           check: (context) => whyNotFailed(context, cluster, roles),
         },
-        fenced(old, service !== undefined),
+        fencedCondition(old, service !== undefined),
         {
           code: 'candidate-ready',
           text: text(

@@ -1,6 +1,7 @@
 /** The verb `failover`: replaces the failed primary of a Redis Cluster shard. The other primaries always vote. */
 import type { Explanation } from '../../../../../../contract/plans'
 import { present } from '../../../../../../core/base'
+import { FENCED, fencedCondition } from '../../../../operations/fenced-condition'
 import { askOrFail, askOrNull } from '../../../../operations/members'
 import {
   memberName,
@@ -21,7 +22,6 @@ import { groupsOf, noCandidate, selectGroup, type Group, type Member } from './g
 import { bystandersRespond, permitted, PROBES, testingPermissions } from './members'
 import { failOver, isPromoted, MANUAL_FAILOVER_MS, primariesVote, readNodes, settleShard } from './shard'
 
-const FENCED = 'old-primary-fenced'
 /** By default, an idle primary pings its replicas every 10 s. */
 const SILENCE_SECONDS_MIN = 11
 const STOP_TIMEOUT_MS = 60_000
@@ -92,27 +92,6 @@ const candidateReady = (candidate: Replica): Condition<RedisControl> => ({
       ),
       advice: text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。'),
     }
-  },
-})
-
-const fenced = ({ name }: Member, willStop: boolean): Condition<RedisControl> => ({
-  code: FENCED,
-  text: willStop
-    ? text(`${name} is stopped by its host command`, `${name} 将由其主机命令停止`)
-    : text(`${name} is stopped or cut off from its clients`, `${name} 已停止，或已与其客户端隔离`),
-  canWaive: true,
-  check() {
-    if (willStop) return null
-    throw new OperationError({
-      message: text(
-        `Quorate cannot tell whether clients still write to ${name}.`,
-        `Quorate 无法判断是否仍有客户端写入 ${name}。`,
-      ),
-      advice: text(
-        `Make sure that it is down, and confirm that with --waive ${FENCED}. Or set its stop command with: quorate cluster service`,
-        `请确认它已停止，并用 --waive ${FENCED} 确认。或用 quorate cluster service 设置其停止命令。`,
-      ),
-    })
   },
 })
 
@@ -237,7 +216,7 @@ export const FAILOVER: Verb<RedisControl, readonly Replica[]> = {
           text: text(`No replica hears ${primary.name}`, `没有副本能收到 ${primary.name} 的消息`),
           check,
         },
-        fenced(primary, service !== undefined),
+        fencedCondition(primary, service !== undefined),
         candidateReady(candidate),
         primariesVote(candidate, primary, group.others),
         permitted([[candidate, PROBES.clusterFailover]]),
