@@ -148,7 +148,8 @@ export class Database {
       throw new Error(`${connection.member} is not the primary.`)
     }
     const attempts: Promise<WriteConnection>[] = []
-    for (const member of MEMBERS) {
+    // The sentinel on n1 is asked last: cut off with its primary, it would make this client a lax yardstick.
+    for (const member of this.engine.lookUp ? MEMBERS.toReversed() : MEMBERS) {
       if (found !== undefined) break
       attempts.push(attempt(member))
       await Promise.race([attempts.at(-1), delay(STAGGER_MS)]).catch(() => undefined)

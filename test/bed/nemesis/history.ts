@@ -22,7 +22,7 @@ export interface History {
   /** Empty without Quorate. */
   readonly routed: readonly Acknowledged[]
   readonly endMs: number
-  /** The longest time for which the writers' own process did not run. */
+  /** The most that a busy machine added to a writer's reconnection. */
   readonly stallMs: number
   /** Null if it was never injected. */
   readonly fault: Span | null

@@ -126,12 +126,7 @@ function* checkReportedPause({ draw, history }: Evidence) {
     yield `pause: it reported at most ${reportedMs} ms, but the route paused for ${seenMs} ms.`
 }
 
-function* checkRound({ draw, history }: Evidence) {
-  if (history.fault === null) yield `round: ${draw.operation?.verb} ended before its step, without any fault.`
-}
-
 const CHECKS = [
-  checkRound,
   checkLoss,
   checkRouteLoss,
   checkRouteFollows,
@@ -142,6 +137,7 @@ const CHECKS = [
 ]
 
 export async function judge(evidence: Evidence): Promise<string[]> {
+  if (evidence.history.fault === null) return ['round: the operation ended before its step, without any fault.']
   const violations: string[] = []
   for (const check of CHECKS) for await (const violation of check(evidence)) violations.push(violation)
   return violations

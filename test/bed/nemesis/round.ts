@@ -1,15 +1,16 @@
 /** Plays a draw on a site, and records its history. */
-import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { setTimeout as delay } from 'node:timers/promises'
 import { isRunning, type Plan, type Run } from '../../../src/contract/plans'
-import { MEMBERS, ROUTE, type Site } from '..'
+import { MEMBERS, ROUTE, WRITER_PACE, type Site } from '..'
 import type { Writer } from '../../integration/engines/support/operations-writer'
 import { stepOf, type Draw } from './draw'
 import { inject } from './fault'
 import type { History, Span } from './history'
+import { Stalls } from './stalls'
 
 /** How much longer a round waits for a failover, and after its tail for writes and for the operation's end. */
 const GRACE_MS = 45_000
+const PACE = { ...WRITER_PACE, writeMs: 100, retryMs: 250 }
 const POLL_MS = 1_000
 const APPLY_TIMEOUT_MS = 240_000
 
@@ -34,12 +35,12 @@ export class Round {
   }
 
   async play(): Promise<History> {
-    const [site, stalls] = [this.#site, monitorEventLoopDelay({ resolution: 50 })]
-    const direct = await site.startWriter()
-    const routed = site.consoles.length > 0 ? await site.startWriter(ROUTE.port) : null
+    const site = this.#site
+    const direct = await site.startWriter(undefined, PACE)
+    const routed = site.consoles.length > 0 ? await site.startWriter(ROUTE.port, PACE) : null
     const writers = routed === null ? [direct] : [direct, routed]
     this.#beganMs = performance.now()
-    stalls.enable()
+    using stalls = new Stalls()
     const operation = await this.#disturb(direct)
     const fault = await this.#fault
     for (const each of site.consoles) await each.untilResponding()
@@ -52,7 +53,6 @@ export class Round {
       )
     })
     const endMs = this.#sinceStart()
-    stalls.disable()
     await Promise.all(writers.map((writer) => writer.stop()))
 
     const [run, claimants] = [await this.#run(), await site.db.claimants()]
@@ -67,7 +67,7 @@ export class Round {
       direct: writesOf(direct),
       routed: writesOf(routed),
       endMs,
-      stallMs: Math.round(stalls.max / 1e6),
+      stallMs: Math.round(stalls.longestMs),
       fault,
       operation: operation && {
         ...operation,

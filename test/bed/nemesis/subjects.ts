@@ -5,8 +5,8 @@ import type { Engine, Settings } from '../engine'
 export interface Subject {
   readonly engine: Engine
   readonly settings?: Settings
-  /** Who replaces a lost primary: the verb `failover`, the engine itself, or nobody. */
-  readonly failover: 'verb' | 'engine' | null
+  /** Who replaces a lost primary: the verb `failover`, or the engine itself. */
+  readonly failover: 'verb' | 'engine'
   /** Its route follows a failover without a console. */
   readonly hasAuthority?: true
   /** On each member's host, besides the engine's own. */
@@ -24,7 +24,7 @@ export const SUBJECTS = {
   },
   mariadb: { engine: mariadb, failover: 'verb' },
   // Only what an operation persists keeps n1 from starting writable.
-  mysql: { engine: mysql, failover: null, settings: (member) => (member === 'n1' ? ['read_only=0'] : []) },
+  mysql: { engine: mysql, failover: 'verb', settings: (member) => (member === 'n1' ? ['read_only=0'] : []) },
   mysqlGroup: { engine: mysqlGroup, failover: 'engine' },
   mongodb: { engine: mongodb, failover: 'engine' },
   etcd: { engine: etcd, failover: 'engine' },
