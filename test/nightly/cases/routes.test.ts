@@ -46,6 +46,17 @@ describe.concurrent('a route', () => {
       expect(routed.longestPauseMs).toBeLessThan(direct.longestPauseMs + 2_000)
     })
 
+  test.skipIf(!canRun(postgres))('that is lost after the conditions pauses nothing', async ({ expect }) => {
+    await using site = await deploy(postgres)
+    const { bed, db, quorate } = site
+    const writers = await site.startWriters()
+    const plan = await quorate.readyPlan('switchover')
+    const stepId = plan.steps.find(({ id }) => id.startsWith('routes.hold'))?.id ?? ''
+    quorate.atStep({ phase: 'before', stepId }, () => bed.drop('console', 'app'))
+    expect([(await quorate.apply(plan)).run.state, await db.primary()]).toEqual(['rolled-back', 'n1'])
+    await writers.routed.untilWriting()
+  })
+
   test.skipIf(!canRun(postgres))('is not left behind unnoticed by a switchover', async ({ expect }) => {
     await using site = await deploy(postgres)
     const { bed, db, quorate } = site
@@ -65,7 +76,7 @@ describe.concurrent('a route', () => {
     expect.soft(await summaryOf(site)).toMatch(/Writes go on.*The state of the route db-primary is unknown/)
 
     const waived = await quorate.apply(await quorate.readyPlan(...back, '--waive', 'routes-movable'))
-    expect([waived.code, waived.run.state, waived.run.pausedForMs]).toEqual([6, 'failed', null])
+    expect([waived.code, waived.run.state, waived.run.pausedForMs]).toEqual([8, 'failed', null])
     expect(await summaryOf(site)).toContain('The route db-primary still leads to')
     expect(JSON.stringify(await quorate.alerts())).toContain('route-down')
     await bed.heal()

@@ -2,10 +2,12 @@
 import type { ParticipantContext } from '../operations'
 import { CLIENTS_PAUSE_KEY } from '../operations/progress'
 import { waitUntil } from '../time/wait'
+import { withTimeoutOr } from '../time/with-timeout'
 
 /** A key in the memory of a run. */
 const HELD_AT = 'routes-held-at'
 const UNKNOWN = 'unknown'
+const AFTER_FAILURE_MS = 3_000
 const COMMIT_WAIT = { timeoutMs: 30_000, intervalMs: 100 }
 
 export class ClientPauses {
@@ -15,6 +17,10 @@ export class ClientPauses {
   /** A run that is continued keeps the time of its first hold. */
   begin(context: ParticipantContext): void {
     if (!context.recall(HELD_AT)) context.remember(HELD_AT, String(Date.now()))
+  }
+
+  wasBegun(context: ParticipantContext): boolean {
+    return context.recall(HELD_AT) !== undefined
   }
 
   /**
@@ -43,9 +49,13 @@ export class ClientPauses {
   async report(context: ParticipantContext, followed: Promise<unknown>): Promise<void> {
     const measured = this.#longestMs.get(context.plan.id)
     this.#longestMs.delete(context.plan.id)
+    // The run's own pause goes on, and its recovery must not wait.
+    if (context.outcome === 'halted' || context.outcome === 'unknown') return
     if (measured !== undefined || context.recall(HELD_AT)) context.remember(CLIENTS_PAUSE_KEY, UNKNOWN)
     await followed
-    const ms = context.outcome === 'halted' ? undefined : await measured
+    const ms = await (measured && context.outcome !== 'done'
+      ? withTimeoutOr(measured, AFTER_FAILURE_MS, Infinity)
+      : measured)
     if (Number.isFinite(ms)) context.remember(CLIENTS_PAUSE_KEY, String(ms))
   }
 }

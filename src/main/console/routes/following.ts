@@ -8,7 +8,7 @@ import { withTimeoutOr } from '../time/with-timeout'
 import { failureOf, type Resolution } from './ports'
 import type { Reconciler } from './reconciler'
 
-const CODE = 'routes-movable'
+export const MOVABLE = 'routes-movable'
 const REACH_MS = 6_000
 const FOLLOW_MS = 15_000
 const SILENT = text('Its proxy does not respond.', '其代理没有响应。')
@@ -36,7 +36,7 @@ export const movableCondition = (
   candidateId: string | null,
   resolve: (route: Route) => Resolution,
 ): Condition<unknown> => ({
-  code: CODE,
+  code: MOVABLE,
   text: text('Every route to the primary can be moved', '通向主节点的每条路由都可以切换'),
   canWaive: true,
   timeoutMs: 2 * REACH_MS,
@@ -49,8 +49,8 @@ export const movableCondition = (
         throw new OperationError({
           message: joined(text(`The route ${name} may be left behind.`, `路由 ${name} 可能无法随之切换。`), why),
           advice: text(
-            `Repair or remove it. To go on although its clients may be unable to write, use --waive ${CODE}.`,
-            `请修复或删除该路由。如要在其客户端可能无法写入的情况下继续，请使用 --waive ${CODE}。`,
+            `Repair or remove it. To go on although its clients may be unable to write, use --waive ${MOVABLE}.`,
+            `请修复或删除该路由。如要在其客户端可能无法写入的情况下继续，请使用 --waive ${MOVABLE}。`,
           ),
         })
     }

@@ -1,12 +1,15 @@
 /** What routes add to operations: new connections wait while writes pause, and a member is drained before a restart. */
 import type { Route } from '../../../contract/routes'
 import type { AddedStep, Participant, ParticipantContext, PlannedOperation } from '../operations'
+import { ROUTE_IN_DOUBT_KEY } from '../operations/progress'
 import { memberName, OperationError, text } from '../operations/verb'
 import { waitUntil } from '../time/wait'
+import { withTimeoutOr } from '../time/with-timeout'
 import { ClientPauses } from './client-pause'
 import {
   hasFollowed,
   leadsToPrimary,
+  MOVABLE,
   movableCondition,
   movesPrimary,
   requireFollowed,
@@ -17,6 +20,7 @@ import type { Reconciler } from './reconciler'
 
 /** Connections that were just accepted get this long to finish. Pooled ones never do, and write meanwhile. */
 const SETTLE_MS = 1_000
+const HOLD_TIMEOUT_MS = 10_000
 const DRAIN_MS = 10_000
 const NEW_PRIMARY_MS = 15_000
 const STEP_TIMEOUT_MS = 30_000
@@ -41,6 +45,7 @@ function stepsOf(operation: PlannedOperation, all: readonly Reconciler[]): Added
       ...step,
       id: 'hold',
       at: 'before-pause',
+      isRequired: operation.verb !== 'failover',
       title: text(`Hold new connections to ${held}`, `暂缓 ${held} 的新连接`),
     },
     {
@@ -74,15 +79,67 @@ function stepsOf(operation: PlannedOperation, all: readonly Reconciler[]): Added
   ]
 }
 
-async function hold(reconciler: Reconciler, { signal }: ParticipantContext): Promise<void> {
-  await reconciler.sync()
-  if (reconciler.state === null) return
+/** Waiting for such a proxy would prolong the pause of the others. */
+function isOutOfReach(reconciler: Reconciler): boolean {
+  const { state, problem } = reconciler.status()
+  return state === 'unknown' && problem !== null
+}
+
+/** Resolves to false if the proxy may still accept connections. */
+async function hold(reconciler: Reconciler, signal: AbortSignal): Promise<boolean> {
+  if (!isOutOfReach(reconciler)) await reconciler.sync()
+  if (reconciler.state === null) return reconciler.status().state !== 'unknown'
   await reconciler.hold(signal)
   const isIdle = async (): Promise<boolean> => {
     await reconciler.sync()
     return reconciler.status().traffic?.connections === 0
   }
   await waitUntil(isIdle, { timeoutMs: SETTLE_MS, intervalMs: 20, signal })
+  return reconciler.status().state === 'holding'
+}
+
+/** A route that cannot be held cannot be moved either. That stops a run which relied on it, before its first pause. */
+async function holdAll(
+  reconcilers: readonly Reconciler[],
+  context: ParticipantContext,
+  pauses: ClientPauses,
+): Promise<void> {
+  const mayStop =
+    !pauses.wasBegun(context) &&
+    context.plan.conditions.some(({ code, status }) => code === MOVABLE && status === 'met')
+  const signal = AbortSignal.any([context.signal, AbortSignal.timeout(HOLD_TIMEOUT_MS)])
+  pauses.begin(context)
+  const held = await Promise.all(
+    reconcilers.map((each) =>
+      withTimeoutOr(
+        hold(each, signal).catch(() => false),
+        HOLD_TIMEOUT_MS,
+        false,
+      ),
+    ),
+  )
+  const names = reconcilers.flatMap(({ route }, i) => (held[i] ? [] : route.name)).join(', ')
+  if (names === '') return
+  const message = text(`The connections to ${names} could not be held.`, `无法暂缓 ${names} 的连接。`)
+  if (mayStop)
+    throw new OperationError({ message, advice: text('See: quorate route list', '参见：quorate route list') })
+  context.report(message)
+}
+
+async function verifyAll(
+  reconcilers: readonly Reconciler[],
+  context: ParticipantContext,
+  pauses: ClientPauses,
+): Promise<void> {
+  const moved = context.outcome === 'done' ? reconcilers : []
+  context.remember(ROUTE_IN_DOUBT_KEY, 'true')
+  await pauses.report(
+    context,
+    Promise.all(moved.map((each) => requireFollowed(each, () => context.observe(), context.signal))),
+  )
+  const mayBeHeld =
+    pauses.wasBegun(context) && reconcilers.some((each) => ['holding', 'unknown'].includes(each.status().state))
+  context.remember(ROUTE_IN_DOUBT_KEY, String(mayBeHeld))
 }
 
 /** Waits until the proxy leads to the new primary, or after a rollback to the former one. */
@@ -120,21 +177,13 @@ async function run(
   const { clusterId, input } = context.plan
   const isPause = id !== 'drain' && id !== 'restore'
   const reconcilers = ports.reconcilersOf(clusterId).filter((each) => !isPause || leadsToPrimary(each, input.group))
-  if (id === 'verify') {
-    const moved = context.outcome === 'done' ? reconcilers : []
-    return pauses.report(
-      context,
-      Promise.all(moved.map((each) => requireFollowed(each, () => context.observe(), context.signal))),
-    )
-  }
-  if (id === 'hold') pauses.begin(context)
+  if (id === 'verify') return verifyAll(reconcilers, context, pauses)
+  if (id === 'hold') return holdAll(reconcilers, context, pauses)
   if (!isPause) ports.setDraining(clusterId, memberId, id === 'drain')
   await Promise.all(
     reconcilers.map((each) => {
-      // Waiting for a proxy that is out of reach would prolong the pause of the others.
-      const { state, problem } = each.status()
-      if (state === 'unknown' && problem !== null) return Promise.resolve(void each.release().catch(() => undefined))
-      if (isPause) return id === 'hold' ? hold(each, context) : release(each, context, ports)
+      if (isOutOfReach(each)) return Promise.resolve(void each.release().catch(() => undefined))
+      if (isPause) return release(each, context, ports)
       return id === 'drain' ? drain(each, memberId, context.signal, ports) : each.sync()
     }),
   ).finally(() => id === 'release' && pauses.watch(context, () => reconcilers.every(hasFollowed)))

@@ -16,7 +16,7 @@ export const primeCommand = (server: string | null): string =>
 
 export const SCRIPT = String.raw`
 local TICK_MS, SETTLE_MS, FRESH_MS, HANG_MS = 20, 1500, 3000, 9000
-local RETRY_MS, PAUSE_MS_MAX, CONNECTION_MS_MAX, PATIENCE_MS_MAX = 1000, 5000, 60000, 120000
+local BACKOFF_MS, RETRY_MS, PAUSE_MS_MAX, CONNECTION_MS_MAX, PATIENCE_MS_MAX = 50, 1000, 5000, 60000, 120000
 local REPLY_BYTES_MAX, REPLY_BYTES_PER_MS = 1048576, 100
 local NOBODY, NO_EPOCH = '-', -1
 local authority = settings.authority
@@ -203,7 +203,8 @@ local function poll(probe, check)
   local isUseful = reply and (probe.server or probe.vote)
   if not isUseful or not check.staysOpen or now() - probe.connectedAt > CONNECTION_MS_MAX then hangUp(probe) end
   decide()
-  local leastMs = hasBytes and not isUseful and RETRY_MS or check.intervalMs
+  probe.failures = isUseful and 0 or math.min(4, (probe.failures or 0) + 1)
+  local leastMs = math.max(check.intervalMs, hasBytes and not isUseful and RETRY_MS or probe.failures * BACKOFF_MS)
   return math.min(PAUSE_MS_MAX, math.max(leastMs, tookMs, #(reply or '') // REPLY_BYTES_PER_MS))
 end
 
