@@ -26,7 +26,9 @@ export async function recover(runner: Runner, run: Run, ageMs: number): Promise<
   pending.cancelAll()
   const isQuiet = (await pending.remaining()).length === 0
   pending.flush()
-  if (recovery === 'watch' && (state !== 'halted' || !run.canUndo)) {
+  // A user whose own undo was refused decides what comes next.
+  const mayBeFinished = state === 'halted' && run.canUndo && progress.rollbackCause !== null
+  if (recovery === 'watch' && !mayBeFinished) {
     if (isQuiet || (!run.canContinue && ageMs > ABANDONED_WATCH_MS))
       record({ type: 'state', state: state === 'unknown' && isQuiet ? 'failed' : state, failure })
     return

@@ -29,16 +29,22 @@ function assertNoRival(execution: Execution, step: Step<unknown>): void {
   if (pause === undefined || pause.resumesWrites || step.memberId !== pause.memberId) return
   const [rival] = rivalsIn(execution, execution.session.cluster.view().moment)
   if (rival === undefined) return
-  const name = memberName(execution.session.snapshot, rival)
+  const [name, former] = [rival, step.memberId ?? ''].map((id) => memberName(execution.session.snapshot, id))
   throw new UnsafeUndo({
     message: text(
-      `${name} leads now, so a rollback could make a second leader.`,
-      `${name} 已成为领导者，回滚可能产生第二个领导者。`,
+      `${name} has been promoted, so ${former} would become a second primary.`,
+      `${name} 已被提升，回滚会使 ${former} 成为第二个主节点。`,
     ),
-    advice: text(
-      `Check that the other members follow ${name}, and cancel the operation.`,
-      `请确认其他成员都跟随 ${name}，然后取消此操作。`,
-    ),
+    advice:
+      rival === plan.candidate?.memberId
+        ? text(
+            `Continue the operation instead: quorate operations continue ${plan.id}`,
+            `请改为继续此操作：quorate operations continue ${plan.id}`,
+          )
+        : text(
+            `Check that the other members follow ${name}, and cancel the operation.`,
+            `请确认其他成员都跟随 ${name}，然后取消此操作。`,
+          ),
   })
 }
 
