@@ -61,6 +61,7 @@ const SUBCOMMANDS: Readonly<Record<HelpGroup | 'hidden', readonly string[]>> = {
     'shards',
     'recover',
     'mode',
+    'manager',
     'critical',
     'operator',
     'service',
