@@ -8,13 +8,13 @@ const IDS = ENGINES.map(({ id }) => id).filter((id) => id !== 'k8s')
 const NAMES = new RegExp(`(?<![a-z])(${IDS.join('|')})`, 'i')
 /**
  * Words of published formats: the kind of an epoch, a field of old files, an option of HAProxy, a network interface,
- * and the library whose specification the simulator follows.
+ * a host's container client, and the library whose specification the simulator follows.
  */
-const FORMATS = /redis-epoch|veth\|docker|etcdClusterId|etcd-io\/raft|redispatch/g
+const FORMATS = /redis-epoch|veth\|docker|docker\|podman|etcdClusterId|etcd-io\/raft|redispatch/g
 /** Comments may cite an engine as a source. */
 const COMMENTS = /\/\*[^]*?\*\/|(?<=^|\s)\/\/.*|<!--[^]*?-->/gm
-/** The table, tests, and the made-up console, which plays a user's clusters. */
-const MAY_NAME = /engines\/driver-table\.ts$|\.(test|fixture)\.ts$|\/bridge\/fake\//
+/** The tables of engines and of their managers, tests, and the made-up console, which plays a user's clusters. */
+const MAY_NAME = /engines\/(driver-table|managers\/(known|pod-marks))\.ts$|\.(test|fixture)\.ts$|\/bridge\/fake\//
 
 /** High availability is a client of one engine, whatever the clusters run. */
 const HIGH_AVAILABILITY = /^src\/main\/(config\/ha\.ts$|console\/ha\/)/

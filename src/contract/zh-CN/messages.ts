@@ -1,6 +1,6 @@
 import type { MessageKey } from '../../core/observe'
 import claims from './availability-messages'
-import managers from './manager-messages'
+import managers from './managers-messages'
 import domains from './domain-messages'
 import foresight from './foresight-messages'
 import resolver from './resolver-messages'

@@ -8,7 +8,7 @@
 import type { CanaryResult, DependencyStatus, Ineligibility, RouteFault, UnfinishedOperation } from './availability'
 import type { PlacementObservation, ShardObservation } from './shards'
 import type { MemberLocation } from './location'
-import type { Manager } from './manager'
+import type { Manager } from './managers'
 import type { MemberMetricName } from './member-metrics'
 
 /** Why a quantity is not known. */
@@ -509,7 +509,9 @@ export interface NodeObservation {
   readonly operation?: UnfinishedOperation
   /** Added by the console if the cluster depends on another. */
   readonly dependency?: DependencyStatus
-  /** Drivers report the one whose mark they see. The console puts the cluster's on every member, also one that is down. */
+  /**
+   * Drivers report the one whose mark they see. The console puts the cluster's on every member, also one that is down.
+   */
   readonly manager?: Manager
   readonly groups: readonly GroupObservation[]
   /** The member reported more groups, which are omitted to keep the message small. */

@@ -41,4 +41,4 @@ export {
   renderMessage,
   formatTimeOfDay,
 } from './messages'
-export { withoutManagerName } from './manager'
+export { withoutManagerName } from './managers'

@@ -11,7 +11,7 @@ import {
 } from './group-state'
 import { isWritableKind } from './groups'
 import { domainsAt, type FailureDomain } from './location'
-import { managerIn } from './manager'
+import { managerIn } from './managers'
 import { agreeingVoters, candidatesIn, reliableVoters, spareWithout } from './margin'
 import { failoverModeOf } from './primary'
 import { ineligibleMembers } from './promotion'

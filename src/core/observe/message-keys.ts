@@ -7,7 +7,7 @@
  * s"). Counts that select singular or plural are passed as numbers. An epoch is passed as text, because it may exceed
  * 2^53.
  */
-import { MANAGER_MESSAGE_PARAMETERS } from './manager-messages'
+import { MANAGER_MESSAGE_PARAMETERS } from './managers-messages'
 import { AVAILABILITY_MESSAGE_PARAMETERS } from './availability-messages'
 import { DOMAIN_MESSAGE_PARAMETERS } from './domain-messages'
 import { FORESIGHT_MESSAGE_PARAMETERS } from './foresight-messages'

@@ -2,7 +2,7 @@
  * The English template of every message, for the CLI, notifications and logs, and as the UI's English catalogue. A bar
  * separates singular from plural.
  */
-import { MANAGER_MESSAGES_EN } from './manager-messages'
+import { MANAGER_MESSAGES_EN } from './managers-messages'
 import { AVAILABILITY_MESSAGES_EN } from './availability-messages'
 import { DOMAIN_MESSAGES_EN } from './domain-messages'
 import { FORESIGHT_MESSAGES_EN } from './foresight-messages'

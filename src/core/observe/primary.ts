@@ -3,7 +3,7 @@
  * elections.
  */
 import { isUnknown, type GroupObservation } from '../observation'
-import { managerIn, managerMessage } from './manager'
+import { managerIn, managerMessage } from './managers'
 import { candidatesAmong, unpolledStandbys } from './margin'
 import { membersMessage, epochParameters, message } from './message-builders'
 import {

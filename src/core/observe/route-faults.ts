@@ -1,4 +1,6 @@
-/** What the routes to its primary add to a cluster's state. Their clients cannot write, however well the members are. */
+/**
+ * What the routes to its primary add to a cluster's state. Their clients cannot write, however well the members are.
+ */
 import type { ClusterMoment, RouteFault } from '../observation'
 import { message } from './message-builders'
 import type { ClusterDerivation, HealthIssue } from './types'

@@ -1,4 +1,6 @@
-/** Names the operation that holds a cluster up. The engine's usual advice would mislead: Quorate has stopped the writes. */
+/**
+ * Names the operation that holds a cluster up. The engine's usual advice would mislead: Quorate has stopped the writes.
+ */
 import type { ClusterMoment } from '../observation'
 import { message } from './message-builders'
 import type { ClusterDerivation, HealthIssue } from './types'

@@ -52,7 +52,9 @@ function namedByWatchers({ groupState, watchers }: Evidence): PrimaryVerdict | u
   return undefined
 }
 
-/** Members read the lock at different times. One in an earlier epoch than the incumbent may have missed its promotion. */
+/**
+ * Members read the lock at different times. One in an earlier epoch than the incumbent may have missed its promotion.
+ */
 function namedByLock(evidence: Evidence): PrimaryVerdict | undefined {
   const { memberStates, byId } = evidence.groupState
   const [incumbent, last] = [incumbentOf(evidence), lastEpoch(evidence)]

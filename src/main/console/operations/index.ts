@@ -11,7 +11,7 @@ import { withTimeoutOr } from '../time/with-timeout'
 import { Execution, JOURNAL_FAILED } from './execution'
 import { NO_FENCE, type Fence } from './fence'
 import type { PlanBasis } from './journal'
-import { managerConditions } from './manager-condition'
+import { managerConditions } from './managers'
 import { additionsTo, withChecks } from './participants'
 import {
   allConditions,

@@ -14,7 +14,7 @@ import {
 import { retry } from '../time/wait'
 import { resolveArguments } from './arguments'
 import type { JournalHeader, PlanBasis } from './journal'
-import { managerConditions } from './manager-condition'
+import { managerConditions } from './managers'
 import { additionsTo, withAdditions, withChecks } from './participants'
 import type { OperableCluster, OperationsPorts } from './ports'
 import { checkConditions, isSatisfied } from './preflight'

@@ -1,4 +1,6 @@
-/** Recognises SQL that only reads. A read-only transaction is not enough: it allows SET GLOBAL, KILL and pg_promote(). */
+/**
+ * Recognises SQL that only reads. A read-only transaction is not enough: it allows SET GLOBAL, KILL and pg_promote().
+ */
 
 export interface SqlReads {
   /** Matches each string, quoted name and comment. Global. */

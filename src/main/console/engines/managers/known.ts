@@ -1,4 +1,4 @@
-/** The managers that Quorate knows by name. Their marks are in `pod-marks.ts`, and in the drivers' `manager-marks.ts`. */
+/** The managers that Quorate knows by name. Their marks are in `pod-marks.ts`, and in the drivers' `managers.ts`. */
 import type { Manager } from '../../../../core/observation'
 
 const PATRONICTL = { command: 'patronictl switchover', address: 'patroni://HOST:8008' }

@@ -31,7 +31,9 @@ export class Backoff {
     ;[this.#factor, this.#untilMs] = [1, -Infinity]
   }
 
-  /** Runs the request. Any failure after `slowMs` counts as a timeout, since a proxy or its session may end it first. */
+  /**
+   * Runs the request. Any failure after `slowMs` counts as a timeout, since a proxy or its session may end it first.
+   */
   async track<Value>(request: () => Promise<Value>, slowMs: number = POLL_TIMEOUT_MS): Promise<Value> {
     const startedAtMs = performance.now()
     try {

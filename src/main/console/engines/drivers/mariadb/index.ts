@@ -31,7 +31,7 @@ import { ignoreErrnos, ignoreServerError, openClient, type Client } from './conn
 import { MARIADB_DIALECT, otherServerError } from './dialect'
 import { MARIADB } from './description'
 import { buildGaleraResponse } from './galera'
-import { ManagerMarks } from './manager-marks'
+import { ManagerMarks } from './managers'
 import { buildReplicationResponse } from './replication'
 import { versionOf, type PollContext } from './server'
 import { sharedReportsFor, upstreamOf, type ServerReport, type ServerReports } from './topology'

@@ -3,7 +3,7 @@
  * numbers are strings.
  */
 import * as v from 'valibot'
-import { MANAGER, MANAGER_NAMES } from './manager-marks'
+import { MANAGER, MANAGER_NAMES } from './managers'
 
 /** Limit on the WAL senders, and on the slots, read from one server. */
 const ROWS_MAX = 256

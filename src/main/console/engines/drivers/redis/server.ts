@@ -45,7 +45,7 @@ import {
   type PollContext,
 } from './info'
 import { HEARTBEAT_MS, peerStatusOf, livenessAfter } from './liveness'
-import { managerIn } from './manager-marks'
+import { managerIn } from './managers'
 import { isFailingOver } from './switchover'
 import { diskBlockers, writeBlockersOf, memoryBlockers, blockerReading, writeVerdictOf } from './write-availability'
 

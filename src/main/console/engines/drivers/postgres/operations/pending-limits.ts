@@ -1,4 +1,6 @@
-/** A standby does not run with lower limits than its primary, so a restart must apply changed ones in the right order. */
+/**
+ * A standby does not run with lower limits than its primary, so a restart must apply changed ones in the right order.
+ */
 import { managerOf } from '../../../../../../core/observation'
 import { text, type ClusterSnapshot } from '../../../../operations/verb'
 import { shellQuote } from '../../../../../ssh/shell'

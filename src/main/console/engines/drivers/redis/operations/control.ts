@@ -100,8 +100,9 @@ export class RedisControl {
   }
 
   /**
-   * Returns why the user cannot run all of the commands, or null. A plan asks only ACL DRYRUN. Where that is unavailable,
-   * a run sends the commands, so each must have an invalid argument, which the server checks after the permission.
+   * Returns why the user cannot run all of the commands, or null. A plan asks only ACL DRYRUN. Where that is
+   * unavailable, a run sends the commands, so each must have an invalid argument, which the server checks after the
+   * permission.
    */
   async whyDenied(commands: readonly Command[]): Promise<Explanation | null> {
     const missing = []

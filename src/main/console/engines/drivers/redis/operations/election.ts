@@ -1,6 +1,7 @@
 /**
- * Redis Cluster spaces the elections of a shard: a replica stands once in four times cluster-node-timeout, and a primary
- * is voted out once in two. A manual failover before that pauses writes and moves nothing. Valkey 8.1 has neither limit.
+ * Redis Cluster spaces the elections of a shard: a replica stands once in four times cluster-node-timeout, and a
+ * primary is voted out once in two. A manual failover before that pauses writes and moves nothing. Valkey 8.1 has
+ * neither limit.
  */
 import { askOrFail } from '../../../../operations/members'
 import { text, type ClusterSnapshot, type Condition } from '../../../../operations/verb'

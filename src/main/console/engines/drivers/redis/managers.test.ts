@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { managerIn } from './manager-marks'
+import { managerIn } from './managers'
 
 test.each([
   ['Amazon ElastiCache', 'Amazon ElastiCache'],

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { buildObservation, NOT_REPORTED } from '../../polling/observation-builders'
-import { ManagerMarks } from './manager-marks'
+import { ManagerMarks } from './managers'
 
 const report = buildObservation({ groups: [], rttMs: 1, version: NOT_REPORTED })
 
