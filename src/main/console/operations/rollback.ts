@@ -57,7 +57,8 @@ async function undo(execution: Execution, step: Step<unknown>, index: number, is
     // Only an undo that began after the end of the step's commands is final. An earlier one still resumes writes.
     const isFinal = (await pending.remaining(isOwn)).length === 0
     if (step.undo === undefined) return isFinal
-    assertNoRival(execution, step)
+    // A user who asks for the undo may just have repaired the cluster, so only the verb's fresh check counts then.
+    if (isOnce || execution.progress.rollbackCause !== null) assertNoRival(execution, step)
     const tracking = pending.track({ stepIndex: index, isUndo: true })
     try {
       await execution.attempt((context) => step.undo?.(context), endMs - performance.now(), tracking)
