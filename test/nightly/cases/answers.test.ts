@@ -114,18 +114,24 @@ describe.skipIf(!canRun(postgres, sentinel)).concurrent('the answer', { timeout:
     // The promotion is a transaction, and its reply is the first packet to be lost.
     await bed.dropFromPayload('n2', ['n1', 'n3'], 'queued')
     await bed.host('n1').freeze('redis-server')
-    await until('the promotion', PATIENCE_MS, async () =>
-      (await db.query('n2', 'INFO replication')).includes('role:master'),
-    )
+    const [cluster] = await quorate.call('clusters.list', {})
+    await until('the console to see the promotion', PATIENCE_MS, async () => {
+      const { excluded, endpoints } = await quorate.call('discovery.resolve', {
+        clusterId: cluster?.id ?? '',
+        role: 'primary',
+      })
+      const claimants = [...endpoints, ...excluded.filter(({ reason }) => reason.key === 'resolve.member.claims')]
+      return claimants.some(({ address }) => address === db.endpoint('n2'))
+    })
     await bed.host('n1').thaw('redis-server')
     const logs = () => ['n1', 'n3'].map((host) => bed.host(host).log('redis-sentinel')).join()
     await until('the abort', PATIENCE_MS, () => logs().includes('-failover-abort-slave-timeout'), logs)
+    await writeOn(writers.routed)
+    expect((await writers.finish('n1')).routed.lost).toBe(0)
     await untilAnswer(site, 'n1')
     expect((await quorate.cli('resolve', 'db', '--confirm', db.endpoint('n2'))).stdout).toContain(
       'names another primary',
     )
-    await writeOn(writers.routed)
-    expect((await writers.finish('n1')).routed.lost).toBe(0)
   })
 
   test('is stale on the minority side, and follows the majority afterwards', async () => {

@@ -86,13 +86,13 @@ function explore(worlds: readonly World[], mayMove: Rule, isDue: Rule): number {
   const states = new Map<string, State>([
     ['', { resolution: start, incumbent: 'a', hasDied: false, left: [], path: '' }],
   ])
-  // The word of sentinels does not depend on what was abandoned.
+  // The word of sentinels does not depend on what was abandoned, and no lock names c.
   const memoryOf = (each: Resolution): string =>
     JSON.stringify([
       inRole(each, 'primary'),
       each.last,
       each.authority,
-      each.authority !== 'watchers' && each.abandonedIds,
+      each.authority !== 'watchers' && each.abandonedIds.filter((id) => each.authority === null || id !== 'c'),
     ])
   const results = new Map<string, Map<ResolverInput, { resolution: Resolution; memory: string; to: string }>>()
   for (const from of states.values()) {

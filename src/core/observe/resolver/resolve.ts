@@ -110,6 +110,9 @@ function defaultRow(rows: readonly GroupRow[]): GroupRow | undefined {
   return others.length === 0 && row?.kind === 'data' ? row : undefined
 }
 
+/** A ranking belongs to one moment, which may be resolved with several memories. */
+const groupStates = new WeakMap<GroupRanking, Map<GroupRow, GroupState>>()
+
 /**
  * Resolves one group, or with `groupId` null the cluster. `previous` is the last result for the same group: it stands
  * where the console is blind. Returns null if there is no such group.
@@ -128,7 +131,13 @@ export function resolveCluster(
     const groupState = groupStateOf(moment, moment.atMs, thresholds, lost)
     return resolveGroup({ groupState, watchers: null, previous }, input)
   }
-  const stateOf = (row: GroupRow): GroupState => deriveRow(row, moment, moment.atMs, thresholds, prior).groupState
+  const states = groupStates.get(ranking) ?? new Map<GroupRow, GroupState>()
+  groupStates.set(ranking, states)
+  const stateOf = (row: GroupRow): GroupState => {
+    const state = states.get(row) ?? deriveRow(row, moment, moment.atMs, thresholds, prior).groupState
+    states.set(row, state)
+    return state
+  }
   const rows = fewRows(ranking)
   const lone = groupId === null ? loneWatchers(rows) : undefined
   if (lone !== undefined) {
