@@ -1,7 +1,8 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { value } from '../support/console'
-import { hasNats, NAMES, Nats } from './support/nats'
+import { ADMIN, hasNats, NAMES, Nats } from './support/nats'
 import { watch, type Seen } from './support/watched'
+import { expectPlansChangeNothing } from './support/planning'
 
 const STREAM = 'APP/ORDERS'
 const streamAt = ({ moment }: Seen, name: string) =>
@@ -16,6 +17,12 @@ describe.skipIf(!hasNats())('NATS', () => {
     for (let count = 0; count < 5; count += 1) await cluster.request('orders')
     const { client, clusterId, untilSeen, untilFiring, untilWell, firedSince } = await watch(cluster.target())
     const info = (at?: string) => cluster.request('$JS.API.STREAM.INFO.ORDERS', {}, { ...(at && { at }) })
+    const metaLeader = async () =>
+      /"leader":\s*"\w+"/.exec(await (await fetch(`http://${cluster.endpointOf('n1', 'monitoring')}/jsz`)).text())?.[0]
+    await expectPlansChangeNothing(
+      await watch({ ...cluster.target(), auth: { user: ADMIN, password: ADMIN } }),
+      metaLeader,
+    )
 
     await untilSeen('the values of STREAM.INFO', async (seen) => {
       const { cluster: { leader = '', replicas = [] } = {}, state } = await info()

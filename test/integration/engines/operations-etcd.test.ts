@@ -4,12 +4,18 @@ import { etcdInstalled } from '../support/etcd-cluster'
 import { operatedEtcd } from './support/etcd-operated'
 import { blockersOf } from './support/operations'
 import { Writer } from './support/operations-writer'
+import { expectPlansChangeNothing } from './support/planning'
 
 test.skipIf(!etcdInstalled())(
   'a switchover of etcd loses nothing, and a candidate that is down is refused',
   async () => {
     const { etcd, quorate, store, byRank } = await operatedEtcd()
     const [first = '', second = '', third = ''] = await byRank()
+    const state = () => [
+      etcd.must('endpoint status -w fields').match(/"(Leader|RaftTerm|Revision)".*/g),
+      etcd.must('member list'),
+    ]
+    await expectPlansChangeNothing(quorate, state, { peerUrl: 'http://127.0.0.1:1', file: `${quorate.file('')}.db` })
     const writer = await Writer.start(store)
 
     await quorate.perform('switchover', '--to', second)

@@ -4,9 +4,11 @@ import { hasMariadb } from './support/mariadb'
 import { GRANT_ALL, ledBy, mariadbStore, operatedMariadb, PRIVILEGED } from './support/mariadb-operated'
 import { blockersOf, outputOf } from './support/operations'
 import { underWriter, Writer } from './support/operations-writer'
+import { expectPlansChangeNothing } from './support/planning'
 
 test.skipIf(!hasMariadb())('a switchover of MariaDB loses nothing, also if the console is killed', async () => {
   const { mariadb, quorate, store, roles } = await operatedMariadb()
+  await expectPlansChangeNothing(quorate, () => Promise.all([roles(), mariadb.sql(1, 'SHOW GLOBAL VARIABLES')]))
   const writer = await Writer.start(store)
 
   await quorate.perform('switchover', '--to', '3')

@@ -4,14 +4,18 @@ import { blockersOf, CLUSTER, outputOf } from './support/operations'
 import { Writer } from './support/operations-writer'
 import { patroniInstalled } from './support/patroni'
 import { operatedPatroni, REST_LOGIN } from './support/patroni-operated'
+import { expectPlansChangeNothing } from './support/planning'
 
 test.skipIf(!patroniInstalled())('a candidate that is cut off is refused, and a switchover loses nothing', async () => {
   const { cluster, quorate, store, leader, second, cutOff, dropSender } = await operatedPatroni({
     restLogin: REST_LOGIN,
   })
-  const writer = await Writer.start(store)
   const login = ['--user', REST_LOGIN.user, '--password-file', quorate.file(REST_LOGIN.password)]
   await quorate.succeed('cluster', 'operator', CLUSTER, ...login)
+  await expectPlansChangeNothing(quorate, () =>
+    ['leader', 'config', 'history', 'failover'].map((key) => cluster.stored(key)),
+  )
+  const writer = await Writer.start(store)
   const plan = await quorate.readyPlan('switchover', '--to', second)
 
   const reconnect = await cutOff(second)

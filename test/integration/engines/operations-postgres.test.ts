@@ -3,11 +3,17 @@ import { expect, test } from 'vitest'
 import { blockersOf } from './support/operations'
 import { Writer } from './support/operations-writer'
 import { operatedPostgres, postgresInstalled } from './support/postgres-operated'
+import { expectPlansChangeNothing } from './support/planning'
 
 test.skipIf(!postgresInstalled())(
   'a switchover of PostgreSQL loses nothing, also if the console is killed',
   async () => {
     const { db, quorate, store, findPrimary } = await operatedPostgres()
+    const state = `select pg_is_in_recovery(), pg_conf_load_time(), (pg_control_checkpoint()).timeline_id,
+      array(select name || setting from pg_file_settings), array(select slot_name from pg_replication_slots)`
+    await expectPlansChangeNothing(quorate, () => Promise.all(db.names.map((name) => db.sql(name, state))), {
+      slot: 'p2',
+    })
     const writer = await Writer.start(store)
 
     await quorate.perform('switchover', '--to', 'p3', '--max-pause', '1m')

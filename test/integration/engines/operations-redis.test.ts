@@ -4,10 +4,18 @@ import { blockersOf } from './support/operations'
 import { Writer } from './support/operations-writer'
 import { operatedSentinel } from './support/redis-operated'
 import { redisInstalled } from './support/redis-servers'
+import { expectPlansChangeNothing } from './support/planning'
 
 test.skipIf(!redisInstalled())('a switchover under Sentinel loses nothing, also if the console is killed', async () => {
   const { redis, quorate, store, findPrimary, priorities } = await operatedSentinel()
   const [first = '', second = '', third = ''] = redis.data
+  const changesAt = async (name: string) =>
+    (await redis.cli(name, 'info', 'commandstats'))
+      .match(/cmdstat_(replicaof|failover|set|config.(set|rewrite)|client.(pause|kill)):.*/g)
+      ?.sort()
+  await expectPlansChangeNothing(quorate, () =>
+    Promise.all([findPrimary(), priorities(), ...redis.data.map(changesAt)]),
+  )
   const writer = await Writer.start(store)
 
   await quorate.perform('switchover', '--to', third)

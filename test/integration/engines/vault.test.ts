@@ -1,12 +1,15 @@
 import { expect, test } from 'vitest'
 import { isInstalled } from './support/hashicorp'
 import { expectValuesOfApi, failLeader, watched } from './support/hashicorp-stories'
+import { expectPlansChangeNothing } from './support/planning'
+import { watch } from './support/watched'
 
 test.skipIf(!isInstalled('vault'))(
   'Vault: one address shows three members; the leader is killed, and returns sealed',
   async () => {
     const { cluster, console } = await watched('vault')
     await expectValuesOfApi(cluster, console)
+    await expectPlansChangeNothing(await watch(cluster.target(cluster.tokens.root)), () => cluster.leader())
     const killed = await failLeader(cluster, console, 'kill')
 
     cluster.servers.restart(killed)

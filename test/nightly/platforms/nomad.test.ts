@@ -13,6 +13,7 @@ import {
 import { blockersOf } from '../../integration/engines/support/operations'
 import { restartAll, sameNames, setHostCommands } from '../../integration/engines/support/operations-restart'
 import { underWriter } from '../../integration/engines/support/operations-writer'
+import { expectPlansChangeNothing } from '../../integration/engines/support/planning'
 
 describe.skipIf(!isInstalled('nomad'))('Nomad', () => {
   testWithFirewall(
@@ -33,6 +34,7 @@ describe.skipIf(!isInstalled('nomad'))('Nomad', () => {
     await expect.poll(async () => blockersOf((await quorate.plan('switchover')).plan)).toEqual(['privileges: not-met'])
     await setOperator(quorate, cluster.tokens.operator)
     await setHostCommands(quorate, cluster.servers, sameNames(NAMES))
+    await expectPlansChangeNothing(quorate, () => cluster.leader())
     const report = await underWriter(cluster.store(), async () => {
       const before = await cluster.leader()
       const successor = NAMES.findLast((name) => name !== before) ?? ''

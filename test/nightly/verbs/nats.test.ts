@@ -31,6 +31,13 @@ describe.skipIf(!hasNats())('NATS', () => {
     expect(outputOf(denied)).toContain('the system account')
     expect((await quorate.plan('switchover', '--group', 'MISSING')).code).toBe(2)
 
+    await setOperator(quorate, { user: 'mute', password: 'mute' })
+    const unread = await quorate.apply(await quorate.readyPlan('switchover'))
+    expect([unread.run?.state, outputOf(unread)]).toEqual([
+      'rolled-back',
+      expect.stringContaining('may not make the leader of meta step down'),
+    ])
+
     await setOperator(quorate, OPERATORS.meta)
     const plan = await quorate.readyPlan('switchover')
     await quorate.succeed('apply', plan.id, '--yes')

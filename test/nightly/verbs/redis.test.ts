@@ -99,6 +99,15 @@ describe.skipIf(!redisInstalled())('bad days', () => {
       await redis.cli(first, 'acl', 'setuser', OPERATOR.user, `+${rule}`)
     }
 
+    // The sentinels do not grant ACL DRYRUN, so only the run finds this out.
+    const atSentinels = (rule: string) =>
+      Promise.all(redis.sentinels.map((name) => redis.cli(name, 'acl', 'setuser', OPERATOR.user, rule)))
+    await atSentinels('-sentinel|failover')
+    const denied = await quorate.apply(await quorate.readyPlan('switchover'))
+    expect(outputOf(denied)).toContain(`ACL SETUSER ${OPERATOR.user} +sentinel|failover`)
+    expect(denied.run).toMatchObject({ state: 'rolled-back', pausedForMs: null })
+    await atSentinels('+sentinel|failover')
+
     await redis.cli(first, 'config', 'set', 'replica-read-only', 'no')
     expect(await blockers()).toEqual(['primary-can-follow: not-met'])
     await redis.cli(first, 'config', 'set', 'replica-read-only', 'yes')

@@ -21,7 +21,7 @@ import { programsOf } from './versions'
 
 export const MONITOR: Login = { user: 'quorate', password: 'PASSWORD' }
 export const OPERATOR: Login = { user: 'operator', password: 'öperator, =1' }
-const ROOT: Login = { user: 'root', password: 'root-password' }
+export const ROOT: Login = { user: 'root', password: 'root-password' }
 const COMMAND_TIMEOUT_MS = 20_000
 const REFERENCE = path.join(import.meta.dirname, '../../../../docs/reference/engines/mongodb.md')
 
