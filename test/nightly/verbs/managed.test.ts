@@ -108,23 +108,31 @@ test('a member that hangs is no candidate, is not needed, and can be restarted',
 test('a sharded cluster', async () => {
   const managed = await operatedManagedCluster('--shards', '2')
   const { quorate, store, nodes } = managed
+  // Groups return to their preferred leaders by themselves, which outdates a plan.
+  const perform = async (...argv: string[]): Promise<void> => {
+    const applied = await until('a plan that is still current', 120_000, async () => {
+      const reply = await quorate.apply(await quorate.readyPlan(...argv))
+      return !reply.stdout.includes('"cluster-changed"') && reply
+    })
+    expect(applied.code, outputOf(applied)).toBe(0)
+  }
   const { lost } = await underWriter(store, async () => {
     expect((await quorate.plan('switchover', '--group', '9')).code).toBe(2)
-    await quorate.perform('switchover', '--group', '1')
-    await quorate.perform('switchover')
-    await quorate.perform('restart', '--all')
+    await perform('switchover', '--group', '1')
+    await perform('switchover')
+    await perform('restart', '--all')
     for (const wrong of [
       ['reshard', '--change', 'split'],
       ['reshard', '--change', 'remove 9'],
       ['options', '--set', 'colour=red'],
     ])
       expect((await quorate.plan(...wrong)).code).toBe(2)
-    await quorate.perform('reshard', '--change', 'add')
-    await quorate.perform('options', '--set', 'forwarding=on', 'snapshot-after=5000')
+    await perform('reshard', '--change', 'add')
+    await perform('options', '--set', 'forwarding=on', 'snapshot-after=5000')
     expect((await nodes()).map(({ runsWith }) => runsWith?.snapshotAfterEntries)).toEqual([5_000, 5_000, 5_000])
-    await quorate.perform('add')
-    await quorate.perform('replace', 'n1')
-    await quorate.perform('remove', 'n2')
+    await perform('add')
+    await perform('replace', 'n1')
+    await perform('remove', 'n2')
   })
   expect([lost, (await nodes()).map(({ nodeId }) => nodeId)]).toEqual([0, ['n3', 'n4', 'n5']])
 })

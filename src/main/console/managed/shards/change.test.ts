@@ -4,6 +4,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { ok } from '../../../../core/base'
 import { PROTOCOL_NAMES } from '../../../../core/protocols'
 import { changeTable, firstTable } from '../../../../core/shards'
+import type { VerbInput } from '../../../../contract/plans'
 import { checkShards, type ShardChange } from '../../../../contract/shards'
 import { polledManagedClusters, FakeAgent, fakeEnvironment, startCluster, stateIn } from '../agents.fixture'
 import { readClusterFiles } from '../cluster-file'
@@ -167,4 +168,37 @@ it('a removal whose slots have all moved names the group that has yet to end', (
     progressOf({ table: { ...table, moves: table.moves.map((move) => ({ ...move, state: 'done' })) }, progress: [] }, 1)
       .endingGroup,
   ).toBe(2)
+})
+
+it('resharding and options are verbs, which reject bad arguments and change nothing when planned', async () => {
+  const { cluster, fleet, sandbox, clusterId } = await startShardedCluster(onTestFinished, 3, 1)
+  const { handlers } = sandbox.operations
+  const context = {
+    caller: { name: 'ann', access: 'operate', channel: 'terminal' },
+    signal: new AbortController().signal,
+  } as const
+  const plan = async (verb: string, input: VerbInput) =>
+    handlers['operations.plan']({ clusterId, verb, input, waive: [] }, context)
+  const apply = async (made: Awaited<ReturnType<typeof plan>>): Promise<void> => {
+    const id = made.ok && 'plan' in made.value ? made.value.plan.id : ''
+    expect(await handlers['operations.apply']({ id }, context)).toMatchObject(ok({ run: { state: 'running' } }))
+  }
+  const untilDone = () => expect.poll(() => sandbox.operations.latestRun(clusterId)?.state).toBe('done')
+  for (const made of [
+    await plan('reshard', { change: 'split' }),
+    await plan('reshard', { change: 'move 7 to 9' }),
+    await plan('options', { set: 'colour=red' }),
+  ])
+    expect(made).toMatchObject(ok({ refusal: { code: 'bad-argument' } }))
+  const options = await plan('options', { set: 'forwarding=on snapshot-after=5000' })
+  expect(cluster.file.options ?? {}).toEqual({})
+  await apply(options)
+  await untilDone()
+  expect(cluster.state().nodes.map(({ runsWith }) => runsWith?.snapshotAfterEntries)).toEqual([5_000, 5_000, 5_000])
+  const resharding = await plan('reshard', { change: 'add' })
+  expect(fleet.table.groups).toHaveLength(1)
+  await apply(resharding)
+  await expect.poll(() => fleet.table.groups).toHaveLength(2)
+  fleet.advance(['moving', 'ending', 'done'])
+  await untilDone()
 })
