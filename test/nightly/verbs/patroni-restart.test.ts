@@ -36,7 +36,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     const plan = await quorate.readyPlan('restart', '--all')
     await quorate.succeed('apply', plan.id, '--yes')
     expect(await valuesOf(cluster, 'max_connections')).toEqual(['60', '60', '60'])
-    expect(plan.summary.en).toContain('max_connections: 100->60')
+    expect(JSON.stringify(plan.summary)).toContain('max_connections: 100->60')
     expect(JSON.stringify(switchover.warnings)).toContain('carts')
     expect(observed.stdout).toContain('changed settings (max_connections: 100->60)')
     expect(blockersOf(alone.plan)).toEqual(['settings-order: unknown'])

@@ -3,7 +3,7 @@ import { present } from '../../../../../../core/base'
 import { inPlaceWarning, inTurn, RESTART_VERB, type MemberRestart } from '../../../../operations/restart/rolling'
 import { joined, text } from '../../../../operations/verb'
 import type { ClusterSnapshot, Condition, Procedure, Step, Verb, VerbRequest } from '../../../../operations/verb'
-import { sleep } from '../../../../time/wait'
+import { retry, sleep } from '../../../../time/wait'
 import { casualtyWarnings, type Casualties } from '../../postgres/operations/casualties'
 import { chooseCandidate, type Choice } from './candidate'
 import { databaseOf, UNCHECKED } from './casualties'
@@ -22,6 +22,7 @@ import { SLOW_BYSTANDER } from './switchover'
 
 /** Patroni's default primary_start_timeout. */
 const TIMEOUT_MS = 300_000
+const DEMOTION = { timeoutMs: 30_000, intervalMs: 500 }
 const NO_UNDO = text('A restart needs no undo.', '重启无需撤销。')
 /** Patroni declines it if the member has become the primary meanwhile. */
 const AS_STANDBY: Change = { method: 'POST', path: '/restart', body: { role: 'replica' } }
@@ -46,7 +47,12 @@ const restartStep = (member: Restarted, change = AS_STANDBY): Step<PatroniContro
   isDone: (context) => hasRestarted(context, member),
   async send(context) {
     await rememberStart(context, member)
-    const answer = await context.control(member.id).send(change)
+    // A former primary streams before Patroni has finished its demotion, and declines a restart until then.
+    const answer = await retry(
+      () => context.control(member.id).send(change),
+      ({ reason }) => reason.includes('demote already in progress'),
+      { ...DEMOTION, signal: context.signal },
+    )
     const isUnderWay = /still starting|^restart already in progress/.test(answer.reason)
     // A gateway's error says nothing about the restart.
     if (answer.status === 200 || isUnderWay || [502, 504].includes(answer.status)) return
