@@ -13,6 +13,10 @@ export default {
       hint: 'The request may or may not have taken effect. Check the result before you retry.',
     },
     forbidden: { text: 'You do not have the access that this needs.', hint: 'Ask an administrator of this console.' },
+    vetoed: {
+      text: 'A function has vetoed this change.',
+      hint: 'Its latest run on the Functions page has the reason.',
+    },
     'approval-needed': {
       text: 'This change needs the approval of somebody else.',
       hint: "They approve it in the cluster's Operations tab. Then repeat it.",

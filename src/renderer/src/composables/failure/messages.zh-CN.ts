@@ -12,6 +12,7 @@ export default {
       hint: '连接恢复后请先查看结果再重试：尚不清楚操作是否已生效。',
     },
     forbidden: { text: '你没有执行此操作所需的权限。', hint: '请联系此控制台的管理员。' },
+    vetoed: { text: '有函数否决了此变更。', hint: '原因见“函数”页中它最近的一次运行。' },
     'approval-needed': { text: '此变更需要他人批准。', hint: '请对方在集群的“操作”页中批准，然后重试。' },
     'site-not-connected': { text: '此集群所在的站点未连接。', hint: '请在设置中查看其状态。' },
     'not-approved': {

@@ -65,7 +65,7 @@ describe('incidents at a moment', () => {
   it('hide no alert that fired', () => {
     const alerts = [
       { id: 'folded', firedAtMs: 1 },
-      { id: 'lone', firedAtMs: 1 },
+      { id: 'lone', firedAtMs: 1, advice: 'advice.promote' },
       { id: 'pending', firedAtMs: null },
     ] as AlertState[]
     expect(ids(standaloneAlertIncidents(alerts, [incident({ alertIds: ['folded'] })]))).toEqual(['lone'])

@@ -55,7 +55,13 @@ describe('presets', () => {
     [{ code: 'quota' }, ['free-space']],
     [{}, undefined],
   ])('follow the advice of the alert %j', (change, verbs) => {
-    const alert = { clusterId: 'c1', code: 'lag', advice: '', sentence: { key: 'issue' }, ...change } as AlertState
+    const alert = {
+      clusterId: 'c1',
+      code: 'lag',
+      advice: '',
+      sentence: { key: 'issue', parameters: {} },
+      ...change,
+    } as AlertState
     const advice = adviceByCluster([alert], [{ code: 'x.stuck', verb: 'restart' } as EngineRule])
     expect(advice.get('c1')?.map(({ verb }) => verb)).toEqual(verbs)
   })
