@@ -72,6 +72,8 @@ export const routeFields = {
   http: v.exactOptional(v.boolean()),
   /** False: HAProxy does not check the members itself. */
   check: v.exactOptional(v.boolean()),
+  /** The cluster's client key may be copied to `host`, for the proxy's checks. */
+  copyKey: v.exactOptional(v.boolean()),
   /** The SSH host of the proxy. Default: the console's machine. */
   host: v.exactOptional(shortText(255)),
   sshConfig: v.exactOptional(shortText(1_024)),
@@ -153,8 +155,9 @@ export const literalPattern = (text: string): string => text.replace(/[$%()*+.?[
  * Why a route follows a failover only while a console runs.
  * - `no-authority`: the engine has none that a proxy can ask.
  * - `authority-unheard`: the checks do not pass from the proxy's host.
+ * - `no-key`: they need the client key there, which the user has not allowed.
  */
-export type ConsoleNeed = 'no-authority' | 'authority-unheard' | 'no-lua' | 'no-check'
+export type ConsoleNeed = 'no-authority' | 'authority-unheard' | 'no-lua' | 'no-check' | 'no-key'
 
 export const ROUTE_ERRORS = [
   'no-haproxy',

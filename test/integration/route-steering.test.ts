@@ -1,4 +1,6 @@
 /** A real HAProxy that chooses its primary itself, among mocks of Redis and its sentinels. */
+import { spawnSync } from 'node:child_process'
+import path from 'node:path'
 import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
@@ -74,7 +76,11 @@ const who = (socket: Socket): Promise<string> =>
   })
 
 /** Both members claim the role. Nothing acts as a console but the calls of `sync`. */
-async function setUp({ tls = null, watchers = 3 }: { tls?: PrimaryChecks['tls']; watchers?: number } = {}) {
+async function setUp({
+  tls = null,
+  watchers = 3,
+  route = {},
+}: { tls?: PrimaryChecks['tls']; watchers?: number; route?: object } = {}) {
   const [folder, listen] = [temporaryFolder(), await freeAddress()]
   reapProxiesIn(folder)
   const [first, second] = [await startMock(tls !== null), await startMock(tls !== null)]
@@ -91,7 +97,7 @@ async function setUp({ tls = null, watchers = 3 }: { tls?: PrimaryChecks['tls'];
     members: new Map([first, second, ...sentinels].map((each) => [each.address, memberOf(each)])),
   }
   const view = { primary: first, isStale: false, isAbandoned: false }
-  const reconciler = new Reconciler({ name: 'db', clusterId: 'db', to: 'primary', listen }, `${folder}/db`, {
+  const reconciler = new Reconciler({ name: 'db', clusterId: 'db', to: 'primary', listen, ...route }, `${folder}/db`, {
     hostAt: () => LOCAL_HOST,
     resolve: () => ({
       destinations: [memberOf(view.primary)],
@@ -194,6 +200,13 @@ describe.skipIf(!haproxyInstalled())('a steered proxy', () => {
     await sync({ primary: second })
     expect(await target()).toBe(second.address)
     expect([first, second, ...sentinels].map(({ logins }) => logins)).toEqual([0, 0, 0, 0, 0])
+  })
+
+  test.for([false, true])('gets the client key on another host only if the route allows it (%s)', async (copyKey) => {
+    const { reconciler, sync } = await setUp({ tls: TLS, route: { host: 'app', copyKey } })
+    const { failover } = await sync()
+    const search = spawnSync('grep', ['-rq', 'PRIVATE KEY', path.dirname(reconciler.haproxy.file)])
+    expect([search.status === 0, failover !== 'no-key']).toEqual([copyKey, copyKey])
   })
 
   test('closes sessions on a denial, and not on slow or failed checks', async () => {

@@ -77,6 +77,8 @@ export default {
   'route.failover.authority-unheard':
     '它需要控制台才能跟随故障转移：其代理未能从多数哨兵或每个成员的 REST API 得到可用的回复。请从代理所在主机检查它们的端口、登录和证书。',
   'route.failover.no-lua': '它需要控制台才能跟随故障转移：其 HAProxy 构建时未包含 Lua。',
+  'route.failover.no-key':
+    '它需要控制台才能跟随故障转移：其检查需要集群的客户端私钥。若允许将私钥复制到其主机，请选择该选项（--copy-key）重新添加路由。',
   'route.failover.no-check': '它需要控制台才能跟随故障转移：其检查已关闭。',
   'route.unknown': '路由 {name} 的状态未知：控制台无法连接其代理。',
   'issue.operation.paused': '操作 {id}（{verb}）已暂停写入，且尚未恢复。',
@@ -94,9 +96,9 @@ export default {
   'issue.route.empty': '路由 {name} 未指向任何成员。',
   'issue.route.failed': '路由 {name} 未指向任何成员：其代理无法启动。',
   'issue.route.astray': '路由 {name} 仍指向 {member}，而它不是主节点。',
-  'cause.route.empty': '没有主节点，或代理无法连接主节点。',
-  'cause.route.failed': '其端口被占用，或 HAProxy 无法在其主机上运行。',
-  'cause.route.astray': '主节点已变更，而控制台未能切换代理。',
+  'cause.route-down.empty': '没有主节点，或代理无法连接主节点。',
+  'cause.route-down.failed': '其端口被占用，或 HAProxy 无法在其主机上运行。',
+  'cause.route-down.astray': '主节点已变更，而控制台未能切换代理。',
   'advice.route.empty': '请检查主节点，以及从代理所在主机到它的网络。参见：quorate route list',
   'advice.route.failed': '请在“服务”页查看错误，或运行：quorate route list',
   'advice.route.astray': '请恢复控制台到代理所在主机的连接，路由随后会自行切换。',

@@ -12,7 +12,7 @@ const issueOf = ({ kind, ...parameters }: RouteFault, clusterId: string): Health
   clusterId,
   by: [],
   sentence: message(`issue.route.${kind}`, parameters),
-  cause: `cause.route.${kind}`,
+  cause: `cause.route-down.${kind}`,
   advice: `advice.route.${kind}`,
   isEffect: true,
 })

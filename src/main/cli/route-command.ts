@@ -31,7 +31,10 @@ import { withTunnels } from './tunnels'
 interface AddFlags
   extends
     SshFlags,
-    Pick<Route, 'listen' | 'group' | 'maxLag' | 'fallback' | 'split' | 'http' | 'host' | 'serveAs' | 'callAs'> {
+    Pick<
+      Route,
+      'listen' | 'group' | 'maxLag' | 'fallback' | 'split' | 'http' | 'host' | 'copyKey' | 'serveAs' | 'callAs'
+    > {
   readonly data: string
   readonly name?: string
   readonly to?: Route['to']
@@ -86,7 +89,7 @@ function warningsOf({ name, state, problem, targets, reasons, failover }: RouteS
 
 async function add(target: string, flags: AddFlags): Promise<Outcome> {
   const { data, check, to, acceptNew, allowCommands, listen, name, host } = flags
-  const { group, maxLag, fallback, split, http, serveAs, callAs } = flags
+  const { group, maxLag, fallback, split, http, copyKey, serveAs, callAs } = flags
   const given = Object.entries({
     name,
     group,
@@ -95,6 +98,7 @@ async function add(target: string, flags: AddFlags): Promise<Outcome> {
     split,
     http,
     host,
+    copyKey,
     serveAs,
     callAs,
     sshConfig: sshOptions(flags).sshConfig,
@@ -231,6 +235,7 @@ export function routeCommand(dataDirectory: string, finish: Finish): Command {
           parseShares,
         )
         .option('--http', 'balance HTTP requests instead of TCP connections')
+        .option('--copy-key', "with --host: copy the cluster's client key there, for the proxy's checks")
         .option('--no-check', 'do not let HAProxy check the members itself')
         .option('--serve-as <identity>', 'accept only callers of the mesh, by mutual TLS', parseIdentity)
         .option('--call-as <identity>', 'call through the mesh; the target is the identity to call', parseIdentity)

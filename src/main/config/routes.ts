@@ -33,6 +33,7 @@ const route = (source: Source) =>
       http: optional(v.boolean(), 'Balances HTTP requests instead of TCP connections.'),
       check: optional(v.boolean(), 'Whether HAProxy checks the members itself. Default: true.'),
       host: optional(routeFields.host.wrapped, "The SSH host of the proxy. Default: the server's machine."),
+      copyKey: optional(v.boolean(), "Copies the cluster's client key to `host`, for the proxy's checks."),
       sshConfig: optional(filePath(source), "An SSH configuration other than the user's own."),
       serveAs: optional(routeFields.serveAs.wrapped, 'Accepts only callers of the mesh, under this identity.'),
       callAs: optional(routeFields.callAs.wrapped, 'Calls the identity `service` through the mesh, under this one.'),

@@ -18,7 +18,7 @@ const RECORDED = [
   // Services and their publication.
   'address tags check.kind dns checks consul.node',
   // Routes and the mesh.
-  'listen split maxLag fallback serveAs callAs from audit',
+  'listen split maxLag fallback copyKey serveAs callAs from audit',
   // Tokens.
   'role clusters expiresAtMs',
   // Alerts and settings.

@@ -79,3 +79,7 @@ export const failureOf = (error: unknown): Failure<RouteErrorCode> =>
   error instanceof RouteError
     ? error.failure
     : { code: 'proxy-failed', message: error instanceof Error ? error.message : String(error) }
+
+/** A client key may also authorise changes, so it leaves the console's machine only where the route says so. */
+export const isKeyWithheld = ({ host, copyKey }: Route, checks: PrimaryChecks | null): boolean =>
+  host !== undefined && copyKey !== true && Boolean(checks?.tls?.key)

@@ -11,6 +11,7 @@ import { assign, type Assignment } from './balancing'
 import { configurationOf, skeletonOf, type Check, type ProxySettings, type RouteExtension } from './configuration'
 import { Haproxy } from './haproxy'
 import {
+  isKeyWithheld,
   failureOf,
   RouteError,
   withRole,
@@ -240,13 +241,14 @@ export class Reconciler {
     this.#state = inspected
     const extension = this.#ports.extend?.(route) ?? {}
     const isChecked = route.to === 'primary' && route.check !== false && !extension.upstreams
-    const checks = isChecked ? this.#ports.primaryChecksOf(route) : null
+    const offered = isChecked ? this.#ports.primaryChecksOf(route) : null
+    const checks = isKeyWithheld(route, offered) ? null : offered
     const isSteered = checks !== null && (await this.haproxy.hasLua())
     const plain = { route, check: this.#check(extension, isSteered ? null : checks), extension, dropsRoot: isRoot }
     this.#wantedSkeleton = skeletonOf(plain)
     const isKnown = await this.#place(plain)
     this.#steering = isSteered ? await steeringOf(checks, this.#resolution, this.#addresses, isRoot) : null
-    this.#checks = checks
+    this.#checks = offered
     const settings = { ...plain, ...(this.#steering && { steering: this.#steering.setup }) }
     const authority = this.#ports.authority()
     if (authority === 'watch' || (inspected === null && authority === 'change')) {

@@ -4,7 +4,7 @@ import type { Failure } from '../../../core/base'
 import type { RouteFault } from '../../../core/observation'
 import { assign, sharesOf } from './balancing'
 import type { Server } from './configuration'
-import { withRole, type Destination, type PrimaryChecks, type Resolution } from './ports'
+import { isKeyWithheld, withRole, type Destination, type PrimaryChecks, type Resolution } from './ports'
 import { isSameServer, type ProxyState, type ServerState } from './runtime'
 import { hearsAuthority, type Steering } from './steering'
 
@@ -64,10 +64,11 @@ function stateOf({ state, problem }: Findings): RouteState {
   return state.servers.some((each) => usedWeight(each) > 0) ? 'serving' : 'empty'
 }
 
-function failoverOf({ to, check }: Route, { state, checks, steering }: Findings): RouteStatus['failover'] {
-  if (to !== 'primary' || !state) return undefined
-  if (check === false) return 'no-check'
+function failoverOf(route: Route, { state, checks, steering }: Findings): RouteStatus['failover'] {
+  if (route.to !== 'primary' || !state) return undefined
+  if (route.check === false) return 'no-check'
   if (!checks?.authority) return state.steering?.isFollowing ? undefined : 'no-authority'
+  if (isKeyWithheld(route, checks)) return 'no-key'
   if (steering === null) return 'no-lua'
   if (!hearsAuthority(state, checks)) return 'authority-unheard'
   return checks.authority.watchers ? 'watchers' : 'lock'

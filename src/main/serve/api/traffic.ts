@@ -18,7 +18,7 @@ async function clusterNames(call: Call): Promise<NameOf> {
   return (clusterId) => clusters.find(({ id }) => id === clusterId)?.name ?? clusterId
 }
 
-const { service, to, group, maxLag, fallback, split, http, check, host, serveAs, callAs } = routeFields
+const { service, to, group, maxLag, fallback, split, http, check, host, copyKey, serveAs, callAs } = routeFields
 
 export const TRAFFIC_ROUTES = [
   route({
@@ -44,7 +44,7 @@ export const TRAFFIC_ROUTES = [
       cluster: v.exactOptional(clusterField),
       listen: described(v.pipe(v.string(), v.maxLength(64)), 'A port, or IP:PORT. A port alone is on 127.0.0.1.'),
       to: v.exactOptional(described(to, 'Default for a cluster: primary.')),
-      ...{ service, group, maxLag, fallback, split, http, check, host, serveAs, callAs },
+      ...{ service, group, maxLag, fallback, split, http, check, host, copyKey, serveAs, callAs },
     },
     status: 201,
     response: { route: ROUTE },

@@ -44,6 +44,7 @@ export default {
       group: 'Group',
       groupHint: 'The shard, queue or stream, in a cluster of many groups.',
       http: 'Balance HTTP requests instead of TCP connections',
+      copyKey: "Copy the cluster's client key to that host, if the checks need one",
       check: 'Let HAProxy check the members itself',
       cancel: 'Cancel',
       submit: 'Add',

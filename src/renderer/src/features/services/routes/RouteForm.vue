@@ -23,7 +23,7 @@ void client.call('discovery.names', {}).then((listed) => {
 const subject = computed(() => names.value.find((each) => each.label === label.value))
 const to = ref<Route['to']>('primary')
 const texts = reactive({ listen: '', name: '', group: '', maxLag: '', split: '', host: '' })
-const switches = reactive({ fallback: false, http: false, check: true })
+const switches = reactive({ fallback: false, http: false, check: true, copyKey: false })
 const mesh = reactive<{ role: (typeof MESH_ROLES)[number]; identity: string; callee: string }>({
   role: 'none',
   identity: '',
@@ -81,6 +81,7 @@ const { run, busy, failure } = useRequest((signal) => {
     ...(shares && { split: shares }),
     ...(!isService.value && to.value === 'replica' && switches.fallback && { fallback: true }),
     ...(switches.http && { http: true }),
+    ...(switches.copyKey && texts.host !== '' && { copyKey: true }),
     ...(!switches.check && { check: false }),
   }
   return client.call('routes.add', route, { signal, timeoutMs: ROUTE_LIMITS.changeTimeoutMs })
@@ -129,6 +130,7 @@ async function submit(): Promise<void> {
     </div>
     <Checkbox v-model="switches.http" :label="t('routes.form.http')" />
     <Checkbox v-model="switches.check" :label="t('routes.form.check')" />
+    <Checkbox v-if="!isService && texts.host !== ''" v-model="switches.copyKey" :label="t('routes.form.copyKey')" />
     <FailureNotice v-if="failure" :words="describe(failure)" />
     <div class="buttons">
       <Button variant="quiet" @press="emit('cancel')">{{ t('routes.form.cancel') }}</Button>
