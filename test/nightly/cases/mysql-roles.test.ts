@@ -113,8 +113,8 @@ describe.skipIf(!canRun(mariadb, mysql)).concurrent('roles', () => {
     })
     const { bed, db, quorate } = site
     await db.query('n1', 'SET GLOBAL rpl_semi_sync_source_enabled = 1, GLOBAL rpl_semi_sync_source_timeout = 600000')
-    const writer = await site.startWriter()
     expect(blockersOf((await quorate.plan('failover', '--accept-loss')).plan)).toEqual(['primary-failed: not-met'])
+    const writer = await site.startWriter()
     // The first replica falls behind, and later gives up on its source.
     await db.query('n2', 'STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_RETRY_COUNT = 1')
     await db.query('n1', "INSERT INTO shop.written VALUES ('late')")
