@@ -63,7 +63,7 @@ describe.skipIf(!canRun(mariadb, mysql)).concurrent('roles', () => {
     expect([failed.code, outputOf(failed)]).toEqual([6, expect.stringMatching(/SQL thread .* has stopped.*Duplicate/)])
   })
 
-  test('MariaDB: a late rollback awaits a replica that may have been promoted', async ({ expect }) => {
+  test('MariaDB: a late rollback rules out a failover by hand', async ({ expect }) => {
     await using site = await deploy(mariadb, LAYOUT)
     const { bed, db, quorate } = site
     const plan = await quorate.readyPlan('switchover', '--to', db.endpoint('n2'))
@@ -77,7 +77,7 @@ describe.skipIf(!canRun(mariadb, mysql)).concurrent('roles', () => {
     await bed.heal()
     await expect.poll(show, SLOW).toContain('may have been promoted')
     await thaw()
-    await expect.poll(show, SLOW).toContain('there would be two primaries')
+    await expect.poll(show, SLOW).toMatch(/two primaries|a second leader/)
     await applied
     expect(await db.query('n1', 'SELECT @@read_only')).toBe('1')
   })

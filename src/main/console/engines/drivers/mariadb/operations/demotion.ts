@@ -15,6 +15,7 @@ const GLANCE_MS = 300
 const DEMOTE_TIMEOUT_MS = 20_000
 /** Nobody promotes a replica by hand this soon after the pause should have ended. */
 const UNATTENDED_MS = 20_000
+const AWAITED = 'awaited-replicas'
 const UNATTENDED_UNTIL = 'unattended-until'
 /** Only the pause budget limits these steps. */
 export const WHILE_PAUSED_MS = 600_000
@@ -87,9 +88,17 @@ async function assertMayResume(context: MariadbContext, roles: Roles): Promise<v
   const view = await context.observe()
   const areDown = silent.every((each) => isDown(observationOf(view, each)?.reachability))
   if (areDown && (silent.length < replicas.length || replicas.length === 1)) return
-  throw new Error(
-    `No response from ${namesOf(silent)}, which may have been promoted. If not, run SET GLOBAL read_only = 0 on ${roles.primary.name}`,
-  )
+  const [names, { name }] = [namesOf(silent), roles.primary]
+  // The error of an unattended try is not shown.
+  if (context.recall(AWAITED) === undefined)
+    context.report(
+      text(
+        `The rollback had to wait for ${names}, which may have been promoted. If it still waits and none was, run SET GLOBAL read_only = 0 on ${name}.`,
+        `回滚不得不等待 ${names}，因为其可能已被提升。若仍在等待且确认未被提升，请在 ${name} 上运行 SET GLOBAL read_only = 0。`,
+      ),
+    )
+  context.remember(AWAITED, names)
+  throw new Error(`No response from ${names}`)
 }
 
 export function setReadOnly(roles: Roles): MariadbStep {
