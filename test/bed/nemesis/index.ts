@@ -17,6 +17,7 @@ const RESULTS = path.join(import.meta.dirname, '../../../test-results/nemesis')
 const ROUNDS = 8
 /** Two batches of four rounds take at most 15 minutes. */
 const ROUND_TIMEOUT_MS = 440_000
+const STALL_WARNING_MS = 2_500
 const LOG_CHARACTERS = 30_000
 
 /** Deploying takes the processor, which the rounds in progress need to keep time. So only three sites deploy at once. */
@@ -46,6 +47,8 @@ export async function checkRound(name: string, subject: Subject, draw: Draw): Pr
   mkdirSync(RESULTS, { recursive: true })
   try {
     const history = await record('With Quorate', draw)
+    if (history.stallMs > STALL_WARNING_MS)
+      console.warn(`${name}: this busy machine delayed the writers by ${history.stallMs} ms, which may hide a pause.`)
     const alone = controlOf(draw, history)
     let repeated: Promise<History> | undefined
     const control = async () => alone && (repeated ??= record(`Without Quorate: ${JSON.stringify(alone.fault)}`, alone))
