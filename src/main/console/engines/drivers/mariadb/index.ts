@@ -9,6 +9,7 @@ import { createRefreshSchedule } from '../../polling/background-fetch'
 import { timed } from '../../polling/observation-builders'
 import { createSessionDriver, type Session } from '../../polling/session'
 import { missingPrivilegeError, versionTooOldError, connectionError, DriverError } from '../../connection/errors'
+import { isVersionAtLeast } from '../../versions'
 import { ActivityTracker } from './activity'
 import { canaryOf } from './canary'
 import {
@@ -224,7 +225,7 @@ class MariadbSession implements Session {
     const version = versionOf(values['version'] ?? '').slice(0, 40)
     if (!('gtid_current_pos' in values) && values['version']?.includes('MariaDB') !== true)
       throw otherServerError(this.#connection, { id: 'mysql', version })
-    if (version.localeCompare(MIN_VERSION, 'en', { numeric: true }) < 0)
+    if (!isVersionAtLeast(version, MIN_VERSION))
       throw new DriverError(versionTooOldError(endpoint, MARIADB, version, MIN_VERSION))
     if (values['wsrep_cluster_status'] === 'Primary' && !('wsrep_last_committed' in values)) {
       throw new DriverError(

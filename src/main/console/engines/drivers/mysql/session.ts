@@ -13,6 +13,7 @@ import { otherServerError } from '../mariadb/dialect'
 import { ManagerMarks } from '../mariadb/managers'
 import { versionOf, type PollContext } from '../mariadb/server'
 import { sharedReportsFor } from '../mariadb/topology'
+import { isVersionAtLeast } from '../../versions'
 import { DIALECT } from './dialect'
 import { buildGroupResponse, isInView } from './group'
 import { countOf } from './gtid'
@@ -125,7 +126,7 @@ export class MysqlSession implements Session {
     const values = valuesOf(await client.query(QUERIES.variables), await client.query(QUERIES.counters))
     const version = versionOf(values['version'] ?? '').slice(0, 40)
     if (values['version']?.includes('MariaDB')) throw otherServerError(this.#connection, { id: 'mariadb', version })
-    if (version.localeCompare(MIN_VERSION, 'en', { numeric: true }) < 0)
+    if (!isVersionAtLeast(version, MIN_VERSION))
       throw new DriverError(versionTooOldError(this.#connection.endpoint, SPEC, version, MIN_VERSION))
     return v.parse(serverSchema, values)
   }

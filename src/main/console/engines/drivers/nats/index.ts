@@ -23,6 +23,7 @@ import {
 import { createSessionDriver, type Session } from '../../polling/session'
 import { splitEndpoint } from '../../connection/transport'
 import { versionTooOldError, connectionError, DriverError } from '../../connection/errors'
+import { isVersionAtLeast } from '../../versions'
 import { jszSchema, varzSchema, type Jsz, type Varz } from './responses'
 import { NATS } from './description'
 import { jetStreamStateOf, disabledGroups, type ServerContext, type JetStreamState } from './raft-groups'
@@ -177,7 +178,7 @@ class ServerSession implements Session {
 
   #checkVersion(varz: Varz): Varz {
     const { endpoint } = this.#connection
-    if (varz.version.localeCompare(MIN_VERSION, 'en', { numeric: true }) < 0)
+    if (!isVersionAtLeast(varz.version, MIN_VERSION))
       throw new DriverError(versionTooOldError(endpoint, NATS, varz.version, MIN_VERSION))
     return varz
   }

@@ -13,6 +13,7 @@ import {
   authFailedError,
   type ConnectionError,
 } from '../../connection/errors'
+import { isVersionAtLeast } from '../../versions'
 import { PATHS, SCHEMAS, type ApiResponse } from './responses'
 import { RABBITMQ } from './description'
 
@@ -25,9 +26,6 @@ export const LARGE_RESPONSE_BYTES_MAX = 64 * 1024 * 1024
 /** The first version with health checks over HTTP. */
 const MIN_VERSION = '3.8.10'
 const LARGE_RESPONSES: readonly string[] = ['queues', 'statistics', 'critical']
-
-export const isVersionAtLeast = (version: string, minimum: string): boolean =>
-  version.localeCompare(minimum, 'en', { numeric: true }) >= 0
 
 export class ManagementApi {
   readonly #connection: MemberConnection

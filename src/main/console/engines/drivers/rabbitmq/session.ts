@@ -13,6 +13,7 @@ import { BackgroundFetch } from '../../polling/background-fetch'
 import { listFirstNames } from '../../polling/broker-metrics'
 import { clockOffsetMs, NOT_REPORTED, buildObservation, timed } from '../../polling/observation-builders'
 import type { Session } from '../../polling/session'
+import { isVersionAtLeast } from '../../versions'
 import {
   queueKey,
   PATHS,
@@ -23,7 +24,7 @@ import {
   type QueueList,
   type QueueStatistics,
 } from './responses'
-import { ManagementApi, isVersionAtLeast, LARGE_RESPONSE_BYTES_MAX } from './management-api'
+import { ManagementApi, LARGE_RESPONSE_BYTES_MAX } from './management-api'
 import { checkMembers, fetchStoppedVhosts } from './health-checks'
 import { parseGauges, type GaugeScrape } from './gauges'
 import { needsStatistics } from './length-limits'

@@ -7,6 +7,7 @@ import { sleep } from '../../../../time/wait'
 import { FIELDS, rows } from '../responses'
 import { versionOf } from '../server'
 import { CANARY_TABLE } from '../spec'
+import { isVersionAtLeast } from '../../../versions'
 import { quote, type MariadbControl } from './control'
 import { queryColumn, type Member, type Replica, type Server } from './state'
 
@@ -31,8 +32,7 @@ const LEFT_SUPER: Readonly<Record<string, string>> = {
   ),
 }
 
-const isBefore = (version: string, other: string): boolean =>
-  versionOf(version).localeCompare(other, 'en', { numeric: true }) < 0
+const isBefore = (version: string, other: string): boolean => !isVersionAtLeast(versionOf(version), other)
 const accountName = (user: string, host: string): string => `${quote(user)}@${quote(host)}`
 
 /** `grants` are the rows of SHOW GRANTS. */

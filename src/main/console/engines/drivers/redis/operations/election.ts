@@ -6,6 +6,7 @@
 import { askOrFail } from '../../../../operations/members'
 import { text, type ClusterSnapshot, type Condition } from '../../../../operations/verb'
 import { numericField } from '../fields'
+import { isVersionAtLeast } from '../../../versions'
 import type { Roles } from './candidate'
 import type { RedisControl } from './control'
 
@@ -21,7 +22,7 @@ export const electionAllowed = (
     const [info, setting] = await askOrFail(context, candidate, (control) =>
       Promise.all([control.info(), control.setting('cluster-node-timeout')]),
     )
-    if ((info.get('valkey_version') ?? '0').localeCompare('8.1', 'en', { numeric: true }) >= 0) return null
+    if (isVersionAtLeast(info.get('valkey_version') ?? '0', '8.1')) return null
     const timeoutMs = Math.max(NODE_TIMEOUT_MS.min, Number(setting) || NODE_TIMEOUT_MS.default)
     const agoMs = (id: string): number => Date.now() - (promotedAtMs[id] ?? 0)
     const hasRestarted = (numericField(info, 'uptime_in_seconds') + 1) * 1_000 < agoMs(candidate.id)
