@@ -13,7 +13,7 @@ const KNOWN = {
   'Crunchy PGO': PATRONICTL,
   'Percona Operator for PostgreSQL': PATRONICTL,
   StackGres: PATRONICTL,
-  repmgrd: { command: 'repmgr standby switchover', isOptIn: true },
+  repmgrd: { command: 'repmgr standby switchover --siblings-follow', isOptIn: true },
   pg_auto_failover: { command: 'pg_autoctl perform switchover' },
   Stolon: { command: 'stolonctl failkeeper KEEPER' },
   'Amazon Aurora': { command: 'aws rds failover-db-cluster --db-cluster-identifier CLUSTER' },
@@ -21,14 +21,22 @@ const KNOWN = {
     command: 'aws rds reboot-db-instance --db-instance-identifier INSTANCE --force-failover',
     isOptIn: true,
   },
-  'Amazon ElastiCache': {
-    command: 'aws elasticache test-failover --replication-group-id GROUP --node-group-id SHARD',
+  // AWS says that `test-failover` is for testing applications, not for repairing a cluster.
+  'Amazon ElastiCache': { isOptIn: true },
+  'Cloud SQL': { command: 'gcloud sql instances failover INSTANCE', isOptIn: true },
+  'Azure Database for PostgreSQL': {
+    command: 'az postgres flexible-server restart --resource-group GROUP --name SERVER --failover Planned',
     isOptIn: true,
   },
-  'Cloud SQL': { command: 'gcloud sql instances failover INSTANCE', isOptIn: true },
-  'Azure Database for PostgreSQL': { command: 'az postgres flexible-server restart --failover Planned', isOptIn: true },
-  'Azure Database for MySQL': { command: 'az mysql flexible-server restart --failover Forced', isOptIn: true },
-  Orchestrator: { command: 'orchestrator-client -c graceful-master-takeover -alias CLUSTER -d REPLICA', isOptIn: true },
+  'Azure Database for MySQL': {
+    command: 'az mysql flexible-server restart --resource-group GROUP --name SERVER --failover Forced',
+    isOptIn: true,
+  },
+  // Without `-auto`, replication stays stopped on the old primary.
+  Orchestrator: {
+    command: 'orchestrator-client -c graceful-master-takeover-auto -alias CLUSTER -d HOST:PORT',
+    isOptIn: true,
+  },
   MaxScale: { command: 'maxctrl call command mariadbmon switchover MONITOR', isOptIn: true },
   'mariadb-operator': {
     command: `kubectl patch mariadb NAME --type merge -p '{"spec":{"replication":{"primary":{"podIndex":INDEX}}}}'`,
@@ -36,7 +44,7 @@ const KNOWN = {
   MOCO: { command: 'kubectl moco switchover CLUSTER' },
   Vitess: { command: 'vtctldclient PlannedReparentShard KEYSPACE/SHARD' },
   'Percona Operator for MySQL': {},
-  'Spotahome Redis Operator': { command: 'redis-cli -p 26379 SENTINEL FAILOVER mymaster' },
+  'Spotahome Redis Operator': { command: 'redis-cli -h rfs-NAME -p 26379 SENTINEL FAILOVER mymaster' },
   'OpsTree Redis Operator': { isOptIn: true },
   'Bitnami’s Helm chart': { failsOver: false },
 } as const satisfies Readonly<Record<string, Partial<Manager>>>

@@ -26,6 +26,8 @@ test.each([
   ['~managed-by=percona-postgresql-operator', 'Percona Operator for PostgreSQL', true],
   ['app=StackGresCluster', 'StackGres', true],
   ['~managed-by=percona-server-mysql-operator', 'Percona Operator for MySQL', true],
+  ['~managed-by=percona-server-operator', 'Percona Operator for MySQL', true],
+  ['~managed-by=percona-xtradb-cluster-operator', 'Percona Operator for MySQL', true],
   ['k8s.mariadb.com/role=replica', 'mariadb-operator', true],
   ['~created-by=moco', 'MOCO', true],
   ['planetscale.com/component=vttablet', 'Vitess', true],
@@ -58,6 +60,20 @@ test('an operator comes before its agent, and an agent before a chart', () => {
     (labels) => withPodManager(observation, podWith(labels)).manager?.name,
   )
   expect(names).toEqual(['StackGres', 'Patroni'])
+})
+
+test.each([
+  ['repmgrd', 'repoints the other standbys', '--siblings-follow'],
+  ['Orchestrator', 'starts replication on the old primary', 'graceful-master-takeover-auto'],
+  ['Azure Database for PostgreSQL', 'names the server', '--resource-group GROUP --name SERVER'],
+  ['Azure Database for MySQL', 'names the server', '--resource-group GROUP --name SERVER'],
+  ['Spotahome Redis Operator', 'goes to the Service of the sentinels', '-h rfs-NAME'],
+] as const)('the command of %s %s', (name, _purpose, part) => {
+  expect(detectedManager(name).command).toContain(part)
+})
+
+test('the failover test of ElastiCache is not advised', () => {
+  expect(detectedManager('Amazon ElastiCache').command).toBeUndefined()
 })
 
 test('a declared name gets the command of the one manager that it can mean', () => {

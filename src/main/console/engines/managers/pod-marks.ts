@@ -22,9 +22,10 @@ const MARKS: readonly (readonly [ManagerName, Readonly<Record<string, RegExp>>])
   ['Crunchy PGO', { 'postgres-operator.crunchydata.com/cluster': ANY }],
   // ongres/stackgres: the selectors in its documentation
   ['StackGres', { app: /^StackGresCluster$/ }],
-  // percona/percona-server-mysql-operator, percona/percona-xtradb-cluster-operator
-  ['Percona Operator for MySQL', { [MANAGED_BY]: /^percona-(server-mysql|xtradb-cluster)-operator$/ }],
-  // mariadb-operator/mariadb-operator: pkg/builder/labels/labels.go
+  // percona/percona-xtradb-cluster-operator: pkg/naming/labels.go
+  // percona/percona-server-mysql-operator, whose older versions say `percona-server-operator`
+  ['Percona Operator for MySQL', { [MANAGED_BY]: /^percona-(server|server-mysql|xtradb-cluster)-operator$/ }],
+  // mariadb-operator/mariadb-operator: the tests of its controller
   ['mariadb-operator', { 'k8s.mariadb.com/role': ANY }],
   // cybozu-go/moco: pkg/constants/meta.go
   ['MOCO', { 'app.kubernetes.io/created-by': /^moco$/ }],
@@ -34,7 +35,7 @@ const MARKS: readonly (readonly [ManagerName, Readonly<Record<string, RegExp>>])
   ['Spotahome Redis Operator', { 'redisfailovers.databases.spotahome.com/name': ANY }],
   // OT-CONTAINER-KIT/redis-operator: internal/k8sutils/labels.go
   ['OpsTree Redis Operator', { redis_setup_type: /^(replication|cluster|sentinel)$/ }],
-  // bitnami/charts: bitnami/redis/templates/master/service.yaml, and the Services of the other charts
+  // bitnami/charts: bitnami/common/templates/_labels.tpl, and the Services of redis, postgresql and mysql
   ['Bitnami’s Helm chart', { 'helm.sh/chart': /^(redis|valkey|postgresql|mysql|mariadb)-\d/, [COMPONENT]: FIXED_ROLE }],
 ]
 

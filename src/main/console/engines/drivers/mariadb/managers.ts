@@ -19,7 +19,7 @@ const MARKS: readonly (readonly [ManagerName, string, RegExp])[] = [
   ['MOCO', 'account', /^moco-repl$/],
   // vitessio/vitess: config/init_db.sql
   ['Vitess', 'account', /^vt_repl$/],
-  // mariadb.com/docs/maxscale, "Cooperative Monitoring". Without that, only its customary account shows it.
+  // The manual of its MariaDB Monitor, on cooperative monitoring. Without that, only its customary account shows it.
   ['MaxScale', 'maxscale_lock', /./],
   ['MaxScale', 'account', /^maxscale/],
   // mariadb-operator/mariadb-operator: pkg/controller/replication, in the versions that name the connection
