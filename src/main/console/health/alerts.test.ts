@@ -206,12 +206,14 @@ test('agrees with the reference over any course of events', () => {
   )
 })
 
-test('a near forecast fires before its rule would, and keeps counting down', () => {
+test.each(['runs-out', 'operation-unfinished'])('%s fires early if asked, and keeps its text current', (code) => {
   const forecastRules = new Map(DEFAULT_RULES.map((each) => [each.code, each]))
   let tracker = EMPTY_TRACKER
   for (const atMs of [0, 1_000, 2_000, 3_000]) {
     const sentence = { key: 'outlook.exact', parameters: { inMs: 9_000 - atMs } }
-    const issues = [{ ...issue('a'), code: 'runs-out', sentence, pendingForMsMax: 1_000 }]
+    const issues = [
+      { ...issue('a'), code, sentence, pendingForMsMin: code === 'runs-out' ? 0 : 1_000, pendingForMsMax: 1_000 },
+    ]
     tracker = stepAlerts(tracker, stepAt({ atMs, seen: true, tells: true }, { issues, rules: forecastRules })).tracker
   }
   expect(tracker.open.get('a')?.alert).toMatchObject({ firedAtMs: 1_000, sentence: { parameters: { inMs: 6_000 } } })

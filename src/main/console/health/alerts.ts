@@ -9,6 +9,14 @@
 import type { AlertRule, AlertState } from '../../../contract/health'
 import type { HealthIssue } from '../../../core/observe'
 
+/** The texts of an alert are frozen once it fires, except where they count down or name the way out. */
+const WITH_CURRENT_TEXTS: ReadonlySet<string> = new Set([
+  'runs-out',
+  'operation-unfinished',
+  'primary-unconfirmed',
+  'route-down',
+])
+
 export const ALERT_LIMITS = {
   /** A longer interval between two steps is a gap in observation. */
   gapMs: 5_000,
@@ -96,9 +104,8 @@ function stepPresent(
 ): TrackedAlert {
   const heldMs = tracked.present && tracked.wasEvaluated ? tracked.heldMs + countedMs : tracked.heldMs
   const { severity, by, sentence, cause, advice } = issue
-  // The texts of an alert are frozen once it fires, except for a forecast, which counts down.
   const hasOtherManager = sentence.parameters['manager'] !== tracked.alert.sentence.parameters['manager']
-  const texts = (tracked.alert.phase === 'pending' || hasOtherManager || issue.code === 'runs-out') && {
+  const texts = (tracked.alert.phase === 'pending' || hasOtherManager || WITH_CURRENT_TEXTS.has(issue.code)) && {
     by,
     sentence,
     cause,
