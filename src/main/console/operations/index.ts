@@ -179,7 +179,10 @@ export class Operations {
     const cluster = await this.#ports.cluster(clusterId)
     if (cluster === null || this.#isClosed) return NO_CLUSTER
     const whyNot = (): Refusal | null => {
-      const busy = request.hasBegun ? null : refusals.whyBlocking(this.latestRun(clusterId), request.verb)
+      const latest = this.latestRun(clusterId)
+      // Without a quorum, a stopped run can be neither continued nor undone.
+      const isLastResort = request.verb === 'recover' && latest !== null && !isRunning(latest)
+      const busy = request.hasBegun || isLastResort ? null : refusals.whyBlocking(latest, request.verb)
       return busy && { code: 'busy', ...busy }
     }
     const made = whyNot() ?? (await makeDirectPlan(cluster, request, this.#ports))
