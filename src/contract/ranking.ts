@@ -23,8 +23,13 @@ export interface OpenRecords {
   readonly incidents: readonly Pick<Incident, 'isSilenced'>[]
 }
 
-/** Combines the status derived from the members with host alerts. A cluster with an open incident is not healthy. */
+/** Adds the alerts that no member's report shows to a status. A cluster with an open incident is not healthy. */
 export function withOpenRecords(status: Status, { alerts, incidents }: OpenRecords): Status {
+  const unconfirmed = alerts.find(({ code }) => code === 'primary-unconfirmed')
+  if (unconfirmed !== undefined) {
+    const rest = [...(status.sentence.rest ?? []), unconfirmed.sentence]
+    return { ...status, need: 'needs-you', sentence: { ...status.sentence, rest } }
+  }
   if (status.need !== 'well' || status.state !== 'quorate') return status
   const hostAlert = alerts.find(({ code }) => code.startsWith('host-'))
   if (hostAlert === undefined) return incidents.length > 0 ? { ...status, need: 'watch' } : status

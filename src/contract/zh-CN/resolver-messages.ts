@@ -31,6 +31,7 @@ export default {
   'resolve.member.no-data': '不保存数据。',
   'resolve.member.not-serving': '当前角色不为客户端提供服务。',
   'resolve.member.claims': '自称主节点，但未得到确认。',
+  'resolve.member.abandoned': '其历史已被放弃，缺少之后的写入。',
   'resolve.member.detached': '没有跟随主节点。',
   'resolve.member.unfit': '无法提供最新数据（{setting}）。',
   'resolve.member.hidden': '已被排除在读流量之外（{setting}）。',

@@ -39,8 +39,8 @@ const LABELS: Readonly<Record<Section, string>> = {
 export const requestStatus = (client: ConsoleClient): Promise<Result<StatusReport>> =>
   client.call('clusters.status', {}, { timeoutMs: RESPONSE_TIMEOUT_MS })
 
-/** Matches the keys of the notices about stored data that cannot be parsed, or shared. */
-const STORED_DATA_NOTICE = /(set-aside|-invalid|-unreadable|ha-isolated)/
+/** Matches the keys of the notices about stored data that cannot be parsed or shared, and about dead services. */
+const SHOWN_NOTICE = /(set-aside|-invalid|-unreadable|ha-isolated|service-down)/
 
 type Status = StatusReport & { readonly warnings: readonly string[]; readonly ha?: HaStatus | undefined }
 
@@ -49,9 +49,7 @@ async function requestWithWarnings(client: ConsoleClient): Promise<Result<Status
   const report = await requestStatus(client)
   if (!report.ok) return report
   const system = await client.call('system.status', {}, { timeoutMs: RESPONSE_TIMEOUT_MS })
-  const notices = (system.ok ? system.value.notices : []).filter(({ sentence }) =>
-    STORED_DATA_NOTICE.test(sentence.key),
-  )
+  const notices = (system.ok ? system.value.notices : []).filter(({ sentence }) => SHOWN_NOTICE.test(sentence.key))
   const status = { ...report.value, ha: system.ok ? system.value.ha : undefined }
   if (notices.length === 0) return ok({ ...status, warnings: [] })
   const { formatInEnglish } = await import('../console/messages')

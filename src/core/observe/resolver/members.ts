@@ -135,7 +135,11 @@ export function memberJudge(
       return { roles: REPLICA, reason, lag: isMeasured ? lag : before.lag, isStale: true }
     }
     if (!member.answering) return excluded('down')
-    if (claimsToLead(member) && !followers.has(member.id)) return excluded('claims')
+    if (claimsToLead(member) && !followers.has(member.id)) {
+      const claim = excluded('claims')
+      const rest = [message('resolve.member.abandoned')]
+      return abandonedIds.includes(member.id) ? { ...claim, reason: { ...claim.reason, rest } } : claim
+    }
     const disqualified = disqualification(member, groupState)
     if (disqualified !== null) return disqualified
     if (!followers.has(member.id) && (astray.includes(member) || abandonedIds.includes(member.id)))

@@ -37,6 +37,7 @@ interface Flags {
   readonly json?: boolean
   readonly confirm?: string
   readonly reason?: string
+  readonly yes?: boolean
 }
 
 /** A label means the same here as in DNS. Any other name of a cluster works too. */
@@ -206,7 +207,7 @@ export const resolveCommand = (dataDirectory: string, watcher: () => Watcher, fi
       ).conflicts(['role', 'group', 'maxLag', 'tag', 'explain', 'watch', 'at']),
     )
     .option('--reason <text>', 'with --confirm: why, for the audit log')
-    .addOption(new Option('--yes', 'with --confirm: accepted as by apply, and not needed').hideHelp())
+    .option('--yes', 'with --confirm: do not ask on a terminal')
     .addOption(jsonOption())
     .addOption(dataOption(dataDirectory))
     .addHelpText(

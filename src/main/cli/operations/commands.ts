@@ -182,11 +182,11 @@ async function plan(cluster: string, verb: string | undefined, member: string | 
   })
 }
 
-/** Plans and applies `confirm-primary`. Naming the member is the user's consent, except on a critical cluster. */
+/** Plans and applies `confirm-primary`. Without a terminal, naming the member is consent, unless it is critical. */
 export const confirmPrimary = (
   findClusterId: (client: ConsoleClient) => Promise<Result<string>>,
   member: string,
-  flags: Pick<Flags, 'data' | 'json' | 'reason'>,
+  flags: Pick<Flags, 'data' | 'json' | 'reason' | 'yes'>,
 ): Promise<Outcome> =>
   withOperations(flags, false, async (connection) => {
     const input = v.safeParse(verbInputSchema, { member })
@@ -203,7 +203,9 @@ export const confirmPrimary = (
       return printed(`${formatPlan(planned)}\n\n${formatNextCommand(planned)}`, EXIT.refused, {
         plan: inEnglish(planned),
       })
-    return approveAndApply(connection, planned.id, { ...flags, yes: !planned.needsConfirmation })
+    const yes = !planned.needsConfirmation && (flags.yes === true || !canAsk)
+    if (yes && flags.json !== true) processTerminal().printLine(`${formatPlan(planned)}\n`)
+    return approveAndApply(connection, planned.id, { ...flags, yes })
   })
 
 async function listRuns(client: ConsoleClient, cluster: string | undefined): Promise<Outcome> {

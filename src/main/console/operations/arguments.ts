@@ -60,7 +60,9 @@ export function resolveArguments(
     const given = input[name]
     if (given === undefined) continue
     const [found, another] = filterByName(members, given, (each) => [each.id, each.name, each.endpoint])
-    const names = members.map((each) => `${each.name} (${each.endpoint})`).join(', ')
+    const names = members
+      .map((each) => (each.name === each.endpoint ? each.name : `${each.name} (${each.endpoint})`))
+      .join(', ')
     if (found === undefined || another !== undefined)
       return badArgument(
         found === undefined

@@ -10,6 +10,7 @@ import type { ClusterInfo } from '../../../../contract/clusters'
 import { soleLeaderOf } from '../../../../core/observe'
 import {
   useAccess,
+  useAlerts,
   useClusterMoment,
   useClusters,
   useConsole,
@@ -29,6 +30,10 @@ const { moment } = useClusterMoment(() => props.cluster.id)
 const derivation = useDerivation(() => props.cluster.id)
 const leader = computed(() =>
   moment.value?.observations.find(({ nodeId }) => derivation.value && nodeId === soleLeaderOf(derivation.value)),
+)
+const alerts = useAlerts()
+const isDisputed = computed(() =>
+  alerts.active?.some(({ clusterId, code }) => clusterId === props.cluster.id && code === 'primary-unconfirmed'),
 )
 const dependency = computed(() =>
   clusters.byId(moment.value?.observations.find((each) => each.dependency)?.dependency?.clusterId ?? ''),
@@ -56,7 +61,7 @@ async function accept(on: string): Promise<void> {
 
 <template>
   <p v-if="!cluster.isManaged" class="links">
-    <span v-if="leader?.clientAddress">
+    <span v-if="leader?.clientAddress && !isDisputed">
       {{ t('clientAddress.leader', { name: leader.name }) }} <span class="mono">{{ leader.clientAddress }}</span>
       <CopyButton bare :text="leader.clientAddress" :label="t('member.copy', { what: t('clientAddress.title') })" />
     </span>

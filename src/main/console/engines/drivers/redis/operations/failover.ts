@@ -1,6 +1,7 @@
 /** The verb `failover`: replaces the failed primary of a Redis Cluster shard. The other primaries always vote. */
 import type { Explanation } from '../../../../../../contract/plans'
 import { present } from '../../../../../../core/base'
+import { managerOf } from '../../../../../../core/observation'
 import { FENCED, fencedCondition } from '../../../../operations/fenced-condition'
 import { askOrFail, askOrNull } from '../../../../operations/members'
 import {
@@ -137,6 +138,13 @@ export const FAILOVER: Verb<RedisControl, readonly Replica[]> = {
         mode === 'sentinel'
           ? text('The sentinels replace a failed primary by themselves.', '哨兵会自行替换故障的主节点。')
           : text('Quorate fails over only shards of Redis Cluster.', 'Quorate 只对 Redis Cluster 的分片执行故障转移。'),
+      ...(mode !== 'sentinel' &&
+        managerOf(cluster.moment.observations) === null && {
+          advice: text(
+            'Make sure that the primary is stopped. Then run REPLICAOF NO ONE on the most advanced replica, and confirm that as the primary.',
+            '请先确认主节点已停止，然后在进度最新的副本上运行 REPLICAOF NO ONE，并将其确认为主节点。',
+          ),
+        }),
     }
   },
   async inspect(context, cluster, request) {
