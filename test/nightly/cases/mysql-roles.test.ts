@@ -69,16 +69,13 @@ describe.skipIf(!canRun(mariadb, mysql)).concurrent('roles', () => {
     const plan = await quorate.readyPlan('switchover', '--to', db.endpoint('n2'))
     const show = async (): Promise<string> => outputOf(await quorate.cli('operations', 'show', plan.id))
     quorate.atStep({ phase: 'after', stepId: 'lock' }, () => bed.drop('console', ['n1', 'n2', 'n3']))
-    const applied = quorate.apply(plan)
-    const idle = "SELECT MAX(TIME) > 26 FROM information_schema.PROCESSLIST WHERE USER = 'quorate_operator'"
-    await expect.poll(() => db.query('n1', idle), SLOW).toBe('1')
+    expect((await quorate.apply(plan)).run?.state).toBe('halted')
     await db.query('n2', 'STOP SLAVE; RESET SLAVE ALL; SET GLOBAL read_only = 0')
     const thaw = await bed.host('n2').freeze('mariadbd')
     await bed.heal()
     await expect.poll(show, SLOW).toContain('may have been promoted')
     await thaw()
     await expect.poll(show, SLOW).toMatch(/two primaries|a second leader/)
-    await applied
     expect(await db.query('n1', 'SELECT @@read_only')).toBe('1')
   })
 
