@@ -48,10 +48,12 @@ export class ClientPauses {
   /** Records the longest pause, which stays unknown if `followed` rejects. */
   async report(context: ParticipantContext, followed: Promise<unknown>): Promise<void> {
     const measured = this.#longestMs.get(context.plan.id)
-    this.#longestMs.delete(context.plan.id)
-    // The run's own pause goes on, and its recovery must not wait.
-    if (context.outcome === 'halted' || context.outcome === 'unknown') return
+    if (context.outcome !== 'unknown') this.#longestMs.delete(context.plan.id)
+    // The run's own pause goes on.
+    if (context.outcome === 'halted') return
     if (measured !== undefined || context.recall(HELD_AT)) context.remember(CLIENTS_PAUSE_KEY, UNKNOWN)
+    // The recovery must not wait. It reports the measurement at its own end.
+    if (context.outcome === 'unknown') return
     await followed
     const ms = await (measured && context.outcome !== 'done'
       ? withTimeoutOr(measured, AFTER_FAILURE_MS, Infinity)
