@@ -59,8 +59,7 @@ export default {
   'resolve.primary.kept': '引擎目前未确认主节点。只要 {name} 仍自称主节点，就保持不变。',
   'resolve.none.unconfirmed': '{name} 自称主节点，但其提升未得到确认。',
   'issue.primary-unconfirmed': '{name} 自称主节点，但路由和名称未指向它。如应指向它，请运行：{command}',
-  'issue.primary-unconfirmed.abandoned':
-    '{name} 自称主节点，但缺少 {last} 的写入。仅当 {last} 已无法恢复时，才运行：{command}',
+  'issue.primary-abandoned': '{name} 自称主节点，但缺少 {last} 的写入。仅当 {last} 已无法恢复时，才运行：{command}',
   'cause.primary-unconfirmed': '它在 Quorate 之外被提升或重启，且没有证据表明它已取代主节点。',
   'advice.primary-unconfirmed': '请查明哪个成员拥有需要保留的写入，并停止另一个，然后确认要保留的成员。',
   'notice.service-down': '服务 {name} 没有健康的实例。',

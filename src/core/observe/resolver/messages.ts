@@ -63,7 +63,7 @@ export const RESOLVER_MESSAGE_PARAMETERS = {
   'resolve.primary.kept': ['name'],
   'resolve.none.unconfirmed': ['name'],
   'issue.primary-unconfirmed': ['name', 'command'],
-  'issue.primary-unconfirmed.abandoned': ['name', 'command', 'last'],
+  'issue.primary-abandoned': ['name', 'command', 'last'],
   'cause.primary-unconfirmed': [],
   'advice.primary-unconfirmed': [],
   'notice.service-down': ['name'],
@@ -140,7 +140,7 @@ export const RESOLVER_MESSAGES_EN = {
   'resolve.none.unconfirmed': '{name} claims to be the primary, but nothing confirms its promotion.',
   'issue.primary-unconfirmed':
     '{name} claims to be the primary, but routes and names do not lead there. If they should, run: {command}',
-  'issue.primary-unconfirmed.abandoned':
+  'issue.primary-abandoned':
     '{name} claims to be the primary, but lacks the writes of {last}. Only if {last} is lost for good, run: {command}',
   'cause.primary-unconfirmed':
     'It was promoted or restarted outside Quorate, and nothing proves that it has replaced the primary.',

@@ -29,7 +29,7 @@ export function rivalIssues(
       by: [nodeId],
       sentence:
         last !== null && abandonedIds.includes(nodeId)
-          ? { key: 'issue.primary-unconfirmed.abandoned', parameters: { name, command, last: nameOf(last.id) } }
+          ? { key: 'issue.primary-abandoned', parameters: { name, command, last: nameOf(last.id) } }
           : { key: 'issue.primary-unconfirmed', parameters: { name, command } },
       cause: 'cause.primary-unconfirmed',
       advice: 'advice.primary-unconfirmed',
