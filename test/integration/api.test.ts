@@ -2,7 +2,7 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import * as v from 'valibot'
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { Role } from '../../src/contract/access'
 import { loadConfig } from '../../src/main/config'
 import { responseSchemaOf } from '../../src/main/serve/api/openapi'
@@ -11,6 +11,8 @@ import { ROUTES } from '../../src/main/serve/api/routes'
 import { runServe, type HeadlessConsole } from '../../src/main/serve/run-serve'
 import { channelPair } from '../../src/wire/channel'
 import { clientOver, type ConsoleClient } from '../../src/wire/client'
+import { startRedis } from './engines/support/lone-redis'
+import { installed, Servers } from './engines/support/servers'
 import { built } from './support/built'
 import { runHere } from './support/command-here'
 import { createCluster, leaderOf, untilState, value } from './support/console'
@@ -145,9 +147,10 @@ afterAll(async () => {
 
 /** These belong to the console, not to a cluster. */
 const OF_CONSOLE = ROUTES.filter(({ path: pattern }) => /^\/(function|mesh)/.test(pattern))
-/** Those of traffic are in routes.test.ts, and those of services in engines/discovery.test.ts. */
+/** Those of traffic are in routes.test.ts, and those of services in engines/discovery.test.ts. `setManager` is below. */
 const WALKED = ROUTES.filter(
-  (route) => !OF_CONSOLE.includes(route) && !/^\/(routes|services|discovery)\b/.test(route.path),
+  (route) =>
+    !OF_CONSOLE.includes(route) && route.id !== 'setManager' && !/^\/(routes|services|discovery)\b/.test(route.path),
 )
 
 describe.each(WALKED.map((route) => [route.method, route.path, route] as const))('%s %s', (method, pattern, route) => {
@@ -219,6 +222,31 @@ it('gives the impact as `quorate impact --server` does', async () => {
   expect(json).toMatchObject({ names: [zone], clusters: [{ name: NAME, outcome: 'stops-writes', lost: ['n1'] }] })
   expect(JSON.parse(stdout)).toEqual(json)
 })
+
+it.skipIf(!installed('redis-server', 'redis-server'))(
+  'lets only its admin declare the manager of an attached cluster',
+  async () => {
+    const servers = new Servers('api')
+    onTestFinished(() => servers.close())
+    const target = { engine: 'redis', endpoints: [await startRedis(servers, 'one')], tls: null, auth: null }
+    value(await local.call('engines.attach', { name: 'lone', target }))
+    onTestFinished(async () => void (await runHere('cluster', 'detach', 'lone', '--data', data)))
+    const declare = (token: string | null, name: string) =>
+      request(token, 'POST', `/clusters/${encodeURIComponent(name)}/manager`, { manager: 'Pacemaker' })
+    const refusals = [
+      declare(null, NAME),
+      declare(tokens.viewer, NAME),
+      declare(tokens.operator, NAME),
+      declare(tokens.admin, 'lone'),
+    ]
+    expect((await Promise.all(refusals)).map(({ status }) => status)).toEqual([401, 403, 403, 404])
+    expect((await declare(tokens.unlimited, 'lone')).json).toEqual({
+      version: 1,
+      setting: 'Pacemaker',
+      manager: { name: 'Pacemaker', failsOver: true, source: 'declared' },
+    })
+  },
+)
 
 it('shows no password of an attached cluster', async () => {
   const { status, text } = await request(tokens.unlimited, 'GET', '/clusters/hidden-cache')
