@@ -96,7 +96,6 @@ test('a data folder of 3dedc59e with routes, functions, tokens and an interrupte
     'function list': /note .*leader\.changed/,
     'token list': /kim +operator/,
     'alerts receivers': /6395/,
-    'alerts silences': /New disks/,
     audit: /Kernel update/,
     'operations cache': /299ab667 .*interrupted[^]*9e85cef3 .*done/,
     'operations show 299ab667': /done +3\. Pause writes/,
@@ -104,7 +103,10 @@ test('a data folder of 3dedc59e with routes, functions, tokens and an interrupte
   }))
     expect.soft(await print(command), command).toMatch(expected)
   expect((await runHere('audit', 'verify', '--data', folder)).code).toBe(0)
+  expect(value(await client.call('silences.list', {}))).toMatchObject([{ reason: 'New disks' }])
   const { notices } = value(await client.call('system.status', {}))
-  // Nothing listens at the receiver's address.
-  expect(notices.map(({ id }) => id).filter((id) => !id.startsWith('receiver-'))).toEqual(['interrupted-299ab667'])
+  // Nothing listens at the addresses of the receiver and the service.
+  expect(notices.map(({ id }) => id).filter((id) => !/^(receiver-|service-down)/.test(id))).toEqual([
+    'interrupted-299ab667',
+  ])
 })
