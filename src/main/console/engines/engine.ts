@@ -6,7 +6,7 @@
 import type { EngineDescription, ConnectionTestStep, Target } from '../../../contract/engines'
 import type { AuthorityCheck, RoleCheck } from '../../../contract/routes'
 import type { TimeoutGuidance } from '../../../contract/tuning'
-import type { NodeObservation } from '../../../core/observation'
+import type { NodeObservation, ProgressFacts } from '../../../core/observation'
 import type { Logins } from '../operations/ports'
 import type { RestartHook } from '../operations/restart'
 import type { Verb } from '../operations/verb'
@@ -79,6 +79,8 @@ export interface MemberResponse {
    * the poll of a member that has no endpoint.
    */
   readonly relayed?: ReadonlyMap<string, PollResult>
+  /** What `core/progress/` judges. Its findings are added to the report. */
+  readonly progress?: ProgressFacts
   readonly report: Omit<NodeObservation, keyof ObservationIdentity>
 }
 export type PollResult =

@@ -1,0 +1,109 @@
+/**
+ * The facts from which `core/progress/` judges whether work gets done, and its findings. A driver omits each fact that
+ * its engine lacks, or that it could not read in this poll: an omitted fact is never good news.
+ */
+
+/** Why, as far as the engine reveals it. A reason explains a finding, and never makes one. */
+export interface ProgressReason {
+  /** The engine's own rule, which is raised in place of the shared issue. Its `value` is the duration in ms. */
+  readonly rule?: `${string}.${string}`
+  /** The affected table, file or thread. */
+  readonly subject?: string
+  /** In the engine's words, since it is not translated: a wait event, an error, a session. No statement's text. */
+  readonly detail?: string
+  /** A shorter patience, where this state is never normal for that long. Only with `rule`. */
+  readonly afterMs?: number
+}
+
+export interface WaitingWrites {
+  /**
+   * `commit`: for anything that every write needs, such as the disk, a quorum, flow control or a global lock, or for
+   * something unknown. Work that is merely long, readers, and waiters on advisory locks are not reported.
+   */
+  readonly on: 'commit' | 'table-lock' | 'row-lock'
+  /** Omitted if the engine shows only that some wait. */
+  readonly count?: number
+  /** How long the oldest has waited, by the engine's clock. Not the age of its statement, if that worked before. */
+  readonly oldestMs?: number
+  /** Identifies the transaction at the head of the queue, so that a queue lasts although its waiters time out. */
+  readonly blockerId?: string
+  /** They may not be writes. A stall then leaves writes unknown. */
+  readonly isUncertain?: true
+  readonly reason?: ProgressReason
+}
+
+/** A counter since the member started. */
+export interface FailureCount {
+  readonly total: number
+  readonly reason?: ProgressReason
+}
+
+/** One step of replication. */
+export interface StepFacts {
+  readonly position: bigint
+  /** Whether it has work, if the positions cannot show that. Default: it is behind the step before it. */
+  readonly isBehind?: boolean
+  /** Changes while it works on one large item, and its position cannot: bytes read, rows changed. */
+  readonly activity?: bigint | number | string
+  /** How long it has had work and stood still, if the engine tells. A single look depends on it. */
+  readonly stillForMs?: number
+  readonly reason?: ProgressReason
+}
+
+export interface ReplicaFacts {
+  /** Default: the reporter. */
+  readonly memberId?: string
+  /** What it has stored, comparable with the leader's `logEnd`. Omitted where it is meant to trail. */
+  readonly received?: StepFacts
+  /** Comparable with `received`. Omitted for a delayed replica. */
+  readonly applied?: StepFacts
+  /** While it takes a full copy: a value that differs for each attempt. */
+  readonly copy?: { readonly attempt: number | string; readonly reason?: ProgressReason }
+}
+
+export interface GroupFacts {
+  /** The age of these facts, if they come from a cache. */
+  readonly ageMs?: number
+  /**
+   * Changes when a client's write completes, and only then: not by heartbeats, background work, rejected writes or
+   * polls. A change at any member counts for its group, so a replica that merely replays omits it. A number that falls
+   * is a restart.
+   */
+  readonly commits?: bigint | number | string
+  /** The age of the last commit, if the engine tells. */
+  readonly committedAgoMs?: number
+  /** Empty if none waits. */
+  readonly waiting?: readonly WaitingWrites[]
+  /** Writes that failed through the server's fault, unlike a duplicate key or a missing grant. */
+  readonly failedWrites?: FailureCount
+  /** Reported by the leader: the position that its replicas have to reach. */
+  readonly logEnd?: bigint
+  readonly replicas?: readonly ReplicaFacts[]
+  /** Cheap counters, read at `position`, that are equal on all members at that position: "keys=12". */
+  readonly contents?: { readonly position: string; readonly counters: string }
+  /** In a broker: deliveries. `isBehind` while messages are ready and consumers are connected. */
+  readonly delivered?: StepFacts
+}
+
+/** The outcome of a request that was sent since the last poll. The last outcome stands until the next. */
+export interface RequestOutcome {
+  /** As the engine's documentation calls it: a path, a command, a view. */
+  readonly name: string
+  /** Null if it succeeded. */
+  readonly error: string | null
+  /**
+   * `client`: it failed on the path that every client's request takes. `connect`: a new connection. `health`: the
+   * engine's own check. Any other request counts only once it has succeeded.
+   */
+  readonly kind?: 'client' | 'connect' | 'health'
+  readonly reason?: ProgressReason
+}
+
+/** Without `groups`, the facts are those of the member's only group. With it, they cover the member as a whole. */
+export interface ProgressFacts extends GroupFacts {
+  /** By id. A group without pending work may be left out. */
+  readonly groups?: ReadonlyMap<string, GroupFacts>
+  /** Connections turned away by a limit, unlike failed logins. */
+  readonly rejectedConnections?: FailureCount
+  readonly requests?: readonly RequestOutcome[]
+}
