@@ -1,5 +1,5 @@
 /** What the bed needs to know of an engine. */
-import { randomUUID } from 'node:crypto'
+import { randomBytes, randomUUID } from 'node:crypto'
 import type { Socket } from 'node:net'
 import path from 'node:path'
 import { built } from '../integration/support/built'
@@ -10,6 +10,8 @@ import type { Host } from './host'
 export const MEMBERS = ['n1', 'n2', 'n3'] as const
 /** Of every login. */
 export const PASSWORD = 'bed-sesame'
+/** 256 KiB of letters and digits. */
+export const BULK = randomBytes(128 * 1_024).toString('hex')
 
 /** Returns rows separated by newlines and columns by tabs, or JSON where the engine has documents. */
 export type Query = (statement: string) => Promise<string>
@@ -45,6 +47,18 @@ export interface Engine {
   lookUp?(db: Database, member: string, from: Host): Promise<string>
   write(query: Query, key: string): Promise<unknown>
   keys(query: Query): Promise<string[]>
+  /** Returns the token that Quorate polls with, where it has no user. */
+  monitorToken?(db: Database): string
+  /** Settings that limit a member to 30 to 60 connections. Without them, its limit is that of open files. */
+  readonly connectionLimit?: readonly string[]
+  /** Writes `BULK` under a new key, as the administrator. It makes a bulk load, and uses up preallocated files. */
+  writeBulk?(query: Query, key: string): Promise<unknown>
+  /** The statements that take and release a lock for which `write` waits. */
+  readonly lock?: readonly [take: string, release: string]
+  /** Takes one backup in the usual way, and discards it. */
+  backUp?(db: Database): Promise<unknown>
+  /** Makes n3 apply changes an hour late. */
+  delayReplica?(db: Database): Promise<unknown>
 }
 
 /** Returns a function that copies `folder` to a host's volume. `create` makes it, once in this process. */

@@ -136,19 +136,28 @@ async function compare<Cluster extends { target(): Target }>(
   )
 }
 
+/** Returns every third row from the second on if `AGREEMENT_SHARE` is `2/3`, so that shares can run side by side. */
+function shareOf<Row>(rows: readonly Row[]): Row[] {
+  const share = process.env['AGREEMENT_SHARE'] ?? '1/1'
+  const [, own = 0, all = 0] = /^(\d+)\/(\d+)$/.exec(share)?.map(Number) ?? []
+  if (own < 1 || own > all) throw new Error(`AGREEMENT_SHARE is "${share}". Give a share such as 1/3.`)
+  return rows.filter((_, at) => at % all === own - 1)
+}
+
 /** Each row is a test, and adds a line to the file that `AGREEMENT_REPORT` names. */
 export function agreement<Cluster extends { target(): Target; close(): Promise<void> }>(
   engine: string,
   table: Table<Cluster>,
 ): void {
-  describe.skipIf(!table.isInstalled)(engine, () => {
+  const rows = shareOf(table.situations)
+  describe.skipIf(!table.isInstalled || rows.length === 0)(engine, () => {
     let cluster: Cluster | null = null
     const discard = async (): Promise<void> => {
       await cluster?.close()
       cluster = null
     }
     afterAll(discard)
-    test.for(table.situations.map((row) => [row.name, row] as const))('%s', async ([, row]) => {
+    test.for(rows.map((row) => [row.name, row] as const))('%s', async ([, row]) => {
       let [agrees, isRestored] = [false, false]
       onTestFinished(async () => {
         const report = process.env['AGREEMENT_REPORT']
