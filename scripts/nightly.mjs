@@ -3,7 +3,7 @@
 import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { ensureDependencies } from './setup/dependencies.mjs'
-import { CI_ENGINES, ensureCurrentEngines } from './setup/engines.mjs'
+import { CI_ENGINES, ensureCurrentEngines, requirePreviousEngines } from './setup/engines.mjs'
 import { runStep } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'
 import { ensureNode } from './setup/node.mjs'
@@ -118,6 +118,19 @@ const PARTS = {
   'window-variants': { argv: [inRoot('scripts', 'e2e.mjs'), '--grep=@variant'], env: {} },
   pictures: { argv: [inRoot('scripts', 'e2e.mjs'), '--grep=@pictures'], env: {} },
   planted: { argv: [inRoot('scripts', 'sim.mjs'), '--planted'], env: {} },
+  // Last, because the run ends if they cannot be installed.
+  'previous-engines': {
+    argv: vitest(
+      '--project=nightly',
+      'agreement/etcd',
+      'agreement/mysql',
+      'verbs/etcd',
+      'verbs/mysql',
+      'platforms/mysql',
+    ),
+    env: { ENGINE_VERSIONS: 'previous' },
+    before: requirePreviousEngines,
+  },
 }
 
 await runStep(async () => {

@@ -1,6 +1,7 @@
 // Current versions of the engines, from conda-forge or from their makers' packages. Debian's own are in packages.mjs.
 import { existsSync, rmSync } from 'node:fs'
 import path from 'node:path'
+import { SetupFailure } from './failure.mjs'
 import { findCommand } from './packages.mjs'
 import { cacheDirectory, inRoot } from './places.mjs'
 import { run } from './run.mjs'
@@ -13,10 +14,11 @@ const condaForge = (name, version, prefix) => [
   ['micromamba', 'create', '-q', '-y', '-p', prefix, '-c', 'conda-forge', `${name}=${version}`],
 ]
 
-/** The version is also pinned in go/NAME/go.mod. `go install` would reject etcd, for its `replace` directives. */
-const goModule = (name, _version, prefix) => [
-  ['go', 'build', '-C', inRoot('scripts/setup/go', name), '-ldflags=-s -w', '-o', `${prefix}/bin/${name}`, 'tool'],
-]
+/** The version is also pinned in go/NAME-X.Y/go.mod. `go install` would reject etcd, for its `replace` directives. */
+function goModule(name, version, prefix) {
+  const folder = inRoot('scripts/setup/go', `${name}-${version.replace(/\.\d+$/, '')}`)
+  return [['go', 'build', '-C', folder, '-ldflags=-s -w', '-o', `${prefix}/bin/${name}`, 'tool']]
+}
 
 /** With the system's Python, because the user `postgres` cannot run one in root's home. */
 const patroniFromPyPi = (_name, version, prefix) => [
@@ -42,6 +44,11 @@ export const CURRENT_VERSIONS = {
   vault: '2.0.1',
 }
 
+/** Earlier release lines that are still widely run. `ENGINE_VERSIONS=previous` selects them. */
+const PREVIOUS_VERSIONS = { etcd: '3.5.37', 'mysql-server': '8.4.2' }
+
+const SELECTED_VERSIONS = { ...CURRENT_VERSIONS, ...(process.env.ENGINE_VERSIONS === 'previous' && PREVIOUS_VERSIONS) }
+
 /** Debian's versions of these are years old, and conda-forge has no newer ones. All tests use the makers' instead. */
 const FROM_MAKERS = { etcd: goModule, 'nats-server': goModule, patroni: patroniFromPyPi }
 
@@ -56,15 +63,15 @@ export const CI_ENGINES = [
 ]
 
 /** Tests that run as root start some servers as other users, who cannot enter root's cache. */
-const prefixOf = (name) =>
+const prefixOf = (name, version) =>
   path.join(
     process.getuid?.() === 0 ? '/opt/quorate-engines' : path.join(cacheDirectory(), 'engines'),
-    `${name}-${CURRENT_VERSIONS[name]}`,
+    `${name}-${version}`,
   )
 
 /** The folder of a package's programs; null if it is not installed. */
-export function currentPrograms(name) {
-  const folder = path.join(prefixOf(name), 'bin')
+export function currentPrograms(name, version = SELECTED_VERSIONS[name]) {
+  const folder = path.join(prefixOf(name, version), 'bin')
   return existsSync(folder) ? folder : null
 }
 
@@ -76,9 +83,9 @@ export function preferCurrentEngines() {
 }
 
 /** Returns why it failed, or null. */
-async function install(name) {
+async function install(name, version) {
   const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS: '-buildvcs=false', PIP_DISABLE_PIP_VERSION_CHECK: '1' }
-  for (const [command, ...args] of (FROM_MAKERS[name] ?? condaForge)(name, CURRENT_VERSIONS[name], prefixOf(name))) {
+  for (const [command, ...args] of (FROM_MAKERS[name] ?? condaForge)(name, version, prefixOf(name, version))) {
     if (findCommand(command) === undefined) return `${command} is missing.`
     const { code, text } = await run(command, args, { env, timeoutMs: INSTALL_TIMEOUT_MS })
     if (code !== 0) return text.trim().split('\n').at(-1)
@@ -87,15 +94,22 @@ async function install(name) {
 }
 
 /** Installs what is missing, and returns what still is. Tests of that take Debian's version, or skip. */
-export async function ensureCurrentEngines(names = Object.keys(CURRENT_VERSIONS)) {
+export async function ensureCurrentEngines(names = Object.keys(CURRENT_VERSIONS), versions = SELECTED_VERSIONS) {
   const missing = []
-  for (const name of names.filter((each) => currentPrograms(each) === null)) {
-    const spec = `${name} ${CURRENT_VERSIONS[name]}`
-    const failure = await withProgress(`Installing ${spec}`, () => install(name))
+  for (const name of names.filter((each) => currentPrograms(each, versions[each]) === null)) {
+    const spec = `${name} ${versions[name]}`
+    const failure = await withProgress(`Installing ${spec}`, () => install(name, versions[name]))
     if (failure === null) continue
-    rmSync(prefixOf(name), { recursive: true, force: true })
+    rmSync(prefixOf(name, versions[name]), { recursive: true, force: true })
     say.note(`${spec} was not installed: ${failure}`)
     missing.push(spec)
   }
   return missing
+}
+
+/** Throws if one cannot be installed, since its tests would pass on another version. */
+export async function requirePreviousEngines() {
+  const missing = await ensureCurrentEngines(Object.keys(PREVIOUS_VERSIONS), PREVIOUS_VERSIONS)
+  if (missing.length > 0)
+    throw new SetupFailure(`Not installed: ${missing.join(', ')}.`, 'install Go and micromamba, and try again.')
 }
