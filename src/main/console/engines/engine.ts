@@ -160,6 +160,8 @@ export interface EngineSpec extends EngineDescription {
   readonly isSidePort?: true
   /** In `scheme://value@host` the value is a password or a token, not the user. */
   readonly hasLonePassword?: true
+  /** A member blocks a host after many unfinished handshakes, so those are rarely repeated. */
+  readonly blocksHosts?: true
   /** Every user needs a password. */
   readonly needsPassword?: true
   /**

@@ -22,6 +22,8 @@ export interface ConnectionError {
   readonly isUnpolled?: true
   /** The login failed because a password is missing, was rejected or could not be sent safely. */
   readonly needsPassword?: true
+  /** A limit on the monitoring user turned it away. Other users may still connect. */
+  readonly isOwnLimit?: true
   /** For 'tunnel-down': the first hop of the route that does not respond. */
   readonly unreachedHost?: string
   /** For 'wrong-engine': the id of the engine that runs there, if the driver can tell. */
@@ -192,9 +194,12 @@ export function fromTlsError(
 ): ConnectionError {
   const code = error.code ?? ''
   if (EXPIRED.includes(code)) {
-    return serverCertificateError(
-      endpoint,
-      code === 'CERT_HAS_EXPIRED' ? 'has expired' : 'is not valid yet',
+    // No other credentials would help: every client that verifies it fails.
+    return connectionError(
+      'certificate-rejected',
+      'unknown',
+      'tls',
+      `The certificate of ${endpoint} ${code === 'CERT_HAS_EXPIRED' ? 'has expired' : 'is not valid yet'}.`,
       "Renew the member's certificate, and check the clocks of both machines.",
     )
   }

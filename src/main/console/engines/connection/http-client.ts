@@ -13,6 +13,7 @@ import { splitEndpoint } from './transport'
 import { responseTooLargeError, DriverError } from './errors'
 import { assertMaySend } from './read-only'
 import { backoffIn, type Backoff } from '../polling/backoff'
+import { failureText } from '../polling/requests'
 
 export interface HttpResponse {
   readonly status: number
@@ -38,6 +39,8 @@ export interface HttpClientOptions {
   readonly headers?: Readonly<Record<string, string>>
   /** Matches `METHOD /path` of the requests that change nothing. Default: every GET. */
   readonly reads?: RegExp
+  /** Receives the outcome of each `tryGet`, with the path before its query. `error` is null on success. */
+  readonly onOptional?: (path: string, error: string | null) => void
 }
 
 /** A slow request delays no other while fewer than this many are in flight. */
@@ -192,7 +195,15 @@ export class HttpClient {
   async tryGet(path: string, timeoutMs: number): Promise<HttpResponse | null> {
     const backoff = backoffIn(this.#backoffs, path)
     if (timeoutMs <= 0 || backoff.isWaiting) return null
-    return backoff.track(() => this.get(path, timeoutMs), timeoutMs / 2).catch(() => null)
+    const report = (error: string | null): void => this.#options.onOptional?.(path.replace(/\?.*/, ''), error)
+    try {
+      const response = await backoff.track(() => this.get(path, timeoutMs), timeoutMs / 2)
+      report(response.status < 400 ? null : `status ${response.status}`)
+      return response
+    } catch (error) {
+      report(failureText(error))
+      return null
+    }
   }
 
   close(): void {

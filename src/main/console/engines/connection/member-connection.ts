@@ -10,6 +10,7 @@ import type { ConnectionConfig } from '../engine'
 import type { Destination } from '../ports'
 import { certificateChainExpiryMs, HttpClient, type HttpClientOptions } from './http-client'
 import { POLL_RESPONSE_BYTES_MAX } from '../limits'
+import { requestsOf, type Requests } from '../polling/requests'
 import { tlsOptionsOf } from './tls'
 import { destinationOf, splitEndpoint } from './transport'
 import { responseTooLargeError, DriverError } from './errors'
@@ -41,6 +42,11 @@ export class MemberConnection {
     this.port = port
     this.access = access
     this.tlsOptions = access.tls && tlsOptionsOf(access.tls, host)
+  }
+
+  /** The session adds their outcomes to the next response. */
+  get requests(): Requests {
+    return requestsOf(this.access)
   }
 
   /** The destination for a library that dials by itself. Pass its socket to `trackSocket`. */
@@ -111,7 +117,11 @@ export class MemberConnection {
       new HttpClient(
         port === this.port ? this.endpoint : this.endpoint.replace(/\d+$/, String(port)),
         { ...this.access, tls: isPlain ? null : this.access.tls, tunnel },
-        options,
+        {
+          onOptional: (path, error) =>
+            this.requests.record({ name: port === this.port ? path : `:${port}${path}`, error }),
+          ...options,
+        },
       ),
     )
   }

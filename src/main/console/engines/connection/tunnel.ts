@@ -1,4 +1,5 @@
 /** Connects to members whose addresses are reachable only from an SSH host, or inside Kubernetes. */
+import { withLoginBackoff } from '../polling/login-backoff'
 import { sanitizePollResult } from '../polling/sanitize'
 import type { ConnectionConfig, PollResult, Engine, MemberClient } from '../engine'
 import type { RouteFailure, Tunnel, Tunnels } from '../ports'
@@ -42,8 +43,9 @@ export function connectMember(
   const member = engine
     .driver()
     .then((driver) => driver.connect(endpoint, { ...access, tunnel, ...(tunnels && { tunnels }) }))
-  const pollSanitized: MemberClient['poll'] = async (timeoutMs, known) =>
-    sanitizePollResult(endpoint, engine, await (await member).poll(timeoutMs, known))
+  const pollSanitized = withLoginBackoff(engine, async (timeoutMs, known) =>
+    sanitizePollResult(endpoint, engine, await (await member).poll(timeoutMs, known)),
+  )
   const verifiesAddress =
     access.tls !== null && access.tls.serverName === null && (access.tls.verify ?? 'full') === 'full'
   const pollMember = tunnels?.podAt

@@ -3,6 +3,7 @@
  * fetch takes, the less often it runs.
  */
 import { Backoff } from './backoff'
+import { failureText, type Requests } from './requests'
 
 /** Idle time per millisecond of fetching, so that a member spends at most a tenth of its time on the resource. */
 const IDLE_FACTOR = 9
@@ -60,6 +61,7 @@ export class BackgroundFetch<Value> {
   #startedAtMs = 0
   #lastDurationMs = Infinity
   #isForced = false
+  #report: (error: string | null) => void = () => undefined
 
   /** `idleMsMin` limits the load on the console if a member sends a large response quickly. */
   constructor(read: () => Promise<Value>, idleMsMin = () => 0) {
@@ -88,6 +90,12 @@ export class BackgroundFetch<Value> {
   /** Returns the last successful fetch, unless it started more than `ageMsMax` ago. */
   latestWithin(ageMsMax: number): Fetched<Value> | null {
     return this.latest !== null && performance.now() - this.latest.requestedAtMs <= ageMsMax ? this.latest : null
+  }
+
+  /** Records the outcome of each fetch under this name. */
+  reportTo(requests: Requests, name: string): this {
+    this.#report = (error) => requests.record({ name, error })
+    return this
   }
 
   /** Makes the next fetch due immediately. */
@@ -120,6 +128,7 @@ export class BackgroundFetch<Value> {
         this.#dueAtMs = performance.now() + Math.min(IDLE_MS_MAX, Math.max(idleMs, this.#idleMsMin()))
         this.#lastDurationMs = tookMs
         this.inFlight = null
+        this.#report(this.failure && failureText(this.failure))
       })
     await this.inFlight
   }

@@ -12,6 +12,12 @@ export const BACKOFF_MS_MAX = 60_000
 export class Backoff {
   #factor = 1
   #untilMs = -Infinity
+  readonly #firstMsMin: number
+
+  /** `firstMsMin` is the least that the first wait takes, however short the timeout was. */
+  constructor(firstMsMin = 0) {
+    this.#firstMsMin = firstMsMin
+  }
 
   get isWaiting(): boolean {
     return performance.now() < this.#untilMs
@@ -24,7 +30,9 @@ export class Backoff {
 
   recordTimeout(awaitedMs: number): void {
     this.#factor = Math.min(FACTOR_MAX, 2 * this.#factor)
-    this.#untilMs = performance.now() + Math.min(BACKOFF_MS_MAX, this.#factor * awaitedMs)
+    this.#untilMs =
+      performance.now() +
+      Math.max((this.#factor / 2) * this.#firstMsMin, Math.min(BACKOFF_MS_MAX, this.#factor * awaitedMs))
   }
 
   reset(): void {

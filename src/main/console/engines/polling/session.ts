@@ -17,6 +17,8 @@ import type {
 } from '../engine'
 import { ABANDON_AFTER_MS, POLL_TIMEOUT_MS } from '../limits'
 import { MemberConnection } from '../connection/member-connection'
+import { ConnectionProbe } from './connection-probe'
+import { requestsOf, type Requests } from './requests'
 import type { KnownMember } from './membership'
 import { engineLabel } from './observation-builders'
 import { diagnoseFailure, failedStep, membersStep, passedStep } from '../connection/transport'
@@ -39,6 +41,11 @@ export interface Session {
    * and passes other errors through.
    */
   read(known: readonly KnownMember[]): Promise<MemberResponse>
+  /**
+   * Connects over `fresh` as an application does, logs in, and leaves so that the server logs nothing. Throws like
+   * `read`, beside which it runs. Omitted if applications use another port.
+   */
+  probe?(fresh: MemberConnection): Promise<unknown>
   /** Ends the session gracefully and stops background work. The connection is closed afterwards. */
   close?(): void
 }
@@ -70,8 +77,8 @@ function toConnectionError(
 }
 
 /**
- * Only a new handshake shows a renewed certificate, so a session is replaced after `afterMs`, or after `soonAfterMs` if
- * its certificate expires within `endsWithinMs`.
+ * Only a new handshake shows a renewed certificate, so a session without `probe` is replaced after `afterMs`, or after
+ * `soonAfterMs` if its certificate expires within `endsWithinMs`.
  */
 const REHANDSHAKE = { afterMs: 3_600_000, soonAfterMs: 60_000, endsWithinMs: 15 * 86_400_000 } as const
 
@@ -89,10 +96,19 @@ function closeSession(current: OpenSession | null): void {
   current?.connection.close()
 }
 
+/** An outcome that the driver reports itself replaces a recorded one of that name. */
+function withOutcomes(response: MemberResponse, requests: Requests): MemberResponse {
+  for (const outcome of response.progress?.requests ?? []) requests.record(outcome)
+  const outcomes = requests.drain()
+  return outcomes.length === 0 ? response : { ...response, progress: { ...response.progress, requests: outcomes } }
+}
+
 class SessionClient implements MemberClient {
   readonly #open: () => OpenSession
   readonly #spec: EngineSpec
   readonly #endpoint: string
+  readonly #requests: Requests
+  readonly #probe: ConnectionProbe
   #current: OpenSession | null = null
   #inFlight: Promise<PollResult> | null = null
   /** Stops waiting for the read in flight. */
@@ -107,6 +123,8 @@ class SessionClient implements MemberClient {
   ) {
     this.#spec = spec
     this.#endpoint = endpoint
+    this.#requests = requestsOf(access)
+    this.#probe = new ConnectionProbe(spec)
     this.#open = () => {
       const connection = new MemberConnection(endpoint, access)
       return { connection, session: open(connection) }
@@ -124,7 +142,8 @@ class SessionClient implements MemberClient {
     this.#inFlight ??= this.#read(known, Math.max(timeoutMs, ABANDON_AFTER_MS)).finally(() => {
       this.#inFlight = null
     })
-    return withTimeoutOr(this.#inFlight, deadlineMs - performance.now(), timeoutResult)
+    const result = await withTimeoutOr(this.#inFlight, deadlineMs - performance.now(), timeoutResult)
+    return result.ok ? { ok: true, response: withOutcomes(result.response, this.#requests) } : result
   }
 
   close(): void {
@@ -135,7 +154,7 @@ class SessionClient implements MemberClient {
   async #read(known: readonly KnownMember[], abortAfterMs: number): Promise<PollResult> {
     const abandoned: PollResult = { ok: false, connectionError: timeoutError(this.#endpoint, 'status', abortAfterMs) }
     if (this.#isClosed) return abandoned
-    if (this.#current !== null && needsHandshake(this.#current.connection))
+    if (this.#current !== null && !this.#current.session.probe && needsHandshake(this.#current.connection))
       return this.#readWithNewSession(this.#current, known, abortAfterMs)
     const isNew = this.#current === null
     const { connection, session } = (this.#current ??= this.#open())
@@ -161,11 +180,22 @@ class SessionClient implements MemberClient {
     )
     if (outcome.ok) {
       connection.completePoll()
+      if (isNew) this.#probe.onConnected(connection)
+      else if (session.probe) void this.#probe.runIfDue(connection, (fresh) => this.#tryProbe(session, fresh))
       return outcome
     }
     this.#disconnect()
     // A reused connection may have been closed long ago. Only a new one shows the member's current state.
     return isNew || outcome === abandoned ? outcome : this.#read(known, abortAfterMs)
+  }
+
+  async #tryProbe(session: Session, fresh: MemberConnection): Promise<ConnectionError | null> {
+    try {
+      await session.probe?.(fresh)
+      return null
+    } catch (error) {
+      return toConnectionError(this.#spec, fresh, error)
+    }
   }
 
   /** Falls back to the old session if no new one can be opened, for example because the certificate has expired. */
@@ -189,6 +219,7 @@ class SessionClient implements MemberClient {
     const current = this.#current
     this.#current = null
     this.#abortRead()
+    this.#probe.cancel()
     closeSession(current)
   }
 }

@@ -42,6 +42,7 @@ export const SPEC: EngineSpec = {
   // client.
   greeting: { send: '', pattern: /^.{4}(\n\d[ -~]*MariaDB|\xff[\cPij]\cD(?!.*(MySQL server|'mysqladmin)))/s },
   startsPlain: true,
+  blocksHosts: true,
   forgetsMembers: true,
   rules: RULES,
   metrics: METRICS,

@@ -1,0 +1,81 @@
+/**
+ * A session that stays open does not notice that new clients are turned away, by a limit or an expired certificate. So
+ * a second connection is opened now and then, in the background.
+ */
+import { withTimeoutOr } from '../../time/with-timeout'
+import { timeoutError, type ConnectionError } from '../connection/errors'
+import { MemberConnection } from '../connection/member-connection'
+import type { EngineSpec } from '../engine'
+import { LOGIN_BACKOFF_MS, rejectionWaitMsMax } from './login-backoff'
+
+const PROBE_MS = { interval: 15_000, afterFailure: 3_000, timeout: 8_000 } as const
+/** So many failures in a row are repeated sooner, to confirm them. */
+const QUICK_RETRIES = 5
+
+/** Whether the failure concerns only the monitoring user, or the way from the console to the member's host. */
+const isOwnFailure = (
+  { access }: MemberConnection,
+  { reachability, code, step, isOwnLimit }: ConnectionError,
+): boolean =>
+  reachability === 'auth-failed' ||
+  code === 'auth-failed' ||
+  step === 'dns' ||
+  isOwnLimit === true ||
+  access.tunnel?.failure?.isBehindHost === false
+
+export class ConnectionProbe {
+  readonly #spec: EngineSpec
+  #dueAtMs = performance.now() + PROBE_MS.interval
+  #failures = 0
+  #fresh: MemberConnection | null = null
+
+  constructor(spec: EngineSpec) {
+    this.#spec = spec
+  }
+
+  /** Call it when a new session has responded, which proves as much as a probe. */
+  onConnected(standing: MemberConnection): void {
+    if (this.#failures > 0) this.#record(standing, null)
+    this.#dueAtMs = performance.now() + PROBE_MS.interval
+  }
+
+  /** `connect` resolves to null if it succeeds, and never rejects. */
+  async runIfDue(
+    standing: MemberConnection,
+    connect: (fresh: MemberConnection) => Promise<ConnectionError | null>,
+  ): Promise<void> {
+    if (this.#fresh !== null || performance.now() < this.#dueAtMs) return
+    const fresh = (this.#fresh = new MemberConnection(standing.endpoint, standing.access))
+    const failure = await withTimeoutOr(
+      connect(fresh),
+      PROBE_MS.timeout,
+      timeoutError(fresh.endpoint, 'tcp', PROBE_MS.timeout),
+    )
+    if (this.#fresh !== fresh) return
+    this.cancel()
+    // Only a new handshake shows a renewed certificate.
+    if (Number.isFinite(fresh.certificateExpiresAtMs)) standing.certificateExpiresAtMs = fresh.certificateExpiresAtMs
+    this.#record(standing, failure)
+  }
+
+  cancel(): void {
+    this.#fresh?.close()
+    this.#fresh = null
+  }
+
+  #record(standing: MemberConnection, failure: ConnectionError | null): void {
+    const error = failure === null || isOwnFailure(standing, failure) ? null : failure.message
+    standing.requests.record({ name: 'new connection', kind: 'connect', error })
+    this.#failures = failure === null ? 0 : this.#failures + 1
+    this.#dueAtMs = performance.now() + this.#waitMs(failure, error === null)
+  }
+
+  #waitMs(failure: ConnectionError | null, isOwn: boolean): number {
+    if (failure === null) return PROBE_MS.interval
+    const waitMsMax = rejectionWaitMsMax(this.#spec, failure)
+    // Each attempt is a line in the server's log, and tells nothing about applications.
+    if (isOwn) return waitMsMax > 0 ? LOGIN_BACKOFF_MS.blocking : PROBE_MS.interval
+    const doubledMs = PROBE_MS.afterFailure * 2 ** Math.max(0, this.#failures - QUICK_RETRIES)
+    return Math.min(doubledMs, waitMsMax === LOGIN_BACKOFF_MS.blocking ? waitMsMax : PROBE_MS.interval)
+  }
+}
