@@ -13,7 +13,7 @@ const JARS = ['zookeeper', 'slf4j-simple', 'netty-codec', 'netty-resolver', 'net
   (name) => `/usr/share/java/${name}.jar`,
 )
 /** The first compiler alone and the simplest collector start fastest. */
-const JAVA = [
+export const JAVA = [
   'java',
   '-Xmx96m',
   '-XX:TieredStopAtLevel=1',
