@@ -1,5 +1,6 @@
 import type { MessageKey } from '../../core/observe'
 import claims from './availability-messages'
+import progress from './progress-messages'
 import managers from './managers-messages'
 import domains from './domain-messages'
 import foresight from './foresight-messages'
@@ -144,6 +145,7 @@ export default {
   'group.noun.watchers': '监视者',
   ...claims,
   ...managers,
+  ...progress,
   ...domains,
   ...foresight,
   ...resolver,

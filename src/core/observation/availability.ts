@@ -24,6 +24,8 @@ export interface Ineligibility {
    * between polls.
    */
   readonly setting: string
+  /** It was concluded from a lack of progress, so the engine may still promote the member. */
+  readonly isStalled?: true
 }
 
 /** Whether the cluster accepts writes. `partial`: some groups do, and others do not. */

@@ -10,6 +10,7 @@ import type { PlacementObservation, ShardObservation } from './shards'
 import type { MemberLocation } from './location'
 import type { Manager } from './managers'
 import type { MemberMetricName } from './member-metrics'
+import type { ProgressCode, ProgressObservation } from './progress'
 
 /** Why a quantity is not known. */
 export type UnknownReason =
@@ -337,9 +338,11 @@ export interface GroupObservation {
    * reading for the rule, which raises the alert. It takes effect if the leader reports it or, with several writers, if
    * all of them do.
    */
-  readonly writesRefused?: EngineRuleCode
+  readonly writesRefused?: EngineRuleCode | ProgressCode
+  /** Set if `writesRefused` was concluded from a lack of progress. The member has not given up its role. */
+  readonly stalledSinceMs?: number
   /** Like `writesRefused`, if the member shows a symptom of rejecting writes but does not reveal whether it does. */
-  readonly writesInDoubt?: EngineRuleCode
+  readonly writesInDoubt?: EngineRuleCode | ProgressCode
   /**
    * Members that the engine would not promote, or whose promotion would lose data. Any member or watcher may list them,
    * including itself.
@@ -505,6 +508,8 @@ export interface NodeObservation {
   readonly canary?: CanaryResult
   /** Added by the console to the observation of every member. */
   readonly routeFaults?: readonly RouteFault[]
+  /** Added by `core/progress/`. */
+  readonly progress?: ProgressObservation
   /** Added by the console to the observation of every member. */
   readonly operation?: UnfinishedOperation
   /** Added by the console if the cluster depends on another. */

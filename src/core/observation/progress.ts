@@ -107,3 +107,59 @@ export interface ProgressFacts extends GroupFacts {
   readonly rejectedConnections?: FailureCount
   readonly requests?: readonly RequestOutcome[]
 }
+
+export const PROGRESS_CODES = [
+  'writes-stalled',
+  'writes-failing',
+  'writes-waiting',
+  'connections-rejected',
+  'member-stalled',
+  'member-diverged',
+  'delivery-stalled',
+  'request-failing',
+] as const
+export type ProgressCode = (typeof PROGRESS_CODES)[number]
+
+/** The kinds of finding, each with the issue that it raises unless its reason names a rule. */
+export const FINDING_CODES = {
+  stalled: 'writes-stalled',
+  failing: 'writes-failing',
+  client: 'writes-failing',
+  'some-failing': 'writes-failing',
+  commit: 'writes-waiting',
+  'table-lock': 'writes-waiting',
+  'row-lock': 'writes-waiting',
+  uncertain: 'writes-waiting',
+  connect: 'connections-rejected',
+  received: 'member-stalled',
+  applied: 'member-stalled',
+  copy: 'member-stalled',
+  contents: 'member-diverged',
+  delivered: 'delivery-stalled',
+  request: 'request-failing',
+  health: 'request-failing',
+} as const satisfies Readonly<Record<string, ProgressCode>>
+export type FindingKind = keyof typeof FINDING_CODES
+
+export interface Finding extends Omit<ProgressReason, 'afterMs'> {
+  readonly kind: FindingKind
+  /** Console clock. */
+  readonly sinceMs: number
+  /** Default: the reporter. */
+  readonly memberId?: string
+  /** Only in a multi-group cluster: the first of the groups that it applies to. */
+  readonly groupId?: string
+  /** Of waiting writes, or of attempts. */
+  readonly count?: number
+  /** Which writes it stops at this member. */
+  readonly stops?: 'all' | 'some'
+}
+
+/** What the console has concluded from a member's facts so far. */
+export interface ProgressObservation {
+  /** When a commit was last seen, to the second; null if none was. Omitted if commits cannot be seen. */
+  readonly committedAtMs?: number | null
+  /** Writes wait or fail, if only briefly so far. */
+  readonly hasObstacle?: true
+  readonly findings?: readonly Finding[]
+}

@@ -42,6 +42,7 @@ import {
   type TopologyNode,
 } from './types'
 import { metricIssuesOf } from './metric-issues'
+import { withoutExplainedIssues } from './progress-issues'
 import { withRefusals, writesOfAll } from './writes'
 
 export function totalsOf({ cohorts, ranked }: GroupRanking): GroupTotals {
@@ -253,11 +254,11 @@ export function deriveMultiGroup(
   ]
   const topology = topologyOfAll(ranking, groupState, totals, derivedOf)
   const found = withoutSupersededIssues(
-    [
+    withoutExplainedIssues([
       ...aggregatedIssues(ranking, derivedOf, writing.length),
       ...issuesOf({ ...worst.group, groupState, links: topology.links }, 'members'),
       ...metricIssuesOf(groupState, prior.metricIssues),
-    ],
+    ]),
     thresholds,
   )
   const verdicts = [...ranking.cohorts].flatMap(([each, [first]]) =>

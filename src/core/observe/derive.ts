@@ -16,6 +16,8 @@ import {
 } from './derive-group'
 import { stateOfOnlyGroup, type DerivationState } from './derivation-state'
 import { withoutSupersededIssues } from './engine-issues'
+import { evidenceOf } from './evidence'
+import { withoutExplainedIssues } from './progress-issues'
 import { onlyGroupId } from './groups'
 import { buildDerivationState } from './advance-state'
 import { consoleBehindMessage } from './message-builders'
@@ -45,6 +47,7 @@ export function withStaleness(
     ...known,
     state: 'behind',
     writes: 'unknown',
+    evidence: { kind: 'none' },
     sentence: consoleBehindMessage(state, behindMs),
     topology: { ...topology, nodes: topology.nodes.map((node) => ({ ...node, stale: true })) },
     matrix: { ...matrix, rows: matrix.rows.map((row) => ({ ...row, stale: true })) },
@@ -63,7 +66,10 @@ function asCluster(group: DerivedGroup): ClusterDerivation {
   const topology = topologyOf(groupState)
   const found = downgradeIfOthersWrite(
     withoutSupersededIssues(
-      [...groupIssues(group, topology.links), ...metricIssuesOf(groupState, prior.metricIssues)],
+      withoutExplainedIssues([
+        ...groupIssues(group, topology.links),
+        ...metricIssuesOf(groupState, prior.metricIssues),
+      ]),
       groupState.thresholds,
     ),
     groupState,
@@ -104,7 +110,8 @@ export function derive(
     ranking === null
       ? asCluster(deriveOnlyGroup(moment, asOfMs, thresholds, before))
       : deriveMultiGroup(ranking, asOfMs, thresholds, before)
-  return withStaleness(withUnfinishedOperation(withRouteFaults(derived, moment), moment), nowMs, thresholds)
+  const whole = withUnfinishedOperation(withRouteFaults(derived, moment), moment)
+  return withStaleness({ ...whole, evidence: evidenceOf(whole, moment) }, nowMs, thresholds)
 }
 
 /**

@@ -46,21 +46,27 @@ function amountParameter(
 function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIssue[] {
   const found = new Map<string, HealthIssue>()
   const answeringCount = groupState.memberStates.filter((member) => member.answering).length
-  for (const { id, name, answering, observation } of groupState.memberStates) {
+  for (const { id, name, answering, stale, observation } of groupState.memberStates) {
     for (const [
       reading,
       { severity, limit, isEffect, stopsWrites, stopsSomeWrites, appendsDetail, isLayout = false },
-    ] of answering && observation !== null ? violatedRules(observation, groupState.thresholds) : []) {
+    ] of !stale && observation !== null ? violatedRules(observation, groupState.thresholds) : []) {
       const { rule: code, value, about = id, subject = '', detail = '' } = reading
       if (isLayout !== areLayouts) continue
+      const stops = observation?.progress?.findings?.find(({ rule }) => rule === code)?.stops
+      // A stall outlasts a failed poll.
+      const isHeld = !answering && stops === 'all'
+      if (!answering && !isHeld) continue
       // Readings about an unreachable member are a consequence of that, and its own issue is more informative.
       if (
+        !isHeld &&
         about !== null &&
         groupState.byId.get(about)?.answering === false &&
         !(stopsWrites && groupState.unobserved.has(about))
       )
         continue
-      const key = [code, about ?? '', subject].join(':')
+      // One stall is one alert, wherever the leadership moves meanwhile.
+      const key = [code, stops === 'all' ? '' : (about ?? ''), subject].join(':')
       const by = [...new Set(found.get(key)?.by).add(id)]
       const params = {
         name: about === null ? name : nameOf(groupState, about),
@@ -84,8 +90,8 @@ function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIs
         advice: `advice.${code}`,
         ...(limit && value !== undefined && { measure: { value, limit: limit.value, unit: limit.unit } }),
         ...(isEffect && { isEffect }),
-        ...(stopsWrites && { stopsWrites }),
-        ...(stopsSomeWrites && { stopsSomeWrites }),
+        ...((stopsWrites ?? isHeld) && { stopsWrites: true }),
+        ...((stopsSomeWrites ?? stops === 'some') && { stopsSomeWrites: true }),
       })
     }
   }

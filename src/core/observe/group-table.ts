@@ -107,7 +107,7 @@ export function groupMomentOf(moment: ClusterMoment, row: GroupRow): ClusterMome
   const named = row.ids.flatMap((id) => (known.some((each) => each.id === id) ? [] : (reportedMemberIn(row, id) ?? [])))
   const observations = moment.observations
     .filter(({ nodeId }) => row.ids.includes(nodeId))
-    .map(({ readings: _ofMember, ...observation }) => {
+    .map(({ readings: _readings, progress: _progress, ...observation }) => {
       const report = row.reports[row.ids.indexOf(observation.nodeId)]
       return { ...observation, groups: report ? [report] : [] }
     })

@@ -20,6 +20,7 @@ import type { ClusterState, Disagreement, FollowerLag, HealthIssue, QuorumMargin
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import { unstableLinkIssues } from './unstable-links'
 import { splitViewIssues, viewOutageDiagnosis } from './membership-view-messages'
+import { progressIssues } from './progress-issues'
 import { canaryIssues } from './writes'
 
 export interface IssueInput {
@@ -475,6 +476,7 @@ const ALL_DETECTORS = [
   clusterAlarms,
   engineAlarms,
   engineIssues,
+  progressIssues,
   ineligibilityIssues,
   canaryIssues,
 ]

@@ -12,6 +12,7 @@ import { AVAILABILITY_MESSAGE_PARAMETERS } from './availability-messages'
 import { DOMAIN_MESSAGE_PARAMETERS } from './domain-messages'
 import { FORESIGHT_MESSAGE_PARAMETERS } from './foresight-messages'
 import { GROUP_MESSAGE_PARAMETERS } from './group-messages'
+import { PROGRESS_MESSAGE_PARAMETERS } from './progress-messages'
 import { RESOLVER_MESSAGE_PARAMETERS } from './resolver/messages'
 import { SHARD_MESSAGE_PARAMETERS } from './shards/messages'
 
@@ -120,6 +121,7 @@ export const MESSAGE_PARAMETERS = {
 
   ...AVAILABILITY_MESSAGE_PARAMETERS,
   ...MANAGER_MESSAGE_PARAMETERS,
+  ...PROGRESS_MESSAGE_PARAMETERS,
   ...DOMAIN_MESSAGE_PARAMETERS,
   ...FORESIGHT_MESSAGE_PARAMETERS,
   ...RESOLVER_MESSAGE_PARAMETERS,

@@ -2,6 +2,7 @@
  * The English template of every message, for the CLI, notifications and logs, and as the UI's English catalogue. A bar
  * separates singular from plural.
  */
+import { PROGRESS_MESSAGES_EN } from './progress-messages'
 import { MANAGER_MESSAGES_EN } from './managers-messages'
 import { AVAILABILITY_MESSAGES_EN } from './availability-messages'
 import { DOMAIN_MESSAGES_EN } from './domain-messages'
@@ -139,6 +140,7 @@ export const ENGLISH_MESSAGES = {
 
   ...AVAILABILITY_MESSAGES_EN,
   ...MANAGER_MESSAGES_EN,
+  ...PROGRESS_MESSAGES_EN,
   ...DOMAIN_MESSAGES_EN,
   ...FORESIGHT_MESSAGES_EN,
   ...RESOLVER_MESSAGES_EN,

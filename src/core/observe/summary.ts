@@ -1,5 +1,5 @@
 /** The cluster summary: whether writes are accepted, who leads, and what is wrong. */
-import { DOMAIN_LEVELS, isUnknown, unreachableReasonOf, type Writes } from '../observation'
+import { DOMAIN_LEVELS, FINDING_CODES, isUnknown, unreachableReasonOf, type Writes } from '../observation'
 import { accusationsOf } from './accusations'
 import {
   membershipFailureClause,
@@ -325,6 +325,11 @@ export function refusalMessages(input: SummaryInput): LocalizedMessage[] {
   return [message(key.replace(/^issue\.alarm\./, 'writes.alarm.'), parameters)]
 }
 
+const hasWaitingWrites = ({ memberStates }: GroupState): boolean =>
+  memberStates.some(({ observation }) =>
+    observation?.progress?.findings?.some(({ kind }) => kind === 'stalled' || FINDING_CODES[kind] === 'writes-waiting'),
+  )
+
 function summaryWithQuorum(input: SummaryInput, startTimes: StartTimes): LocalizedMessage {
   const { groupState, margin } = input
   const most = margin.voters - margin.needed
@@ -333,7 +338,10 @@ function summaryWithQuorum(input: SummaryInput, startTimes: StartTimes): Localiz
   if (split !== null) return split
   const leads = leadershipMessage(groupState, startTimes)
   if (isReadOnly(groupState)) return joinMessages(message('writes.read-only'), leads, ...problemMessages(input))
-  if (input.writes === 'refused') return joinMessages(message('writes.stopped'), leads, ...refusalMessages(input))
+  // Without a leader, `leads` says which members accept writes.
+  const hasNoLeader = groupState.view !== null || typeof groupState.rule === 'object'
+  if (input.writes === 'refused')
+    return joinMessages(message('writes.stopped'), ...(hasNoLeader ? [] : [leads]), ...refusalMessages(input))
   if (input.writes === 'accepted') return joinMessages(message('writes.go-on'), leads, ...problemMessages(input))
   const [doubt, hung] = [
     input.issues.find(({ stopsSomeWrites }) => stopsSomeWrites)?.code ?? writesInDoubtRule(groupState),
@@ -341,7 +349,7 @@ function summaryWithQuorum(input: SummaryInput, startTimes: StartTimes): Localiz
   ]
   const headline =
     input.writes === 'partial'
-      ? message('writes.partial')
+      ? message(hasWaitingWrites(groupState) ? 'writes.blocked' : 'writes.partial')
       : hung.length > 0
         ? membersMessage('writes.unless-hung', hung)
         : message('writes.unknown')

@@ -9,6 +9,7 @@ import type {
   Measured,
   MemberLocation,
   Position,
+  ProgressCode,
   Reachability,
   Role,
   ReplicationRoute,
@@ -215,6 +216,7 @@ export type IssueCode =
   | EngineRuleCode
   | 'not-observed'
   | 'cannot-take-over'
+  | ProgressCode
   | 'canary-refused'
   | 'canary-failed'
   | 'route-down'
@@ -444,6 +446,15 @@ export interface ClusterDerivation extends Omit<GroupDerivation, 'groupId' | 'st
   readonly totals?: GroupTotals
   /** Set only for a sharded cluster whose table is known. */
   readonly shards?: ShardsDerivation
+  /** Omitted by older servers. */
+  readonly evidence?: WriteEvidence
+}
+
+/** What `writes` rests on. `idle`: commits would be seen, and there is neither one nor an obstacle. */
+export interface WriteEvidence {
+  readonly kind: 'commits' | 'canary' | 'idle' | 'none'
+  /** Omitted if no writes are claimed to go on. */
+  readonly sentence?: LocalizedMessage
 }
 
 /**

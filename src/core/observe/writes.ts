@@ -2,14 +2,15 @@
  * Determines whether writes succeed. A leader is necessary but not sufficient: its own signals and the canary count
  * too.
  */
-import type { CanaryResult, EngineRuleCode, Writes } from '../observation'
+import type { CanaryResult, GroupObservation, Writes } from '../observation'
+import { isEngineRule } from './engine-issues'
 import { isFault } from './promotion'
 import { message } from './message-builders'
 import { isLeaderRole, type GroupState, type MemberState } from './group-state'
 import type { HealthIssue, QuorumState, QuorumMargin, LocalizedMessage } from './types'
 
-/** How long a confirmed test write overrides a doubt. */
-const CONFIRMED_FOR_MS = 15_000
+/** How long a confirmed test write overrides a doubt, and a commit counts as evidence. */
+export const CONFIRMED_FOR_MS = 15_000
 
 /**
  * Returns the members that accept writes for the group. If its leader does not respond, its followers' reports are
@@ -21,11 +22,13 @@ function writersIn({ voters, leaderTerm }: GroupState): readonly MemberState[] {
   return leading.length > 0 ? leading : agreeing
 }
 
-/** Returns the rule that makes every writer reject writes. Without a leader, any member's reason counts. */
-export function refusingRule(groupState: GroupState): EngineRuleCode | undefined {
+/** Returns the rule that makes every writer reject writes. Without a leader, any member's own reason counts. */
+export function refusingRule(groupState: GroupState): GroupObservation['writesRefused'] {
   if (!groupState.quorum)
-    return groupState.memberStates.find(({ group }) => group?.writesRefused !== undefined)?.group?.writesRefused
-  const rules = writersIn(groupState).map(({ group }) => group?.writesRefused)
+    return groupState.memberStates.map(({ group }) => group?.writesRefused).find((rule) => isEngineRule(rule ?? ''))
+  const rules = writersIn(groupState).map(({ group }) =>
+    isConfirmedSince(groupState, group?.stalledSinceMs ?? Infinity) ? undefined : group?.writesRefused,
+  )
   return rules.includes(undefined) ? undefined : rules[0]
 }
 
@@ -33,7 +36,7 @@ export function refusingRule(groupState: GroupState): EngineRuleCode | undefined
 export const isReadOnly = (groupState: GroupState): boolean =>
   groupState.quorum && groupState.thresholds.engineRules?.[refusingRule(groupState) ?? '']?.isLayout === true
 
-export function writesInDoubtRule(groupState: GroupState): EngineRuleCode | undefined {
+export function writesInDoubtRule(groupState: GroupState): GroupObservation['writesInDoubt'] {
   const groups = writersIn(groupState).map(({ group }) => group)
   return groups.every((group) => (group?.writesInDoubt ?? group?.writesRefused) !== undefined)
     ? groups.find((group) => group?.writesInDoubt !== undefined)?.writesInDoubt
@@ -51,6 +54,16 @@ function canaryIn({ memberStates }: GroupState): (CanaryResult & { readonly memb
   return member?.observation?.canary === undefined ? null : { ...member.observation.canary, member }
 }
 
+/** True if the canary's latest write began after that time, and was confirmed. */
+export function isConfirmedSince(groupState: GroupState, sinceMs: number): boolean {
+  const canary = canaryIn(groupState)
+  return (
+    canary?.outcome === 'confirmed' &&
+    canary.atMs - canary.latencyMs > sinceMs &&
+    groupState.nowMs - canary.atMs <= CONFIRMED_FOR_MS
+  )
+}
+
 /**
  * Returns the write status of one group. What stops the whole cluster is found among its issues: see `withRefusals`.
  */
@@ -61,7 +74,8 @@ export function writesOf(groupState: GroupState, state: QuorumState, { faulty, v
   const canary = canaryIn(groupState)
   if (refusingRule(groupState) !== undefined || canary?.outcome === 'refused' || canary?.outcome === 'blocked')
     return 'refused'
-  if (canary?.outcome === 'confirmed' && groupState.nowMs - canary.atMs <= CONFIRMED_FOR_MS) return 'accepted'
+  if (writersIn(groupState).some(({ group }) => group?.stalledSinceMs !== undefined)) return 'partial'
+  if (isConfirmedSince(groupState, -Infinity)) return 'accepted'
   return writesInDoubtRule(groupState) !== undefined || possiblyHungMembers(groupState).length > 0
     ? 'unknown'
     : 'accepted'
@@ -69,7 +83,7 @@ export function writesOf(groupState: GroupState, state: QuorumState, { faulty, v
 
 /** Returns the write status of a cluster, from those of its writable groups. */
 export function writesOfAll(groups: readonly Writes[]): Writes {
-  if (groups.includes('refused') && groups.includes('accepted')) return 'partial'
+  if (groups.includes('partial') || (groups.includes('refused') && groups.includes('accepted'))) return 'partial'
   return groups.includes('unknown') ? 'unknown' : (groups[0] ?? 'unknown')
 }
 
@@ -115,7 +129,7 @@ export function withRefusals(
   groups: readonly { readonly state: QuorumState; readonly refusal: string | undefined }[],
 ): HealthIssue[] {
   const marked = issues.map((issue): HealthIssue =>
-    groups.some(({ refusal }) => refusal === issue.code) || issue.code === 'canary-refused'
+    groups.some(({ refusal }) => refusal === issue.code && !issue.stopsSomeWrites) || issue.code === 'canary-refused'
       ? { ...issue, stopsWrites: true }
       : issue,
   )

@@ -24,7 +24,7 @@ export function writableLeader(
     moment.observations.find(
       ({ nodeId, reachability, groups: [own] }) =>
         reachability === 'ok' &&
-        own?.writesRefused === undefined &&
+        (own?.writesRefused === undefined || own.stalledSinceMs !== undefined) &&
         (leaderId === null ? own?.view !== undefined : nodeId === leaderId),
     ) ?? null
   )

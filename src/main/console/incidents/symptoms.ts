@@ -64,6 +64,10 @@ const FAMILY_OF: Readonly<Record<string, Family>> = {
   'standby-astray': 'effect',
   'cannot-take-over': 'effect',
   'canary-refused': 'effect',
+  'writes-stalled': 'effect',
+  'writes-failing': 'effect',
+  'member-stalled': 'effect',
+  'request-failing': 'effect',
 }
 /** The key prefix of partition issues. */
 export const PARTITION_KEY_PREFIX = 'link-failed:partition'

@@ -1,4 +1,5 @@
 /** An externally run cluster. Each member is polled separately, and each observation is published as it arrives. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Target } from '../../../../contract/engines'
 import { diff } from '../../../../core/base'
 import {
@@ -6,7 +7,9 @@ import {
   type ClusterMoment,
   type ExpectedMember,
   type NodeObservation,
+  type ProgressFacts,
 } from '../../../../core/observation'
+import { ProgressTracker } from '../../../../core/progress'
 import { withPodManager } from '../managers/pod-marks'
 import { discountingOwnLoad } from './console-load'
 import { isDialable, sanitizePollResult } from './sanitize'
@@ -52,9 +55,14 @@ export interface ObservedClusterOptions {
   readonly nowMs: () => number
   /** In place of the learnt timeout. */
   readonly timeoutMs?: number
+  /** Called with the result of each poll, before its progress is judged. */
+  readonly onPoll?: (observation: NodeObservation, facts: ProgressFacts | undefined) => void
   readonly onObservation?: (observation: NodeObservation) => void
   readonly onMembership?: (membership: Membership) => void
 }
+
+/** The pauses of a first look between its samples. Most waits end within milliseconds, so the first is short. */
+const SAMPLE_PAUSES_MS = [120, 400, 600, 600, 1_400]
 
 const buildRoster = (membership: Membership, { forgetsMembers }: Engine) => ({
   expected: expectedMembersOf(membership, forgetsMembers),
@@ -92,6 +100,7 @@ export class ObservedCluster {
   /** By endpoint. */
   readonly #timeouts = new Map<string, PollTimeout>()
   readonly #regressions: RegressionDetector
+  readonly #progress = new ProgressTracker()
   readonly #quick: QuickPolls
   #membership: Membership
   /** Derived from the membership and cached: every response needs it, and it rarely changes. */
@@ -198,11 +207,21 @@ export class ObservedCluster {
     return observations
   }
 
+  /** Polls every member that can be found. Takes further samples while work waits that has not been seen to move. */
+  async discover(): Promise<void> {
+    await this.#findMembers()
+    for (const pauseMs of SAMPLE_PAUSES_MS) {
+      if (this.#closed || !this.#progress.needsSample) return
+      await sleep(pauseMs)
+      await this.observeAll()
+    }
+  }
+
   /**
    * Runs rounds until every reported member has been polled. Each round polls all members, so that the observations are
    * from the same time.
    */
-  async discover(): Promise<void> {
+  async #findMembers(): Promise<void> {
     for (let round = 0; round < DISCOVERY_ROUNDS_MAX && !this.#closed; round += 1) {
       const before = this.#membership
       await this.observeAll()
@@ -312,17 +331,20 @@ export class ObservedCluster {
     const reported = isSuspected ? { ...own, isSuspected } : own
     const pod = podAtEndpoint(this.#options.tunnels, target.endpoint)
     if (pod !== null && reported.reachability === 'ok') this.#preferPodName(target.endpoint, reported.nodeId, pod)
-    const observation = withPodManager(
+    const polled = withPodManager(
       pod?.location.host ? { ...reported, location: { ...reported.location, ...pod.location } } : reported,
       pod,
     )
     // An unidentified endpoint that does not respond counts as a member only while no member is known.
-    const counts = this.expected.some((member) => member.id === observation.nodeId)
-    if (!this.#closed && counts && isEvidence)
-      this.#quick.receive(observation, () => {
-        this.#latest.set(observation.nodeId, observation)
-        this.#options.onObservation?.(observation)
-      })
+    const counts = this.expected.some((member) => member.id === polled.nodeId)
+    if (this.#closed || !counts || !isEvidence) return polled
+    const facts = outcome.ok ? outcome.response.progress : undefined
+    this.#options.onPoll?.(polled, facts)
+    const observation = this.#progress.judge(polled, facts)
+    this.#quick.receive(observation, () => {
+      this.#latest.set(observation.nodeId, observation)
+      this.#options.onObservation?.(observation)
+    })
     return observation
   }
 
@@ -495,6 +517,7 @@ export class ObservedCluster {
     for (const known of [this.#latest, this.#responseMetadata])
       for (const id of known.keys()) if (!ids.has(id)) known.delete(id)
     this.#regressions.retainOnly(ids)
+    this.#progress.retainOnly(ids)
     this.#quick.retainOnly(ids)
     if (!this.#closed) this.#options.onMembership?.(next)
   }

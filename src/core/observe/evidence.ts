@@ -1,0 +1,28 @@
+/** What the claim that writes go on rests on. */
+import type { ClusterMoment } from '../observation'
+import { message } from './message-builders'
+import type { ClusterDerivation, WriteEvidence } from './types'
+import { CONFIRMED_FOR_MS } from './writes'
+
+export function evidenceOf(
+  { writes, atMs }: Pick<ClusterDerivation, 'writes' | 'atMs'>,
+  { observations }: ClusterMoment,
+): WriteEvidence {
+  if (writes !== 'accepted' && writes !== 'partial') return { kind: 'none' }
+  const responding = observations.filter(({ reachability }) => reachability === 'ok')
+  // The canary's own writes are commits too, so it comes first.
+  if (responding.some(({ canary }) => canary?.outcome === 'confirmed' && atMs - canary.atMs <= CONFIRMED_FOR_MS))
+    return { kind: 'canary', sentence: message('evidence.canary') }
+  const times = responding.map(({ progress }) => progress?.committedAtMs).filter((each) => each !== undefined)
+  const agoMs = atMs - Math.max(...times.filter((each) => each !== null))
+  if (agoMs <= CONFIRMED_FOR_MS)
+    return {
+      kind: 'commits',
+      sentence: message('evidence.commits', { agoMs: 1_000 * Math.max(1, Math.floor(agoMs / 1_000)) }),
+    }
+  if (writes === 'partial' || responding.some(({ progress }) => progress?.hasObstacle))
+    return { kind: 'none', sentence: message('evidence.obstacle') }
+  return times.length > 0
+    ? { kind: 'idle', sentence: message('evidence.idle') }
+    : { kind: 'none', sentence: message('evidence.unseen') }
+}

@@ -1,0 +1,85 @@
+/** Issues from the findings of `core/progress/`. A finding that names an engine's rule is in the readings instead. */
+import { FINDING_CODES, PROGRESS_CODES, type Finding } from '../observation'
+import { isEngineRule } from './engine-issues'
+import { nameOf, type GroupState, type MemberState } from './group-state'
+import { message } from './message-builders'
+import type { HealthIssue, IssueCode } from './types'
+import { isConfirmedSince } from './writes'
+
+function issueOf(groupState: GroupState, reporter: MemberState, finding: Finding): HealthIssue {
+  const { sinceMs, memberId = reporter.id, groupId, subject = '', detail = '', count } = finding
+  const isOvertaken = finding.stops === 'all' && isConfirmedSince(groupState, sinceMs)
+  const kind = !isOvertaken ? finding.kind : finding.kind === 'stalled' ? 'commit' : 'some-failing'
+  const [code, stops] = [FINDING_CODES[kind], isOvertaken ? 'some' : finding.stops]
+  const evidence = [subject, detail.replace(/\.$/, '')].filter((each) => each !== '').join(': ')
+  const name = nameOf(groupState, memberId)
+  return {
+    // One stall is one alert, wherever the leadership moves meanwhile.
+    key: stops === 'all' ? code : `${code}:${memberId}`,
+    code,
+    severity: stops === 'all' || kind === 'contents' ? 'critical' : 'warning',
+    clusterId: groupState.moment.clusterId,
+    nodeId: memberId,
+    by: [reporter.id],
+    sentence: message(evidence === '' ? 'progress.plain' : 'progress.explained', {
+      findingKey: `progress.finding.${kind}`,
+      name: groupId === undefined ? name : `${name} (${groupId})`,
+      forMs: Math.max(0, groupState.nowMs - sinceMs),
+      writesKey: count === undefined ? 'progress.writes.some' : 'progress.writes.counted',
+      ...(count !== undefined && { count }),
+      ...(evidence !== '' && { evidence }),
+    }),
+    cause: `cause.progress.${kind}`,
+    advice: `advice.progress.${kind}`,
+    ...(stops === 'all' && !reporter.answering && { stopsWrites: true }),
+    ...(stops === 'some' && groupState.thresholds.rulesOff?.includes(code) !== true && { stopsSomeWrites: true }),
+  }
+}
+
+export function progressIssues({ groupState }: { readonly groupState: GroupState }): HealthIssue[] {
+  const { memberStates, byId, thresholds } = groupState
+  const issues = new Map<string, HealthIssue>()
+  for (const member of memberStates) {
+    for (const finding of member.stale ? [] : (member.observation?.progress?.findings ?? [])) {
+      const { rule, memberId } = finding
+      if (rule !== undefined && (thresholds.engineRules?.[rule] ?? thresholds.rulesOff?.includes(rule))) continue
+      if (memberId !== undefined && byId.get(memberId)?.answering !== true) continue
+      const issue = issueOf(groupState, member, finding)
+      if (!issues.has(issue.key)) issues.set(issue.key, issue)
+    }
+  }
+  return [...issues.values()]
+}
+
+const isOfProgress = ({ code }: HealthIssue): boolean => PROGRESS_CODES.some((each) => each === code)
+const isOutage = ({ code, key }: HealthIssue): boolean =>
+  (code === 'quorum-lost' || code === 'no-leader') && !key.endsWith('@watchers')
+/** The issues of a member that has lost its leader. */
+const CUT_OFF: readonly IssueCode[] = ['standby-astray', 'members-disagree', 'link-failed', 'two-primaries']
+
+/** True if `other` is the reason for a shared issue of progress, or the same fault in more specific words. */
+function explains(other: HealthIssue, issue: HealthIssue): boolean {
+  if (other.severity === 'info' || other.code === 'canary-refused' || issue.code === 'member-diverged') return false
+  if (isOutage(other)) return !issue.stopsWrites
+  const isSameMember = [other.nodeId, other.peerId, ...(other.nodeIds ?? [])].includes(issue.nodeId)
+  // A rule with a threshold, such as one on lag, is a symptom too.
+  const isReason =
+    isSameMember && (isEngineRule(other.code) ? other.measure === undefined : CUT_OFF.includes(other.code))
+  if (issue.code === 'member-stalled') return isReason
+  if (issue.code === 'request-failing')
+    return (
+      isReason || other.severity === 'critical' || (other.code === 'node-failed' && issue.cause.endsWith('.health'))
+    )
+  if (issue.code === 'connections-rejected' && isSameMember && other.stopsSomeWrites) return !isOfProgress(other)
+  return other.stopsWrites === true && !isOfProgress(other)
+}
+
+/** Drops the issues that another explains, so that one cause raises one alert. */
+export const withoutExplainedIssues = (issues: readonly HealthIssue[]): readonly HealthIssue[] =>
+  issues
+    .filter((issue) => !isOfProgress(issue) || !issues.some((other) => explains(other, issue)))
+    .filter(
+      ({ code, nodeId }, _at, left) =>
+        code !== 'cannot-take-over' ||
+        !left.some((each) => each.nodeId === nodeId && ['member-stalled', 'member-diverged'].includes(each.code)),
+    )

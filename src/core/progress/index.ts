@@ -1,0 +1,3 @@
+export { factsOfLog } from './log-facts'
+export { PATIENCE_MS } from './sample'
+export { ProgressTracker } from './tracker'

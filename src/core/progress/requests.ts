@@ -1,0 +1,55 @@
+/** Judges the requests and connections that fail at one member. */
+import type { Finding, ProgressFacts, RequestOutcome } from '../observation'
+import { findingOf, PATIENCE_MS, Rise, type Sample } from './sample'
+
+/** A request that is no longer sent is forgotten. This outlasts the longest backoff. */
+const FORGET_AFTER_MS = 75_000
+
+interface Request extends RequestOutcome {
+  readonly sentAtMs: number
+  /** When it began to fail. */
+  readonly sinceMs: number
+  readonly hasSucceeded: boolean
+}
+
+export class RequestsWatch {
+  readonly #requests = new Map<string, Request>()
+  readonly #rejections = new Rise()
+
+  judge({ requests = [], rejectedConnections }: ProgressFacts, sample: Sample, isWriter: boolean): Finding[] {
+    const { atMs } = sample
+    for (const outcome of requests) {
+      const { error = null, sinceMs = atMs, hasSucceeded = false } = this.#requests.get(outcome.name) ?? {}
+      this.#requests.set(outcome.name, {
+        ...outcome,
+        sentAtMs: atMs,
+        sinceMs: error === null ? atMs : sinceMs,
+        hasSucceeded: hasSucceeded || outcome.error === null,
+      })
+    }
+    for (const [name, { sentAtMs }] of this.#requests)
+      if (atMs - sentAtMs > FORGET_AFTER_MS) this.#requests.delete(name)
+    this.#rejections.record(rejectedConnections?.total, atMs)
+    const { span } = this.#rejections
+    return [
+      ...(span === null ? [] : [findingOf('connect', span.sinceMs, rejectedConnections?.reason)]),
+      ...[...this.#requests.values()].flatMap((request) => lastingFailure(request, sample, isWriter) ?? []),
+    ].map((each) => (isWriter && each.kind === 'connect' ? { ...each, stops: 'some' } : each))
+  }
+}
+
+function lastingFailure(request: Request, { askAgain }: Sample, isWriter: boolean): Finding | null {
+  const { name, error, kind = 'request', reason, sentAtMs, sinceMs, hasSucceeded } = request
+  if (error === null || (kind === 'request' && !hasSucceeded)) return null
+  const patienceMs =
+    reason?.afterMs ?? (kind === 'client' || kind === 'connect' ? PATIENCE_MS.client : PATIENCE_MS.request)
+  if (sentAtMs - sinceMs < Math.min(patienceMs, hasSucceeded ? Infinity : PATIENCE_MS.confirmation)) {
+    if (!hasSucceeded) askAgain()
+    return null
+  }
+  const own = { ...(kind !== 'connect' && { subject: name }), detail: error }
+  if (kind !== 'client') return findingOf(kind, sinceMs, { ...own, ...reason })
+  return isWriter
+    ? { ...findingOf(kind, sinceMs, { ...own, ...reason }), stops: 'all' }
+    : findingOf('request', sinceMs, own)
+}

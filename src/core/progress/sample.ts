@@ -1,0 +1,72 @@
+/** What the watches of this folder share. */
+import type { Finding, FindingKind, ProgressReason } from '../observation'
+
+export const PATIENCE_MS = {
+  writes: 15_000,
+  /** Longer than the 30 s for which a PostgreSQL standby lets a query hold up replay by default. */
+  member: 35_000,
+  request: 15_000,
+  /** For a failure that applications meet too. */
+  client: 3_000,
+  contents: 10_000,
+  /** The shortest watch that confirms what the first sample showed. */
+  confirmation: 1_000,
+  /** The longest that a first look waits for work to move. */
+  firstLook: 3_000,
+  /** How long a finding stands while its facts cannot be read. */
+  unread: 30_000,
+} as const
+
+export interface Sample {
+  readonly atMs: number
+  /** Asks a first look for another sample. */
+  readonly askAgain: () => void
+}
+
+const TEXT_CHARACTERS_MAX = 300
+
+/** Makes one short line of a peer's text. */
+function shortened(text: string): string {
+  const line = text
+    .slice(0, 2 * TEXT_CHARACTERS_MAX)
+    .replaceAll(/[\s\p{Cc}]+/gu, ' ')
+    .trim()
+  return line.length > TEXT_CHARACTERS_MAX ? `${line.slice(0, TEXT_CHARACTERS_MAX).replace(/ \S*$/, '')}…` : line
+}
+
+export const findingOf = (
+  kind: FindingKind,
+  sinceMs: number,
+  { rule, subject, detail }: ProgressReason = {},
+  count?: number,
+): Finding => ({
+  kind,
+  sinceMs: Math.round(sinceMs),
+  ...(rule && { rule }),
+  ...(subject && { subject: shortened(subject) }),
+  ...(detail && { detail: shortened(detail) }),
+  ...(count !== undefined && { count }),
+})
+
+/** Returns the entry of `key`, which is created at its first use. */
+export function entryOf<Value>(map: Map<string, Value>, key: string, create: () => Value): Value {
+  const value = map.get(key) ?? create()
+  map.set(key, value)
+  return value
+}
+
+/** Longer than the timeout after which most clients try again. */
+const RISE_GAP_MS = 15_000
+
+/** Follows a counter of failures. */
+export class Rise {
+  #total = Infinity
+  /** Null unless it keeps rising. */
+  span: { readonly sinceMs: number; readonly lastMs: number } | null = null
+
+  record(total: number | undefined, atMs: number): void {
+    if (total !== undefined && total > this.#total) this.span = { sinceMs: this.span?.sinceMs ?? atMs, lastMs: atMs }
+    else if (atMs - (this.span?.lastMs ?? atMs) > RISE_GAP_MS) this.span = null
+    this.#total = total ?? this.#total
+  }
+}

@@ -1,0 +1,179 @@
+/**
+ * Judges the progress of one cluster from its members' facts, poll by poll. The findings are added to the
+ * observations, so that history replays them. It outlives connections, and so does its evidence.
+ */
+import {
+  isDown,
+  type Finding,
+  type GroupFacts,
+  type GroupObservation,
+  type NodeObservation,
+  type ProgressFacts,
+} from '../observation'
+import { markGroup, takesWrites, withProgress } from './annotate'
+import { ContentsWatch } from './contents'
+import { ReplicaWatch, StepWatch } from './replicas'
+import { RequestsWatch } from './requests'
+import { entryOf, PATIENCE_MS, type Sample } from './sample'
+import { WritesWatch, type LastCommit, type WritesVerdict } from './writes'
+
+/** The group id of facts that cover a member as a whole. */
+const WHOLE = ''
+/** A group that nobody reports for this long is forgotten. */
+const FORGET_AFTER_MS = 120_000
+
+/** Of one member's reports on one group. */
+interface Watches {
+  readonly writes: WritesWatch
+  readonly delivery: StepWatch
+  readonly replicas: Map<string, ReplicaWatch>
+}
+
+interface Group {
+  readonly lastCommit: LastCommit
+  readonly contents: ContentsWatch
+  /** By reporter. */
+  readonly watches: Map<string, Watches>
+  /** The member that last reported to take writes. */
+  writerId?: string
+  logEnd?: { readonly value: bigint; readonly by: string; readonly atMs: number } | undefined
+  seenAtMs: number
+}
+
+const holdsData = ({ kind, purpose }: GroupObservation): boolean =>
+  purpose === undefined && kind !== 'watchers' && kind !== 'meta'
+
+export class ProgressTracker {
+  readonly #groups = new Map<string, Group>()
+  /** By member. */
+  readonly #requests = new Map<string, RequestsWatch>()
+  readonly #undecided = new Set<string>()
+  #sweptAtMs = -Infinity
+
+  /** True if a first sample showed work that waits, and another may tell whether it moves. */
+  get needsSample(): boolean {
+    return this.#undecided.size > 0
+  }
+
+  /** Forgets the members that have left. */
+  retainOnly(ids: ReadonlySet<string>): void {
+    for (const id of this.#requests.keys()) if (!ids.has(id)) this.#forget(id)
+  }
+
+  /** Call it with the result of every poll, also a failed one. */
+  judge(observation: NodeObservation, facts: ProgressFacts = {}): NodeObservation {
+    const { nodeId, atMs, reachability, groups } = observation
+    this.#undecided.delete(nodeId)
+    if (reachability !== 'ok') return this.#unreached(observation)
+    if (Object.keys(facts).length === 0 && !this.#requests.has(nodeId)) return observation
+    this.#sweep(atMs)
+    const sample = { atMs, askAgain: (): void => void this.#undecided.add(nodeId) }
+    const data = groups.filter(holdsData)
+    const ownId = facts.groups === undefined && data.length === 1 ? (data[0]?.groupId ?? WHOLE) : WHOLE
+    const whole = this.#judgeGroup(ownId, data, nodeId, facts, sample)
+    const requests = entryOf(this.#requests, nodeId, () => new RequestsWatch())
+    const ofMember = [...whole.findings, ...requests.judge(facts, sample, data.some(takesWrites))]
+
+    const findings = [...ofMember]
+    let { committedAtMs, hasObstacle } = whole
+    const marked = groups.map((group) => {
+      const [{ groupId }, own] = [group, facts.groups?.get(group.groupId)]
+      const shared = holdsData(group) ? ofMember : []
+      if (own === undefined) {
+        if (facts.groups !== undefined) this.#groups.get(groupId)?.watches.delete(nodeId)
+        return shared.length > 0 || whole.isInDoubt ? markGroup(group, nodeId, shared, whole.isInDoubt) : group
+      }
+      const verdict = this.#judgeGroup(groupId, [group], nodeId, { ageMs: facts.ageMs ?? 0, ...own }, sample)
+      findings.push(...verdict.findings.map((each) => ({ ...each, groupId })))
+      hasObstacle ||= verdict.hasObstacle
+      if (holdsData(group) && verdict.committedAtMs !== undefined)
+        committedAtMs = Math.max(committedAtMs ?? -Infinity, verdict.committedAtMs)
+      return markGroup(group, nodeId, [...verdict.findings, ...shared], verdict.isInDoubt || whole.isInDoubt)
+    })
+    return withProgress(
+      marked.every((group, at) => group === groups[at]) ? observation : { ...observation, groups: marked },
+      {
+        findings,
+        ...(hasObstacle && { hasObstacle }),
+        ...(committedAtMs !== undefined && {
+          committedAtMs: committedAtMs === -Infinity ? null : 1_000 * Math.floor(committedAtMs / 1_000),
+        }),
+      },
+    )
+  }
+
+  /** `reports` are the member's reports on the groups that the facts cover. */
+  #judgeGroup(
+    groupId: string,
+    reports: readonly GroupObservation[],
+    nodeId: string,
+    facts: GroupFacts,
+    polled: Sample,
+  ): WritesVerdict & { readonly committedAtMs: number | undefined } {
+    const sample = { ...polled, atMs: polled.atMs - (facts.ageMs ?? 0) }
+    const group = entryOf(this.#groups, groupId, (): Group => ({
+      lastCommit: { afterMs: -Infinity, atMs: -Infinity },
+      contents: new ContentsWatch(),
+      watches: new Map<string, Watches>(),
+      seenAtMs: polled.atMs,
+    }))
+    const { writes, delivery, replicas } = entryOf(group.watches, nodeId, () => ({
+      writes: new WritesWatch(group.lastCommit),
+      delivery: new StepWatch('delivered'),
+      replicas: new Map<string, ReplicaWatch>(),
+    }))
+    const isWriter = reports.some(takesWrites)
+    group.seenAtMs = polled.atMs
+    if (isWriter) group.writerId = nodeId
+    if (facts.logEnd !== undefined) group.logEnd = { value: facts.logEnd, by: nodeId, atMs: polled.atMs }
+    else if ((group.logEnd?.by === nodeId && !isWriter) || polled.atMs - (group.logEnd?.atMs ?? 0) > PATIENCE_MS.writes)
+      group.logEnd = undefined
+
+    const verdict = writes.judge(facts, sample, isWriter)
+    // The driver's own reason to refuse writes explains any that wait or fail.
+    const isExplained = reports.length > 0 && reports.every(({ writesRefused }) => writesRefused !== undefined)
+    const stalled = (facts.replicas ?? []).map((replica): Finding | null => {
+      const { memberId = nodeId } = replica
+      const finding = entryOf(replicas, memberId, () => new ReplicaWatch()).judge(replica, group.logEnd?.value, sample)
+      return finding && memberId !== nodeId ? { ...finding, memberId } : finding
+    })
+    return {
+      ...verdict,
+      committedAtMs: (facts.commits ?? facts.committedAgoMs) === undefined ? undefined : group.lastCommit.atMs,
+      findings: [
+        ...(isExplained ? [] : verdict.findings),
+        ...stalled,
+        group.contents.judge(nodeId, isWriter, facts.contents, sample),
+        delivery.judge(facts.delivered, undefined, sample),
+      ].filter((each) => each !== null),
+    }
+  }
+
+  /** What stalls a member's writes may also make it miss a poll. The stall stands until another member leads. */
+  #unreached(observation: NodeObservation): NodeObservation {
+    const { nodeId, atMs, reachability } = observation
+    if (isDown(reachability)) this.#forget(nodeId)
+    const [group, other] = [...this.#groups.values()].filter(({ writerId }) => writerId !== undefined)
+    const held = group?.writerId === nodeId && other === undefined ? group.watches.get(nodeId)?.writes.held(atMs) : []
+    const findings = held?.filter(({ stops }) => stops === 'all') ?? []
+    return findings.length === 0 ? observation : withProgress(observation, { findings })
+  }
+
+  #forget(nodeId: string): void {
+    this.#requests.delete(nodeId)
+    this.#undecided.delete(nodeId)
+    for (const group of this.#groups.values()) {
+      group.contents.forget(nodeId)
+      group.watches.delete(nodeId)
+      for (const { replicas } of group.watches.values()) replicas.delete(nodeId)
+      if (group.logEnd?.by === nodeId) group.logEnd = undefined
+    }
+  }
+
+  #sweep(atMs: number): void {
+    if (Math.abs(atMs - this.#sweptAtMs) < FORGET_AFTER_MS) return
+    this.#sweptAtMs = atMs
+    for (const [id, { seenAtMs }] of this.#groups)
+      if (Math.abs(atMs - seenAtMs) > FORGET_AFTER_MS) this.#groups.delete(id)
+  }
+}

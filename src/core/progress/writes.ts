@@ -1,0 +1,156 @@
+/** Judges the writes to one group at one member: whether those that wait or fail are all of them, or some. */
+import type { Finding, GroupFacts, ProgressReason, WaitingWrites } from '../observation'
+import { findingOf, PATIENCE_MS, Rise, type Sample } from './sample'
+
+/** A client that timed out needs a moment to try again. That does not end a wait. */
+const RETRY_GAP_MS = 5_000
+
+/** The last commit at any member of a group lies between these times. */
+export interface LastCommit {
+  afterMs: number
+  atMs: number
+}
+
+export interface WritesVerdict {
+  readonly findings: readonly Finding[]
+  readonly hasObstacle: boolean
+  /** No write has completed in the short time since the first sample, which showed an obstacle of unknown age. */
+  readonly isInDoubt: boolean
+}
+
+/** An engine's rule says that all writes have stopped, so it does not fit if some complete. */
+const withoutRule = ({ rule: _rule, ...reason }: ProgressReason = {}): ProgressReason => reason
+
+const hasAdvanced = (before: GroupFacts['commits'], now: NonNullable<GroupFacts['commits']>): boolean =>
+  before !== undefined && (typeof now === 'string' || typeof before === 'string' ? now !== before : now > before)
+
+export class WritesWatch {
+  readonly #last: LastCommit
+  readonly #failures = new Rise()
+  /** By what writes wait for. */
+  readonly #waits = new Map<string, { readonly sinceMs: number; readonly untilMs: number }>()
+  #commits: { readonly value: GroupFacts['commits']; readonly atMs: number } | null = null
+  #firstAtMs = Infinity
+  #held: { readonly findings: readonly Finding[]; readonly atMs: number } = { findings: [], atMs: -Infinity }
+
+  constructor(last: LastCommit) {
+    this.#last = last
+  }
+
+  /** Returns the last findings, if they are recent. A commit refutes a stop. */
+  held(atMs: number, forMs: number = PATIENCE_MS.unread): readonly Finding[] {
+    const { findings, atMs: heldAtMs } = this.#held
+    return atMs - heldAtMs > forMs
+      ? []
+      : findings.filter(({ stops }) => stops === 'some' || this.#last.atMs <= heldAtMs)
+  }
+
+  judge(facts: GroupFacts, sample: Sample, isWriter: boolean): WritesVerdict {
+    const { atMs } = sample
+    this.#recordCommits(facts, atMs)
+    if ((facts.waiting ?? facts.failedWrites) !== undefined) this.#firstAtMs = Math.min(this.#firstAtMs, atMs)
+    const waits = (facts.waiting ?? []).filter(({ on, count = 2 }) => count >= (on === 'row-lock' ? 2 : 1))
+    const canStop = isWriter && facts.commits !== undefined
+    const found = [
+      ...waits.map((wait) =>
+        wait.on === 'commit' ? this.#commitWait(wait, facts, atMs, isWriter) : this.#lockQueue(wait, facts, atMs),
+      ),
+      this.#failing(facts, atMs, canStop),
+    ].filter((each) => each !== null)
+    for (const [key, { untilMs }] of this.#waits)
+      if (atMs > untilMs + (facts.waiting === undefined ? PATIENCE_MS.unread : 0)) this.#waits.delete(key)
+
+    const stop = found.find(({ stops }) => stops === 'all')
+    if (found.length > 0) this.#held = { findings: stop === undefined ? found : [stop], atMs }
+    else this.#held = { ...this.#held, findings: isWriter ? this.#standing(facts, atMs) : [] }
+
+    const watchedMs = atMs - this.#firstAtMs
+    const isOpen = canStop && stop === undefined && this.#last.atMs <= this.#firstAtMs
+    const fromStart =
+      this.#waits.get('commit')?.sinceMs === this.#firstAtMs ? waits.filter(({ on }) => on === 'commit') : []
+    const fails = (this.#failures.span?.sinceMs ?? Infinity) - this.#firstAtMs <= PATIENCE_MS.firstLook
+    if (isOpen && (fromStart.length > 0 || fails) && watchedMs < PATIENCE_MS.firstLook) sample.askAgain()
+    return {
+      findings: this.#held.findings,
+      hasObstacle: waits.length > 0 || this.#failures.span !== null,
+      isInDoubt:
+        isOpen &&
+        watchedMs >= PATIENCE_MS.firstLook &&
+        (fails || fromStart.some(({ oldestMs }) => oldestMs === undefined)),
+    }
+  }
+
+  /** Returns the findings about waits that a sample without any does not refute. */
+  #standing({ waiting }: GroupFacts, atMs: number): readonly Finding[] {
+    return waiting === undefined
+      ? this.held(atMs).filter(({ kind }) => kind !== 'failing' && kind !== 'some-failing')
+      : this.held(atMs, RETRY_GAP_MS).filter(
+          ({ kind, sinceMs }) => kind === 'stalled' && atMs - sinceMs >= PATIENCE_MS.writes,
+        )
+  }
+
+  #recordCommits({ commits, committedAgoMs }: GroupFacts, atMs: number): void {
+    const [last, before] = [this.#last, this.#commits]
+    if (commits !== undefined && before !== null && hasAdvanced(before.value, commits)) {
+      last.afterMs = Math.max(last.afterMs, before.atMs)
+      last.atMs = Math.max(last.atMs, before.atMs + 1, atMs - Math.max(0, committedAgoMs ?? 0))
+      if (this.#held.findings[0]?.kind === 'failing') this.#failures.span = null
+    } else if (committedAgoMs !== undefined && before === null && atMs - committedAgoMs > last.atMs)
+      last.afterMs = last.atMs = atMs - Math.max(0, committedAgoMs)
+    if (commits !== undefined) this.#commits = { value: commits, atMs }
+    else if (atMs - (before?.atMs ?? atMs) > PATIENCE_MS.unread) this.#commits = null
+  }
+
+  /** Returns since when every sample has shown this wait, apart from gaps of `gapMs`. */
+  #seenSince(key: string, atMs: number, gapMs: number): number {
+    const sinceMs = this.#waits.get(key)?.sinceMs ?? atMs
+    this.#waits.set(key, { sinceMs, untilMs: atMs + gapMs })
+    return sinceMs
+  }
+
+  #commitWait(wait: WaitingWrites, { commits }: GroupFacts, atMs: number, isWriter: boolean): Finding | null {
+    const { count, oldestMs = 0, reason, isUncertain } = wait
+    const oldestSinceMs = atMs - oldestMs
+    // Without a count of commits, a queue that is never empty may still be moving.
+    const stillSince = (key: string, gapMs: number): number =>
+      commits === undefined
+        ? oldestSinceMs
+        : Math.max(this.#last.atMs, Math.min(oldestSinceMs, this.#seenSince(key, atMs, gapMs)))
+    const sinceMs = stillSince('commit', RETRY_GAP_MS)
+    const isEarly = reason?.afterMs !== undefined && atMs - stillSince(`rule ${reason.rule}`, 0) >= reason.afterMs
+    const isLasting = atMs - sinceMs >= PATIENCE_MS.writes
+    const isConfirmed = commits === undefined ? isEarly : atMs - this.#firstAtMs >= PATIENCE_MS.confirmation
+    if (isWriter && isConfirmed && (isEarly || isLasting))
+      return isUncertain
+        ? findingOf('uncertain', sinceMs, reason, count)
+        : { ...findingOf('stalled', sinceMs, reason, count), stops: 'all' }
+    const isOvertaken = oldestMs >= PATIENCE_MS.writes && this.#last.afterMs > oldestSinceMs + PATIENCE_MS.confirmation
+    return !isUncertain && (isLasting || isOvertaken)
+      ? { ...findingOf('commit', Math.min(sinceMs, oldestSinceMs), withoutRule(reason), count), stops: 'some' }
+      : null
+  }
+
+  #lockQueue(wait: WaitingWrites, { commits }: GroupFacts, atMs: number): Finding | null {
+    const { on, count, oldestMs = 0, blockerId, reason } = wait
+    const sinceMs = Math.min(
+      atMs - oldestMs,
+      blockerId === undefined ? atMs : this.#seenSince(`${on} ${blockerId}`, atMs, RETRY_GAP_MS),
+      commits === undefined ? atMs : Math.max(this.#last.atMs, this.#seenSince(on, atMs, 0)),
+    )
+    return atMs - sinceMs >= (reason?.afterMs ?? PATIENCE_MS.writes)
+      ? { ...findingOf(on, sinceMs, reason, count), stops: 'some' }
+      : null
+  }
+
+  #failing({ failedWrites }: GroupFacts, atMs: number, canStop: boolean): Finding | null {
+    this.#failures.record(failedWrites?.total, atMs)
+    const [{ span }, reason] = [this.#failures, failedWrites?.reason]
+    if (span === null) return null
+    const sinceMs = Math.max(span.sinceMs, this.#last.atMs)
+    if (canStop && span.lastMs - sinceMs >= (reason?.afterMs ?? PATIENCE_MS.writes))
+      return { ...findingOf('failing', sinceMs, reason), stops: 'all' }
+    return span.lastMs - span.sinceMs >= PATIENCE_MS.writes
+      ? { ...findingOf('some-failing', span.sinceMs, withoutRule(reason)), stops: 'some' }
+      : null
+  }
+}
