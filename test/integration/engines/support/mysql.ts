@@ -68,6 +68,8 @@ async function connect(options: ConnectionOptions) {
 interface Layout {
   readonly isGroup?: boolean
   readonly firewall?: Firewall | undefined
+  /** Returns further options for the server at this index. */
+  readonly prepare?: (servers: Servers, index: number) => readonly string[]
 }
 
 export class MysqlCluster {
@@ -86,7 +88,7 @@ export class MysqlCluster {
     return cluster
   }
 
-  private constructor(ports: readonly number[], original: string, { isGroup = false, firewall }: Layout) {
+  private constructor(ports: readonly number[], original: string, { isGroup = false, firewall, prepare }: Layout) {
     this.names = ports.map((port) => `127.0.0.1:${port}`) as [string, string, string]
     const groupName = randomUUID()
     for (const [index, name] of this.names.entries()) {
@@ -106,6 +108,7 @@ export class MysqlCluster {
         ...(isGroup
           ? ['plugin-load-add=group_replication.so', ...group]
           : ['plugin-load-add=semisync_source.so;semisync_replica.so', 'rpl-semi-sync-replica-enabled=ON']),
+        ...(prepare?.(this.servers, index) ?? []),
       ]
       // --no-defaults would also ignore the persisted variables.
       const defaults = `--defaults-file=${this.servers.file(`${index}.cnf`, '')}`
