@@ -112,7 +112,7 @@ export function alertRulesPage(): string {
     table(['Rule', 'Local', 'Same site', 'WAN'], presetRows),
     ...ENGINES.flatMap(({ id, name, rules }) => {
       const rows = rules
-        .filter((rule) => !rule.isLayout && rule.code.startsWith(`${id}.`))
+        .filter((rule) => !rule.isLayout && !rule.isAdvice && rule.code.startsWith(`${id}.`))
         .map((rule) => [
           code(rule.code),
           rule.translations.en.title,

@@ -1,6 +1,7 @@
 import type { MessageKey } from '../../core/observe'
 import claims from './availability-messages'
 import progress from './progress-messages'
+import diagnosis from './diagnosis-messages'
 import managers from './managers-messages'
 import domains from './domain-messages'
 import foresight from './foresight-messages'
@@ -144,6 +145,7 @@ export default {
   'group.noun.meta': '元数据组',
   'group.noun.watchers': '监视者',
   ...claims,
+  ...diagnosis,
   ...managers,
   ...progress,
   ...domains,
@@ -300,7 +302,7 @@ export default {
   'advice.relieve-host': '请找出该主机上占用最多的进程，或将成员迁移到其他主机。',
   'advice.free-disk': '请在该主机上释放空间：成员无法写入时会停止。',
   'advice.relieve-disk': '把其他任务移出该磁盘。若该成员是领导者，请转移领导权。',
-  'advice.compact': '压缩数据库并整理碎片，或提高配额。配额用尽时写入会停止。',
+  'advice.compact': '提高配额，或压缩客户端不再需要的版本，并逐个成员整理碎片。写满后写入将停止。',
   'advice.free-disk-and-start': '释放该磁盘的空间，然后重新启动该成员。',
   'advice.renew-certificate': '逐个成员续期证书。',
   'advice.steady-leader': '检查刷盘时间和网络延迟。若它们接近选举超时，请调高超时。',
@@ -308,15 +310,17 @@ export default {
   'advice.check-network': '检查主机的负载，以及它们之间的网络：路由、防火墙、丢包。',
   'advice.check-load': '检查该主机的处理器、磁盘和网络负载。',
   'advice.restore-members': '在更改其他任何东西之前，先恢复缺失的成员。',
-  'advice.restore-majority': '恢复成员，直到多数响应。只有当它们永久丢失时，才执行强制恢复：托管集群可在实验室中做到。',
+  'advice.restore-majority':
+    '恢复成员，直到多数成员响应。仅当它们永久丢失时，才在没有它们的情况下强制恢复：quorate cluster recover 会显示这将丢失什么。',
   'advice.check-links': '检查成员之间的链路，以及它们的时钟和磁盘。',
   'advice.stop-writes': '停止向此集群写入，并查明哪个成员持有正确的数据。',
   'advice.compare-matrix': '在分歧矩阵中比较各成员；检查不一致成员的链路。',
   'advice.check-follower': '检查该跟随者的磁盘和网络，并观察延迟是否缩小。',
   'advice.replace-liar':
     '停止该成员，不要相信它持有的数据。若只有一个成员指控它，也应怀疑指控者。修复后，可在实验室中重新信任它。',
-  'advice.alarm.nospace': '先压缩，再逐个成员整理碎片，或提高配额。解除告警后写入即可恢复。',
-  'advice.alarm.corrupt': '停止告警所指的成员，保留其数据副本并替换该成员，然后解除告警。',
+  'advice.alarm.nospace': '先压缩，再逐个成员整理碎片，或提高配额。所有成员都低于配额后解除警报，写入即会恢复。',
+  'advice.alarm.corrupt':
+    '比较所有成员的哈希值，因为不一致的也可能是领导者。停止该成员，保留其数据副本并替换它，然后解除警报。',
   'advice.restore-votes': '请恢复一个缺失的成员。有了见证者，集群可以移出更多成员。',
   'advice.compare-members': '请比较各成员的版本及其成员名单。',
   'advice.see-engine': '按照该引擎手册处理此告警。',
@@ -328,7 +332,8 @@ export default {
   'advice.stop-old-primary': '立即停止向旧主节点写入。保留其数据副本，再通过回退或重建将它改为新主节点的备库。',
   'advice.restore-view': '恢复缺失的成员。若它们已丢失且不会再启动，只在提交最多的那一个成员上建立新视图。',
   'advice.keep-one-view': '立即停止向其中一部分写入。保留其数据副本，再让其成员以空数据目录加入另一部分。',
-  'advice.standby.left-behind': '将它指向新主节点。若无法跟随，请回退或重建它。',
+  'advice.standby.left-behind':
+    '将它指向新的主节点。若无法跟随，请先复制其数据，再回退或重建：两者都会丢弃仅它持有的写入。',
   'advice.standby.detached': '查看它的日志，并检查它被配置为跟随哪个主节点。',
 
   'event.leader-elected': '{leader} 当选领导者（{fenceKey} {fence}）。',

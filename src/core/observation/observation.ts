@@ -311,6 +311,8 @@ export interface GroupObservation {
    * member is ineligible.
    */
   readonly canLoseMax?: number
+  /** Reported by the leader, if the engine elects by a fixed order and regardless of progress: its next leader. */
+  readonly successorId?: string
   readonly role: Measured<Role>
   readonly fence: Measured<Epoch>
   /** The leader according to this member; null if it reports that there is none. */

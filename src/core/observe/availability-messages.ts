@@ -161,10 +161,12 @@ export const AVAILABILITY_MESSAGES_EN = {
   'ineligible.unhealthy': 'the engine reports a fault',
   'cause.ineligible.lag': 'It receives or replays the log more slowly than the primary writes it.',
   'advice.ineligible.lag': 'Check its replication link, disk and load. Avoid a failover until it has caught up.',
-  'cause.ineligible.diverged': 'It holds writes that the primary does not have.',
-  'advice.ineligible.diverged': 'Save those writes if they matter, then rebuild it from the primary.',
+  'cause.ineligible.diverged': 'Its data differs from that of the leader.',
+  'advice.ineligible.diverged':
+    'Find out which member has the right data, and copy what only this one holds. Only then rebuild it.',
   'cause.ineligible.replay-stopped': 'Replay was paused, or has failed.',
-  'advice.ineligible.replay-stopped': 'Read its log, then resume replay.',
+  'advice.ineligible.replay-stopped':
+    'Read in its log why replay stopped, and remove that cause first: resuming a replay that the engine stopped can shut the member down.',
   'cause.ineligible.syncing': 'It is still copying the data of the primary.',
   'advice.ineligible.syncing': 'Wait for the copy. If it starts over, read the logs of both.',
   'cause.ineligible.disconnected': 'Its replication link is down, so its data is too old.',

@@ -3,6 +3,7 @@
  * issue.
  */
 import type { NodeObservation, Reading } from '../observation'
+import { withoutManagerName } from './managers'
 import { formatNames, message } from './message-builders'
 import { nameOf, type GroupState } from './group-state'
 import type { EngineLimit, HealthIssue, LimitUnit, LocalizedMessage, Thresholds } from './types'
@@ -109,6 +110,22 @@ export const engineLayouts = (groupState: GroupState): LocalizedMessage[] =>
     .slice(0, LAYOUTS_MAX)
     .map((each) => each.sentence)
 
+/** Gives a shared issue the cause and advice of the engine's finding, or else the engine's fixed advice. */
+function withEngineDiagnosis(
+  issue: HealthIssue,
+  issues: readonly HealthIssue[],
+  rules: NonNullable<Thresholds['engineRules']>,
+): HealthIssue {
+  const explains = (code: string): boolean => rules[code]?.explains?.includes(issue.code) === true
+  const finding = issues.find(
+    ({ code, nodeId }) => explains(code) && (nodeId === undefined || (issue.nodeId ?? nodeId) === nodeId),
+  )
+  if (finding !== undefined)
+    return { ...issue, cause: finding.cause, advice: withoutManagerName(finding.advice), explainedBy: finding.key }
+  const fixed = Object.keys(rules).find((code) => rules[code]?.isAdvice && explains(code))
+  return fixed === undefined ? issue : { ...issue, advice: `advice.${fixed}` }
+}
+
 /**
  * Drops the shared issues that an engine rule replaces. An engine's warning about a member also supersedes
  * `cannot-take-over` for it.
@@ -119,9 +136,11 @@ export function withoutSupersededIssues(
 ): readonly HealthIssue[] {
   const hasEngineWarning = (nodeId: string | undefined): boolean =>
     issues.some((each) => isEngineRule(each.code) && each.severity !== 'info' && each.nodeId === nodeId)
-  return issues.filter(({ code, nodeId }) =>
-    code === 'cannot-take-over'
-      ? !hasEngineWarning(nodeId)
-      : !Object.values(engineRules).some(({ replaces }) => replaces === code),
-  )
+  return issues
+    .filter(({ code, nodeId }) =>
+      code === 'cannot-take-over'
+        ? !hasEngineWarning(nodeId)
+        : !Object.values(engineRules).some(({ replaces }) => replaces === code),
+    )
+    .map((issue, _at, left) => withEngineDiagnosis(issue, left, engineRules))
 }

@@ -1,13 +1,13 @@
 /** Detects events by comparing two moments of one cluster. */
 import type { Alarm, ClusterMoment, Epoch, NodeObservation } from '../observation'
-import { isUnknown, unreachableReasonOf } from '../observation'
+import { isUnknown } from '../observation'
 import { chainRolesMessage, blockedWritesDiagnosis } from './configuration'
 import { disagreementsOf } from './disagreements'
 import { linkKey, INITIAL_DERIVATION_STATE, type DerivationState } from './derivation-state'
 import { advanceDataLossState } from './data-loss'
 import { lacksMajority, marginOf, quorumStateOf } from './margin'
 import { primaryOutageDiagnosis } from './primary'
-import { epochParameters, formatNames, dataLossMessage, message } from './message-builders'
+import { epochParameters, formatNames, dataLossMessage, message, unreachableParameters } from './message-builders'
 import { keyHasEpoch, leaderTermKey } from './start-times'
 import { openConflictCount, quorumShortfallMessage } from './leaderless'
 import type { OrderedMembership, GroupState } from './group-state'
@@ -185,12 +185,7 @@ function reachabilityEvents(
 ): EventDraft[] {
   if (was.reachability === 'ok' && is.reachability !== 'ok') {
     return [
-      eventDraft(
-        'node-down',
-        'warning',
-        message('event.node-down', { name, whyKey: `reachability.${unreachableReasonOf(is)}` }),
-        is.nodeId,
-      ),
+      eventDraft('node-down', 'warning', message('event.node-down', { name, ...unreachableParameters(is) }), is.nodeId),
     ]
   }
   if (was.reachability !== 'ok' && is.reachability === 'ok') {

@@ -155,9 +155,13 @@ export const hasUnreachableSource = ({ leaderId }: GroupObservation): boolean =>
 export const isJoining = (member: MemberState | undefined): boolean =>
   member?.voter === false && member.group?.shard !== undefined
 
+/** True if the member rejects writes by its own report. A stall is no such report: it changes no role and no route. */
+export const declinesWrites = (group: GroupObservation | null | undefined): boolean =>
+  group?.writesRefused !== undefined && group.stalledSinceMs === undefined
+
 /** True for a member that has no role and says why, such as a sealed one. It is neither isolated nor in dissent. */
 export const isSuspended = (member: MemberState | undefined): boolean =>
-  member?.group?.writesRefused !== undefined && member.group.leaderId === null && isUnknown(member.group.role)
+  declinesWrites(member?.group) && member?.group?.leaderId === null && isUnknown(member.group.role)
 
 /** Returns all members except those that only vote on membership. */
 export const dataMembers = ({ memberStates, orderedMembership }: GroupState): readonly MemberState[] =>
@@ -373,7 +377,7 @@ function isLeaderContradicted(
  */
 function leaderlessTerm(voters: readonly MemberState[], needed: number, partition: Partition | null): LeaderTerm {
   const eligible = voters.flatMap(({ id, group }) =>
-    group === null || (group.refill ?? group.writesRefused) !== undefined ? [] : [id],
+    group === null || group.refill !== undefined || declinesWrites(group) ? [] : [id],
   )
   const sides =
     needed > 1 && partition?.isCertain === true
@@ -516,8 +520,7 @@ function primaryTerm(voters: readonly MemberState[], byId: GroupState['byId']): 
   })
   const later = (one: LeaderTerm, other: LeaderTerm): number =>
     isUnknown(one.fence) || isUnknown(other.fence) ? 0 : (compareEpochs(other.fence, one.fence) ?? 0)
-  const refuses = ({ leaderId }: LeaderTerm): number =>
-    Number(byId.get(leaderId ?? '')?.group?.writesRefused !== undefined)
+  const refuses = ({ leaderId }: LeaderTerm): number => Number(declinesWrites(byId.get(leaderId ?? '')?.group))
   return (
     terms.sort(
       (one, other) => later(one, other) || other.agreeing.size - one.agreeing.size || refuses(one) - refuses(other),

@@ -42,3 +42,4 @@ export {
   formatTimeOfDay,
 } from './messages'
 export { withoutManagerName } from './managers'
+export { reasonKeyOf, storesNothing } from './promotion'

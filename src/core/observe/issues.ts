@@ -10,8 +10,8 @@ import { lacksMajority } from './margin'
 import { notObservedIssues } from './not-observed'
 import { deferringToManager } from './managers'
 import { failoverModeOf, primaryIssues, primaryOutageDiagnosis } from './primary'
-import { ineligibilityIssues, ineligibleMembers } from './promotion'
-import { CONSOLE, dataLossMessage, message } from './message-builders'
+import { ineligibilityIssues, ineligibleMembers, STALL_DIAGNOSIS } from './promotion'
+import { CONSOLE, dataLossMessage, message, unreachableParameters } from './message-builders'
 import { quorumShortfallMessage } from './leaderless'
 import type { GroupState, MemberState } from './group-state'
 import { isJoining, nameOf } from './group-state'
@@ -21,6 +21,7 @@ import { DEFAULT_THRESHOLDS } from './thresholds'
 import { unstableLinkIssues } from './unstable-links'
 import { splitViewIssues, viewOutageDiagnosis } from './membership-view-messages'
 import { progressIssues } from './progress-issues'
+import { isRemote } from './visibility'
 import { canaryIssues } from './writes'
 
 export interface IssueInput {
@@ -46,9 +47,10 @@ function nodeFailed({ groupState }: IssueInput): HealthIssue[] {
       ? 'advice.check-old-primary'
       : 'advice.check-node'
   return groupState.memberStates.flatMap((member) => {
-    const why = member.observation && unreachableReasonOf(member.observation)
-    if (member.stale || why === null || why === 'ok' || why === 'damaged' || groupState.unobserved.has(member.id))
-      return []
+    if (member.stale || member.observation === null || groupState.unobserved.has(member.id)) return []
+    const why = unreachableReasonOf(member.observation)
+    if (why === 'ok' || why === 'damaged') return []
+    const parameters = unreachableParameters(member.observation)
     return [
       {
         key: `node-failed:${member.id}`,
@@ -59,10 +61,11 @@ function nodeFailed({ groupState }: IssueInput): HealthIssue[] {
         by: [CONSOLE],
         sentence: message('issue.node-failed', {
           name: member.name,
-          whyKey: `reachability.${why === 'tunnel-down' ? 'reported-down' : why}`,
+          ...(why === 'tunnel-down' ? { whyKey: 'reachability.reported-down' } : parameters),
         }),
-        cause: CAUSE_OF[why] ?? 'cause.hangs-or-cut-off',
-        advice,
+        ...(parameters.error === undefined
+          ? { cause: CAUSE_OF[why] ?? 'cause.hangs-or-cut-off', advice }
+          : { cause: 'cause.poll-error', advice: advice === 'advice.check-node' ? 'advice.poll-error' : advice }),
       },
     ]
   })
@@ -191,6 +194,16 @@ type Diagnosis = Pick<HealthIssue, 'sentence' | 'cause' | 'advice'>
 const withNeeded = (key: string, counts: HealthIssue['sentence']['parameters']): HealthIssue['sentence'] =>
   message(counts['needed'] === 1 ? `${key}-one` : key, counts)
 
+/** Explains why a majority that responds has no leader. */
+function electionDiagnosis({ partition, voters }: GroupState): Omit<Diagnosis, 'sentence'> {
+  if (partition?.isCertain === true) return { cause: 'cause.no-majority-side', advice: 'advice.check-network' }
+  const takesNoPart = ({ answering, group }: MemberState): boolean =>
+    !answering || group === null || group.role === 'learner' || (isUnknown(group.role) && group.leaderId === null)
+  return voters.every(takesNoPart)
+    ? { cause: 'cause.no-election', advice: 'advice.no-election' }
+    : { cause: 'cause.election-not-won', advice: 'advice.check-links' }
+}
+
 /** Explains why writes have stopped. */
 function outageDiagnosis(
   groupState: GroupState,
@@ -224,14 +237,11 @@ function outageDiagnosis(
         code: 'quorum-lost',
         sentence: withNeeded('issue.quorum-lost', counts),
         cause: 'cause.majority-down',
-        advice: 'advice.restore-majority',
+        advice: groupState.voters.some(({ observation }) => isRemote(observation))
+          ? 'advice.restore-attached'
+          : 'advice.restore-majority',
       }
-    : {
-        code: 'no-leader',
-        sentence: message('issue.no-leader', counts),
-        cause: 'cause.election-not-won',
-        advice: 'advice.check-links',
-      }
+    : { code: 'no-leader', sentence: message('issue.no-leader', counts), ...electionDiagnosis(groupState) }
 }
 
 function quorumIssues({ groupState, state, margin, disagreements }: IssueInput): HealthIssue[] {
@@ -341,7 +351,8 @@ function replicationLag({ groupState, lag }: IssueInput): HealthIssue[] {
       groupState.byId.get(each.nodeId)?.answering !== true
     )
       return []
-    if (ineligibleMembers(groupState).get(each.nodeId)?.reason === 'delayed') return []
+    const why = ineligibleMembers(groupState).get(each.nodeId)
+    if (why?.reason === 'delayed') return []
     if (
       isCutFromLeader(groupState, each.nodeId) ||
       isCutBetween(groupState, each.nodeId, each.by) ||
@@ -359,8 +370,9 @@ function replicationLag({ groupState, lag }: IssueInput): HealthIssue[] {
         nodeId: each.nodeId,
         by: [each.by],
         sentence: message('issue.replication-lag', { name: each.name, entries: value, limit }),
-        cause: 'cause.slow-follower',
-        advice: 'advice.check-follower',
+        ...(why?.isStalled || why?.reason === 'replay-stopped'
+          ? STALL_DIAGNOSIS
+          : { cause: 'cause.slow-follower', advice: 'advice.check-follower' }),
         measure: { value, limit, unit: 'entries' },
       },
     ]

@@ -1,5 +1,5 @@
 /** What happens to writes if given members fail together. The margin is the worst case of this over all members. */
-import { DOMAIN_LEVELS, type DomainLevel, type GroupKind, type IneligibilityReason } from '../observation'
+import { DOMAIN_LEVELS, type DomainLevel, type GroupKind } from '../observation'
 import { accusationsOf, faultyAtLeast } from './accusations'
 import {
   isLeaderRole,
@@ -14,7 +14,7 @@ import { domainsAt, type FailureDomain } from './location'
 import { managerIn } from './managers'
 import { agreeingVoters, candidatesIn, reliableVoters, spareWithout } from './margin'
 import { failoverModeOf } from './primary'
-import { ineligibleMembers } from './promotion'
+import { ineligibleMembers, PREFERENCES, unreliableIds, wouldElectStalled } from './promotion'
 import type { QuorumState } from './types'
 
 /** Best first. */
@@ -46,6 +46,7 @@ export const OUTCOME_OF_EFFECT = {
   quorum: 'stops-writes',
   'fixed-roles': 'stops-writes',
   standbys: 'stops-writes',
+  'elects-stalled': 'stops-writes',
   'no-successor': 'stops-writes',
   primaries: 'stops-writes',
   dependency: 'stops-writes',
@@ -64,9 +65,6 @@ export interface Cohort {
 }
 
 type Gone = ReadonlySet<string>
-
-/** A standby that the engine passes over for one of these reasons holds the data, so a person can promote it. */
-const OVERRIDABLE: readonly IneligibilityReason[] = ['priority', 'tag', 'not-synchronous', 'paused', 'configuration']
 
 /** Returns the leader, or the primary whose writes no other primary takes, if it is among `gone`. */
 export function lostLeaderOf(groupState: GroupState, gone: Gone): MemberState | undefined {
@@ -98,7 +96,9 @@ function effectOnPrimary(groupState: GroupState, gone: Gone, hasWatchers: boolea
   if (lostLeaderOf(groupState, gone) === undefined) {
     if (waitsFor === undefined || gone.has(primary?.id ?? '')) return 'continues'
     // The primary's report is the evidence for a standby that the console cannot reach.
-    const confirming = waitsFor.among.filter((id) => !gone.has(id) && !groupState.lost.has(id))
+    const confirming = waitsFor.among.filter(
+      (id) => !gone.has(id) && !groupState.lost.has(id) && !unreliableIds(groupState).includes(id),
+    )
     if (confirming.length < waitsFor.count) return 'standbys'
     // One that is no known member may be any of those that are lost.
     return confirming.filter((id) => groupState.byId.has(id)).length < waitsFor.count &&
@@ -113,7 +113,7 @@ function effectOnPrimary(groupState: GroupState, gone: Gone, hasWatchers: boolea
   const lacksStandbys = left.size - 1 < (waitsFor?.count ?? 0)
   if (hasSuccessor && isAutomatic) return !hasWatchers ? 'watchers' : lacksStandbys ? 'standbys' : 'election'
   const ineligible = ineligibleMembers(groupState)
-  const isPromotable = (id: string): boolean => OVERRIDABLE.includes(ineligible.get(id)?.reason ?? 'priority')
+  const isPromotable = (id: string): boolean => PREFERENCES.includes(ineligible.get(id)?.reason ?? 'priority')
   if (![...left].some(isPromotable)) return 'no-successor'
   const effect = isAutomatic ? 'ineligible' : effectWithoutElection(groupState, hasSuccessor)
   return effect === 'manager' && lacksStandbys ? 'standbys' : effect
@@ -151,6 +151,7 @@ function mayRelyOnUnobserved(groupState: GroupState, gone: Gone): boolean {
 export function effectOnGroup({ groupState, state }: Cohort, gone: Gone, hasWatchers = true): Effect {
   if (!groupState.memberStates.some(({ id }) => gone.has(id))) return 'none'
   if (!groupState.quorum) return state === 'no-quorum' || state === 'stopped' ? 'already-stopped' : 'state-unknown'
+  if (wouldElectStalled(groupState, gone) && lostLeaderOf(groupState, gone)) return 'elects-stalled'
   if (groupState.rule !== 'primary') {
     const effect = effectOnQuorum(groupState, gone)
     return effect === 'quorum' && mayRelyOnUnobserved(groupState, gone) ? 'unobserved' : effect

@@ -1,6 +1,6 @@
 import { isDown, isUnknown, type ClusterMoment, type PeerObservation } from '../observation'
 import { accusationsOf, faultyAtLeast } from './accusations'
-import { ineligibleMembers, isFault } from './promotion'
+import { hasFaultyMember, ineligibleMembers, unreliableIds, wouldElectStalled } from './promotion'
 import {
   replicateMutually,
   hasUnreachableSource,
@@ -74,7 +74,7 @@ export function lacksMajority(groupState: GroupState): boolean {
 /** True if every member participates as designed. */
 function isFullyHealthy(groupState: GroupState): boolean {
   const { voters, counted, orderedMembership, configurationGroup, rule, partition } = groupState
-  if ([...ineligibleMembers(groupState).values()].some(isFault)) return false
+  if (hasFaultyMember(groupState)) return false
   if (agreeingVoters(groupState).size < voters.length || (typeof rule === 'object' && partition?.isCertain === true))
     return false
   if (orderedMembership === null) return counted.length === voters.length
@@ -120,11 +120,7 @@ const NOBODY: ReadonlySet<string> = new Set()
 
 /** Returns the voters that can be relied on after those in `gone` have failed. */
 export function reliableVoters(groupState: GroupState, gone: ReadonlySet<string>): ReadonlySet<string> {
-  // In a voting group, a member that a fault makes ineligible cannot be relied on to acknowledge either.
-  const faulty =
-    groupState.rule === 'majority'
-      ? [...ineligibleMembers(groupState).values()].filter(isFault).map(({ memberId }) => memberId)
-      : []
+  const faulty = unreliableIds(groupState)
   return new Set(
     [...agreeingVoters(groupState)].filter((id) => !groupState.lost.has(id) && !gone.has(id) && !faulty.includes(id)),
   )
@@ -144,8 +140,9 @@ export function spareWithout(groupState: GroupState, gone = NOBODY): number {
       ? Infinity
       : waitsFor.among.filter((id) => left.has(id) || !groupState.byId.has(id)).length - waitsFor.count
   const successors = candidatesAmong(groupState, left) < left.size ? candidatesAmong(groupState, left) - 1 : Infinity
+  const leader = !wouldElectStalled(groupState, gone) ? Infinity : gone.has(primaryOf(groupState)?.id ?? '') ? -1 : 0
   if (orderedMembership === null)
-    return Math.min(confirming, successors, canLoseMax - gone.size, spareAmong(voterSets, left))
+    return Math.min(confirming, successors, leader, canLoseMax - gone.size, spareAmong(voterSets, left))
   const votes = configurationGroup === null ? Infinity : spareWithout(configurationGroup, gone)
   return Math.min(left.size - 1, left.size === orderedMembership.members.length ? Math.max(0, votes) : votes)
 }
@@ -205,7 +202,10 @@ function singlePointsOfFailure(groupState: GroupState, faulty: number): string[]
     groupState.voterSets.filter((each) => spareAmong([each], agreeing) === spare).flatMap(({ ids }) => ids),
   )
   const canLose = spareWithout(groupState) - faulty
-  return canLose <= 0 ? [...agreeing].filter((id) => decisive.has(id)) : []
+  if (canLose > 0) return []
+  const isNeeded = (id: string): boolean =>
+    !ineligibleMembers(groupState).get(id)?.isStalled || spareWithout(groupState, new Set([id])) < 0
+  return [...agreeing].filter((id) => decisive.has(id) && isNeeded(id))
 }
 
 /**

@@ -18,8 +18,9 @@ export const viewOutageDiagnosis = ({ voters }: GroupState) =>
   ({
     code: 'quorum-lost',
     sentence: message(voters.some(({ answering }) => answering) ? 'waits.view' : 'waits.nobody'),
-    cause: 'cause.no-view',
-    advice: 'advice.restore-view',
+    ...(voters.every(({ answering }) => answering)
+      ? { cause: 'cause.view-not-formed', advice: 'advice.form-view' }
+      : { cause: 'cause.no-view', advice: 'advice.restore-view' }),
   }) as const
 
 /**

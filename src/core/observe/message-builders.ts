@@ -1,7 +1,8 @@
-import type { Epoch, GroupKind, Measured } from '../observation'
-import { isUnknown } from '../observation'
+import type { Epoch, GroupKind, Measured, NodeObservation } from '../observation'
+import { isUnknown, unreachableReasonOf } from '../observation'
 import type { GroupState, MemberState } from './group-state'
 import { epochLabel, nameOf } from './group-state'
+import { isRemote } from './visibility'
 import type { DataLoss, QuorumState, QuorumMargin, LocalizedMessage } from './types'
 
 /** The reporter of a derived value that no single member reported. */
@@ -17,6 +18,14 @@ export const epochParameters = (epoch: Measured<Epoch>): { fenceKey: string; fen
   isUnknown(epoch)
     ? { fenceKey: 'fence.unknown', fence: '' }
     : { fenceKey: `fence.${epoch.kind}`, fence: epochLabel(epoch) }
+
+/** Returns why a member does not respond, as parameters. An error that fits no class is quoted. */
+export function unreachableParameters(observation: NodeObservation): { whyKey: string; error?: string } {
+  const error = observation.reachability === 'unknown' && isRemote(observation) ? observation.reason : undefined
+  return error
+    ? { whyKey: 'reachability.error', error: error.replace(/\.$/, '') }
+    : { whyKey: `reachability.${unreachableReasonOf(observation)}` }
+}
 
 /** Describes who lost data, and how much. */
 export function dataLossMessage(groupState: GroupState, loss: DataLoss): LocalizedMessage {

@@ -7,6 +7,7 @@
  * s"). Counts that select singular or plural are passed as numbers. An epoch is passed as text, because it may exceed
  * 2^53.
  */
+import { DIAGNOSIS_MESSAGE_PARAMETERS } from './diagnosis-messages'
 import { MANAGER_MESSAGE_PARAMETERS } from './managers-messages'
 import { AVAILABILITY_MESSAGE_PARAMETERS } from './availability-messages'
 import { DOMAIN_MESSAGE_PARAMETERS } from './domain-messages'
@@ -120,6 +121,7 @@ export const MESSAGE_PARAMETERS = {
   'state.behind.last-seen': ['forMs', 'lastKey'],
 
   ...AVAILABILITY_MESSAGE_PARAMETERS,
+  ...DIAGNOSIS_MESSAGE_PARAMETERS,
   ...MANAGER_MESSAGE_PARAMETERS,
   ...PROGRESS_MESSAGE_PARAMETERS,
   ...DOMAIN_MESSAGE_PARAMETERS,

@@ -3,6 +3,7 @@
  * separates singular from plural.
  */
 import { PROGRESS_MESSAGES_EN } from './progress-messages'
+import { DIAGNOSIS_MESSAGES_EN } from './diagnosis-messages'
 import { MANAGER_MESSAGES_EN } from './managers-messages'
 import { AVAILABILITY_MESSAGES_EN } from './availability-messages'
 import { DOMAIN_MESSAGES_EN } from './domain-messages'
@@ -139,6 +140,7 @@ export const ENGLISH_MESSAGES = {
   'state.behind.last-seen': 'This console is lagging. Its data is {forMs} old; the cluster was last seen {lastKey}.',
 
   ...AVAILABILITY_MESSAGES_EN,
+  ...DIAGNOSIS_MESSAGES_EN,
   ...MANAGER_MESSAGES_EN,
   ...PROGRESS_MESSAGES_EN,
   ...DOMAIN_MESSAGES_EN,
@@ -313,7 +315,8 @@ export const ENGLISH_MESSAGES = {
   'advice.relieve-host': 'Find the largest processes on the host, or move a member to another host.',
   'advice.free-disk': 'Free some space on the host: a member stops when it cannot write.',
   'advice.relieve-disk': 'Move other work off that disk. If the member is the leader, transfer leadership.',
-  'advice.compact': 'Compact and defragment the database, or raise the quota. Writes stop when it is full.',
+  'advice.compact':
+    'Raise the quota, or compact the revisions that no client needs and defragment one member at a time. Writes stop when it is full.',
   'advice.free-disk-and-start': 'Free space on that disk, then start the member again.',
   'advice.renew-certificate': 'Renew the certificate, one member at a time.',
   'advice.steady-leader': 'Check flush times and network latency. Raise the election timeout if they come near it.',
@@ -322,7 +325,7 @@ export const ENGLISH_MESSAGES = {
   'advice.check-load': 'Check processor, disk and network load of the host.',
   'advice.restore-members': 'Bring the missing members back before anything else is changed.',
   'advice.restore-majority':
-    'Bring members back until a majority responds. Only if they are lost permanently, force a recovery without them: the Lab can do that for managed clusters.',
+    'Bring members back until a majority responds. Only if they are lost permanently, force a recovery without them: quorate cluster recover shows what that loses.',
   'advice.check-links': 'Check the links between the members, and their clocks and disks.',
   'advice.stop-writes': 'Stop writing to this cluster, and find out which member holds the correct data.',
   'advice.compare-matrix':
@@ -331,9 +334,9 @@ export const ENGLISH_MESSAGES = {
   'advice.replace-liar':
     'Stop the member, and do not trust what it holds. If only one member accuses it, doubt that one too. After a repair, trust it again in the Lab.',
   'advice.alarm.nospace':
-    'Compact, then defragment each member, or raise the quota. Writes resume once you disarm the alarm.',
+    'Compact, then defragment one member at a time, or raise the quota. Once all are below it, disarm the alarm, and writes resume.',
   'advice.alarm.corrupt':
-    'Stop the member that the alarm names, keep a copy of its data, and replace it. Then disarm the alarm.',
+    'Compare the hashes of all members, since the leader may be the one that differs. Stop that member, keep a copy of its data, and replace it. Then disarm the alarm.',
   'advice.restore-votes': 'Bring a missing member back. With witnesses, a cluster can remove more members.',
   'advice.compare-members': 'Compare the versions of the members, and their member lists.',
   'advice.see-engine': 'Follow the manual of the engine for this alarm.',
@@ -351,7 +354,8 @@ export const ENGLISH_MESSAGES = {
     'Bring the missing members back. If they are lost and stay down, bootstrap a new view on the one member that has committed most.',
   'advice.keep-one-view':
     'Stop writes to one part immediately. Keep a copy of its data, then let its members join the other part with empty data directories.',
-  'advice.standby.left-behind': 'Point it at the new primary. If it cannot follow, rewind it or rebuild it.',
+  'advice.standby.left-behind':
+    'Point it at the new primary. If it cannot follow, copy its data before you rewind or rebuild it: both discard the writes that only it holds.',
   'advice.standby.detached': 'Read its log, and check which primary it is set to follow.',
 
   'event.leader-elected': '{leader} was elected leader in {fenceKey} {fence}.',

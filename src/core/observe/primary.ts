@@ -8,6 +8,7 @@ import { candidatesAmong, unpolledStandbys } from './margin'
 import { membersMessage, epochParameters, message } from './message-builders'
 import {
   compareEpochs,
+  declinesWrites,
   replicateMutually,
   hasUnreachableSource,
   isLeaderRole,
@@ -15,6 +16,7 @@ import {
   type GroupState,
   type MemberState,
 } from './group-state'
+import { hasFaultyMember } from './promotion'
 import type { HealthIssue, LocalizedMessage } from './types'
 
 const primariesIn = ({ memberStates }: GroupState): MemberState[] =>
@@ -70,7 +72,9 @@ function standbyMarginMessage(groupState: GroupState, canLose: number): Localize
   const awaited = groupState.voters.filter(({ id }) => primaryOf(groupState)?.group?.waitsFor?.among.includes(id))
   return awaited.length > 0
     ? membersMessage('margin.standbys.awaited', awaited, { count })
-    : message('margin.standbys.needed', { count, canLose })
+    : hasFaultyMember(groupState)
+      ? message('margin.standbys.used-up', { count })
+      : message('margin.standbys.needed', { count, canLose })
 }
 
 /**
@@ -109,7 +113,14 @@ export function primaryOutageDiagnosis(
       waitsFor.refusesBy === undefined
         ? message('waits.standbys', content)
         : message('waits.refuses', { ...content, setting: waitsFor.refusesBy })
-    return { code: 'quorum-lost', sentence: why, cause: 'cause.standbys-missing', advice: 'advice.restore-standbys' }
+    const areAllFollowing =
+      waitsFor.refusesBy === undefined &&
+      groupState.voters.length > 1 &&
+      groupState.voters.length === groupState.leaderTerm?.agreeing.size &&
+      !hasFaultyMember(groupState)
+    return areAllFollowing
+      ? { code: 'quorum-lost', sentence: why, cause: 'cause.standbys-unlisted', advice: 'advice.compare-standbys' }
+      : { code: 'quorum-lost', sentence: why, cause: 'cause.standbys-missing', advice: 'advice.restore-standbys' }
   }
   if (!groupState.voters.some(({ answering }) => answering))
     return {
@@ -135,7 +146,9 @@ export function primaryOutageDiagnosis(
     sentence: manager
       ? message('waits.primary.manager', { manager: manager.name })
       : message(`waits.primary.${isManual ? 'manual' : 'automatic'}`),
-    cause: 'cause.primary-gone',
+    cause: groupState.voters.every(({ group }) => group?.role === 'standby' || group?.role === 'replica')
+      ? 'cause.all-standbys'
+      : 'cause.primary-gone',
     advice: isManual ? 'advice.promote' : 'advice.watch-failover',
   }
 }
@@ -143,7 +156,7 @@ export function primaryOutageDiagnosis(
 function twoPrimaries(groupState: GroupState): HealthIssue[] {
   // A former primary that rejects writes cannot diverge.
   const primaries = primariesIn(groupState).filter(
-    ({ id, group }) => groupState.leaderTerm?.agreeing.has(id) === true || group?.writesRefused === undefined,
+    ({ id, group }) => groupState.leaderTerm?.agreeing.has(id) === true || !declinesWrites(group),
   )
   if (primaries.length < 2 || primaries.every(({ id }) => groupState.leaderTerm?.agreeing.has(id))) return []
   const ids = primaries.map(({ id }) => id)
@@ -174,7 +187,7 @@ function twoPrimaries(groupState: GroupState): HealthIssue[] {
       by: ids,
       sentence: content,
       cause: 'cause.old-primary',
-      advice: 'advice.stop-old-primary',
+      advice: old === undefined ? 'advice.choose-primary' : 'advice.stop-old-primary',
     },
   ]
 }
@@ -187,7 +200,7 @@ function detachedStandbys(groupState: GroupState): HealthIssue[] {
   return groupState.voters.flatMap(({ id, name, group }): HealthIssue[] => {
     if (
       group === null ||
-      (isLeaderRole(group) && group.writesRefused === undefined) ||
+      (isLeaderRole(group) && !declinesWrites(group)) ||
       hasUnreachableSource(group) ||
       groupState.leaderTerm?.agreeing.has(id) === true
     )

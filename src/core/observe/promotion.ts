@@ -1,36 +1,84 @@
-/** Members that follow the leader but are not failover candidates. */
-import { FAULT_REASONS, type Ineligibility } from '../observation'
+/** The one judgement of a follower: whether it counts for the quorum, and whether it can take over. */
+import { FAULT_REASONS, type Ineligibility, type IneligibilityReason } from '../observation'
 import { membersMessage, CONSOLE, message } from './message-builders'
-import type { GroupState, MemberState } from './group-state'
+import { nameOf, primaryOf, type GroupState, type MemberState } from './group-state'
 import type { HealthIssue, LocalizedMessage } from './types'
 
 const NONE: ReadonlyMap<string, Ineligibility> = new Map()
 
 export const isFault = ({ reason }: Ineligibility): boolean => FAULT_REASONS.some((each) => each === reason)
 
-/**
- * Returns the reason per member. An intended reason takes precedence over a fault: a delayed standby is meant to lag.
- */
-export function ineligibleMembers({
-  memberStates,
-  leaderTerm,
-  moment,
-}: GroupState): ReadonlyMap<string, Ineligibility> {
-  if (
-    leaderTerm === null ||
-    (moment.ineligible === undefined && memberStates.every(({ group }) => group?.ineligible === undefined))
-  )
-    return NONE
-  const reports = [...memberStates.flatMap(({ group }) => group?.ineligible ?? []), ...(moment.ineligible ?? [])]
-    .filter(({ memberId }) => memberId !== leaderTerm.leaderId && leaderTerm.agreeing.has(memberId))
-    .toReversed()
-  return new Map([...reports, ...reports.filter((each) => !isFault(each))].map((each) => [each.memberId, each]))
+/** The engine passes a member over for these reasons, although it is meant to hold and apply all the data. */
+export const PREFERENCES: readonly IneligibilityReason[] = [
+  'priority',
+  'tag',
+  'not-synchronous',
+  'paused',
+  'configuration',
+]
+
+/** Which of a member's reasons counts. An intended one hides lag, but a mere preference hides no stall. */
+function precedenceOf(why: Ineligibility): number {
+  if (why.isStalled && why.reason !== 'replay-stopped') return 6
+  if (!isFault(why)) return PREFERENCES.includes(why.reason) ? 1 : why.reason === 'delayed' ? 5 : 3
+  return why.isStalled ? 4 : why.reason === 'diverged' ? 2 : 0
 }
 
-const parametersOf = ({ reason, setting }: Ineligibility): LocalizedMessage['parameters'] => ({
-  reasonKey: `ineligible.${reason}`,
-  setting,
-})
+function reportsIn({ memberStates, moment }: GroupState): readonly Ineligibility[] {
+  if (moment.ineligible === undefined && memberStates.every(({ group }) => group?.ineligible === undefined)) return []
+  return [...memberStates.flatMap(({ group }) => group?.ineligible ?? []), ...(moment.ineligible ?? [])]
+}
+
+/** Returns the deciding reason for each member but the leader. */
+export function reasonsByMember(groupState: GroupState): ReadonlyMap<string, Ineligibility> {
+  const reports = reportsIn(groupState)
+  if (reports.length === 0) return NONE
+  const reasons = new Map<string, Ineligibility>()
+  for (const why of reports.toReversed()) {
+    const known = reasons.get(why.memberId)
+    if (known === undefined || precedenceOf(why) >= precedenceOf(known)) reasons.set(why.memberId, why)
+  }
+  reasons.delete(groupState.leaderTerm?.leaderId ?? '')
+  return reasons
+}
+
+/** Returns the deciding reason for each voter that follows the leader. */
+export function ineligibleMembers(groupState: GroupState): ReadonlyMap<string, Ineligibility> {
+  const reasons = reasonsByMember(groupState)
+  return reasons.size === 0 ? NONE : new Map([...reasons].filter(([id]) => groupState.leaderTerm?.agreeing.has(id)))
+}
+
+/** True for a stall in which the member acknowledges no write. One that only applies nothing still does. */
+export const storesNothing = ({ isStalled, reason }: Ineligibility): boolean =>
+  isStalled === true && reason !== 'replay-stopped'
+
+/** Returns the followers that count neither for a quorum nor as synchronous standbys. */
+export function unreliableIds(groupState: GroupState): string[] {
+  const { rule } = groupState
+  // In a voting group, a member with a fault that the engine reports cannot be relied on to acknowledge either.
+  const isUnreliable = (why: Ineligibility): boolean =>
+    why.isStalled ? storesNothing(why) && rule !== 'last-view' : rule === 'majority' && isFault(why)
+  return [...ineligibleMembers(groupState).values()].filter(isUnreliable).map(({ memberId }) => memberId)
+}
+
+/** True if the engine would replace its leader by a stalled member, which then accepts no writes. */
+export function wouldElectStalled(groupState: GroupState, gone: ReadonlySet<string>): boolean {
+  const id = primaryOf(groupState)?.group?.successorId
+  return id !== undefined && !gone.has(id) && ineligibleMembers(groupState).get(id)?.isStalled === true
+}
+
+export const hasFaultyMember = (groupState: GroupState): boolean =>
+  [...ineligibleMembers(groupState).values()].some(isFault)
+
+/** Returns the key of the clause that gives the reason. */
+export const reasonKeyOf = ({ reason, isStalled }: Ineligibility): string =>
+  `${isStalled ? 'stall' : 'ineligible'}.${reason}`
+
+/** The setting of a stall is none of the engine's, and is not shown. */
+const ineligibleMessage = (why: Ineligibility, members: readonly Pick<MemberState, 'name'>[]): LocalizedMessage =>
+  why.isStalled
+    ? membersMessage('margin.stalled', members, { reasonKey: reasonKeyOf(why) })
+    : membersMessage('margin.ineligible', members, { reasonKey: reasonKeyOf(why), setting: why.setting })
 
 /** Returns one message per reason, with the members that it applies to. */
 export function ineligibleMessages(groupState: GroupState): LocalizedMessage[] {
@@ -43,10 +91,13 @@ export function ineligibleMessages(groupState: GroupState): LocalizedMessage[] {
     const key = `${why.reason} ${why.setting}`
     byReason.set(key, { why, members: [...(byReason.get(key)?.members ?? []), member] })
   }
-  return [...byReason.values()].map(({ why, members }) =>
-    membersMessage('margin.ineligible', members, parametersOf(why)),
-  )
+  const messages = [...byReason.values()].map(({ why, members }) => ineligibleMessage(why, members))
+  if (!wouldElectStalled(groupState, new Set())) return messages
+  const name = nameOf(groupState, primaryOf(groupState)?.group?.successorId ?? '')
+  return [...messages, message('margin.elects-stalled', { name })]
 }
+
+export const STALL_DIAGNOSIS = { cause: 'cause.stands-still', advice: 'advice.stands-still' } as const
 
 export function ineligibilityIssues({ groupState }: { readonly groupState: GroupState }): HealthIssue[] {
   const reporters = (why: Ineligibility): string[] =>
@@ -61,12 +112,9 @@ export function ineligibilityIssues({ groupState }: { readonly groupState: Group
       nodeId: why.memberId,
       isEffect: true,
       by: reporters(why).length > 0 ? reporters(why) : [CONSOLE],
-      sentence: message('margin.ineligible', {
-        names: groupState.byId.get(why.memberId)?.name ?? why.memberId,
-        count: 1,
-        ...parametersOf(why),
-      }),
-      cause: `cause.ineligible.${why.reason}`,
-      advice: `advice.ineligible.${why.reason}`,
+      sentence: ineligibleMessage(why, [{ name: nameOf(groupState, why.memberId) }]),
+      ...(why.isStalled
+        ? STALL_DIAGNOSIS
+        : { cause: `cause.ineligible.${why.reason}`, advice: `advice.ineligible.${why.reason}` }),
     }))
 }

@@ -16,7 +16,7 @@ import type { CriticalDomain } from './loss'
 import { lacksMajority } from './margin'
 import { notObservedIssues } from './not-observed'
 import { coPrimariesMessage, standbyMessages, primaryOutageDiagnosis } from './primary'
-import { ineligibleMessages } from './promotion'
+import { hasFaultyMember, ineligibleMessages } from './promotion'
 import { formatNames, membersMessage, epochParameters, message } from './message-builders'
 import { startTimesOf, leaderTermKey, type StartTimes } from './start-times'
 import {
@@ -233,6 +233,8 @@ function marginMessages(
     return [
       message(canLose > 0 ? 'margin.more' : 'margin.none', { ...failure.parameters, troubleKey: failure.key, canLose }),
     ]
+  if (canLose === 0 && groupState.rule !== 'primary' && hasFaultyMember(groupState))
+    return [message('margin.used-up', { agreeing, voters })]
   if (groupState.view !== null) return viewMarginMessages(groupState.view, canLose)
   if (groupState.rule === 'primary') return standbyMessages(groupState, canLose, limit?.messages ?? null)
   if (typeof groupState.rule === 'object')

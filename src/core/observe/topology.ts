@@ -12,6 +12,7 @@ import {
   type GroupState,
   type MemberState,
 } from './group-state'
+import { isFault, reasonsByMember } from './promotion'
 import type { ClusterDerivation, TopologyLink, TopologyNode } from './types'
 
 function nodeOf(member: MemberState): TopologyNode {
@@ -60,6 +61,7 @@ export function nodesOf(groupState: GroupState): TopologyNode[] {
   const leaderEpochOf = ({ group }: MemberState) =>
     group !== null && isLeaderRole(group) && !isUnknown(group.fence) ? group.fence : null
   const leaderEpochs = memberStates.flatMap((member) => leaderEpochOf(member) ?? [])
+  const reasons = reasonsByMember(groupState)
   return memberStates.map((member) => {
     const own = leaderEpochOf(member)
     const base =
@@ -70,7 +72,9 @@ export function nodesOf(groupState: GroupState): TopologyNode[] {
             ...chainPositionOf(orderedMembership, member),
             voter: member.voter || configurationGroup?.byId.get(member.id)?.voter === true,
           }
-    const node: TopologyNode = proven.has(member.id) ? { ...base, isProvenByzantine: true } : base
+    const fault = reasons.get(member.id)
+    const judged = fault && member.answering && isFault(fault) ? { ...base, fault } : base
+    const node: TopologyNode = proven.has(member.id) ? { ...judged, isProvenByzantine: true } : judged
     if (unobserved.has(member.id)) return { ...node, isUnobserved: true }
     return own !== null && leaderEpochs.some((other) => compareEpochs(own, other) === -1)
       ? { ...node, isDeposed: true }

@@ -4,6 +4,7 @@ import type {
   EngineRuleCode,
   Epoch,
   GroupKind,
+  Ineligibility,
   Lag,
   KeyExchange,
   Measured,
@@ -102,6 +103,8 @@ export interface TopologyNode {
   readonly half?: 'outgoing' | 'incoming'
   /** It lost its log and is being rebuilt from the others. It does not vote yet. */
   readonly isRefilling?: true
+  /** It responds, but a fault keeps it from taking over. */
+  readonly fault?: Ineligibility
   readonly place?: ChainPosition
   /** The member that sends it entries along the route. */
   readonly fedBy?: string
@@ -256,6 +259,8 @@ export interface HealthIssue {
   readonly stopsWrites?: true
   /** Only some writes are refused because of it. */
   readonly stopsSomeWrites?: true
+  /** The key of the engine's issue whose cause and advice it shows. */
+  readonly explainedBy?: string
   /** The minimum pending time of its alert, regardless of the rule. */
   readonly pendingForMsMin?: number
   /** The maximum, likewise. */
@@ -281,6 +286,10 @@ export interface EngineLimit {
    * it.
    */
   readonly replaces?: IssueCode
+  /** The shared issues that show this rule's cause and advice, while it has an issue about their member or cluster. */
+  readonly explains?: readonly IssueCode[]
+  /** It has no readings and raises no alert. The issues that it `explains` always show its advice. */
+  readonly isAdvice?: true
   /**
    * A reading describes an intended layout, such as a connection pooler. It appears in the summary and raises no alert.
    * Used in `writesRefused`, it means that the cluster is read-only by design.

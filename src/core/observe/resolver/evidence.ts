@@ -1,6 +1,7 @@
 /** What the resolver knows of a member: its own report, or what witnesses other than the console say. */
 import { isDown, isUnknown, knownOr } from '../../observation'
 import {
+  declinesWrites,
   followersOf,
   isLeaderRole,
   isOrderedEpoch,
@@ -24,7 +25,7 @@ export const claimsToLead = ({ group }: MemberState): boolean => group !== null 
 export const claimantsOf = ({ memberStates }: GroupState): MemberState[] =>
   memberStates.filter((each) => claimsToLead(each) && !isOtherSource(each))
 
-export const acceptsWrites = ({ group }: MemberState): number => Number(group?.writesRefused === undefined)
+export const acceptsWrites = ({ group }: MemberState): number => Number(!declinesWrites(group))
 
 /** Returns the member that was the primary last, unless it has left the group. */
 export const incumbentOf = ({ groupState, previous }: Evidence): MemberState | undefined =>

@@ -4,6 +4,7 @@ import { accusationsOf } from '../accusations'
 import { followersOf, type GroupState, type MemberState } from '../group-state'
 import { lagReadings, type LagReading } from '../lag-readings'
 import { formatNames, message } from '../message-builders'
+import { reasonsByMember } from '../promotion'
 import type { LocalizedMessage } from '../types'
 import { claimsToLead, isSilent, isWitnessedDown, replicasOf, type Evidence } from './evidence'
 import { rivalsOf } from './primary'
@@ -34,9 +35,10 @@ function unfitBy({ id }: MemberState, { memberStates, moment, rule }: GroupState
   ]
   // A standby that calls itself disconnected or unhealthy means its failover manager, and still replicates.
   return reports.find(
-    ({ memberId, reason, isOwn }) =>
+    ({ memberId, reason, isOwn, isStalled }) =>
       memberId === id &&
-      (UNFIT_FOR_READS.includes(reason) ||
+      (isStalled === true ||
+        UNFIT_FOR_READS.includes(reason) ||
         (reason === 'disconnected' && !isOwn) ||
         ((reason === 'unhealthy' || reason === 'paused') && rule !== 'primary')),
   )?.setting
@@ -105,6 +107,12 @@ function hasLeft(member: MemberState, before: ResolvedMember | undefined, eviden
   return isDropped || isWitnessedDown(member, evidence)
 }
 
+/** Where every member accepts writes, a stalled or diverged one keeps that role, but is no replica. */
+function writerRolesOf({ id }: MemberState, groupState: GroupState): MemberVerdict['roles'] {
+  const why = reasonsByMember(groupState).get(id)
+  return why?.isStalled || why?.reason === 'diverged' ? ['primary', 'any'] : SERVICE_ROLES
+}
+
 /** Returns a function that judges one member of the group. */
 export function memberJudge(
   evidence: Evidence,
@@ -123,7 +131,12 @@ export function memberJudge(
     const lag = totalLag(member.id, readings, primaryIds)
     if (primaryIds.has(member.id))
       return isLeaderless(groupState)
-        ? { roles: SERVICE_ROLES, reason: message('resolve.member.serves'), lag, isStale: isSilent(member) }
+        ? {
+            roles: writerRolesOf(member, groupState),
+            reason: message('resolve.member.serves'),
+            lag,
+            isStale: isSilent(member),
+          }
         : { roles: ['primary', 'any'], reason: verdict.reason, lag: NO_LAG, isStale: verdict.isStale }
     if (isSilent(member)) {
       if (member.observation?.isSuspected !== true && hasLeft(member, before, evidence)) return excluded('down')

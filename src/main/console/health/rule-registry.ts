@@ -127,7 +127,7 @@ export class RuleRegistry {
     const builtIn = [
       ...DEFAULT_RULES,
       ...this.engineRules(clusterId)
-        .filter(({ isLayout }) => !isLayout)
+        .filter(({ isLayout, isAdvice }) => !isLayout && !isAdvice)
         .map(asAlertRule),
     ]
     if (clusterId === null) return builtIn
