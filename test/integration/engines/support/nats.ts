@@ -25,6 +25,11 @@ const [META_GRANT, STREAM_GRANT] =
   readFileSync(new URL('../../../../docs/reference/operations/nats.md', import.meta.url), 'utf8').match(
     /^permissions: .*/gm,
   ) ?? []
+const grantOf = (...pages: readonly string[]): string =>
+  `permissions: { publish: ${JSON.stringify(pages.map((page) => `$SYS.REQ.SERVER.*.${page}`))}, subscribe: ["_INBOX.>"] }`
+export const MONITOR_GRANT = grantOf('VARZ', 'JSZ', 'HEALTHZ', 'RAFTZ', 'CONNZ')
+/** It has only the required permissions. */
+export const LEAST = { user: 'least', password: 'least-4711' }
 const operatorEntry = ({ user, password }: Login, grant = ''): string =>
   `{ user: "${user}", password: "${password}", ${grant} }`
 /** The privileges of the guide and the reference. */
@@ -32,9 +37,10 @@ const ACCOUNTS = `accounts {
   APP { jetstream: enabled, users: [{ user: ${APP}, password: ${APP} }, ${operatorEntry(OPERATORS.stream, STREAM_GRANT)}] }
   SMALL { jetstream: { max_file: 300KB, max_mem: 0 }, users: [{ user: ${SMALL}, password: ${SMALL} }] }
   $SYS { users: [
-    { user: ${MONITOR.user}, password: "${MONITOR.password}", permissions: { publish: ["$SYS.REQ.SERVER.*.VARZ", "$SYS.REQ.SERVER.*.JSZ"], subscribe: ["_INBOX.>"] } }
+    { user: ${MONITOR.user}, password: "${MONITOR.password}", ${MONITOR_GRANT} }
     { user: ${ADMIN}, password: ${ADMIN} }
     ${operatorEntry(OPERATORS.meta, META_GRANT)}
+    ${operatorEntry(LEAST, grantOf('VARZ', 'JSZ'))}
     { user: mute, password: mute, permissions: { publish: ["nothing"] } }
   ] }
 }`

@@ -10,17 +10,17 @@ import { publish } from './amqp'
 import { installed, PATIENCE_MS, Servers } from './servers'
 import { chosenPrograms } from './versions'
 
-const CURRENT = chosenPrograms('rabbitmq-server')
+export const CURRENT = chosenPrograms('rabbitmq-server')
 /** The programs in /usr/sbin and in conda's bin are wrappers that change the user or the folder. */
-const PROGRAMS = CURRENT === null ? '/usr/lib/rabbitmq/bin' : path.join(CURRENT, '../lib/rabbitmq/sbin')
+export const PROGRAMS = CURRENT === null ? '/usr/lib/rabbitmq/bin' : path.join(CURRENT, '../lib/rabbitmq/sbin')
 export const IS_CURRENT = CURRENT !== null
 export const NODES = ['rb1@localhost', 'rb2@localhost', 'rb3@localhost'] as const
 export const MONITOR = { user: 'quorate', password: 'watch-4711' }
 const ADMIN = `Basic ${btoa('guest:guest')}`
-const STARTED = 'Server startup complete'
+export const STARTED = 'Server startup complete'
 const CONFIRM_MS = 3_000
 /** One scheduler that does not spin. */
-const FRUGAL = '+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none'
+export const FRUGAL = '+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none'
 
 export const hasRabbitMq = (): boolean => installed('rabbitmq-server', `${PROGRAMS}/rabbitmq-server`, 'epmd')
 
