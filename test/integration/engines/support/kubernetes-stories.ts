@@ -14,12 +14,11 @@ const MONITOR = [
   { apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], resourceNames: ['kubernetes'], verbs: ['get'] },
 ]
 
-export async function watched(options: ControlPlaneOptions): Promise<{ plane: ControlPlane; console: Watched }> {
-  const plane = await ControlPlane.start(options)
-  onTestFinished(() => plane.close())
+/** Grants the monitoring user its privileges, and returns what to attach. */
+export async function monitoredTarget(plane: ControlPlane): Promise<Target> {
   await plane.grant('monitor', MONITOR)
   const servers = plane.apiServers.map((name) => plane.endpointOf(name))
-  const target: Target = {
+  return {
     engine: 'k8s',
     endpoints: [`${CONTEXT}:6443`],
     tls: null,
@@ -27,7 +26,12 @@ export async function watched(options: ControlPlaneOptions): Promise<{ plane: Co
     options: { context: CONTEXT, ...(servers.length > 1 && { servers: servers.join(',') }) },
     kubeconfig: plane.kubeconfigOf('monitor'),
   }
-  const console = await watch(target)
+}
+
+export async function watched(options: ControlPlaneOptions): Promise<{ plane: ControlPlane; console: Watched }> {
+  const plane = await ControlPlane.start(options)
+  onTestFinished(() => plane.close())
+  const console = await watch(await monitoredTarget(plane))
   await console.untilSaid(/Leases: kube-scheduler → /)
   return { plane, console }
 }

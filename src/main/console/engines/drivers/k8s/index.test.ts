@@ -172,6 +172,20 @@ describe('leases', () => {
     expect(rulesAfter([0, listOf(1, { renewTime: renewed(0), isControlPlane: true })])).toEqual(['k8s.no-leader'])
   })
 
+  test("writes wait once an API server's own renewal is overdue, unless another lease is renewed", () => {
+    const server = { name: 'api', isOfServer: true }
+    const waitingAt = (atMs: number, ...leases: Partial<LeaseList['leases'][number]>[]) => {
+      const tracker = new LeaseTracker()
+      tracker.accept(listOf(1, server, {}), 0, 0)
+      tracker.accept(listOf(2, ...leases), atMs, atMs)
+      return tracker.progress().waiting
+    }
+    expect(waitingAt(12_000, server, {})).toEqual([])
+    expect(waitingAt(25_000, server, {})).toMatchObject([{ oldestMs: 15_000 }])
+    expect(waitingAt(25_000, server, { renewTime: renewed(1) })).toEqual([])
+    expect(waitingAt(25_000, {})).toBeUndefined()
+  })
+
   test('changes of the holder are counted', () => {
     expect(rulesAfter([0, listOf(1, {})], [1_000, listOf(2, { transitions: 4 })])).toEqual([
       'k8s.lease-moved',

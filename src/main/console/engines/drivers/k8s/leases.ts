@@ -1,7 +1,7 @@
 /** Reads the leader election leases, and judges them over time. */
 import * as v from 'valibot'
 import { ok } from '../../../../../core/base'
-import type { Reading } from '../../../../../core/observation'
+import type { GroupFacts, Reading } from '../../../../../core/observation'
 import type { ApiClient, Attempt } from '../../../../kubernetes'
 
 const SYSTEM = 'kube-system'
@@ -17,7 +17,10 @@ const LIMITS = {
   changesWithinMs: 15 * 60_000,
   movedForMs: 60_000,
   /** Each API server renews a lease of its own every 10 s. */
+  serverRenewalMs: 10_000,
   serverAliveMs: 30_000,
+  /** A renewal may be this late without a fault. */
+  renewalSlackMs: 3_000,
   /** A version that no server reaches for this long is from before a restore. */
   newestVersionMs: 60_000,
 } as const
@@ -153,6 +156,8 @@ export class LeaseTracker {
   #leases = new Map<string, Tracked>()
   /** When the last accepted list was requested. Leases are judged as of then. */
   #readAtMs = 0
+  /** The number of lists that showed a renewal. */
+  #renewals = 0
   #newest: { readonly version: bigint; readonly atMs: number } | null = null
 
   /** Returns false, and ignores the list, if it is older than one that had arrived before it was requested. */
@@ -163,9 +168,31 @@ export class LeaseTracker {
     // The time is that of its first arrival, unless it must be kept from expiring.
     const isSame = version === newest?.version && nowMs - newest.atMs < LIMITS.newestVersionMs / 2
     if (!isSame) this.#newest = version === null ? null : { version, atMs: nowMs }
+    if (leases.some(({ name, renewTime }) => this.#leases.get(name)?.renewTime !== renewTime)) this.#renewals += 1
     this.#leases = new Map(leases.map((each) => [each.name, track(each, this.#leases.get(each.name), dateMs, nowMs)]))
     this.#readAtMs = requestedAtMs
     return true
+  }
+
+  /**
+   * A renewal is an ordinary write through the API, and each server makes its own. /readyz only reads, and the resource
+   * version also advances when events expire, so neither shows that a full etcd rejects writes.
+   */
+  progress(): GroupFacts {
+    const all = [...this.#leases.values()]
+    const ageMsOf = (leases: readonly Tracked[]): number =>
+      Math.max(0, this.#readAtMs - Math.max(...leases.map(({ renewedAtMs }) => renewedAtMs)))
+    const [ageMs, ofServers] = [ageMsOf(all), all.filter(({ isOfServer }) => isOfServer)]
+    if (all.length === 0) return {}
+    const oldestMs = Math.min(ageMs, ageMsOf(ofServers) - LIMITS.serverRenewalMs)
+    return {
+      commits: this.#renewals,
+      committedAgoMs: ageMs,
+      ...(ofServers.length > 0 && {
+        waiting:
+          oldestMs < LIMITS.renewalSlackMs ? [] : [{ on: 'commit', oldestMs, reason: { rule: 'k8s.no-renewals' } }],
+      }),
+    }
   }
 
   report(): LeaseReport {

@@ -23,6 +23,29 @@ export const RULES: readonly EngineRule[] = [
     },
   },
   {
+    code: 'k8s.no-renewals',
+    severity: 'critical',
+    limit: null,
+    pendingForMs: 0,
+    explains: ['k8s.no-leader', 'k8s.lease-expired'],
+    source: 'Quorate',
+    translations: {
+      en: {
+        title: 'No lease is renewed',
+        message: '{name} serves reads, but no lease is renewed, not even those of the API servers.',
+        cause:
+          'Their writes fail or hang, which /readyz does not test. etcd may be full, or an admission webhook may reject them.',
+        advice: 'Read the error of the lease update in the log of an API server, and run etcdctl alarm list.',
+      },
+      'zh-CN': {
+        title: '没有租约得到续期',
+        message: '{name} 仍能响应读取，但没有任何租约得到续期，API 服务器自己的租约也不例外。',
+        cause: '它们的写入失败或卡住，而 /readyz 不检查写入。可能是 etcd 已满，或准入 webhook 拒绝了写入。',
+        advice: '在 API 服务器的日志中查看更新租约时的错误，并运行 etcdctl alarm list。',
+      },
+    },
+  },
+  {
     code: 'k8s.stale-cache',
     severity: 'warning',
     limit: null,

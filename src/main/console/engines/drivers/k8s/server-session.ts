@@ -9,6 +9,7 @@ import { certificateChainExpiryMs } from '../../connection/http-client'
 import type { MemberConnection } from '../../connection/member-connection'
 import type { MemberResponse } from '../../engine'
 import { BackgroundFetch } from '../../polling/background-fetch'
+import { Backoff } from '../../polling/backoff'
 import { endpointId, type KnownMember } from '../../polling/membership'
 import { clockOffsetMs, timed } from '../../polling/observation-builders'
 import type { Session } from '../../polling/session'
@@ -45,6 +46,7 @@ export class ServerSession implements Session {
   #checking: Promise<void> | null = null
   /** Undefined until the first check has ended; null if the user may not check. */
   #readiness: Readiness | null | undefined
+  readonly #leasesBackoff = new Backoff()
   #readingLeases: Promise<void> | null = null
   #leases: (LeasesRead & { readonly atMs: number }) | null = null
   readonly #surroundings = new BackgroundFetch(
@@ -77,6 +79,7 @@ export class ServerSession implements Session {
       members: [{ id, name: location?.host ?? endpoint, addresses: [endpoint], voter: true }],
       ...(announced.includes(endpoint) && context.isVerified && !isNamed && { hints: announced }),
       ...((readiness === undefined || leases === null || this.#surroundings.isNew) && { pendingUpdate: refreshed }),
+      progress: leases?.outcome === 'current' ? this.#tracker.progress() : {},
       report: observationOf({
         rttMs: timing.rttMs,
         version,
@@ -99,15 +102,21 @@ export class ServerSession implements Session {
     }
   }
 
+  async probe(fresh: MemberConnection): Promise<void> {
+    const client = openClient(fresh, fresh.endpoint)
+    await readVersion(client, fresh.endpoint).finally(() => client.close())
+  }
+
   close(): void {
     this.#client.close()
   }
 
   async #refresh(namespace: string): Promise<void> {
     this.#checking ??= this.#checkReadiness().then((readiness) => {
+      if (this.#readiness?.failure && !readiness?.failure) this.#leasesBackoff.reset()
       ;[this.#readiness, this.#checking] = [readiness, null]
     })
-    if (performance.now() - (this.#leases?.atMs ?? -Infinity) >= LEASES_EVERY_MS)
+    if (performance.now() - (this.#leases?.atMs ?? -Infinity) >= LEASES_EVERY_MS && !this.#leasesBackoff.isWaiting)
       this.#readingLeases ??= this.#readLeases(namespace).then((leases) => {
         ;[this.#leases, this.#readingLeases] = [{ ...leases, atMs: performance.now() }, null]
       })
@@ -126,7 +135,12 @@ export class ServerSession implements Session {
   async #readLeases(namespace: string): Promise<LeasesRead> {
     const requestedAtMs = performance.now()
     const { value: list, rttMs: tookMs } = await timed(() => listLeases(this.#client, namespace))
+    // A server that is not ready has its own rule.
+    if (list.ok || !this.#readiness?.failure)
+      this.#connection.requests.record({ name: 'list leases', error: list.ok ? null : list.error.message })
+    if (!list.ok && tookMs >= LEASES_EVERY_MS) this.#leasesBackoff.recordTimeout(LEASES_EVERY_MS)
     if (list.ok) {
+      this.#leasesBackoff.reset()
       const isCurrent = this.#tracker.accept(list.value, requestedAtMs, performance.now())
       return { outcome: isCurrent ? 'current' : 'stale', tookMs, missingPrivilege: list.value.missingPrivilege }
     }
@@ -141,6 +155,11 @@ export class ServerSession implements Session {
       announcedServers(this.#client),
       locateServer(this.#client, this.#connection.host),
     ])
+    if (announced.ok || !this.#readiness?.failure)
+      this.#connection.requests.record({
+        name: 'get endpointslices',
+        error: announced.ok ? null : announced.error.message,
+      })
     return {
       announced: announced.ok ? announced.value : [],
       location: location ?? this.#surroundings.latest?.value.location,
