@@ -1,3 +1,4 @@
+import { connect, type Socket } from 'node:net'
 import type { Target } from '../../../src/contract/engines'
 import { present } from '../../../src/core/base'
 import { canStallDisks, firewallBefore, stallDisk, type Firewall } from '../../integration/engines/support/hanging'
@@ -6,10 +7,12 @@ import {
   zooKeeperInstalled,
   type ZooKeeperOptions,
 } from '../../integration/engines/support/zookeeper'
+import { openSession, SESSION_TIMEOUT_MS } from '../../integration/engines/support/zookeeper-session'
 import { agreement, type Situation } from './table'
 
 /** A server is given up after 4 s of silence. */
 const SYNC_LIMIT = 'syncLimit=8'
+const APPLICATION = '127.0.0.5'
 
 /** The console reaches each server through a firewall of its own. */
 class Ensemble {
@@ -18,6 +21,9 @@ class Ensemble {
   /** A test write goes under each. */
   parents = ['']
   release = (): Promise<void> => Promise.resolve()
+  /** An address from which a test write connects too. */
+  application: string | null = null
+  readonly #sockets: Socket[] = []
   readonly #killed = new Set<string>()
 
   constructor(zookeeper: ZooKeeperCluster) {
@@ -36,6 +42,33 @@ class Ensemble {
     for (const name of names) {
       this.#killed.add(name)
       await Promise.all([this.zookeeper.servers.kill(name), this.firewalls.get(name)?.shut()])
+    }
+  }
+
+  /** Resolves to whether any server grants a session to this address. The sessions stay open. */
+  async connectFrom(localAddress: string): Promise<boolean> {
+    const sockets = this.zookeeper.members.map(({ host, ports }) =>
+      connect({ host, port: ports.client, localAddress }).on('error', () => undefined),
+    )
+    this.#sockets.push(...sockets)
+    return (await Promise.allSettled(sockets.map(openSession))).some(({ status }) => status === 'fulfilled')
+  }
+
+  /** Holds up the flushes of these servers, while an application keeps opening sessions, which are transactions. */
+  async disturb(names: readonly string[]): Promise<void> {
+    const { servers } = this.zookeeper
+    const releases = await Promise.all(
+      names.map((name) => {
+        const [pid = 0] = servers.pause(name)
+        servers.resume(name)
+        return stallDisk(pid)
+      }),
+    )
+    const timer = setInterval(() => void this.connectFrom(APPLICATION), 1_000)
+    this.release = async () => {
+      clearInterval(timer)
+      for (const socket of this.#sockets.splice(0)) socket.destroy()
+      await Promise.all(releases.map((release) => release()))
     }
   }
 
@@ -67,13 +100,15 @@ function table(options: ZooKeeperOptions, situations: readonly Situation<Ensembl
     situations,
     async start() {
       const settings = [SYNC_LIMIT, ...(options.settings ?? [])]
-      const ensemble = new Ensemble(await ZooKeeperCluster.start({ ...options, words: 'srvr,mntr,conf', settings }))
+      const ensemble = new Ensemble(await ZooKeeperCluster.start({ words: 'srvr,mntr,conf', ...options, settings }))
       for (const { name, host, ports } of ensemble.zookeeper.members)
         ensemble.firewalls.set(name, await firewallBefore(host, ports.client))
       return ensemble
     },
-    async tryWrite({ zookeeper, parents }) {
+    async tryWrite(ensemble) {
+      const { zookeeper, parents, application } = ensemble
       const created = await Promise.all(parents.map((parent) => zookeeper.canCreateUnder(parent)))
+      if (application !== null) created.push(await ensemble.connectFrom(application))
       return created.every(Boolean) ? 'accepted' : created.some(Boolean) ? 'partial' : 'refused'
     },
   })
@@ -189,6 +224,39 @@ table({ settings: ['group.1=1:2:3', 'weight.1=2', 'weight.2=1', 'weight.3=0'] },
     alerts: ['node-failed', 'quorum-lost'],
   },
 ])
+
+table({ words: 'srvr,mntr,conf,cons', settings: ['maxClientCnxns=20', `maxSessionTimeout=${SESSION_TIMEOUT_MS}`] }, [
+  {
+    name: 'the host of an application has reached maxClientCnxns',
+    async arrange(ensemble) {
+      for (let count = 0; count < 20; count += 1) await ensemble.connectFrom(APPLICATION)
+      ensemble.application = APPLICATION
+      await ensemble.disturb([])
+    },
+    writes: 'partial',
+    says: /maxClientCnxns=20, 127\.0\.0\.5 × 20/,
+    alerts: ['connections-rejected'],
+  },
+])
+
+if (canStallDisks())
+  table({ settings: ['syncLimit=600', 'maxClientCnxns=0'] }, [
+    {
+      name: 'the log of the leader hangs, and the followers store for it',
+      arrange: async (ensemble) => ensemble.disturb([await ensemble.zookeeper.leader()]),
+      restore,
+      writes: 'accepted',
+      canLose: 0,
+      alerts: ['zookeeper.log-stalled'],
+    },
+    {
+      name: 'the logs of both followers hang, within syncLimit',
+      arrange: async (ensemble) => ensemble.disturb(await ensemble.zookeeper.followers()),
+      writes: 'refused',
+      says: /Requests wait at/,
+      alerts: ['zookeeper.stalled'],
+    },
+  ])
 
 table({ isStandalone: true }, [
   {

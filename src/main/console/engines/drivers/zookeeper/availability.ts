@@ -4,6 +4,8 @@ import { packetCounterName, QUOTA_ERRORS, type MetricsSample } from './mntr-samp
 import type { Configuration } from './four-letter-words'
 
 const NAMESPACES_MAX = 10
+/** Clients with a short timeout give up before such a commit, which the server cannot tell. */
+const SLOW_COMMIT_MS = 2_000
 
 /**
  * Returns quota readings by top-level znode. `mntr` does not distinguish hard quotas from soft ones, but only a hard
@@ -33,16 +35,15 @@ function quotaReadings({ metrics, roseAtMs: increasedAtMs }: MetricsSample): Rea
     .slice(0, NAMESPACES_MAX)
 }
 
-type WriteAvailability = Pick<GroupObservation, 'writesRefused' | 'writesInDoubt'> & {
-  readonly readings: readonly Reading[]
-}
+type WriteAvailability = Pick<GroupObservation, 'writesInDoubt'> & { readonly readings: readonly Reading[] }
 
-export function writeAvailabilityOf(isLeader: boolean, sample: MetricsSample, isStalled: boolean): WriteAvailability {
+export function writeAvailabilityOf(isLeader: boolean, sample: MetricsSample): WriteAvailability {
   const throttled: Reading[] = sample.roseAtMs.has('throttled_ops') ? [{ rule: 'zookeeper.throttled' }] : []
   if (!isLeader) return { readings: throttled }
   // Only the leader checks quotas.
   const readings = [...quotaReadings(sample), ...throttled]
-  if (isStalled) return { writesRefused: 'zookeeper.stalled', readings: [{ rule: 'zookeeper.stalled' }, ...readings] }
+  if (sample.commitMs >= SLOW_COMMIT_MS)
+    readings.push({ rule: 'zookeeper.slow-commits', detail: String(Math.round(sample.commitMs / 1_000)) })
   const uncertain = readings.find(({ rule }) => rule !== 'zookeeper.quota-exceeded')
   return { ...(uncertain && { writesInDoubt: uncertain.rule }), readings }
 }

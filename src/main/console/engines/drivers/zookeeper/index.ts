@@ -7,13 +7,14 @@ import type { KnownMember } from '../../polling/membership'
 import { createRefreshSchedule } from '../../polling/background-fetch'
 import { timed } from '../../polling/observation-builders'
 import { createSessionDriver, type Session } from '../../polling/session'
-import { StallDetector } from '../../polling/stall-detector'
 import { missingPrivilegeError, versionTooOldError, DriverError } from '../../connection/errors'
 import { Client } from './client'
 import { ZOOKEEPER } from './description'
-import { nextSample, completedRequestCount, EMPTY_SAMPLE } from './mntr-samples'
+import { nextSample, EMPTY_SAMPLE, ZXID_COUNTER } from './mntr-samples'
 import { buildMemberResponse, buildResponseWithoutConfiguration } from './observation'
 import {
+  parseBusiestClient,
+  parseClientLimit,
   parseConf,
   isNotServing,
   isNotWhitelisted,
@@ -21,10 +22,15 @@ import {
   type Configuration,
   type SrvrStatus,
 } from './four-letter-words'
-import { backoffOf } from '../../polling/backoff'
+import { isWriter, progressOf } from './progress'
 
 /** `mntr` has 500 lines. */
 const MONITOR_INTERVAL_MS = 1_500
+/** `cons` has a line for each connection. */
+const CLIENTS_INTERVAL_MS = 15_000
+const OPTIONAL_TIMEOUT_MS = 5_000
+/** Of maxClientCnxns. */
+const DEFAULT_CLIENT_LIMIT = 60
 const DENIED_RETRY_MS = 60_000
 /**
  * A new session needs the leader. A server must not appear hung because its leader is, so a poll waits only this long
@@ -35,14 +41,15 @@ const SESSION_WAIT_MS = { first: 1_000, later: 500 } as const
 const SLOW_SESSION_MS = 3_000
 const TOO_OLD = /^([0-2]\.|3\.[0-4]\.)/
 
-const hasOutstandingRequests = ({ mode, metrics }: SrvrStatus): boolean =>
-  (mode === 'leader' || mode === 'standalone') && (metrics.get('Outstanding') ?? 0) > 0
+const hasOutstandingRequests = (status: SrvrStatus): boolean =>
+  isWriter(status) && (status.metrics.get('Outstanding') ?? 0) > 0
 
 class ServerSession implements Session {
   readonly #connection: MemberConnection
   readonly #deniedAtMs = new Map<string, number>()
   #sample = EMPTY_SAMPLE
-  readonly #stalls = new StallDetector()
+  #clientLimit: number | null = null
+  #busiest: { readonly client: string | null; readonly atMs: number } = { client: null, atMs: -Infinity }
   readonly #isMonitorDue = createRefreshSchedule()
   readonly #isConfigurationDue = createRefreshSchedule('rarely')
   /** The configuration from the last poll; null if that poll returned none. */
@@ -74,6 +81,7 @@ class ServerSession implements Session {
     const status = parseSrvr(srvr)
     if (TOO_OLD.test(status.version))
       throw new DriverError(versionTooOldError(endpoint, ZOOKEEPER, status.version, '3.5'))
+    const isFirst = this.#status === null
     const cached =
       !this.#isConfigurationDue(known, status.mode, status.epoch) && status.mode !== 'leader' ? previous : null
     const [configuration] = await Promise.all([
@@ -96,24 +104,28 @@ class ServerSession implements Session {
     // If the read was too slow, the previous configuration is used for this poll only.
     this.#lastConfiguration = cached === null && configuration === lastRead ? null : configuration
     const sample = { ...this.#sample, metrics: new Map([...this.#sample.metrics, ...status.metrics]) }
-    const completedCount = hasOutstandingRequests(status) ? completedRequestCount(sample) : null
-    const { ids, recheckInMs } = this.#stalls.update(
-      new Map(completedCount === null ? [] : [[endpoint, status.counter + completedCount]]),
-      performance.now(),
-    )
+    const mayReject = this.#mayReject(status)
+    if (mayReject && (isFirst || sample.roseAtMs.has('connection_rejected'))) await this.#findBusiestClient()
+    const limit = [
+      this.#clientLimit === null ? 'zk_connection_rejected' : `maxClientCnxns=${this.#clientLimit}`,
+      mayReject && this.#busiest.client,
+    ]
+      .filter(Boolean)
+      .join(', ')
     const response = buildMemberResponse(context, {
       status,
       configuration,
       monitored: sample,
-      isStalled: ids.size > 0,
-      deniedCommands: [...this.#deniedAtMs.keys()].sort(),
+      deniedCommands: [...this.#deniedAtMs.keys()].filter((command) => command !== 'cons').sort(),
       certificateEndsAtMs: this.#connection.certificateExpiresAtMs,
     })
     return {
       ...response,
       ...(configuration && { membersVersion: configuration.ensemble.version }),
       ...(cached && { repeatsMembers: true }),
-      ...(recheckInMs !== null && { pendingUpdate: delay(recheckInMs) }),
+      progress: progressOf(status, this.#sample, limit),
+      // Only a second sample shows whether the rejections go on.
+      ...(isFirst && mayReject && { pendingUpdate: delay(MONITOR_INTERVAL_MS) }),
     }
   }
 
@@ -123,9 +135,10 @@ class ServerSession implements Session {
   }
 
   /** Sends a four-letter word. The server closes the connection after its response. */
-  #sendCommand(command: 'srvr' | 'conf' | 'mntr'): Promise<string> {
+  #sendCommand(command: 'srvr' | 'conf' | 'mntr' | 'cons'): Promise<string> {
     const socket = this.#connection.openSocket()
     const chunks: Buffer[] = []
+    if (command !== 'srvr') socket.setTimeout(OPTIONAL_TIMEOUT_MS, () => socket.destroy(new Error('timed out')))
     socket.write(command)
     return new Promise((resolve, reject) => {
       socket
@@ -141,29 +154,44 @@ class ServerSession implements Session {
     })
   }
 
-  /** Returns '' for a command that is not in the whitelist, or has recently timed out. */
-  async #sendIfAllowed(command: 'conf' | 'mntr'): Promise<string> {
+  /** Returns '' for a command that is not in the whitelist, fails, or has recently timed out. */
+  async #sendIfAllowed(command: 'conf' | 'mntr' | 'cons'): Promise<string> {
     if (performance.now() - (this.#deniedAtMs.get(command) ?? -Infinity) < DENIED_RETRY_MS) return ''
-    const backoff = backoffOf(this.#connection.access, command)
-    if (backoff.isWaiting) return ''
-    const response = await backoff.track(() => this.#sendCommand(command))
+    const response = await this.#connection.requests.optional(command, () => this.#sendCommand(command))
+    if (response === undefined) return ''
     if (isNotWhitelisted(response)) this.#deniedAtMs.set(command, performance.now())
     else this.#deniedAtMs.delete(command)
     return isNotWhitelisted(response) ? '' : response
+  }
+
+  #mayReject({ metrics }: SrvrStatus): boolean {
+    const hasRejected = (this.#sample.metrics.get('connection_rejected') ?? 0) > 0
+    return hasRejected && (metrics.get('Connections') ?? 0) >= (this.#clientLimit ?? DEFAULT_CLIENT_LIMIT)
+  }
+
+  async #findBusiestClient(): Promise<void> {
+    const atMs = performance.now()
+    if (atMs - this.#busiest.atMs >= CLIENTS_INTERVAL_MS)
+      this.#busiest = { atMs, client: parseBusiestClient(await this.#sendIfAllowed('cons')) }
   }
 
   async #refreshMetrics(status: SrvrStatus): Promise<void> {
     const [previous, atMs] = [this.#status, performance.now()]
     this.#status = status
     // Only a fresh count of completed requests distinguishes a stall from a stream of reads.
-    const isDue = this.#isMonitorDue() || (hasOutstandingRequests(status) && status.counter === previous?.counter)
+    const isDue =
+      this.#isMonitorDue() ||
+      this.#mayReject(status) ||
+      (hasOutstandingRequests(status) && status.counter === previous?.counter)
     if ((!isDue || atMs - this.#sample.atMs < MONITOR_INTERVAL_MS) && status.mode === previous?.mode) return
-    this.#sample = nextSample(this.#sample, await this.#sendIfAllowed('mntr'), status.metrics, atMs)
+    const srvr = new Map(status.metrics).set(ZXID_COUNTER, Number(status.counter))
+    this.#sample = nextSample(this.#sample, await this.#sendIfAllowed('mntr'), srvr, atMs)
   }
 
   async #readConfiguration({ mode }: SrvrStatus): Promise<Configuration | 'not-serving' | 'no-session'> {
     const conf = await this.#sendIfAllowed('conf')
     if (isNotServing(conf)) return 'not-serving'
+    this.#clientLimit = parseClientLimit(conf)
     const reported = parseConf(conf)
     if (reported !== null) return reported
     const last = this.#lastZnodeConfiguration

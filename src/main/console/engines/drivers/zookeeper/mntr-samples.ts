@@ -7,6 +7,10 @@ const RECENT_MS = 30_000
 export const QUOTA_ERRORS = 'quota_exceeded_error_per_namespace'
 /** Names the counter that increases with each packet that the leader sends to this server, and so with each ping. */
 export const packetCounterName = (serverId: string): string => `cnt_${serverId}_learner_handler_qp_size`
+/** Not a metric of ZooKeeper: the lower half of the zxid, read just before the sample. */
+export const ZXID_COUNTER = 'zxid_counter'
+/** How long the latest commits tell how long a commit takes. */
+const COMMIT_TIME_KEPT_MS = 15_000
 
 const RATE_METRICS = ['Received', 'sum_fsynctime', 'cnt_fsynctime', 'sum_snapshottime']
 /** Regular expressions for the metrics that are parsed. */
@@ -21,6 +25,12 @@ const METRIC_PATTERNS = [
   'synced_non_voting_followers',
   'synced_observers',
   'throttled_ops',
+  'connection_rejected',
+  'looking_count',
+  'proposal_count',
+  'sync_processor_request_queued',
+  'cnt_sync_process_time',
+  '(?:sum|cnt)_quorum_ack_latency',
   'cnt_readlatency',
   'cnt_updatelatency',
   packetCounterName(String.raw`\d{1,19}`),
@@ -34,6 +44,10 @@ export interface MetricsSample {
   readonly rates: ReadonlyMap<string, number>
   /** When each metric last increased, if that was recently. */
   readonly roseAtMs: ReadonlyMap<string, number>
+  /** What has entered each queue since anything last left it. The counters' totals drift apart, so they do not tell. */
+  readonly backlogs: { readonly proposals: number; readonly log: number }
+  /** The mean time until a quorum acknowledged the latest proposals; 0 if there were none recently. */
+  readonly commitMs: number
   /** The time of the sample, by `performance.now()`. */
   readonly atMs: number
 }
@@ -42,6 +56,8 @@ export const EMPTY_SAMPLE: MetricsSample = {
   metrics: new Map(),
   rates: new Map(),
   roseAtMs: new Map(),
+  backlogs: { proposals: 0, log: 0 },
+  commitMs: 0,
   atMs: -Infinity,
 }
 
@@ -59,7 +75,19 @@ export function nextSample(
   const rates = RATE_METRICS.map(
     (name) => [name, Number(((increaseOf(name) * 1_000) / (atMs - previous.atMs)).toPrecision(3))] as const,
   )
+  // An election empties the queues.
+  const backlog = (before: number, entered: string, left: string): number =>
+    increaseOf(left) === 0 && increaseOf('looking_count') === 0 && increaseOf(entered) >= 0
+      ? before + increaseOf(entered)
+      : 0
+  const commits = increaseOf('cnt_quorum_ack_latency')
+  const isRecent = atMs - (previous.roseAtMs.get('cnt_quorum_ack_latency') ?? -Infinity) < COMMIT_TIME_KEPT_MS
   return {
+    backlogs: {
+      proposals: backlog(previous.backlogs.proposals, 'proposal_count', ZXID_COUNTER),
+      log: backlog(previous.backlogs.log, 'sync_processor_request_queued', 'cnt_sync_process_time'),
+    },
+    commitMs: commits > 0 ? increaseOf('sum_quorum_ack_latency') / commits : isRecent ? previous.commitMs : 0,
     // Counters reset after each election.
     metrics: metrics,
     atMs,
@@ -69,10 +97,4 @@ export function nextSample(
       ...[...metrics.keys()].flatMap((name) => (increaseOf(name) > 0 ? [[name, atMs] as const] : [])),
     ]),
   }
-}
-
-/** Returns how many requests the server has completed; null without `mntr`. */
-export function completedRequestCount({ metrics }: MetricsSample): bigint | null {
-  const count = (metrics.get('cnt_readlatency') ?? NaN) + (metrics.get('cnt_updatelatency') ?? NaN)
-  return Number.isInteger(count) ? BigInt(count) : null
 }

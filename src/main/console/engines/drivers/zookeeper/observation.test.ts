@@ -10,7 +10,7 @@ function server(
   id: number | string,
   mode: string,
   zxid = '0x100000002',
-  { membership = DYNAMIC, monitor = '', earlier = '', isSecure = false, isStalled = false } = {},
+  { membership = DYNAMIC, monitor = '', earlier = '', isSecure = false } = {},
 ): ResponsesByEndpoint[string] {
   const status = parseSrvr(srvr(mode, zxid))
   const monitored = nextSample(nextSample(EMPTY_SAMPLE, earlier, status.metrics, 0), monitor, status.metrics, 2_000)
@@ -21,7 +21,6 @@ function server(
         status,
         configuration: mode === 'standalone' ? null : parseConf(conf(id, membership)),
         monitored,
-        isStalled,
         deniedCommands: [],
         certificateEndsAtMs: Infinity,
       },
@@ -219,14 +218,21 @@ test.each([
   })
 })
 
-test('a leader that throttles puts writes in doubt, and one that is stalled refuses them', async () => {
+test('a leader that throttles, or takes seconds to commit, puts writes in doubt', async () => {
   const throttled = (count: number): string => `${mntr(2)}zk_throttled_ops\t${count}\n`
   expect(await withLeader({ earlier: throttled(3), monitor: throttled(3) })).toMatchObject({ writes: 'accepted' })
   expect(await withLeader({ earlier: throttled(3), monitor: throttled(4) })).toMatchObject({
     writes: 'unknown',
     codes: ['zookeeper.throttled'],
   })
-  expect(await withLeader({ isStalled: true })).toMatchObject({ writes: 'refused', codes: ['zookeeper.stalled'] })
+  const acknowledged = (count: number, ms: number): string =>
+    `${mntr(2)}zk_cnt_quorum_ack_latency\t${count}\nzk_sum_quorum_ack_latency\t${ms}\n`
+  const earlier = acknowledged(1, 9_000)
+  expect(await withLeader({ earlier, monitor: acknowledged(100, 15_000) })).toMatchObject({ writes: 'accepted' })
+  expect(await withLeader({ earlier, monitor: acknowledged(3, 15_000) })).toMatchObject({
+    writes: 'unknown',
+    codes: ['zookeeper.slow-commits'],
+  })
 })
 
 test('the leader shows which followers it is in touch with', async () => {

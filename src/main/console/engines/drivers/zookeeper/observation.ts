@@ -22,8 +22,6 @@ export interface PollResult {
   readonly configuration: Configuration | null
   /** The latest `mntr` sample, with the metrics of this poll's `srvr`. */
   readonly monitored: MetricsSample
-  /** True if requests have waited for seconds and none has completed. */
-  readonly isStalled: boolean
   readonly deniedCommands: readonly string[]
   /** Certificate expiry; Infinity without TLS. */
   readonly certificateEndsAtMs: number
@@ -198,7 +196,7 @@ export function buildMemberResponse(context: PollContext, result: PollResult): M
   const { metrics } = sample
   const memberId = configuration?.serverId ?? STANDALONE_ID
   const [dataBytes, followers] = [metrics.get('approximate_data_size'), metrics.get('synced_followers')]
-  const { readings, ...writes } = writeAvailabilityOf(ROLES[status.mode] === 'leader', sample, result.isStalled)
+  const { readings, ...writes } = writeAvailabilityOf(ROLES[status.mode] === 'leader', sample)
   const hasDiverged = status.mode === 'follower' && (metrics.get('digest_mismatches_count') ?? 0) > 0
   const group: GroupObservation = {
     ...groupOf(status, configuration, memberId),

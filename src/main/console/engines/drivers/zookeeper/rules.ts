@@ -18,13 +18,13 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Many znodes',
-        message: '{name} holds {value} znodes; the limit is {limit}.',
+        message: '{name} holds {value} znodes; this rule warns above {limit}.',
         cause: 'A client creates znodes and does not delete them.',
         advice: 'Find the largest subtree with getAllChildrenNumber. Every server holds all znodes in memory.',
       },
       'zh-CN': {
         title: 'znode 过多',
-        message: '{name} 持有 {value} 个 znode；上限为 {limit}。',
+        message: '{name} 持有 {value} 个 znode；此规则的阈值为 {limit}。',
         cause: '有客户端不断创建 znode 却不删除。',
         advice: '用 getAllChildrenNumber 找出最大的子树。每台服务器都把全部 znode 放在内存中。',
       },
@@ -118,13 +118,13 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Many connections',
-        message: '{name} has {value} connections; the limit is {limit}.',
+        message: '{name} has {value} connections; this rule warns above {limit}.',
         cause: 'There are many clients, or a client does not close its connections.',
         advice: 'List them with the command cons. One address may open only maxClientCnxns.',
       },
       'zh-CN': {
         title: '连接过多',
-        message: '{name} 有 {value} 个连接；上限为 {limit}。',
+        message: '{name} 有 {value} 个连接；此规则的阈值为 {limit}。',
         cause: '客户端很多，或有客户端不关闭连接。',
         advice: '用 cons 命令列出连接。同一地址最多只能打开 maxClientCnxns 个。',
       },
@@ -138,13 +138,13 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Many watches',
-        message: '{name} holds {value} watches; the limit is {limit}.',
+        message: '{name} holds {value} watches; this rule warns above {limit}.',
         cause: 'Clients watch many znodes, or do not remove their watches.',
         advice: 'Count them with the command wchs.',
       },
       'zh-CN': {
         title: '监听过多',
-        message: '{name} 持有 {value} 个监听；上限为 {limit}。',
+        message: '{name} 持有 {value} 个监听；此规则的阈值为 {limit}。',
         cause: '客户端监听了很多 znode，或没有移除监听。',
         advice: '用 wchs 命令统计监听。',
       },
@@ -158,13 +158,13 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Many open files',
-        message: '{name} has {value} open files; the limit is {limit}.',
+        message: '{name} has {value} open files; this rule warns above {limit}.',
         cause: 'Each connection of a client is an open file.',
         advice: 'Compare the number with zk_max_file_descriptor_count.',
       },
       'zh-CN': {
         title: '打开的文件过多',
-        message: '{name} 打开了 {value} 个文件；上限为 {limit}。',
+        message: '{name} 打开了 {value} 个文件；此规则的阈值为 {limit}。',
         cause: '每个客户端连接都是一个打开的文件。',
         advice: '将该数值与 zk_max_file_descriptor_count 比较。',
       },
@@ -202,13 +202,15 @@ export const RULES: readonly EngineRule[] = [
         title: 'Data differs from the leader',
         message: 'The data of {name} has not matched the digest of its leader.',
         cause: 'A disk or a defect has changed its data.',
-        advice: 'Keep a copy of its data directory, then let it fetch a snapshot from the leader.',
+        advice:
+          'First check that the other followers match the leader, and have a quorum without it. Then keep a copy of its data directory, and let it fetch a snapshot from the leader.',
       },
       'zh-CN': {
         title: '数据与领导者不一致',
         message: '{name} 的数据曾与领导者的摘要不符。',
         cause: '磁盘故障或程序缺陷改变了它的数据。',
-        advice: '先备份它的数据目录，再让它从领导者获取快照。',
+        advice:
+          '先确认其他跟随者与领导者一致，且没有它也能构成法定人数。然后备份它的数据目录，再让它从领导者获取快照。',
       },
     },
   },
@@ -224,13 +226,14 @@ export const RULES: readonly EngineRule[] = [
         message:
           '{name} does not allow {detail}. For more metrics, set 4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg.',
         cause: 'ZooKeeper allows only srvr by default.',
-        advice: 'Allow the commands and restart the servers one at a time, or disable this rule.',
+        advice:
+          'Allow the commands, and restart the servers one at a time while the ensemble can lose one, or disable this rule.',
       },
       'zh-CN': {
         title: '四字命令未被允许',
         message: '{name} 不允许 {detail}。如需更多指标，请在 zoo.cfg 中设置 4lw.commands.whitelist=srvr,mntr,conf。',
         cause: 'ZooKeeper 默认只允许 srvr。',
-        advice: '允许这些命令并逐台重启服务器，或关闭此规则。',
+        advice: '允许这些命令，并在集群能容忍一台故障时逐台重启服务器，或关闭此规则。',
       },
     },
   },
@@ -264,7 +267,7 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Leader makes no progress',
-        message: 'Requests wait at {name}, which has completed none for seconds.',
+        message: 'Requests wait at {name}, which has committed none for seconds.',
         cause: 'The disk of its transaction log hangs, or no quorum acknowledges its proposals.',
         advice: 'Check the disk of dataLogDir, then the followers. Take a thread dump before you restart the server.',
       },
@@ -273,6 +276,47 @@ export const RULES: readonly EngineRule[] = [
         message: '请求在 {name} 上等待，它已有数秒未响应任何请求。',
         cause: '其事务日志所在的磁盘卡住，或没有法定人数确认它的提案。',
         advice: '先查看 dataLogDir 所在的磁盘，再查看跟随者。重启服务器之前请先保存线程转储。',
+      },
+    },
+  },
+  {
+    code: 'zookeeper.log-stalled',
+    severity: 'warning',
+    pendingForMs: 2_000,
+    ...QUORATE_RULE,
+    translations: {
+      en: {
+        title: 'Transaction log hangs',
+        message: '{name} writes nothing to its transaction log, so it adds nothing to the quorum.',
+        cause: 'Transactions queue for its log, and no flush completes. It still applies what the others store.',
+        advice: 'Check the disk of its dataLogDir. Stop no other server until it writes again.',
+      },
+      'zh-CN': {
+        title: '事务日志卡住',
+        message: '{name} 不再写入事务日志，因此对法定人数没有贡献。',
+        cause: '事务在排队等待写入日志，但没有一次刷盘完成。它仍在应用其他服务器已存储的事务。',
+        advice: '查看其 dataLogDir 所在的磁盘。在它恢复写入之前，不要停止其他服务器。',
+      },
+    },
+  },
+  {
+    code: 'zookeeper.slow-commits',
+    severity: 'warning',
+    pendingForMs: 20_000,
+    ...QUORATE_RULE,
+    translations: {
+      en: {
+        title: 'Commits take seconds',
+        message: 'Commits at {name} take {detail} s, so clients may time out.',
+        cause: 'A quorum needs that long to store and acknowledge a proposal.',
+        advice:
+          'Compare the flush times of the servers. If they are short, check the links and the pauses of garbage collection.',
+      },
+      'zh-CN': {
+        title: '提交耗时数秒',
+        message: '{name} 的提交耗时 {detail} 秒，客户端可能超时。',
+        cause: '法定人数的服务器需要这么久才能存储并确认一个提案。',
+        advice: '比较各服务器的刷盘耗时。如果都很短，请检查链路和垃圾回收停顿。',
       },
     },
   },
