@@ -6,6 +6,8 @@ const LIMITS = {
   sustainedMsMin: 1_800,
   sustainedFlushesMin: 3,
   flushesKeptMs: 10_000,
+  /** Flushes that take seconds are too few in that time, so they are kept for this multiple of their duration. */
+  flushTimesKept: 6,
   hourMs: 3_600_000,
   risesKeptMax: 4_096,
 } as const
@@ -32,7 +34,8 @@ export class SustainedFlushes {
   /** Returns the lowest median among the newest readings; null if too little was flushed to say. */
   after(reading: Flushes): number | null {
     this.newestFirst = [reading, ...this.newestFirst].filter(
-      ({ toMs, count }) => count > 0 && reading.toMs - toMs < LIMITS.flushesKeptMs,
+      ({ toMs, count, medianMs }) =>
+        count > 0 && reading.toMs - toMs < Math.max(LIMITS.flushesKeptMs, LIMITS.flushTimesKept * (medianMs ?? 0)),
     )
     let [flushes, spanMs, lowestMs] = [0, 0, Infinity]
     for (const { fromMs, toMs, count, medianMs } of this.newestFirst) {

@@ -25,6 +25,8 @@ export interface EtcdFiles {
 export interface EtcdOptions {
   readonly members?: number
   readonly tls?: EtcdFiles
+  /** Members show each other its server certificate. */
+  readonly peerTls?: EtcdFiles
   /** Clients must show a certificate of the CA. */
   readonly clientCertificates?: boolean
   /** An election after 2.5 s of silence instead of 0.5 s: a busy machine deposes nobody. */
@@ -112,8 +114,9 @@ export class EtcdTestCluster {
       this.options.advertisedHost === undefined
         ? client
         : `${scheme}://${this.options.advertisedHost}:${String(member.clientPort)}`
+    const { peerTls } = this.options
     const peer = (each: EtcdMemberProcess, host = this.options.peersThrough?.host ?? '127.0.0.1'): string =>
-      `http://${host}:${String(each.peerPort)}`
+      `${peerTls ? 'https' : 'http'}://${host}:${String(each.peerPort)}`
     const tls = this.options.tls
     const log = fs.openSync(path.join(this.directory, `${member.name}.log`), 'a')
     const child = spawn(
@@ -148,6 +151,14 @@ export class EtcdTestCluster {
           ? []
           : ['--cert-file', tls.serverCertificate, '--key-file', tls.serverKey, '--trusted-ca-file', tls.ca]),
         ...(this.options.clientCertificates === true ? ['--client-cert-auth'] : []),
+        ...(peerTls === undefined
+          ? []
+          : [
+              `--peer-cert-file=${peerTls.serverCertificate}`,
+              `--peer-key-file=${peerTls.serverKey}`,
+              `--peer-trusted-ca-file=${peerTls.ca}`,
+              '--peer-client-cert-auth',
+            ]),
         ...flags,
       ],
       { stdio: ['ignore', log, log] },

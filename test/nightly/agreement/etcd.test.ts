@@ -1,3 +1,5 @@
+import { rmSync } from 'node:fs'
+import { dirname } from 'node:path'
 import type { Target } from '../../../src/contract/engines'
 import { present } from '../../../src/core/base'
 import { canStallDisks, firewallBefore, stallDisk, type Firewall } from '../../integration/engines/support/hanging'
@@ -5,9 +7,11 @@ import { Servers } from '../../integration/engines/support/servers'
 import {
   EtcdTestCluster,
   etcdInstalled,
+  makeCertificates,
   type EtcdMemberProcess,
   type EtcdOptions,
 } from '../../integration/support/etcd-cluster'
+import { temporaryFolder } from '../../integration/support/folders'
 import { freePorts } from '../../integration/support/ports'
 import { until } from '../../integration/support/until'
 import { agreement, type Situation, type Table } from './table'
@@ -53,6 +57,29 @@ class Cluster {
   async stall(rank: number): Promise<void> {
     const { process, name } = await this.at(rank)
     this.#release = await stallDisk(process?.pid ?? 0, this.etcd.walOf(name))
+  }
+
+  /** Delays every flush of every member, under a writer at one of them that gives up sooner. */
+  async slowDown(writerRank: number): Promise<void> {
+    const url = `http://${(await this.at(writerRank)).endpoint}/v3/kv/put`
+    const put = () => fetch(url, { method: 'POST', body: '{"key":"YQ=="}', signal: AbortSignal.timeout(2_000) })
+    const writer = setInterval(() => void put().catch(() => null), 500)
+    const releases = await Promise.all(
+      this.etcd.members.map(({ process }) => stallDisk(process?.pid ?? 0, undefined, 2_900)),
+    )
+    this.#release = async () => {
+      clearInterval(writer)
+      await Promise.all(releases.map((release) => release()))
+    }
+  }
+
+  /** Restarts a follower as a cluster of one. */
+  async secede(how: 'wiped' | 'forced'): Promise<void> {
+    const member = await this.at(1)
+    await this.etcd.kill(member.name)
+    if (how === 'wiped') rmSync(member.directory, { recursive: true })
+    const alone = `--initial-cluster=${member.name}=http://127.0.0.1:${member.peerPort}`
+    this.etcd.spawn(member, 'new', [how === 'wiped' ? alone : '--force-new-cluster'])
   }
 
   async hide(rank: number): Promise<void> {
@@ -178,6 +205,15 @@ table(
       canLose: 0,
       alerts: ['etcd.member-unstarted', 'node-failed'],
     },
+    ...(['wiped', 'forced'] as const).map((how): Situation<Cluster> => ({
+      name: `a follower returns as a cluster of its own: ${how}`,
+      arrange: (cluster) => cluster.secede(how),
+      writes: 'accepted',
+      canLose: 0,
+      says: /serves another cluster/,
+      alerts: ['other-cluster'],
+      passing: ['node-failed', 'members-disagree'],
+    })),
     {
       name: 'the alarm CORRUPT is raised',
       arrange: async (cluster) =>
@@ -218,6 +254,18 @@ table(
       passing: ['etcd.quota-reached'],
     },
     {
+      name: 'space was freed, and only the alarm remains',
+      async arrange({ etcd }) {
+        await etcd.fill()
+        etcd.must(`compact --physical ${/"revision":(\d+)/.exec(etcd.must('del fill -w json'))?.[1] ?? ''}`)
+        etcd.must('defrag')
+      },
+      writes: 'refused',
+      says: /has room again/,
+      alerts: ['engine-alarm'],
+      passing: ['etcd.quota-reached', 'quota'],
+    },
+    {
       name: 'the database is at its quota, and no write has raised the alarm yet',
       async arrange(cluster, watched) {
         cluster.etcd.ctl(['put', 'large'], 'x'.repeat(1_000_000))
@@ -230,6 +278,39 @@ table(
       writes: 'refused',
       alerts: ['engine-alarm', 'quota'],
       passing: ['etcd.quota-reached', 'node-failed', 'quorum-lost', 'no-leader'],
+    },
+  ],
+)
+
+table(
+  () => Cluster.start(),
+  withStrace(
+    ...['the leader', 'a follower'].map((where, rank): Situation<Cluster> => ({
+      name: `all disks are slow, and writes at ${where} time out`,
+      arrange: (cluster) => cluster.slowDown(rank),
+      writes: 'refused',
+      needsHistoryBecause: 'the log still moves every few seconds',
+      says: /WAL fsync 3 s/,
+      alerts: ['etcd.leader-stalled'],
+    })),
+  ),
+)
+
+table(
+  () => Cluster.start({ peerTls: makeCertificates(temporaryFolder()) }),
+  [
+    {
+      name: 'the peer certificate expires in three days',
+      async arrange({ etcd }) {
+        makeCertificates(dirname(present(etcd.options.peerTls, 'peers use TLS').ca), { serverDays: 3 })
+        for (const { name } of etcd.members) await etcd.kill(name)
+        for (const { name } of etcd.members) etcd.restart(name)
+      },
+      writes: 'accepted',
+      canLose: 1,
+      says: /certificate of n\d expires/,
+      alerts: ['certificate-expiry', 'etcd.peer-certificate'],
+      passing: ['node-failed', 'not-observed', 'quorum-lost', 'no-leader'],
     },
   ],
 )

@@ -9,7 +9,7 @@ import { installed, PATIENCE_MS } from './servers'
 export const canStallDisks = (): boolean => installed('strace', 'strace')
 
 /** Holds up each flush of a process, or only those of `file`. Returns the function that ends this. */
-export async function stallDisk(pid: number, file?: string): Promise<() => Promise<void>> {
+export async function stallDisk(pid: number, file?: string, delayMs = 600_000): Promise<() => Promise<void>> {
   const calls = 'fsync,fdatasync'
   const strace = spawn(
     'strace',
@@ -22,7 +22,7 @@ export async function stallDisk(pid: number, file?: string): Promise<() => Promi
       '-e',
       `trace=${calls}`,
       '-e',
-      `inject=${calls}:delay_enter=600s`,
+      `inject=${calls}:delay_enter=${delayMs}ms`,
       ...(file === undefined ? [] : ['-P', file]),
     ],
     { stdio: ['ignore', 'ignore', 'pipe'] },

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest'
+import { ProgressTracker } from '../../../../../core/progress'
+import { ProgressReader } from './progress'
 import type { EtcdResponse, MemberStatus } from './response'
-import { availabilityOf, laggingIndexes } from './availability'
-import { parseHealthAlarms } from './status-fallback'
+import { availabilityOf } from './availability'
+import { healthFailureOf, parseHealthAlarms } from './status-fallback'
 import { parseMetrics, peerStatusOf } from './metrics-parser'
 import { buildMemberResponse } from './observation'
 import type { RaftStatus } from './raft-status'
@@ -29,7 +31,7 @@ const memberOf = (ID: string) => ({
 const raftWith = (own: bigint, other: bigint, state = 'StateReplicate'): RaftStatus => ({
   raftState: 'StateLeader',
   term: 4n,
-  progress: { a: { match: own, next: 0n, state }, b: { match: other, next: 0n, state } },
+  progress: { a: { match: own, next: 0n, state: 'StateReplicate' }, b: { match: other, next: 0n, state } },
 })
 const healthOf = (text: string, peerStatus = {}) => ({ vitals: {}, metrics: parseMetrics(text), peerStatus })
 const answer = (status: Partial<MemberStatus> = {}, change: Partial<EtcdResponse> = {}): EtcdResponse => ({
@@ -57,29 +59,75 @@ test('a gap of more than 5,000 entries refuses writes at the leader, and is a wa
   })
 })
 
-test('who has entries to process', () => {
-  const behind = (change: Partial<EtcdResponse>) => Object.fromEntries(laggingIndexes(answer({}, change)))
-  expect(behind({})).toEqual({})
-  expect(behind({ raft: raftWith(13n, 11n) })).toEqual({ a: 12n, b: 11n })
-  expect(behind({ raft: raftWith(12n, 11n), health: healthOf('', { b: 'down' }) })).toEqual({})
-  const pendingAt = (applied: number) =>
-    healthOf(`etcd_server_proposals_pending 1\netcd_server_proposals_applied_total ${applied}`)
-  expect([behind({ health: pendingAt(12) }), behind({ health: pendingAt(11) })]).toEqual([{ a: 12n }, {}])
+/** Polls twice a second, and returns the findings of each poll. */
+function findingsOver(seconds: number, responseAt: (second: number) => EtcdResponse): string[] {
+  const [reader, tracker] = [new ProgressReader(), new ProgressTracker()]
+  const identity = { clusterId: 'c', nodeId: 'a', name: 'a', source: { endpoint: 'a:1', path: 'direct' } } as const
+  return Array.from({ length: 2 * seconds + 1 }, (_, poll) => {
+    const [response, atMs] = [responseAt(poll / 2), 500 * poll]
+    const { progress } = tracker.judge(
+      { ...buildMemberResponse(response).report, ...identity, atMs },
+      reader.next(response, atMs),
+    )
+    return (progress?.findings ?? []).map(({ rule, kind }) => rule ?? kind).join()
+  })
+}
+const pendingAt = (applied: number, confirmed = 0) =>
+  healthOf(`etcd_server_proposals_pending 1
+etcd_server_proposals_applied_total ${applied}
+grpc_server_handled_total{grpc_code="Canceled",grpc_method="Put",grpc_type="unary"} ${applied}
+grpc_server_handled_total{grpc_code="OK",grpc_method="Range",grpc_type="unary"} ${applied}
+grpc_server_handled_total{grpc_code="OK",grpc_method="Put",grpc_type="unary"} ${confirmed}`)
+
+test.each<[string, Partial<EtcdResponse>, string]>([
+  ['nothing waits', {}, ''],
+  ['an entry is not committed', { raft: raftWith(13n, 12n) }, 'etcd.leader-stalled'],
+  ['a proposal is not stored', { health: pendingAt(12) }, 'etcd.leader-stalled'],
+  ['an earlier scrape showed a proposal', { health: pendingAt(11) }, ''],
+  [
+    'the leader is deposed',
+    { health: pendingAt(12), raft: { raftState: 'StateFollower', term: 5n, progress: {} } },
+    '',
+  ],
+  ['a follower is behind', { raft: raftWith(12n, 11n) }, 'etcd.follower-stalled'],
+  ['a follower is down', { raft: raftWith(12n, 11n), health: healthOf('', { b: 'down' }) }, ''],
+  ['a follower receives a snapshot', { raft: raftWith(12n, 0n, 'StateSnapshot') }, ''],
+])('after 3 s in which %s', (_, change, found) => {
+  expect(findingsOver(3, () => answer({}, change)).slice(-2)).toEqual(['', found])
 })
 
-test('a stalled leader refuses writes unless it is deposed, and a stalled follower does not count', () => {
-  const stalled = new Set(['a'])
-  expect(availabilityOf(answer({}, { stalled })).writesRefused).toBe('etcd.leader-stalled')
-  expect(
-    availabilityOf(answer({}, { stalled, raft: { raftState: 'StateFollower', term: 5n, progress: {} } })).writesRefused,
-  ).toBeUndefined()
-  expect(availabilityOf(answer({}, { stalled: new Set(['b']) }))).toMatchObject({
-    ineligible: [{ memberId: 'b', reason: 'unhealthy' }],
-    readings: [{ rule: 'etcd.follower-stalled', about: 'b' }],
+test('a follower that receives a snapshot does not count, and is reported if that keeps failing', () => {
+  const raft = raftWith(12n, 0n, 'StateSnapshot')
+  expect(availabilityOf(answer({}, { raft }))).toMatchObject({ ineligible: [{ memberId: 'b', reason: 'syncing' }] })
+  const failures = (count: number) => healthOf(`etcd_network_snapshot_send_failures{To="b"} ${Math.floor(count)}`)
+  expect(findingsOver(10, (second) => answer({}, { raft, health: failures(second / 5) })).at(-1)).toBe('copy')
+})
+
+test('on slow disks, only a reply of success is a commit', () => {
+  const slowly = (isConfirmed: boolean) =>
+    findingsOver(40, (second) => {
+      const done = Math.floor(second / 6)
+      const index = BigInt(done)
+      return answer(
+        { raftIndex: index, raftAppliedIndex: index, header: { ...STATUS.header, revision: index } },
+        { raft: raftWith(index, index), health: { ...pendingAt(done, isConfirmed ? done : 0), lastFlushMs: 2_900 } },
+      )
+    })
+  expect(new Set(slowly(false).slice(30))).toEqual(new Set(['etcd.leader-stalled']))
+  expect(new Set(slowly(true))).toEqual(new Set(['']))
+})
+
+test('a stream of entries that change no key is no stall', () => {
+  const found = findingsOver(40, (second) => {
+    const index = BigInt(100 * second)
+    return answer({ raftIndex: index, raftAppliedIndex: index }, { raft: raftWith(index + 5n, index) })
   })
-  expect(
-    availabilityOf(answer({}, { stalled: new Set(['b']), raft: raftWith(12n, 0n, 'StateSnapshot') })),
-  ).toMatchObject({ ineligible: [{ reason: 'syncing' }], readings: [] })
+  expect(new Set(found)).toEqual(new Set(['']))
+})
+
+test('/health fails only for a reason that Status lacks', () => {
+  const failure = (reason: string) => healthFailureOf({ status: 503, text: JSON.stringify({ reason }) })
+  expect(['ALARM NOSPACE', 'RAFT NO LEADER', 'RANGE ERROR:x'].map(failure)).toEqual([null, null, 'RANGE ERROR:x'])
 })
 
 test('writes are in doubt if /health hides an alarm', () => {

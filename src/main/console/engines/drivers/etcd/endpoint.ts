@@ -14,7 +14,7 @@ import {
 import * as v from 'valibot'
 import { fail, ok, type Result } from '../../../../../core/base'
 import { resetOnDestroy } from '../../../../ssh/reset'
-import { KEEPALIVE_MS, KEEPALIVE_TIMEOUT_MS, RECONNECT_BACKOFF_MS_MAX } from './limits'
+import { HANDSHAKE_TIMEOUT_MS, KEEPALIVE_MS, KEEPALIVE_TIMEOUT_MS, RECONNECT_BACKOFF_MS_MAX } from './limits'
 import type { ConnectionConfig } from '../../engine'
 import { POLL_RESPONSE_BYTES_MAX } from '../../limits'
 import type { TlsMaterial } from '../../connection/tls'
@@ -77,7 +77,12 @@ function reportingSockets(
     const connector = create(...args)
     const connect = connector.connect.bind(connector)
     connector.connect = async (plain) => {
-      const connected = await connect(plain)
+      // gRPC never gives up a handshake, not even when its channel closes.
+      const timer = setTimeout(
+        () => plain.destroy(new Error('the TLS handshake timed out')),
+        HANDSHAKE_TIMEOUT_MS,
+      ).unref()
+      const connected = await connect(plain).finally(() => clearTimeout(timer))
       report(plain, connected.socket)
       return connected
     }
@@ -152,6 +157,11 @@ export class EtcdEndpoint {
   /** True if the connection is established, so that a call's duration is an RTT and includes no handshake. */
   get connected(): boolean {
     return this.#client.getChannel().getConnectivityState(false) === connectivityState.READY
+  }
+
+  /** True after a failed attempt to connect. Until one succeeds, calls fail at once with that earlier error. */
+  get hasFailed(): boolean {
+    return this.#client.getChannel().getConnectivityState(false) === connectivityState.TRANSIENT_FAILURE
   }
 
   /** Calls `onClosed` once, when the established connection is lost. */

@@ -2,10 +2,9 @@
  * The HTTP endpoints of one member. They need no authentication, and are on the client port unless the option
  * `http-port` names another.
  */
-import type { ConnectionConfig } from '../../engine'
 import type { HttpResponse, HttpClient } from '../../connection/http-client'
 import { MEMBERS_MAX } from '../../limits'
-import { MemberConnection } from '../../connection/member-connection'
+import type { MemberConnection } from '../../connection/member-connection'
 import { HTTP_PORT } from './description'
 
 /**
@@ -30,9 +29,9 @@ export class MemberHttpEndpoints {
   readonly #ports: readonly PortClients[]
   #current: PortClients | undefined
 
-  constructor(endpoint: string, access: ConnectionConfig) {
-    const connection = (this.#connection = new MemberConnection(endpoint, access))
-    this.port = access.options?.[HTTP_PORT]?.replaceAll(' ', '') || String(connection.port)
+  constructor(connection: MemberConnection) {
+    this.#connection = connection
+    this.port = connection.access.options?.[HTTP_PORT]?.replaceAll(' ', '') || String(connection.port)
     this.#isClientPort = this.port === String(connection.port)
     const [, plain, list] = PORTS.exec(this.port) ?? []
     const isPlain = plain !== undefined
@@ -42,7 +41,14 @@ export class MemberHttpEndpoints {
       .slice(0, MEMBERS_MAX)
       .map((port) => ({
         metrics: connection.httpClient({ port, isPlain, handshake: 'each-time' }),
-        others: connection.httpClient({ port, isPlain }),
+        others: connection.httpClient({
+          port,
+          isPlain,
+          // An alarm makes /health fail too, so its reader judges the outcome.
+          onOptional: (name, error) => {
+            if (name !== '/health') connection.requests.record({ name, error })
+          },
+        }),
       }))
     this.#current = this.#ports.length === 1 ? this.#ports[0] : undefined
   }

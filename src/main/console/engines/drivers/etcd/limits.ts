@@ -17,3 +17,19 @@ export const METRICS_INTERVAL_MS = 1_500
 export const METRICS_TIMEOUT_MS = 3_000
 /** Limit on the matching lines of one scrape; etcd 3.4 has about 80. */
 export const METRIC_LINES_MAX = 2_000
+/** How long the last scrape stands in for those that time out. */
+export const METRICS_KEPT_MS = 15_000
+/** After this long without a response to Status, the HTTP endpoints are asked too. */
+export const STATUS_BLOCKED_MS = 400
+export const HANDSHAKE_TIMEOUT_MS = 10_000
+/** Of a new connection, and of /health. */
+export const CHECK_TIMEOUT_MS = 4_000
+export const HEALTH_INTERVAL_MS = 15_000
+/** A member that requires certificates of its peers logs each read. */
+export const PEER_CERTIFICATE_MS = {
+  timeout: 2_000,
+  firstLook: 500,
+  interval: 3_600_000,
+  urgentInterval: 60_000,
+  endsSoon: 14 * 86_400_000,
+} as const

@@ -11,7 +11,7 @@ import {
 } from '../../../../../core/observation'
 import { HourCount, provenOffsetMs, rounded, SustainedFlushes } from '../../../../../core/series'
 import type { HttpResponse, HttpClient } from '../../connection/http-client'
-import { METRICS_INTERVAL_MS, METRICS_TIMEOUT_MS } from './limits'
+import { METRICS_INTERVAL_MS, METRICS_KEPT_MS, METRICS_TIMEOUT_MS } from './limits'
 import {
   bucketDeltas,
   parseMetrics,
@@ -24,9 +24,11 @@ import {
 
 export interface ScrapeResult {
   readonly vitals: MemberMetrics
-  /** The last scrape; null if it failed. */
+  /** The last scrape; null if there is no recent one. */
   readonly metrics: Metrics | null
   readonly peerStatus: PeerStatus
+  /** The median of the latest WAL flushes; null if none was seen. */
+  readonly lastFlushMs?: number | null
 }
 
 const NOT_REPORTED = unknown('not-reported')
@@ -36,13 +38,14 @@ const allUnknown = (reason: UnknownReason): MemberMetrics =>
 export class MetricsScraper {
   /** The number of completed scrapes. */
   scrapeCount = 0
-  /** True if the last scrape returned no metrics. */
+  /** True if scrapes fail, and no recent one stands in. */
   hasFailed = false
   readonly #http: Pick<HttpClient, 'tryGet' | 'close'>
   readonly #sustained = new SustainedFlushes()
   readonly #leaderChanges = new HourCount()
   #memberMetrics = allUnknown('not-measured')
   #peerStatus: PeerStatus = {}
+  #lastFlushMs: number | null = null
   #certificateExpiresAtMs: Measured<number> = unknown('not-measured')
   #snapshotAtMs: Measured<number> = unknown('not-measured')
   #clockOffsetBounds = { lowestMs: -Infinity, highestMs: Infinity }
@@ -58,7 +61,12 @@ export class MetricsScraper {
 
   get latest(): ScrapeResult {
     const vitals = { ...this.#memberMetrics, 'certificate-ends-at': this.#certificateExpiresAtMs }
-    return { vitals, metrics: this.#previous?.metrics ?? null, peerStatus: this.#peerStatus }
+    return {
+      vitals,
+      metrics: this.#previous?.metrics ?? null,
+      peerStatus: this.#peerStatus,
+      lastFlushMs: this.#lastFlushMs,
+    }
   }
 
   /** Scrapes if one is due, and resolves when no scrape is in flight. Never rejects. */
@@ -72,6 +80,13 @@ export class MetricsScraper {
     this.#memberMetrics = allUnknown(reason)
     this.#previous = null
     this.#peerStatus = {}
+    this.#lastFlushMs = null
+  }
+
+  /** Call it after a timeout. Recent metrics stay, since a slow disk causes timeouts and they are its evidence. */
+  expire(reason: UnknownReason): void {
+    this.#peerStatus = {}
+    if (performance.now() - (this.#previous?.atMs ?? -Infinity) > METRICS_KEPT_MS) this.reset(reason)
   }
 
   close(): void {
@@ -85,8 +100,9 @@ export class MetricsScraper {
     const response = await this.#http.tryGet('/metrics', METRICS_TIMEOUT_MS)
     this.#dueAtMs = atMs + METRICS_INTERVAL_MS
     this.scrapeCount += 1
-    this.hasFailed = response?.status !== 200
-    if (response === null) return this.reset('not-reported')
+    if (response === null) this.expire('not-reported')
+    this.hasFailed = response === null ? this.#previous === null : response.status !== 200
+    if (response === null) return
     if (response.status !== 200) this.reset([401, 403].includes(response.status) ? 'refused' : 'not-reported')
     else this.#memberMetrics = this.#measure(parseMetrics(response.text), atMs)
     this.#memberMetrics = {
@@ -136,6 +152,7 @@ export class MetricsScraper {
     const leaderChanges = increase('leaderChanges') - (previous?.metrics.leaderChanges === 0 ? 1 : 0)
     if (increase('snapshots') > 0) this.#snapshotAtMs = Date.now()
     this.#peerStatus = peerStatusOf(previous?.metrics, metrics)
+    this.#lastFlushMs = percentileMs(added.flush, 0.5) ?? this.#lastFlushMs
     this.#previous = { metrics, atMs: toMs }
     return {
       'flush-p50-ms': quantileMs('flush', 0.5),

@@ -4,6 +4,7 @@ import { METRIC_LINES_MAX } from './limits'
 
 const SCALAR_METRICS = {
   requests: 'grpc_server_started_total',
+  confirmed: 'grpc_server_handled_total',
   pending: 'etcd_server_proposals_pending',
   failed: 'etcd_server_proposals_failed_total',
   leaderChanges: 'etcd_server_leader_changes_seen_total',
@@ -11,6 +12,7 @@ const SCALAR_METRICS = {
   snapshots: 'etcd_debugging_snap_save_total_duration_seconds_count',
   memoryBytes: 'process_resident_memory_bytes',
   openFiles: 'process_open_fds',
+  openFilesMax: 'process_max_fds',
   startedAt: 'process_start_time_seconds',
   keys: 'etcd_debugging_mvcc_keys_total',
   watchers: 'etcd_debugging_mvcc_watcher_total',
@@ -29,6 +31,7 @@ const LABELS: Readonly<Record<string, RegExp>> = {
   etcd_server_id: /\bserver_id="([0-9a-f]{1,16})"/,
   etcd_server_version: /\bserver_version="([\w.+-]{1,32})"/,
   etcd_network_active_peers: /\bRemote="([0-9a-f]{1,16})"/,
+  etcd_network_snapshot_send_failures: /\bTo="([0-9a-f]{1,16})"/,
   etcd_network_peer_received_bytes_total: /\bFrom="([0-9a-f]{1,16})"/,
 }
 
@@ -44,9 +47,15 @@ export interface Metrics extends Readonly<Partial<Record<ScalarMetricName, numbe
   readonly activePeers: ReadonlyMap<string, number>
   /** By peer: bytes of Raft messages received. Only a leader and its followers exchange any. */
   readonly receivedBytes: ReadonlyMap<string, number>
+  /** By peer: the snapshots that could not be sent to it. */
+  readonly failedSnapshots: ReadonlyMap<string, number>
 }
 
-const NAMES = [...Object.values(SCALAR_METRICS), ...Object.keys(LABELS), WAL_FSYNC, BACKEND_COMMIT]
+/** Selects the successful writes among hundreds of series. */
+const CONFIRMED_WRITES = String.raw`(?=\{grpc_code="OK",grpc_method="(?:Put|Txn|DeleteRange|LeaseGrant|LeaseRevoke|Lock|Unlock|Campaign|Proclaim)")`
+const NAMES = [...Object.values(SCALAR_METRICS), ...Object.keys(LABELS), WAL_FSYNC, BACKEND_COMMIT].map((name) =>
+  name === SCALAR_METRICS.confirmed ? name + CONFIRMED_WRITES : name,
+)
 const SAMPLE_LINE = new RegExp(`^(${NAMES.join('|')})(\\{[^\\n}]{0,512}\\})? (\\S{1,32})(?: \\d{1,20})?$`, 'gm')
 /** RPCs that do not count as client requests: streams, and the console's own Status and MemberList calls. */
 const EXCLUDED_RPCS = /grpc_type="(?!unary")|grpc_method="(?:Status|MemberList)"/
@@ -74,6 +83,7 @@ export function parseMetrics(text: string): Metrics {
     serverId: [...byLabel('etcd_server_id').keys()][0],
     version: [...byLabel('etcd_server_version').keys()][0],
     activePeers: byLabel('etcd_network_active_peers'),
+    failedSnapshots: byLabel('etcd_network_snapshot_send_failures'),
     receivedBytes: byLabel('etcd_network_peer_received_bytes_total'),
   }
 }

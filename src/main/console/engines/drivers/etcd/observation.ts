@@ -11,7 +11,7 @@ import type {
   Reading,
   Role,
 } from '../../../../../core/observation'
-import { unknown } from '../../../../../core/observation'
+import { knownOr, unknown } from '../../../../../core/observation'
 import { isDialable } from '../../polling/sanitize'
 import type { MemberResponse } from '../../engine'
 import type { KnownMember } from '../../polling/membership'
@@ -194,12 +194,19 @@ function currentPeerStatus({ members, health }: EtcdResponse, known: readonly Kn
 }
 
 /** Returns readings about what limits the observation of this member, and about learners and unstarted members. */
-function noticeReadings({ status, members, refusal, portWithoutMetrics }: EtcdResponse): Reading[] {
+function noticeReadings({
+  status,
+  members,
+  refusal,
+  portWithoutMetrics,
+  isPeerCertificateEnding,
+}: EtcdResponse): Reading[] {
   return [
     ...(members ?? [])
       .filter(isUnstarted)
       .map(({ ID }): Reading => ({ rule: 'etcd.member-unstarted', about: null, subject: ID })),
     ...(status.isLearner ? [{ rule: 'etcd.learner' } as const] : []),
+    ...(isPeerCertificateEnding ? [{ rule: 'etcd.peer-certificate' } as const] : []),
     ...(refusal === undefined ? [] : [{ rule: `etcd.${refusal}`, about: null } as const]),
     ...(portWithoutMetrics === undefined ? [] : [{ rule: 'etcd.no-metrics', detail: portWithoutMetrics } as const]),
   ]
@@ -207,6 +214,8 @@ function noticeReadings({ status, members, refusal, portWithoutMetrics }: EtcdRe
 
 export function buildObservation(response: EtcdResponse, known: readonly KnownMember[] = []): MemberResponse['report'] {
   const { status, raft, health } = response
+  const peerEndsAtMs = response.peerCertificateEndsAtMs ?? Infinity
+  const endsFirst = peerEndsAtMs < knownOr(health?.vitals['certificate-ends-at'] ?? Infinity, Infinity)
   const { cluster_id: clusterId, member_id: memberId } = status.header
   const position = (value: bigint): Position => ({ unit: 'entries', lineage: clusterId ?? GROUP_ID, value })
   const nameOf = (id: string): string => response.members?.find((member) => member.ID === id)?.name ?? id
@@ -243,7 +252,7 @@ export function buildObservation(response: EtcdResponse, known: readonly KnownMe
     readings: [...readings, ...noticeReadings(response), ...metricReadings(health?.vitals ?? {})],
     ...(clientAddress !== undefined && isDialable(clientAddress) && { clientAddress }),
     ...((raft?.leadtransferee ?? NO_LEADER) !== NO_LEADER && { isSwitchingOver: true }),
-    ...(health && { vitals: health.vitals }),
+    ...(health && { vitals: { ...health.vitals, ...(endsFirst && { 'certificate-ends-at': peerEndsAtMs }) } }),
     ...(health?.metrics && { metrics: chartValues(health.metrics) }),
     // Raft's own term can be ahead of the term in Status, which is that of the last applied entry.
     extras: { ...(clusterId !== null && { etcdClusterId: clusterId }), ...(raft && { raftStateTerm: raft.term }) },

@@ -1,20 +1,28 @@
 /** Polls one etcd member at its own endpoint. */
-import { setTimeout as delay } from 'node:timers/promises'
 import type { ConnectionConfig, PollResult, MemberClient } from '../../engine'
 import { withTimeoutOr } from '../../../time/with-timeout'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { createRefreshSchedule } from '../../polling/background-fetch'
 import { timed } from '../../polling/observation-builders'
-import { StallDetector } from '../../polling/stall-detector'
+import { ConnectionProbe } from '../../polling/connection-probe'
+import { MemberConnection } from '../../connection/member-connection'
 import { testTransport, diagnoseFailure } from '../../connection/transport'
 import type { ConnectionError } from '../../connection/errors'
 import type { EtcdResponse, StatusAuthFailure } from './response'
-import { laggingIndexes } from './availability'
+import { PeerCertificate } from './peer-certificate'
+import { hasSlowFlushes, ProgressReader } from './progress'
 import { ETCD } from './description'
 import { EtcdEndpoint, isStaleToken, type CallOutcome } from './endpoint'
 import { classifyGrpcError, statusAuthFailureOf, statusUnavailableError } from './grpc-errors'
-import { parseHealthAlarms, statusFromHttpEndpoints } from './status-fallback'
-import { DIAGNOSIS_INTERVAL_MS, TIMEOUTS_BEFORE_RECONNECT } from './limits'
+import { healthFailureOf, parseHealthAlarms, statusFromHttpEndpoints } from './status-fallback'
+import {
+  CHECK_TIMEOUT_MS,
+  DIAGNOSIS_INTERVAL_MS,
+  HEALTH_INTERVAL_MS,
+  PEER_CERTIFICATE_MS,
+  STATUS_BLOCKED_MS,
+  TIMEOUTS_BEFORE_RECONNECT,
+} from './limits'
 import { buildMemberResponse } from './observation'
 import { MemberHttpEndpoints } from './http-endpoints'
 import { parseDebugVars, type RaftStatus } from './raft-status'
@@ -31,6 +39,10 @@ type FailedStatus = CallOutcome<EtcdStatus> & { ok: false }
 /** The fraction of the remaining poll time that may be spent waiting for a token or for the first scrape. */
 const WAIT_FRACTION = 0.6
 const waitBudgetMs = (deadlineMs: number): number => WAIT_FRACTION * (deadlineMs - Date.now())
+/** Before 3.5, each request for /health is a Raft proposal. */
+const PROPOSES_FOR_HEALTH = /^3\.[0-4]\./
+/** etcd accepts this many fewer connections than it may open files (embed/etcd.go). */
+const RESERVED_FILES = 150
 
 export class EtcdMemberConnection implements MemberClient {
   readonly channel: EtcdEndpoint
@@ -38,7 +50,10 @@ export class EtcdMemberConnection implements MemberClient {
   readonly #token: TokenHolder
   readonly #http: MemberHttpEndpoints
   readonly #scraper: MetricsScraper
-  readonly #stalls = new StallDetector()
+  readonly #connection: MemberConnection
+  readonly #peerCertificate: PeerCertificate
+  readonly #progress = new ProgressReader()
+  readonly #probe = new ConnectionProbe(ETCD)
   readonly #isScrapeDue = createRefreshSchedule()
   readonly #areAlarmsDue = createRefreshSchedule()
   readonly #areMembersDue = createRefreshSchedule('rarely')
@@ -47,6 +62,9 @@ export class EtcdMemberConnection implements MemberClient {
   #clusterId: string | null = null
   /** Alarms from /health; null if it has not reported them. */
   #alarms: readonly string[] | null = null
+  /** The errors in the last Status. */
+  #errors: readonly string[] = []
+  #healthDueAtMs = 0
   #hasResponded = false
   #diagnosis: { readonly about: string; readonly connectionError: ConnectionError; readonly atMs: number } | null = null
   #diagnosing: Promise<ConnectionError> | null = null
@@ -56,7 +74,9 @@ export class EtcdMemberConnection implements MemberClient {
     this.channel = new EtcdEndpoint(endpoint, access)
     this.#access = access
     this.#token = new TokenHolder(this.channel, access)
-    this.#http = new MemberHttpEndpoints(endpoint, access)
+    this.#connection = new MemberConnection(endpoint, access)
+    this.#peerCertificate = new PeerCertificate(this.#connection)
+    this.#http = new MemberHttpEndpoints(this.#connection)
     this.#scraper = new MetricsScraper(this.#http)
   }
 
@@ -66,35 +86,46 @@ export class EtcdMemberConnection implements MemberClient {
 
   close(): void {
     this.channel.close()
+    this.#probe.cancel()
     this.#scraper.close()
   }
 
   async poll(timeoutMs: number, known: readonly KnownMember[] = []): Promise<PollResult> {
     const [previousMembers, deadlineMs] = [this.#members, Date.now() + timeoutMs]
+    if (this.channel.hasFailed) this.channel.reconnect()
+    const wasConnected = this.channel.connected
     const read = await this.read(timeoutMs, known)
     this.#members = read.ok ? read.response.members : null
     if (!read.ok) {
-      this.#scraper.reset('not-measured')
-      this.#stalls.reset()
+      if (read.connectionError.reachability === 'timeout') this.#scraper.expire('not-measured')
+      else this.#scraper.reset('not-measured')
       return read
     }
     if (this.#access.onClosed) this.channel.watchConnection(this.#access.onClosed)
-    if (this.#isScrapeDue()) void this.#scraper.refresh()
+    if (wasConnected) void this.#probe.runIfDue(this.#connection, () => this.#connectAnew())
+    else this.#probe.onConnected(this.#connection)
+    if (this.#isScrapeDue() || this.#progress.isSlow(performance.now())) void this.#scraper.refresh()
     // A one-shot check needs the quota from the first scrape and peer liveness from the second.
     if (this.#scraper.scrapeCount < 2) await withTimeoutOr(this.#scraper.refresh(), waitBudgetMs(deadlineMs), undefined)
-    const measured = { ...read.response, health: this.#scraper.latest }
-    const { ids: stalled, recheckInMs } = this.#stalls.update(laggingIndexes(measured), performance.now())
-    const repollInMs = this.#hasResponded ? recheckInMs : 0
+    const { endsAtMs } = this.#peerCertificate
+    const measured: EtcdResponse = {
+      ...read.response,
+      health: this.#scraper.latest,
+      peerCertificateEndsAtMs: endsAtMs,
+      isPeerCertificateEnding: (endsAtMs ?? Infinity) - Date.now() < PEER_CERTIFICATE_MS.endsSoon,
+      ...(this.#scraper.hasFailed && { portWithoutMetrics: this.#http.port }),
+    }
+    const [facts, isFirst] = [this.#progress.next(measured, performance.now()), !this.#hasResponded]
+    const checks = this.#checkPeerCertificate(measured)
+    void this.#checkHealth(measured)
     this.#hasResponded = true
     return {
       ok: true,
       response: {
-        ...buildMemberResponse(
-          { ...measured, stalled, ...(this.#scraper.hasFailed && { portWithoutMetrics: this.#http.port }) },
-          known,
-        ),
+        ...buildMemberResponse(measured, known),
+        progress: { ...facts, requests: this.#connection.requests.drain() },
         ...(previousMembers !== null && previousMembers === this.#members && { repeatsMembers: true }),
-        ...(repollInMs !== null && { pendingUpdate: delay(repollInMs) }),
+        ...(isFirst && { pendingUpdate: withTimeoutOr(checks, PEER_CERTIFICATE_MS.firstLook, undefined) }),
       },
     }
   }
@@ -105,7 +136,13 @@ export class EtcdMemberConnection implements MemberClient {
     this.#token.known = known
     const tokenState = await this.#token.get(Date.now() + waitBudgetMs(deadlineMs))
     if (tokenState.kind === 'rejected') return { ok: false, connectionError: tokenState.connectionError }
-    const { status, rttMs } = await this.#timedStatus(deadlineMs)
+    const call = this.#timedStatus(deadlineMs)
+    const first =
+      (await withTimeoutOr(call, Math.min(STATUS_BLOCKED_MS, timeoutMs / 2), null)) ??
+      (await Promise.race([call, this.#readWhileBlocked(deadlineMs)])) ??
+      (await call)
+    if ('ok' in first) return first
+    const { status, rttMs } = first
     if (!status.ok) {
       const refusal = statusAuthFailureOf(status.error, this.#access.auth !== null)
       if (refusal !== null) return this.#readWithoutStatus(refusal, rttMs, deadlineMs, known)
@@ -116,6 +153,7 @@ export class EtcdMemberConnection implements MemberClient {
     this.#consecutiveTimeouts = 0
     const { leader, header, raftTerm } = status.value
     this.#clusterId = header.cluster_id
+    this.#errors = status.value.errors
     this.#http.memberId = header.member_id
     const isFollower = leader !== NO_LEADER && leader !== header.member_id
     const cachedMembers =
@@ -161,6 +199,55 @@ export class EtcdMemberConnection implements MemberClient {
     }
   }
 
+  /**
+   * Status waits for the backend, which a slow disk or a defragmentation keeps locked. MemberList does not. Returns
+   * null if the member does not respond to that either.
+   */
+  async #readWhileBlocked(deadlineMs: number): Promise<ReadOutcome | null> {
+    const { value: list, rttMs } = await timed(() => this.#listMembers(deadlineMs))
+    if (!list?.header) return null
+    this.#consecutiveTimeouts = 0
+    this.#http.memberId = list.header.member_id
+    const [raft] = await Promise.all([
+      this.#readRaft(deadlineMs),
+      withTimeoutOr(this.#scraper.refresh(), waitBudgetMs(deadlineMs), undefined),
+    ])
+    const { metrics } = this.#scraper.latest
+    const status = metrics && statusFromHttpEndpoints(metrics, raft, list.header.cluster_id, this.#errors)
+    return status && { ok: true, response: { status, members: list.members, raft, rttMs, isStatusBlocked: true } }
+  }
+
+  async #checkPeerCertificate({ status, members, health }: EtcdResponse): Promise<void> {
+    const own = members?.find(({ ID }) => ID === status.header.member_id)
+    if (own !== undefined) await this.#peerCertificate.refresh(own.peerURLs, health?.metrics?.startedAt)
+  }
+
+  /** /health makes a linearizable read. The member logs each failure, so it is not asked while a reason is known. */
+  async #checkHealth(response: EtcdResponse): Promise<void> {
+    const [{ version, errors, isLearner }, nowMs] = [response.status, performance.now()]
+    if (nowMs < this.#healthDueAtMs || PROPOSES_FOR_HEALTH.test(version) || isLearner || !response.health?.metrics)
+      return
+    if (errors.length > 0 || this.#progress.isSlow(nowMs) || hasSlowFlushes(response)) return
+    this.#healthDueAtMs = nowMs + HEALTH_INTERVAL_MS
+    const page = await this.#http.tryGet('/health', CHECK_TIMEOUT_MS)
+    const error = page === null ? 'no response' : healthFailureOf(page)
+    this.#connection.requests.record({ name: '/health', kind: 'health', error })
+  }
+
+  /** Returns null if a new connection gets any response. */
+  async #connectAnew(): Promise<ConnectionError | null> {
+    const [fresh, { state }] = [new EtcdEndpoint(this.channel.endpoint, this.#access), this.#token]
+    const outcome = await fresh.memberList(state.kind === 'held' ? state.token : null, Date.now() + CHECK_TIMEOUT_MS)
+    const { connected } = fresh
+    fresh.close()
+    if (outcome.ok || connected) return null
+    const failure = await this.#classifyFailure(outcome, CHECK_TIMEOUT_MS, Date.now() + CHECK_TIMEOUT_MS)
+    const { openFiles = 0, openFilesMax = Infinity } = this.#scraper.latest.metrics ?? {}
+    return openFiles + RESERVED_FILES < openFilesMax
+      ? failure
+      : { ...failure, message: `process_open_fds ${openFiles}, process_max_fds ${openFilesMax}` }
+  }
+
   async #readAlarms(deadlineMs: number): Promise<void> {
     if (!this.#areAlarmsDue(this.#scraper.scrapeCount)) return
     this.#alarms = parseHealthAlarms(
@@ -177,6 +264,9 @@ export class EtcdMemberConnection implements MemberClient {
 
   async #listMembers(deadlineMs: number): Promise<MemberList | null> {
     const listed = await this.#withToken((token) => this.channel.memberList(token, deadlineMs), deadlineMs)
+    // Without a quorum there is no token, which has its own rule.
+    if (listed.ok || statusAuthFailureOf(listed.error, true) === null)
+      this.#connection.requests.record({ name: 'MemberList', error: listed.ok ? null : listed.error.details })
     return listed.ok ? listed.value : null
   }
 

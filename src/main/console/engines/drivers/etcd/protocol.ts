@@ -155,7 +155,7 @@ const hexId = v.pipe(
 const header = v.object({ cluster_id: hexId, member_id: hexId })
 
 export const statusSchema = v.object({
-  header,
+  header: v.object({ ...header.entries, revision: u64 }),
   version: v.string(),
   dbSize: u64,
   dbSizeInUse: u64,

@@ -5,7 +5,7 @@ import type { ScrapeResult } from './member-metrics'
 
 /** The Status response. It has nulls only if it was reconstructed from the HTTP endpoints. */
 export interface MemberStatus extends Omit<EtcdStatus, 'header' | 'leader' | 'raftTerm'> {
-  readonly header: { readonly cluster_id: string | null; readonly member_id: string }
+  readonly header: { readonly cluster_id: string | null; readonly member_id: string; readonly revision?: bigint }
   /** Null if the member has a leader but does not report its ID. */
   readonly leader: string | null
   readonly raftTerm: bigint | null
@@ -26,8 +26,11 @@ export interface EtcdResponse {
   readonly refusal?: StatusAuthFailure
   /** True if neither Status nor /health has reported which alarms are active. */
   readonly areAlarmsUnknown?: boolean
-  /** IDs of members that have made no progress for several seconds. */
-  readonly stalled?: ReadonlySet<string>
+  /** True if Status hangs although the member responds, so that `status` was reconstructed. */
+  readonly isStatusBlocked?: true
+  /** The expiry of the peer port's certificate; null if it is unknown. */
+  readonly peerCertificateEndsAtMs?: number | null
+  readonly isPeerCertificateEnding?: boolean
   /** The port at which the /metrics request failed. */
   readonly portWithoutMetrics?: string
 }

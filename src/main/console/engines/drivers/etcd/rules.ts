@@ -40,14 +40,14 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Proposals fail',
         message: '{value} proposals of {name} fail each second; the limit is {limit}.',
-        cause: 'Leaders change often, or the member is isolated from the majority.',
-        advice: 'Check the leader changes and the links of the member.',
+        cause: 'Requests end before they are applied: commits are slow, there is no leader, or clients cancel them.',
+        advice: 'Check the flush times, the leader changes and the links of the member.',
       },
       'zh-CN': {
         title: '提案失败',
         message: '{name} 每秒有 {value} 个提案失败；上限为 {limit}。',
-        cause: '领导者频繁更换，或该成员与多数派隔离。',
-        advice: '查看领导者的更换情况，以及该成员的链路。',
+        cause: '请求在应用之前就已结束：提交缓慢、没有领导者，或客户端取消了请求。',
+        advice: '查看刷盘耗时、领导者的更换情况，以及该成员的链路。',
       },
     },
   },
@@ -65,13 +65,14 @@ export const RULES: readonly EngineRule[] = [
         cause:
           'The data has grown, old revisions are not compacted, or the alarm was disarmed before a defragmentation.',
         advice:
-          'Compact, then defragment each member (quorate plan CLUSTER free-space), or raise --quota-backend-bytes.',
+          'If no client needs past revisions, compact and defragment (quorate plan CLUSTER free-space). Otherwise check the free disk space, and raise --quota-backend-bytes.',
       },
       'zh-CN': {
         title: '数据库达到配额',
         message: '{reporters} 的数据库已达到配额。下一次写入将触发 NOSPACE 告警。',
         cause: '数据增长、旧版本未压缩，或在碎片整理之前就解除了告警。',
-        advice: '先压缩，再对每个成员做碎片整理（quorate plan CLUSTER free-space）；或调高 --quota-backend-bytes。',
+        advice:
+          '如果没有客户端需要历史版本，请压缩并整理碎片（quorate plan CLUSTER free-space）；否则先确认磁盘空间充足，再调高 --quota-backend-bytes。',
       },
     },
   },
@@ -98,20 +99,21 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'etcd.leader-stalled',
+    appendsDetail: true,
     severity: 'critical',
     pendingForMs: 2_000,
     ...QUORATE_RULE,
     translations: {
       en: {
         title: 'Leader makes no progress',
-        message: 'Writes wait at {name}, which has applied none for seconds.',
-        cause: 'Its disk hangs, or no majority acknowledges its entries.',
+        message: 'Writes wait at {name}, which has confirmed none for seconds.',
+        cause: 'Its entries do not reach the disks of a majority in time, or it cannot apply them.',
         advice: 'Check the disk of the leader, then the disks and links of the followers.',
       },
       'zh-CN': {
         title: '领导者没有进展',
-        message: '写入在 {name} 上等待，它已有数秒未应用任何写入。',
-        cause: '它的磁盘卡住，或没有多数派确认它的条目。',
+        message: '写入在 {name} 上等待，它已有数秒未确认任何写入。',
+        cause: '它的条目未能及时写入多数派的磁盘，或它无法应用这些条目。',
         advice: '先查看领导者的磁盘，再查看跟随者的磁盘和链路。',
       },
     },
@@ -145,13 +147,14 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Member applies too slowly',
         message: '{name} does not keep up with applying committed entries. Writes that are sent to it fail.',
-        cause: 'Its disk is slow, it restores a snapshot, or an expensive request holds it up.',
+        cause:
+          'Its disk is slow, it is being defragmented, it restores a snapshot, or an expensive request holds it up.',
         advice: 'Send clients to the other members. Check its backend commit times and its log.',
       },
       'zh-CN': {
         title: '成员应用过慢',
         message: '{name} 来不及应用已提交的条目。发往它的写入会失败。',
-        cause: '它的磁盘较慢、正在恢复快照，或被高开销请求拖住。',
+        cause: '它的磁盘较慢、正在整理碎片、正在恢复快照，或被高开销请求拖住。',
         advice: '让客户端改连其他成员。查看它的后端提交耗时和日志。',
       },
     },
@@ -197,6 +200,28 @@ export const RULES: readonly EngineRule[] = [
         message: '{name} 不提供状态，/health 也未确认它没有告警。',
         cause: '可能已触发告警（etcd 3.4 的 /health 不给出告警名称），或该页面无法读取。',
         advice: '运行 etcdctl alarm list。',
+      },
+    },
+  },
+  {
+    code: 'etcd.peer-certificate',
+    ...NOTICE,
+    pendingForMs: 0,
+    explains: ['certificate-expiry'],
+    translations: {
+      en: {
+        title: 'Peer certificate expires',
+        message: 'The certificate that {name} shows to other members expires within 14 days, or has expired.',
+        cause:
+          'The peer certificate was not renewed. Open connections outlive it, but a member that restarts afterwards cannot rejoin.',
+        advice:
+          'Replace the file of --peer-cert-file on each member. Once it has expired, restart no member before that.',
+      },
+      'zh-CN': {
+        title: '对等证书到期',
+        message: '{name} 向其他成员出示的证书将在 14 天内到期，或已经过期。',
+        cause: '对等证书未续期。已建立的连接不受影响，但过期后重启的成员无法重新加入。',
+        advice: '在每个成员上替换 --peer-cert-file 指定的文件。如已过期，替换之前不要重启任何成员。',
       },
     },
   },

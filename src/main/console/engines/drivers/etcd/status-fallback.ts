@@ -1,4 +1,4 @@
-/** Reconstructs Status from the unauthenticated HTTP endpoints when authentication rejects the call. Pure. */
+/** Reconstructs Status from the unauthenticated HTTP endpoints when the call is rejected or hangs. Pure. */
 import type { MemberStatus } from './response'
 import type { Metrics } from './metrics-parser'
 import type { RaftStatus } from './raft-status'
@@ -12,6 +12,12 @@ export function parseHealthAlarms(text: string): readonly string[] | null {
   if (/"health"\s*:\s*"true"/.test(text)) return []
   const alarm = /"reason"\s*:\s*"ALARM ([A-Z_]{1,32})"/.exec(text)?.[1]
   return alarm === undefined ? null : [`alarm:${alarm}`]
+}
+
+/** Returns why /health fails. Null if it does not, or for a reason that Status reports too. */
+export function healthFailureOf({ status, text }: { readonly status: number; readonly text: string }): string | null {
+  const reason = /"reason"\s*:\s*"([^"]{1,200})/.exec(text)?.[1] ?? `status ${status}`
+  return status < 500 || /^(ALARM|RAFT NO LEADER)/.test(reason) ? null : reason
 }
 
 const toBigInt = (value = 0): bigint => BigInt(Math.floor(value))
@@ -30,7 +36,7 @@ export function statusFromHttpEndpoints(
     version: metrics.version ?? '',
     leader: raft?.lead ?? (isLeader === 1 ? serverId : hasLeader === 1 ? null : NO_LEADER),
     raftTerm: raft?.term ?? null,
-    raftIndex: toBigInt(metrics.committed),
+    raftIndex: toBigInt(Math.max(metrics.committed ?? 0, metrics.applied ?? 0)),
     raftAppliedIndex: toBigInt(metrics.applied),
     dbSize: toBigInt(metrics.sizeBytes),
     dbSizeInUse: toBigInt(metrics.inUseBytes),

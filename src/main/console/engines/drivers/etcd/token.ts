@@ -9,11 +9,12 @@ import { classifyGrpcError } from './grpc-errors'
 import { AUTHENTICATE_RETRY_MS, AUTHENTICATE_TIMEOUT_MS } from './limits'
 import { withTimeoutOr } from '../../../time/with-timeout'
 import { Backoff } from '../../polling/backoff'
+import { LOGIN_BACKOFF_MS } from '../../polling/login-backoff'
 
 export type TokenState =
   | { readonly kind: 'not-needed' }
   | { readonly kind: 'held'; readonly token: string }
-  /** The password is wrong: retrying would not help. */
+  /** The password is wrong. It is tried again rarely, since the user may be created later. */
   | { readonly kind: 'rejected'; readonly connectionError: ConnectionError }
   /** No token is available yet (no quorum, or the member is unreachable). Calls that need none are still made. */
   | { readonly kind: 'none' }
@@ -54,8 +55,11 @@ export class TokenHolder {
 
   /** Returns the token, waiting until `deadlineMs` at most. The request continues in the background after that. */
   async get(deadlineMs: number): Promise<TokenState> {
-    if (this.#state.kind !== 'none' || this.#access.auth === null) return this.#state
     const now = Date.now()
+    const isDue =
+      this.#state.kind === 'none' ||
+      (this.#state.kind === 'rejected' && Math.abs(now - this.#lastTriedMs) >= LOGIN_BACKOFF_MS.max)
+    if (!isDue || this.#access.auth === null) return this.#state
     if (
       this.#pending === null &&
       !this.#backoff.isWaiting &&
@@ -67,7 +71,7 @@ export class TokenHolder {
       })
     }
     if (this.#pending === null) return this.#state
-    return withTimeoutOr(this.#pending, deadlineMs - now, { kind: 'none' })
+    return withTimeoutOr(this.#pending, deadlineMs - now, this.#state)
   }
 
   async #authenticate({ user, password }: Credentials): Promise<TokenState> {
@@ -84,7 +88,7 @@ export class TokenHolder {
     if (response.ok) this.#state = { kind: 'held', token: response.value }
     else {
       const failure = classifyGrpcError(this.#endpoint.endpoint, response.error, 'auth', AUTHENTICATE_TIMEOUT_MS)
-      if (failure.code === 'auth-failed') this.#state = { kind: 'rejected', connectionError: failure }
+      this.#state = failure.code === 'auth-failed' ? { kind: 'rejected', connectionError: failure } : { kind: 'none' }
     }
     return this.#state
   }

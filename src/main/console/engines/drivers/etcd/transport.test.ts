@@ -1,9 +1,12 @@
+import { once } from 'node:events'
+import { createServer, type AddressInfo } from 'node:net'
 import { status as Code, Metadata, type ServiceError } from '@grpc/grpc-js'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { diagnoseFailure, classifyGreeting, splitEndpoint } from '../../connection/transport'
 import { fromSocketError, fromTlsError } from '../../connection/errors'
 import { ETCD } from './description'
 import { classifyGrpcError } from './grpc-errors'
+import { EtcdMemberConnection } from './poll'
 import { parseDebugVars } from './raft-status'
 
 describe('who answers', () => {
@@ -62,6 +65,26 @@ describe('why it failed', () => {
     expect(told.code).toBe('certificate-rejected')
     expect(told.message).toContain(words)
     expect(told.hint).not.toBe('')
+  })
+
+  test('a port that was closed and now hangs is a timeout', async () => {
+    const server = createServer((socket) =>
+      socket
+        .on('error', () => undefined)
+        .resume()
+        .unref(),
+    )
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    const { port } = server.address() as AddressInfo
+    await once(server.close(), 'close')
+    const member = new EtcdMemberConnection(`127.0.0.1:${port}`, { tls: null, auth: null, tunnel: null })
+    onTestFinished(() => {
+      member.close()
+      server.close()
+    })
+    expect(await member.poll(30_000)).toMatchObject({ connectionError: { reachability: 'refused' } })
+    await once(server.listen(port, '127.0.0.1'), 'listening')
+    expect(await member.poll(100)).toMatchObject({ connectionError: { reachability: 'timeout' } })
   })
 
   test('an unknown name is told as one', () => {
