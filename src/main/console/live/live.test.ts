@@ -54,6 +54,22 @@ const round = (leaderId: string, term: bigint): void => {
 }
 
 describe('live', () => {
+  it('drops the last response of a member that was removed', () => {
+    round('n1', 1n)
+    live.expected(
+      'c',
+      ['n1', 'n2'].map((id) => ({ id, name: id, endpoint: id, voter: true })),
+    )
+    live.observe(says('n1', 'n1', 1n))
+    vi.advanceTimersByTime(1_000)
+    expect(
+      settled
+        .at(-1)
+        ?.moment.observations.map(({ nodeId }) => nodeId)
+        .sort(),
+    ).toEqual(['n1', 'n2'])
+  })
+
   it('tells what arrives together as one moment, and what changed since the last', () => {
     round('n1', 1n)
     expect(settled).toHaveLength(1)

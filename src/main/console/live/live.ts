@@ -166,11 +166,14 @@ function republishIfStable(entry: Entry, options: LiveOptions): boolean {
 
 function expectMembers(entry: Entry, expected: readonly ExpectedMember[]): void {
   const ids = new Set(expected.map((member) => member.id))
-  // A member that is neither expected nor reachable is dropped; it would otherwise be shown forever.
+  const former = new Set(entry.moment.expected.map((member) => member.id))
+  // A member that was removed, or is neither expected nor reachable, is dropped; it would otherwise be shown forever.
   entry.moment = {
     ...entry.moment,
     expected,
-    observations: entry.moment.observations.filter((each) => each.reachability === 'ok' || ids.has(each.nodeId)),
+    observations: entry.moment.observations.filter(
+      (each) => ids.has(each.nodeId) || (each.reachability === 'ok' && !former.has(each.nodeId)),
+    ),
   }
 }
 
