@@ -481,6 +481,8 @@ export interface NodeObservation {
   readonly lacksSecret?: true
   /** With 'tunnel-down': the first host on the route that cannot be reached, such as a jump host. */
   readonly unreachedHost?: string
+  /** With 'unknown': its address serves another cluster. */
+  readonly isOtherCluster?: true
   /** No member has ever identified itself, so nothing is known of the cluster behind this endpoint. */
   readonly isUnidentified?: true
   /** It has no endpoint, and no other member reports on it now. That is no evidence of a failure. */
@@ -541,8 +543,12 @@ export interface NodeObservation {
 }
 
 /** Returns why a member does not respond, with the distinctions that messages make. */
-export const unreachableReasonOf = ({ reachability, lacksSecret }: NodeObservation): Reachability | 'no-secret' =>
-  lacksSecret ? 'no-secret' : reachability
+export const unreachableReasonOf = ({
+  reachability,
+  lacksSecret,
+  isOtherCluster,
+}: NodeObservation): Reachability | 'no-secret' | 'other-cluster' =>
+  lacksSecret ? 'no-secret' : isOtherCluster ? 'other-cluster' : reachability
 
 /** Returns the address for clients. Members of a managed cluster serve them at their own endpoint. */
 export const clientAddressOf = (

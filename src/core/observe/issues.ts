@@ -1,6 +1,6 @@
 /** Health issues, each with the members that report it, a likely cause and advice. */
 import type { Alarm, Reachability } from '../observation'
-import { ALARM_CODES, isUnknown, unreachableReasonOf } from '../observation'
+import { ALARM_CODES, isUnknown, knownOr, unreachableReasonOf } from '../observation'
 import { accusationsOf, MISBEHAVIOUR } from './accusations'
 import { smallerMarginMessage, blockedWritesDiagnosis } from './configuration'
 import { dependencyDownIssues } from './dependency'
@@ -49,7 +49,7 @@ function nodeFailed({ groupState }: IssueInput): HealthIssue[] {
   return groupState.memberStates.flatMap((member) => {
     if (member.stale || member.observation === null || groupState.unobserved.has(member.id)) return []
     const why = unreachableReasonOf(member.observation)
-    if (why === 'ok' || why === 'damaged') return []
+    if (why === 'ok' || why === 'damaged' || why === 'other-cluster') return []
     const parameters = unreachableParameters(member.observation)
     return [
       {
@@ -69,6 +69,23 @@ function nodeFailed({ groupState }: IssueInput): HealthIssue[] {
       },
     ]
   })
+}
+
+/** Critical, because its clients get no error. */
+function otherCluster({ groupState }: IssueInput): HealthIssue[] {
+  return groupState.memberStates
+    .filter(({ stale, observation }) => !stale && observation?.isOtherCluster)
+    .map(({ id, name, observation }) => ({
+      key: `other-cluster:${id}`,
+      code: 'other-cluster',
+      severity: 'critical',
+      clusterId: groupState.moment.clusterId,
+      nodeId: id,
+      by: [CONSOLE],
+      sentence: message('issue.other-cluster', { name, endpoint: observation?.source.endpoint ?? '' }),
+      cause: 'cause.other-cluster',
+      advice: 'advice.other-cluster',
+    }))
 }
 
 /** Critical although the others continue, because the member never recovers by itself. */
@@ -385,6 +402,14 @@ const CRITICAL_ALARM = /^(nospace|no-space|corrupt|disk-failed)$/i
 /** True if the alarm makes the whole cluster reject writes, although it has a leader. */
 const stopsWrites = ({ code }: Alarm): boolean => code === 'NOSPACE' || code === 'CORRUPT'
 
+/** One full member would raise the alarm again, and disarming also ends every other alarm. */
+const mayDisarm = ({ answering, observation }: MemberState): boolean =>
+  answering &&
+  observation !== null &&
+  observation.alarms.every(({ code }) => code === 'NOSPACE') &&
+  Number(knownOr(observation.storage.usedBytes, NaN)) <
+    DEFAULT_THRESHOLDS.quotaShare * Number(knownOr(observation.storage.quotaBytes, NaN))
+
 /** Every member repeats a cluster-wide alarm, so it becomes a single issue. */
 function clusterAlarms({ groupState }: IssueInput): HealthIssue[] {
   const alarmsOf = (member: MemberState): Alarm[] =>
@@ -393,7 +418,7 @@ function clusterAlarms({ groupState }: IssueInput): HealthIssue[] {
     const by = groupState.memberStates
       .filter((member) => alarmsOf(member).some(({ code }) => code === alarm))
       .map(({ id }) => id)
-    const kind = alarm.toLowerCase()
+    const kind = groupState.memberStates.every(mayDisarm) ? 'still-armed' : alarm.toLowerCase()
     return {
       key: `engine-alarm:${alarm}`,
       code: 'engine-alarm',
@@ -475,6 +500,7 @@ const ALL_DETECTORS = [
   notObservedIssues,
   nodeFailed,
   memberDamaged,
+  otherCluster,
   quorumIssues,
   splitViewIssues,
   primaryIssues,

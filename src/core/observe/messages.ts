@@ -24,6 +24,7 @@ export const ENGLISH_MESSAGES = {
   'writes.stopped-for': 'Writes have stopped for {forMs}.',
   'writes.unread': 'Reads and strong writes have stopped.',
   'writes.split': 'Split brain.',
+  'writes.alarm.still-armed': 'The database has room again, but the alarm {alarm} is still raised.',
   'writes.alarm.nospace': 'The database is full (alarm {alarm}).',
   'writes.alarm.corrupt': 'The data of the members differs (alarm {alarm}).',
   'leads.since': '{leader} leads since {sinceAtMs} ({fenceKey} {fence}).',
@@ -95,6 +96,7 @@ export const ENGLISH_MESSAGES = {
   'trouble.refused': '{names} refuses connections | {names} refuse connections',
   'trouble.timeout': '{names} is unreachable | {names} are unreachable',
   'trouble.auth-failed': '{names} rejects the credentials | {names} reject the credentials',
+  'trouble.other-cluster': 'Another cluster responds in place of {names}',
   'trouble.no-secret': 'The password or key for {names} was not saved',
   'trouble.tunnel-down': 'The tunnel to {names} is down',
   'trouble.stopped': '{names} is stopped | {names} are stopped',
@@ -182,6 +184,7 @@ export const ENGLISH_MESSAGES = {
   'reachability.refused': 'the connection is refused',
   'reachability.timeout': 'the poll timed out',
   'reachability.auth-failed': 'the credentials were rejected',
+  'reachability.other-cluster': 'its address serves another cluster',
   'reachability.no-secret': 'its password or key was not saved on this machine',
   'reachability.tunnel-down': 'the tunnel to it is down',
   'reachability.stopped': 'its process was stopped',
@@ -200,7 +203,10 @@ export const ENGLISH_MESSAGES = {
   'issue.data-lost.told':
     'Acknowledged writes are lost. {name} has committed entries that {leader}, a later leader, lacks.',
   'issue.data-lost.own': '{name} has lost data: it had {had} committed entries on its disk, and has only {has} now.',
+  'issue.other-cluster':
+    'The address of {name}, {endpoint}, serves another cluster. Clients that connect there use other data.',
   'issue.member-damaged': 'The data of {name} is damaged. It does not vote until it is rebuilt.',
+  'issue.alarm.still-armed': 'The database has room again, but the alarm {alarm} still stops writes.',
   'issue.alarm.nospace': 'The database is full (alarm {alarm}); writes have stopped.',
   'issue.alarm.corrupt': 'The data of the members differs (alarm {alarm}); writes have stopped.',
   'issue.partition': '{names} is isolated from {others}. | {names} are isolated from {others}.',
@@ -255,6 +261,7 @@ export const ENGLISH_MESSAGES = {
   'cause.process-down': 'The process has exited, or does not listen at this address.',
   'cause.hangs-or-cut-off': 'The process hangs or is paused, or the network drops its packets.',
   'cause.credentials': 'The user, password or certificate is no longer accepted.',
+  'cause.other-cluster': 'The member was started as a new cluster, or the address now leads to another server.',
   'cause.no-secret': 'This system has no secret store, or the store is locked.',
   'cause.tunnel': 'The SSH connection to its host is down.',
   'cause.host-busy': 'Members or other programs need more than the host has.',
@@ -285,6 +292,7 @@ export const ENGLISH_MESSAGES = {
   'cause.membership-change': 'A membership change that has not reached every member.',
   'cause.slow-follower': 'The follower is slow, was offline, or its link has too little bandwidth for the load.',
   'cause.lies': 'The member does not follow the protocol, its key is compromised, or its accuser is Byzantine.',
+  'cause.alarm.still-armed': 'Every member is well below its quota. The alarm does not end by itself.',
   'cause.alarm.nospace': 'The database has reached its quota: the data has grown, or old revisions are not compacted.',
   'cause.alarm.corrupt': 'A disk has changed the data of a member, or its data directory was replaced.',
   'cause.other-build': 'A member runs another version, or has another list of members.',
@@ -333,6 +341,9 @@ export const ENGLISH_MESSAGES = {
   'advice.check-follower': 'Check disk and network of the follower, and whether the lag shrinks.',
   'advice.replace-liar':
     'Stop the member, and do not trust what it holds. If only one member accuses it, doubt that one too. After a repair, trust it again in the Lab.',
+  'advice.other-cluster':
+    'Keep clients away from that address, and check which server it leads to. Save what they wrote there before you rebuild the member. If the cluster was replaced on purpose, detach it and attach it again.',
+  'advice.alarm.still-armed': 'Run etcdctl alarm disarm. No further compaction is needed.',
   'advice.alarm.nospace':
     'Compact, then defragment one member at a time, or raise the quota. Once all are below it, disarm the alarm, and writes resume.',
   'advice.alarm.corrupt':

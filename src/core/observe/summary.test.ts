@@ -196,6 +196,21 @@ test('a full database stops writes although all agree, and is one issue', () => 
   ])
 })
 
+test('only the alarm remains once every member has room, and no other alarm is raised', () => {
+  const adviceWith = (firstBytes: bigint, alarms = ['NOSPACE']) => {
+    const members = five(() => ({ alarms })).map((each, index) => ({
+      ...each,
+      storage: { usedBytes: index === 0 ? firstBytes : 7n, inUseBytes: 7n, quotaBytes: 100n },
+    }))
+    return last(at(0, members)).issues.find(({ key }) => key === 'engine-alarm:NOSPACE')?.advice
+  }
+  expect(adviceWith(7n)).toBe('advice.alarm.still-armed')
+  expect([adviceWith(99n), adviceWith(7n, ['NOSPACE', 'CORRUPT'])]).toEqual([
+    'advice.alarm.nospace',
+    'advice.alarm.nospace',
+  ])
+})
+
 test('one slow answer changes nothing; slowness that lasts is the third answer', () => {
   const slow = calm.with(0, responding('n1', { rttMs: 400 }))
   expect(last(at(0, slow), at(500, calm), at(6_000, slow)).need).toBe('well')

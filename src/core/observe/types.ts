@@ -189,6 +189,7 @@ export interface LogPositions {
 export type IssueCode =
   | 'data-lost'
   | 'node-failed'
+  | 'other-cluster'
   | 'member-damaged'
   | 'link-failed'
   | 'link-unstable'

@@ -5,6 +5,7 @@ import { pathOf } from './ports'
 
 const COMMON_RULES = [
   'node-failed',
+  'other-cluster',
   'not-observed',
   'high-latency',
   'link-unstable',

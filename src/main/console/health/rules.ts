@@ -40,6 +40,7 @@ export const DEFAULT_RULES: readonly AlertRule[] = [
   rule('route-down', 2_000, 3_000, true),
   rule('dependency-down', 2_000, 2_000, true),
   rule('data-lost', 0, 5_000, true),
+  rule('other-cluster', 2_000, 3_000, true),
   rule('member-damaged', 0, 3_000, true),
   rule('quorum-at-risk', 2_000, 3_000, false),
   rule('link-failed', 3_000, 5_000, true),

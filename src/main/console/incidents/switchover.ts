@@ -12,6 +12,7 @@ export const NEVER_SUPPRESSED = [
   'data-lost',
   'member-damaged',
   'misbehaviour',
+  'other-cluster',
   'not-observed',
   'dependency-down',
   'operation-unfinished',

@@ -40,6 +40,7 @@ export interface Symptom extends Omit<IncidentDiagnosis, 'rank'> {
 
 const FAMILY_OF: Readonly<Record<string, Family>> = {
   'node-failed': 'member',
+  'other-cluster': 'member',
   'member-damaged': 'member',
   'host-away': 'member',
   'k8s.not-ready': 'member',
@@ -260,7 +261,15 @@ export function collectSymptoms(snapshot: IncidentSnapshot): Symptom[] {
 }
 
 /** Causes that are more specific than the others of their family. */
-const SPECIFIC_CAUSES = ['disk-full', 'member-damaged', 'host-away', 'partition', 'stepped-down', 'dependency-down']
+const SPECIFIC_CAUSES = [
+  'disk-full',
+  'member-damaged',
+  'other-cluster',
+  'host-away',
+  'partition',
+  'stepped-down',
+  'dependency-down',
+]
 
 export function rankOf({ faultId, family, cause, isConfirmed }: Symptom): number {
   if (faultId !== undefined) return 0

@@ -26,6 +26,8 @@ export interface ConnectionError {
   readonly isOwnLimit?: true
   /** For 'tunnel-down': the first hop of the route that does not respond. */
   readonly unreachedHost?: string
+  /** The driver has found that the endpoint serves another cluster. */
+  readonly isOtherCluster?: true
   /** For 'wrong-engine': the id of the engine that runs there, if the driver can tell. */
   readonly otherEngine?: string
 }
