@@ -1,27 +1,20 @@
 /** The Consul driver: the servers of one datacenter. */
-import * as v from 'valibot'
-import { COMMON_STATS, createAgentDriver, type AgentSelf } from '../hashicorp/agent'
+import { createAgentDriver, LEADER_PATH } from '../hashicorp/agent'
+import { canaryAt } from '../hashicorp/canary'
 import { CONSUL } from './description'
-
-const selfSchema = v.pipe(
-  v.object({
-    Config: v.object({ NodeID: v.string(), NodeName: v.string(), Datacenter: v.string(), Version: v.string() }),
-    Meta: v.nullish(v.record(v.string(), v.unknown())),
-    Stats: v.object({ ...COMMON_STATS, consul: v.object({ leader_addr: v.optional(v.string(), '') }) }),
-  }),
-  v.transform(({ Config, Meta, Stats }): AgentSelf => ({
-    id: Config.NodeID,
-    name: Config.NodeName,
-    version: Config.Version,
-    scope: Config.Datacenter,
-    leaderAddress: Stats.consul.leader_addr,
-    tags: Meta ?? {},
-    stats: Stats,
-  })),
-)
+import { CANARY_KEY } from './product'
+import { AGENT_GRANT, selfSchema } from './self'
 
 export const { connect, testConnection } = createAgentDriver({
   spec: CONSUL,
   selfSchema,
-  agentGrant: 'agent_prefix "" { policy = "read" }',
+  agentGrant: AGENT_GRANT,
+  // It needs the thread that stores writes, and a quorum. The result is empty, so it needs no grant.
+  clientRequest: {
+    path: 'catalog/service/quorate-probe?consistent',
+    everyMs: 2_000,
+    reason: { rule: 'consul.raft-blocked' },
+  },
 })
+
+export const openCanary = canaryAt(CONSUL, `kv/${CANARY_KEY}`, LEADER_PATH)

@@ -1,12 +1,12 @@
 /** The driver of Consul and Nomad, whose agents report the statistics of the same Raft library. */
 import * as v from 'valibot'
-import type { GroupObservation, Role } from '../../../../../core/observation'
+import type { GroupObservation, ProgressFacts, Role } from '../../../../../core/observation'
 import type { Driver, EngineSpec, MemberResponse } from '../../engine'
 import type { HttpResponse } from '../../connection/http-client'
 import type { MemberConnection } from '../../connection/member-connection'
 import { MEMBERS_MAX } from '../../limits'
 import { compactMetricValues } from '../../polling/broker-metrics'
-import { findMemberByAddress, type KnownMember } from '../../polling/membership'
+import { findMemberByAddress, LIKELY_ADDRESS, type KnownMember } from '../../polling/membership'
 import {
   buildLogObservation,
   buildObservation,
@@ -17,7 +17,8 @@ import {
 } from '../../polling/observation-builders'
 import { createRates } from '../../polling/rates'
 import { createSessionDriver, type Session } from '../../polling/session'
-import { Api, durationMs, isTokenRejected, parseBody, tryParseBody, unusableError } from './api'
+import { Api, durationMs, isTokenRejected, parseBody, probeAt, requestName, tryParseBody, unusableError } from './api'
+import { ClientCheck, type ClientRequest } from './client-check'
 import {
   atSamePort,
   droppedMembers,
@@ -27,6 +28,7 @@ import {
   leaderReadings,
   peerStatusOf,
   positionOf,
+  progressOf,
   RAFT_ADDRESS,
   reportedMember,
   vitalsOf,
@@ -50,6 +52,7 @@ export const COMMON_STATS = {
       last_snapshot_index: index,
       commit_index: index,
       applied_index: index,
+      fsm_pending: v.optional(index, '0'),
       last_contact: v.optional(v.string()),
       latest_configuration: v.pipe(
         v.string(),
@@ -83,14 +86,26 @@ export interface AgentEngine {
   readonly selfSchema: v.GenericSchema<unknown, AgentSelf>
   /** The policy rule that allows reading the agent. */
   readonly agentGrant: string
+  readonly clientRequest?: ClientRequest
 }
 
 const PEERS_PATH = 'status/peers?stale'
-const LEADER_PATH = 'status/leader?stale'
+const HEALTH_PATH = 'operator/autopilot/health'
+export const LEADER_PATH = 'status/leader?stale'
 const NO_LEADER = /^""\s*$|No cluster leader/
 const peersSchema = v.nullable(v.array(v.pipe(v.string(), v.regex(/^\S{1,300}:\d+$/))))
 const autopilotSchema = v.object({
-  Servers: v.array(v.object({ ID: v.string(), Name: v.string(), SerfStatus: v.string(), Healthy: v.boolean() })),
+  Servers: v.nullish(
+    v.array(
+      v.object({
+        ID: v.string(),
+        Name: v.optional(v.string(), ''),
+        SerfStatus: v.optional(v.string(), ''),
+        Healthy: v.optional(v.boolean(), false),
+      }),
+    ),
+    [],
+  ),
 })
 type Autopilot = v.InferOutput<typeof autopilotSchema>['Servers']
 
@@ -103,7 +118,9 @@ const ROLES = new Map<string, Role>([
 class AgentSession implements Session {
   readonly #engine: AgentEngine
   readonly #endpoint: string
+  readonly #connection: MemberConnection
   readonly #api: Api
+  readonly #check: ClientCheck | undefined
   readonly #rates = createRates<'commits'>()
   /** The Raft addresses that the endpoint listed without a token; null until it is identified. */
   #peers: readonly string[] | null = null
@@ -112,6 +129,12 @@ class AgentSession implements Session {
     this.#engine = engine
     this.#endpoint = connection.endpoint
     this.#api = new Api(engine.spec, connection)
+    this.#connection = connection
+    this.#check = engine.clientRequest && new ClientCheck(this.#api, engine.clientRequest)
+  }
+
+  probe(fresh: MemberConnection): Promise<void> {
+    return probeAt(this.#engine.spec, fresh, LEADER_PATH)
   }
 
   async read(known: readonly KnownMember[]): Promise<MemberResponse> {
@@ -133,9 +156,32 @@ class AgentSession implements Session {
         `${this.#endpoint} is a ${spec.name} client, not a server.`,
         `Specify the address of a server${peers[0] === undefined ? '' : `, such as ${atSamePort(peers[0], this.#endpoint)}`}.`,
       )
+    const autopilot = raft.state === 'Leader' ? await this.#readAutopilot() : []
+    if (raft.state === 'Leader') await this.#check?.run()
+    return this.#respond(self, raft, autopilot, request, known)
+  }
+
+  async #readAutopilot(): Promise<Autopilot> {
+    const response = await this.#api.tryGet(HEALTH_PATH)
+    const servers = tryParseBody(autopilotSchema, response)?.Servers
     // Its body is the same with status 429, which means that a server is unhealthy.
-    const health = raft.state === 'Leader' ? await this.#api.tryGet('operator/autopilot/health') : null
-    return this.#respond(self, raft, tryParseBody(autopilotSchema, health)?.Servers ?? [], request, known)
+    if (response?.status === 200 || response?.status === 429)
+      this.#connection.requests.record({
+        name: requestName(HEALTH_PATH),
+        error: servers === undefined ? this.#api.describe(response) : null,
+      })
+    return servers ?? []
+  }
+
+  #progressOf(group: GroupObservation, raft: NonNullable<AgentSelf['stats']['raft']>): ProgressFacts {
+    const { last_log_index: last, last_snapshot_index: snapshot } = raft
+    const facts = progressOf(group, {
+      stored: last > snapshot ? last : snapshot,
+      committed: raft.commit_index,
+      // Raft counts an entry as applied once it is queued for the state machine.
+      applied: raft.applied_index - raft.fsm_pending,
+    })
+    return this.#check?.addTo(facts, group.role === 'leader') ?? facts
   }
 
   /** A new endpoint gets the token only if it runs this engine, and lists a server that is known already. */
@@ -204,7 +250,9 @@ class AgentSession implements Session {
       clusterName: `${engine} ${self.scope}`,
       memberId: self.id,
       members: [
-        ...servers.map((server) => knownMember(server)),
+        ...servers.map((server) =>
+          knownMember(server, { [LIKELY_ADDRESS]: atSamePort(server.address, this.#endpoint) }),
+        ),
         ...(own ? [] : [{ id: self.id, name: self.name, voter: false, addresses: [] }]),
       ],
       // A server that lost its data returns under its name with a new id.
@@ -214,6 +262,7 @@ class AgentSession implements Session {
       hints: servers.flatMap(({ id, address }) =>
         id === self.id || isLocated(known, id) ? [] : atSamePort(address, this.#endpoint),
       ),
+      progress: this.#progressOf(group, raft),
       report: buildObservation({
         rttMs: request.rttMs,
         version: self.version,
@@ -225,7 +274,7 @@ class AgentSession implements Session {
           ...(role === 'leader' ? leaderReadings(engine, servers, known) : []),
           ...(Number.isNaN(lastContactMs) ? [] : [{ rule: `${engine}.last-contact` as const, value: lastContactMs }]),
         ],
-        vitals: vitalsOf(request),
+        vitals: vitalsOf(request, this.#connection),
         metrics: compactMetricValues({
           [`${engine}.commits`]: this.#rates({ commits: Number(raft.commit_index) }).commits,
           [`${engine}.apply-backlog`]: Math.max(0, Number(raft.commit_index - raft.applied_index)),

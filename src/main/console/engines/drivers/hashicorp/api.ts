@@ -1,5 +1,5 @@
 /** The HTTP API of one server. Its callers send the token only after they have identified the server. */
-import type * as v from 'valibot'
+import * as v from 'valibot'
 import { connectionError, DriverError, missingPrivilegeError, wrongEngineError } from '../../connection/errors'
 import type { HttpClient, HttpResponse } from '../../connection/http-client'
 import type { MemberConnection } from '../../connection/member-connection'
@@ -8,16 +8,21 @@ import { parseBoundedJson, parseWithSchema } from '../../polling/bounded-json'
 import type { Product } from './describe'
 
 /** A request that needs the leader may hang with it. A server must not appear hung for that. */
-const OPTIONAL_TIMEOUT_MS = 500
+export const OPTIONAL_TIMEOUT_MS = 500
 const ERROR_CHARACTERS_MAX = 160
 /** How the engines reject a token that is unknown or expired, as opposed to one that lacks a privilege. */
 const BAD_TOKEN = /ACL (token )?not found|token expired|invalid token/i
+const CONNECTION_LIMIT = /too many concurrent connections/
 
 /** Not every GET: Vault issues credentials that way. */
 const READS = new RegExp(
-  '^(PUT /v1/sys/capabilities-self|GET /v1/(agent/self|acl/token/self|operator/autopilot/health|status/(leader|peers)|' +
-    'sys/(health|leader|ha-status|seal-status|storage/raft/autopilot/state)))($|\\?)',
+  '^(PUT /v1/sys/capabilities-self|POST /v1/internal/acl/authorize|' +
+    'GET /v1/(agent/self|acl/token/self|operator/autopilot/health|status/(leader|peers)|catalog/service/quorate-probe|' +
+    'sys/(health|leader|ha-status|seal-status|in-flight-req|storage/raft/autopilot/state)))($|\\?)',
 )
+
+/** The name under which the outcome of a request is recorded. */
+export const requestName = (path: string): string => `/v1/${path.replace(/\?.*/, '')}`
 
 export const isTokenRejected = ({ status, text }: HttpResponse): boolean => status !== 200 && BAD_TOKEN.test(text)
 
@@ -41,6 +46,8 @@ export function tryParseBody<Schema extends v.GenericSchema>(
   }
 }
 
+const errorsSchema = v.object({ errors: v.array(v.string()) })
+
 export class Api {
   readonly #spec: Product
   readonly #endpoint: string
@@ -62,11 +69,23 @@ export class Api {
         : connection.httpClient({ reads: READS, headers: { [`x-${spec.id}-token`]: this.#token } })
   }
 
-  getWithoutToken(path: string): Promise<HttpResponse> {
-    return this.#anonymous.get(`/v1/${path}`, ABANDON_AFTER_MS)
+  /** It is the first request on a new connection, so it throws if the server turns that away. */
+  async getWithoutToken(path: string): Promise<HttpResponse> {
+    const response = await this.#anonymous.get(`/v1/${path}`, ABANDON_AFTER_MS)
+    if (response.status !== 429 || !CONNECTION_LIMIT.test(response.text)) return response
+    throw new DriverError({
+      ...connectionError(
+        'unreachable',
+        'unknown',
+        'status',
+        `${this.#endpoint} accepts no more connections from the address that Quorate connects from.`,
+        'Find the client there that holds them, before you raise http_max_conns_per_client.',
+      ),
+      rejectsClients: true,
+    })
   }
 
-  get(path: string): Promise<HttpResponse> {
+  get(path: string, timeoutMs = ABANDON_AFTER_MS): Promise<HttpResponse> {
     if (this.#isMalformed)
       return Promise.reject(
         rejected(
@@ -74,7 +93,7 @@ export class Api {
           'Copy it again, without quotes or a name.',
         ),
       )
-    return this.#authorized.get(`/v1/${path}`, ABANDON_AFTER_MS)
+    return this.#authorized.get(`/v1/${path}`, timeoutMs)
   }
 
   /** Resolves to null if the request fails or is slow. */
@@ -82,18 +101,15 @@ export class Api {
     return this.#authorized.tryGet(`/v1/${path}`, OPTIONAL_TIMEOUT_MS)
   }
 
-  put(path: string, body: object = {}): Promise<HttpResponse> {
-    return this.#authorized.get(`/v1/${path}`, ABANDON_AFTER_MS, {
-      method: 'PUT',
-      headers: {},
-      body: JSON.stringify(body),
-    })
+  send(method: 'PUT' | 'POST', path: string, body: object = {}, timeoutMs = ABANDON_AFTER_MS): Promise<HttpResponse> {
+    return this.#authorized.get(`/v1/${path}`, timeoutMs, { method, headers: {}, body: JSON.stringify(body) })
   }
 
   /** The status and the engine's own text, on one line. */
-  describe({ status, text }: HttpResponse): string {
+  describe(response: HttpResponse): string {
+    const text = tryParseBody(errorsSchema, response)?.errors.join(' ') ?? response.text
     const safe = this.#token === '' ? text : text.replaceAll(this.#token, '…')
-    return `status ${status} ${safe.slice(0, ERROR_CHARACTERS_MAX).replace(/[\s\p{C}]+/gu, ' ')}`.trim()
+    return `status ${response.status} ${safe.slice(0, ERROR_CHARACTERS_MAX).replace(/[\s\p{C}]+/gu, ' ')}`.trim()
   }
 
   /** Throws unless the request succeeded. `grant` is the policy rule that allows `privilege`. */
@@ -123,6 +139,11 @@ export class Api {
       wrongEngineError(this.#endpoint, this.#spec, `an HTTP server (status ${status} for /v1/${path})`),
     )
   }
+}
+
+/** Sends one request over a new connection, and notes the certificate that it shows. */
+export async function probeAt(spec: Product, fresh: MemberConnection, path: string): Promise<void> {
+  fresh.certificateExpiresAtMs = (await new Api(spec, fresh, '').getWithoutToken(path)).certificateEndsAtMs
 }
 
 /** For a server of the right engine that cannot be observed. */

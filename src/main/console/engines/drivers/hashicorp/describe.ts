@@ -51,6 +51,29 @@ export const autopilotRules = (id: string, name: string): EngineRule[] => [
     },
   },
   {
+    code: `${id}.recovery`,
+    severity: 'info',
+    limit: null,
+    pendingForMs: 0,
+    explains: ['quorum-lost'],
+    isAdvice: true,
+    source: `${name}, outage recovery`,
+    translations: {
+      en: {
+        title: 'Recovery from a lost quorum',
+        message: 'The quorum is lost.',
+        cause: 'Too few voters run.',
+        advice: `Bring the missing servers back with their data. Only if they are gone for good, and not merely cut off: stop the others, back up their data, and recover with raft/peers.json as the documentation of ${name} describes. That can lose writes.`,
+      },
+      'zh-CN': {
+        title: '从法定人数丢失中恢复',
+        message: '法定人数已丢失。',
+        cause: '运行中的投票成员过少。',
+        advice: `请让缺失的服务器带着原有数据恢复运行。仅当它们已永久丢失而非只是网络中断时：停止其余服务器，备份其数据，再按 ${name} 文档用 raft/peers.json 恢复。这可能丢失写入。`,
+      },
+    },
+  },
+  {
     code: `${id}.dropped`,
     severity: 'info',
     limit: null,

@@ -1,6 +1,15 @@
 /** The parts of an observation that follow from a Raft configuration and from autopilot. Pure. */
-import type { MemberMetrics, NodeObservation, Position, Reading, ReportedMember } from '../../../../../core/observation'
+import type {
+  GroupFacts,
+  GroupObservation,
+  MemberMetrics,
+  NodeObservation,
+  Position,
+  Reading,
+  ReportedMember,
+} from '../../../../../core/observation'
 import type { HttpResponse } from '../../connection/http-client'
+import type { MemberConnection } from '../../connection/member-connection'
 import { splitEndpoint } from '../../connection/transport'
 import { joinHostPort, type KnownMember } from '../../polling/membership'
 import { clockOffsetMs, type Timed } from '../../polling/observation-builders'
@@ -61,9 +70,41 @@ export const leaderReadings = (
   })),
 ]
 
-export const vitalsOf = (request: Timed<HttpResponse>): MemberMetrics => ({
-  'clock-offset-ms': clockOffsetMs(request, request.value.dateMs, 1_000),
-  ...(Number.isFinite(request.value.certificateEndsAtMs) && {
-    'certificate-ends-at': request.value.certificateEndsAtMs,
-  }),
-})
+/** A kept connection goes on showing the old certificate, so that of the last new connection comes first. */
+export function vitalsOf(request: Timed<HttpResponse>, { certificateExpiresAtMs }: MemberConnection): MemberMetrics {
+  const endsAtMs = [certificateExpiresAtMs, request.value.certificateEndsAtMs].find(Number.isFinite)
+  return {
+    'clock-offset-ms': clockOffsetMs(request, request.value.dateMs, 1_000),
+    ...(endsAtMs !== undefined && { 'certificate-ends-at': endsAtMs }),
+  }
+}
+
+interface Indexes {
+  readonly stored: bigint
+  /** Omitted if the engine does not report it. */
+  readonly committed?: bigint
+  /** A client gets its response once its entry is applied. */
+  readonly applied: bigint
+}
+
+/** Raft's heartbeats are no entries, and bypass the disk: a member that stores nothing still answers them. */
+export function progressOf(
+  { role, leaderId }: GroupObservation,
+  { stored, committed = stored, applied }: Indexes,
+): GroupFacts {
+  if (role === 'leader') {
+    const reason = { detail: `last_log_index=${stored} applied_index=${applied}` }
+    const waiting = stored > applied ? [{ on: 'commit', count: Number(stored - applied), reason } as const] : []
+    return { commits: applied, logEnd: stored, waiting }
+  }
+  // Without a leader it has nothing to reach, and a later stall is timed anew.
+  const isLed = leaderId !== null
+  return {
+    replicas: [
+      {
+        received: { position: stored, ...(!isLed && { isBehind: false }) },
+        applied: { position: applied, isBehind: isLed && applied < committed },
+      },
+    ],
+  }
+}

@@ -1,4 +1,4 @@
-/** The verb `switchover` of Nomad and Vault: one request to the leader. Raft itself loses no acknowledged write. */
+/** The verb `switchover` of Consul, Nomad and Vault: one request to the leader. Raft loses no acknowledged write. */
 import type { Translations } from '../../../../../contract/engines'
 import type { Refusal } from '../../../../../contract/operations'
 import type { Explanation } from '../../../../../contract/plans'
@@ -47,7 +47,10 @@ export interface Transfer {
   readonly expectedPauseMs: number
   /** What the token needs, as the object of "needs". */
   readonly privilege: Translations
-  /** The path of the PUT request, after `/v1/`. */
+  /** Default: PUT. */
+  readonly method?: 'POST'
+  whyNot?(cluster: ClusterSnapshot): Explanation | null
+  /** The path of the request, after `/v1/`. */
   path(successorId: string): string
   isPermitted(control: Control): Promise<boolean>
   leads(control: Control): Promise<boolean>
@@ -124,6 +127,7 @@ function conditionsOf(
 }
 
 function stepsOf(transfer: Transfer, leader: Member, successors: readonly Member[]): Step<Control>[] {
+  const { method = 'PUT' } = transfer
   const path = transfer.path(successors[0]?.id ?? '')
   const hasTakenOver = async (context: Context<Control>, { id }: Member): Promise<true> => {
     if (await transfer.leads(context.control(id))) return true
@@ -134,7 +138,7 @@ function stepsOf(transfer: Transfer, leader: Member, successors: readonly Member
       id: 'transfer',
       memberId: leader.id,
       title: text(`Make ${leader.name} hand over the leadership`, `让 ${leader.name} 移交领导权`),
-      command: `PUT /v1/${path}`,
+      command: `${method} /v1/${path}`,
       pausesWrites: true,
       resumesWrites: true,
       isPointOfNoReturn: true,
@@ -144,7 +148,7 @@ function stepsOf(transfer: Transfer, leader: Member, successors: readonly Member
       ),
       async send(context) {
         const { operator } = context.control(leader.id)
-        const response = await operator.put(path)
+        const response = await operator.send(method, path)
         if (response.status < 300) return
         const reason = operator.describe(response)
         // After a server error, the transfer may have begun.
@@ -209,8 +213,10 @@ export const switchoverVerb = (transfer: Transfer): Verb<Control> => ({
     : text('Makes the leader step down. The voters elect its successor.', '让领导者卸任，由投票成员选出继任者。'),
   risk: 'pauses-writes',
   inputs: { ...(transfer.namesSuccessor && { to: 'optional' }), maxPauseMs: 'optional' },
-  whyNot: ({ moment }) =>
-    moment.expected.length > 1 ? null : { message: text('There is only one server.', '只有一台服务器。') },
+  whyNot: (cluster) =>
+    cluster.moment.expected.length > 1
+      ? (transfer.whyNot?.(cluster) ?? null)
+      : { message: text('There is only one server.', '只有一台服务器。') },
   plan(cluster, request): Procedure<Control> | Refusal {
     const { moment, derivation } = cluster
     const roles = rolesOf(cluster)

@@ -10,7 +10,7 @@ export const selfSchema = v.pipe(
       Region: v.string(),
       Datacenter: v.optional(v.string()),
       Version: v.object({ Version: v.string() }),
-      ACL: v.nullish(v.object({ Enabled: v.boolean() })),
+      ACL: v.nullish(v.object({ Enabled: v.optional(v.boolean()) })),
       Server: v.nullish(v.object({ RedundancyZone: v.optional(v.string()) })),
     }),
     member: v.object({ Name: v.string(), Tags: v.nullish(v.object({ id: v.optional(v.string()) })) }),

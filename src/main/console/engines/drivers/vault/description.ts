@@ -1,7 +1,7 @@
 import type { EngineSpec } from '../../engine'
 import { defineBrokerMetrics } from '../../polling/broker-metrics'
 import { describeServers, logMetrics } from '../hashicorp/describe'
-import { PRODUCT } from './product'
+import { CANARY_PATH, PRODUCT } from './product'
 import { RULES } from './rules'
 
 const COMMON = describeServers(PRODUCT)
@@ -13,6 +13,7 @@ export const VAULT: EngineSpec = {
   // Each poll of the active node is an entry in its audit log.
   intervalMsMin: 1_000,
   rules: RULES,
+  canaryTarget: CANARY_PATH,
   sharedRules: [...COMMON.sharedRules, 'cannot-take-over'],
   metrics: [
     ...logMetrics('vault'),

@@ -2,15 +2,18 @@
  * The Vault driver, for integrated storage. Role and log positions are each member's own report, and need no token. The
  * member list is the active node's, whoever is asked.
  */
-import { unknown, type GroupObservation, type Reading } from '../../../../../core/observation'
+import { unknown, type GroupObservation, type ProgressFacts, type Reading } from '../../../../../core/observation'
 import type { MemberResponse } from '../../engine'
+import type { HttpResponse } from '../../connection/http-client'
 import type { MemberConnection } from '../../connection/member-connection'
 import { compactMetricValues } from '../../polling/broker-metrics'
-import { findMemberByAddress, type KnownMember } from '../../polling/membership'
+import { endpointId, findMemberByAddress, LIKELY_ADDRESS, type KnownMember } from '../../polling/membership'
 import { buildLogObservation, buildObservation, NOT_REPORTED, timed } from '../../polling/observation-builders'
 import { createRates } from '../../polling/rates'
 import { createSessionDriver, type Session } from '../../polling/session'
-import { Api, parseBody, tryParseBody, unusableError } from '../hashicorp/api'
+import { Api, parseBody, probeAt, requestName, tryParseBody, unusableError } from '../hashicorp/api'
+import { canaryAt } from '../hashicorp/canary'
+import { ClientCheck } from '../hashicorp/client-check'
 import {
   atSamePort,
   droppedMembers,
@@ -20,11 +23,14 @@ import {
   leaderReadings,
   peerStatusOf,
   positionOf,
+  progressOf,
   reportedMember,
   vitalsOf,
 } from '../hashicorp/raft'
 import { VAULT } from './description'
 import { API_ADDRESS, CLUSTER_ID, identify, membersAtHost, namedLeader, raftAddressOf } from './identity'
+import { createPendingWrites } from './pending-writes'
+import { CANARY_PATH } from './product'
 import {
   autopilotSchema,
   haStatusSchema,
@@ -36,6 +42,7 @@ import {
 } from './responses'
 
 const STATE_PATH = 'sys/storage/raft/autopilot/state'
+const REQUESTS_FAILING = 'vault.requests-failing'
 /** A standby needs the list only to notice that it was promoted or removed. */
 const STANDBY_LIST_INTERVAL_MS = 20_000
 
@@ -76,43 +83,53 @@ function groupOf(
 
 class VaultSession implements Session {
   readonly #endpoint: string
+  readonly #connection: MemberConnection
   readonly #api: Api
+  readonly #check: ClientCheck
+  readonly #pendingWrites: ReturnType<typeof createPendingWrites>
   readonly #rates = createRates<'commits'>()
   #listedAtMs = -Infinity
 
   constructor(connection: MemberConnection) {
     this.#endpoint = connection.endpoint
     this.#api = new Api(VAULT, connection)
+    this.#connection = connection
+    this.#check = new ClientCheck(this.#api, { path: STATE_PATH, everyMs: 0, reason: { rule: REQUESTS_FAILING } })
+    this.#pendingWrites = createPendingWrites(this.#api)
+  }
+
+  probe(fresh: MemberConnection): Promise<void> {
+    return probeAt(VAULT, fresh, 'sys/health')
   }
 
   async read(known: readonly KnownMember[]): Promise<MemberResponse> {
     const request = await timed(() => this.#api.getWithoutToken('sys/health'))
     if (request.value.status === 404) throw this.#api.wrongEngine(request.value, 'sys/health')
     const health = parseBody(healthSchema, request.value)
+    if (!health.initialized && health.version === '') throw new Error(this.#api.describe(request.value))
     this.#expectMember(health, known)
-    const leader = health.sealed ? null : await this.#readLeader()
-    const listed = await this.#readServers(health, leader, known)
-    const servers = listed === 'refused' ? null : listed
-    const members =
-      servers?.map((server) =>
-        knownMember(server, {
-          [CLUSTER_ID]: health.cluster_id ?? '',
-          ...(server.api && { [API_ADDRESS]: server.api }),
-        }),
-      ) ?? known.map((each) => ({ ...each, addresses: [] }))
-    const own = identify(this.#endpoint, members, known, leader)
+    const leader = health.sealed ? null : await this.#readLeader(known)
     const report = buildObservation({
       rttMs: request.rttMs,
       version: health.version || NOT_REPORTED,
       groups: [],
       clientAddress: this.#endpoint,
-      vitals: vitalsOf(request),
+      vitals: vitalsOf(request, this.#connection),
       metrics: this.#metricsOf(health, leader),
     })
     const cluster = {
       clusterId: health.cluster_id ?? null,
       ...(health.cluster_name && { clusterName: health.cluster_name }),
     }
+    const first = known.length === 0 ? await this.#requestFirstList(health, leader) : null
+    if (leader !== null && first?.status === 500 && first.text.includes('internal error'))
+      return { ...cluster, memberId: null, members: null, report: { ...report, ...this.#unlisted(leader, first) } }
+    const listed = await (first ? this.#parseFirstList(first) : this.#readServers(health, leader, known))
+    const servers = listed === 'refused' ? null : listed
+    const members = servers
+      ? this.#membersOf(servers, health, leader)
+      : known.map((each) => ({ ...each, addresses: [] }))
+    const own = identify(this.#endpoint, members, known, leader)
     if (own === undefined) return { ...cluster, memberId: null, members: this.#guessAddresses(members), report }
 
     const led = leader?.is_self ? servers : null
@@ -121,6 +138,7 @@ class VaultSession implements Session {
       ...(listed === 'refused' && leader?.is_self ? [{ rule: 'vault.token-refused', about: null } as const] : []),
       ...(led ? leaderReadings(VAULT.id, led, known) : []),
     ]
+    const group = groupOf(own, members, health, leader, led)
     const others = servers === null ? [] : members.filter(({ id }) => id !== own.id)
     return {
       ...cluster,
@@ -129,18 +147,50 @@ class VaultSession implements Session {
       hints: members.flatMap((each) =>
         each.id === own.id || isLocated(known, each.id) ? [] : this.#addressesOf(each, members, leader),
       ),
+      progress: await this.#progressOf(group, leader),
       report: {
         ...report,
-        groups: [
-          {
-            ...groupOf(own, members, health, leader, led),
-            ...(droppedMembers(led ?? [], known).length > 0 && { expelsMembers: true }),
-          },
-        ],
+        groups: [{ ...group, ...(droppedMembers(led ?? [], known).length > 0 && { expelsMembers: true }) }],
         readings,
         peerStatus: peerStatusOf(led ?? []),
       },
     }
+  }
+
+  #membersOf(servers: readonly VaultServer[], health: Health, leader: Leader | null): KnownMember[] {
+    return servers
+      .map((server) =>
+        knownMember(server, {
+          [CLUSTER_ID]: health.cluster_id ?? '',
+          ...(server.api && { [API_ADDRESS]: server.api }),
+        }),
+      )
+      .map((member, _at, all) => ({
+        ...member,
+        notes: { ...member.notes, [LIKELY_ADDRESS]: this.#addressesOf(member, all, leader)[0] ?? '' },
+      }))
+  }
+
+  async #progressOf(group: GroupObservation, leader: Leader | null): Promise<ProgressFacts> {
+    const { raft_committed_index: stored = 0n, raft_applied_index: applied = 0n, is_self = false } = leader ?? {}
+    const facts = this.#check.addTo(progressOf(group, { stored, applied }), is_self)
+    const isUnhindered = facts.waiting?.length === 0 && !facts.requests?.[0]?.error
+    return isUnhindered ? { ...facts, waiting: await this.#pendingWrites(applied) } : facts
+  }
+
+  /** The member list fails like every other request, so addresses stand in for the members' names. */
+  #unlisted(leader: Leader, failure: HttpResponse): Pick<MemberResponse['report'], 'groups' | 'readings'> {
+    const group: GroupObservation = {
+      groupId: GROUP_ID,
+      role: leader.is_self ? 'leader' : 'follower',
+      fence: NOT_REPORTED,
+      leaderId: leader.is_self ? endpointId(this.#endpoint) : NOT_REPORTED,
+      members: NOT_REPORTED,
+      log: buildLogObservation({}),
+      peers: [],
+      writesRefused: REQUESTS_FAILING,
+    }
+    return { groups: [group], readings: [{ rule: REQUESTS_FAILING, about: null, detail: this.#api.describe(failure) }] }
   }
 
   /** Throws unless the endpoint can be observed as a member. No request before it carries the token. */
@@ -160,12 +210,16 @@ class VaultSession implements Session {
       )
   }
 
-  async #readLeader(): Promise<Leader> {
+  async #readLeader(known: readonly KnownMember[]): Promise<Leader> {
     const response = await this.#api.getWithoutToken('sys/leader')
+    const error = response.status === 200 ? null : this.#api.describe(response)
+    this.#connection.requests.record({ name: requestName('sys/leader'), error })
     // It fails while it cannot read the leader's entry from its storage.
     if (response.status >= 500) return { is_self: false, leader_address: '', leader_cluster_address: '' }
+    if (error !== null) throw new Error(error)
     const leader = parseBody(leaderSchema, response)
-    if (leader.raft_applied_index !== undefined) return leader
+    // A member that has just joined has no index yet.
+    if (leader.raft_applied_index !== undefined || known.length > 0) return leader
     throw unusableError(
       `${this.#endpoint} does not use integrated storage.`,
       'Attach the cluster that holds its storage instead.',
@@ -178,10 +232,9 @@ class VaultSession implements Session {
     leader: Leader | null,
     known: readonly KnownMember[],
   ): Promise<readonly VaultServer[] | 'refused' | null> {
-    if (known.length === 0) return this.#withApiAddresses(await this.#readFirstList(health, leader))
     const isDue = leader?.is_self || performance.now() - this.#listedAtMs >= STANDBY_LIST_INTERVAL_MS
     if (!isDue || !hasLeader(health, leader)) return null
-    const response = await this.#api.tryGet(STATE_PATH)
+    const response = await (leader?.is_self ? this.#check.run() : this.#api.tryGet(STATE_PATH))
     this.#listedAtMs = performance.now()
     if (response?.status === 403) return 'refused'
     const servers = tryParseBody(autopilotSchema, response)
@@ -190,15 +243,21 @@ class VaultSession implements Session {
     return isComplete ? servers : this.#withApiAddresses(servers)
   }
 
-  async #readFirstList(health: Health, leader: Leader | null): Promise<readonly VaultServer[]> {
+  async #requestFirstList(health: Health, leader: Leader | null): Promise<HttpResponse> {
     const response = hasLeader(health, leader) ? await this.#api.get(STATE_PATH) : null
     if (response === null || response.status === 307)
       throw unusableError(
         `${this.#endpoint} reaches no active node, and only that lists the members.`,
         'Unseal or start a majority of the members, then try again.',
       )
+    return response
+  }
+
+  #parseFirstList(response: HttpResponse): Promise<readonly VaultServer[]> {
     const grant = `path "${STATE_PATH}" { capabilities = ["read"] }`
-    return parseBody(autopilotSchema, this.#api.expectOk(response, `read on ${STATE_PATH}`, grant))
+    return this.#withApiAddresses(
+      parseBody(autopilotSchema, this.#api.expectOk(response, `read on ${STATE_PATH}`, grant)),
+    )
   }
 
   async #withApiAddresses(servers: readonly VaultServer[]): Promise<readonly VaultServer[]> {
@@ -244,3 +303,4 @@ class VaultSession implements Session {
 }
 
 export const { connect, testConnection } = createSessionDriver(VAULT, (connection) => new VaultSession(connection))
+export const openCanary = canaryAt(VAULT, CANARY_PATH, 'sys/health')

@@ -19,7 +19,7 @@ const SWITCHOVER = switchoverVerb({
   ),
   path: () => STEP_DOWN,
   async isPermitted({ operator }) {
-    const response = await operator.put('sys/capabilities-self', { paths: [STEP_DOWN] })
+    const response = await operator.send('PUT', 'sys/capabilities-self', { paths: [STEP_DOWN] })
     if (response.status === 403) return false
     const { capabilities } = parseBody(capabilitiesSchema, response)
     return capabilities.includes('root') || ['update', 'sudo'].every((each) => capabilities.includes(each))
@@ -36,7 +36,7 @@ const restartHook: RestartHook<Control> = (_cluster, memberId) => ({
       text: text('The member unseals itself', '成员可以自动解封'),
       async check(context) {
         const response = await context.control(memberId).monitor.getWithoutToken('sys/seal-status')
-        if (parseBody(v.object({ recovery_seal: v.boolean() }), response).recovery_seal) return null
+        if (parseBody(v.object({ recovery_seal: v.optional(v.boolean()) }), response).recovery_seal) return null
         return {
           message: text(
             'Without auto-unseal, a restarted member stays sealed.',

@@ -1,4 +1,4 @@
-/** The responses of Vault's `sys/` endpoints. */
+/** The responses of Vault's `sys/` endpoints. Go may omit any field that has its zero value. */
 import * as v from 'valibot'
 import { MEMBERS_MAX } from '../../limits'
 import { memberIdFromName } from '../../polling/membership'
@@ -13,6 +13,8 @@ const index = v.pipe(
   v.transform((value) => BigInt(value)),
 )
 
+const flag = v.optional(v.boolean(), false)
+
 /** Yields the host:port of a URL; empty if it is none. */
 const hostPort = v.pipe(
   v.optional(v.string(), ''),
@@ -24,8 +26,8 @@ const hostPort = v.pipe(
 )
 
 export const healthSchema = v.object({
-  initialized: v.boolean(),
-  sealed: v.boolean(),
+  initialized: flag,
+  sealed: flag,
   version: v.optional(v.string(), ''),
   /** Missing while it is sealed. */
   cluster_id: v.optional(v.string()),
@@ -37,9 +39,10 @@ export const healthSchema = v.object({
 export type Health = v.InferOutput<typeof healthSchema>
 
 export const leaderSchema = v.object({
-  is_self: v.boolean(),
+  is_self: flag,
   leader_address: hostPort,
   leader_cluster_address: hostPort,
+  /** Despite its name, the last index that the member has stored. */
   raft_committed_index: v.optional(index),
   raft_applied_index: v.optional(index),
 })
@@ -60,10 +63,10 @@ export const autopilotSchema = v.pipe(
         v.object({
           id: v.string(),
           address: v.string(),
-          status: v.string(),
-          healthy: v.boolean(),
-          last_contact: v.string(),
-          last_term: index,
+          status: v.optional(v.string(), ''),
+          healthy: flag,
+          last_contact: v.optional(v.string(), ''),
+          last_term: v.optional(index, 0),
         }),
       ),
     }),

@@ -13,13 +13,36 @@ export const RULES: readonly EngineRule[] = [
         title: 'Member sealed',
         message: '{name} is sealed, and does not count toward the quorum.',
         cause: 'It was restarted or sealed, or cannot reach the service that unseals it.',
-        advice: 'Run vault operator unseal against it. With auto-unseal, read its log.',
+        advice:
+          'Read its log, and check that nobody sealed it on purpose. Then, without auto-unseal, run vault operator unseal against it.',
       },
       'zh-CN': {
         title: '成员已封印',
         message: '{name} 已被封印，不计入法定人数。',
         cause: '它刚重启或被手动封印，或无法连接用于解封的服务。',
-        advice: '对它运行 vault operator unseal。如果使用自动解封，请查看其日志。',
+        advice: '查看其日志，并确认它不是被有意封印的。然后，如果未使用自动解封，请对它运行 vault operator unseal。',
+      },
+    },
+  },
+  {
+    code: 'vault.requests-failing',
+    severity: 'critical',
+    limit: null,
+    pendingForMs: 0,
+    source: 'Quorate',
+    translations: {
+      en: {
+        title: 'Authenticated requests fail',
+        message: 'Authenticated requests to {name} fail ({detail}).',
+        cause: 'The usual cause is an audit device that fails or blocks: Vault serves no request that it cannot log.',
+        advice:
+          'Read the server log of the active node. If it names an audit device, free its disk or restore its socket.',
+      },
+      'zh-CN': {
+        title: '已认证的请求失败',
+        message: '发往 {name} 的已认证请求失败（{detail}）。',
+        cause: '常见原因是审计设备故障或阻塞：Vault 不处理无法记录的请求。',
+        advice: '查看活动节点的服务器日志。如果其中提到审计设备，请释放其磁盘空间或恢复其套接字。',
       },
     },
   },
