@@ -9,6 +9,7 @@ export default {
   'rule.writes-failing': '写入失败，且没有一个完成',
   'rule.writes-waiting': '写入在等待或失败，且未观察到任何写入完成',
   'progress.plain': '{findingKey}。',
+  'progress.rejects-clients': '到 {name} 的新连接失败：{evidence}。',
   'progress.explained': '{findingKey}：{evidence}。',
   'progress.writes.some': '写入在等待',
   'progress.writes.counted': '{count} 个写入在等待',

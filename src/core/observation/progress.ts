@@ -161,5 +161,7 @@ export interface ProgressObservation {
   readonly committedAtMs?: number | null
   /** Writes wait or fail, if only briefly so far. */
   readonly hasObstacle?: true
+  /** The poll failed with this error, which every new client of the running member gets. */
+  readonly rejectsClients?: string
   readonly findings?: readonly Finding[]
 }

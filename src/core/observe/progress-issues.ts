@@ -36,10 +36,22 @@ function issueOf(groupState: GroupState, reporter: MemberState, finding: Finding
   }
 }
 
+/** Nothing tells since when a member that cannot be polled has turned clients away. */
+function rejectionIssue(groupState: GroupState, member: MemberState, error: string): HealthIssue {
+  const isLeader = groupState.leaderTerm?.leaderId === member.id
+  return {
+    ...issueOf(groupState, member, { kind: 'connect', sinceMs: groupState.nowMs, ...(isLeader && { stops: 'some' }) }),
+    sentence: message('progress.rejects-clients', { name: member.name, evidence: error.replace(/\.$/, '') }),
+  }
+}
+
 export function progressIssues({ groupState }: { readonly groupState: GroupState }): HealthIssue[] {
   const { memberStates, byId, thresholds } = groupState
   const issues = new Map<string, HealthIssue>()
   for (const member of memberStates) {
+    const error = member.stale ? undefined : member.observation?.progress?.rejectsClients
+    const rejection = error === undefined ? null : rejectionIssue(groupState, member, error)
+    if (rejection !== null) issues.set(rejection.key, rejection)
     for (const finding of member.stale ? [] : (member.observation?.progress?.findings ?? [])) {
       const { rule, memberId } = finding
       if (rule !== undefined && (thresholds.engineRules?.[rule] ?? thresholds.rulesOff?.includes(rule))) continue

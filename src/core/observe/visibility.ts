@@ -57,5 +57,6 @@ export function isUnobserved(
   if (reachability === 'auth-failed') return true
   if (isDown(reachability) || status === 'down') return false
   if (reachability === 'tunnel-down' || isUnpolled === true) return true
+  if (observation.progress?.rejectsClients !== undefined) return true
   return isRemote(observation) && (status === 'up' || isImpliedAlive || !othersRespond)
 }

@@ -92,7 +92,8 @@ export function witnessedStatus(member: MemberState, evidence: Evidence): PeerSt
   const { groupState, watchers, proxyStatus } = evidence
   const { moment, memberStates, thresholds } = groupState
   const { id, answering, observation } = member
-  if (answering || observation?.reachability === 'auth-failed' || proxyStatus?.[id] === 'up') return 'up'
+  const isRejecting = observation?.reachability === 'auth-failed' || observation?.progress?.rejectsClients !== undefined
+  if (answering || isRejecting || proxyStatus?.[id] === 'up') return 'up'
   const reports = [...memberStates, ...(watchers?.memberStates ?? [])].map((witness) => {
     if (!witness.answering) return undefined
     const own = { ...moment, peerStatus: witness.observation?.peerStatus ?? {} }

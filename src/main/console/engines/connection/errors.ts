@@ -22,6 +22,8 @@ export interface ConnectionError {
   readonly isUnpolled?: true
   /** The login failed because a password is missing, was rejected or could not be sent safely. */
   readonly needsPassword?: true
+  /** The member runs, and turns every new client away: at its connection limit, or with an expired certificate. */
+  readonly rejectsClients?: true
   /** A limit on the monitoring user turned it away. Other users may still connect. */
   readonly isOwnLimit?: true
   /** For 'tunnel-down': the first hop of the route that does not respond. */
@@ -197,13 +199,16 @@ export function fromTlsError(
   const code = error.code ?? ''
   if (EXPIRED.includes(code)) {
     // No other credentials would help: every client that verifies it fails.
-    return connectionError(
-      'certificate-rejected',
-      'unknown',
-      'tls',
-      `The certificate of ${endpoint} ${code === 'CERT_HAS_EXPIRED' ? 'has expired' : 'is not valid yet'}.`,
-      "Renew the member's certificate, and check the clocks of both machines.",
-    )
+    return {
+      ...connectionError(
+        'certificate-rejected',
+        'unknown',
+        'tls',
+        `The certificate of ${endpoint} ${code === 'CERT_HAS_EXPIRED' ? 'has expired' : 'is not valid yet'}.`,
+        "Renew the member's certificate, and check the clocks of both machines.",
+      ),
+      rejectsClients: true,
+    }
   }
   if (SELF_SIGNED.includes(code)) {
     return serverCertificateError(

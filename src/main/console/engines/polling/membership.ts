@@ -48,6 +48,8 @@ const NODE_ID_CHARACTERS_MAX = 64
 const ADDRESSES_MAX = 8
 /** Marks a given endpoint that returned the member list without identifying its own member. */
 const BOOTSTRAP_ENDPOINT = '(entrance)'
+/** The note with a guess at a member's address. It counts only if the user gave that address. */
+export const LIKELY_ADDRESS = 'likely'
 export const endpointId = (endpoint: string): string => endpoint.slice(-NODE_ID_CHARACTERS_MAX)
 
 /** Returns the id for a member that its engine identifies by name. The name may be too long for an id. */
@@ -83,7 +85,13 @@ function endpointOf(membership: Membership, member: KnownMember): string {
   if (responding !== undefined) return responding
   const unclaimed = membership.given.filter((endpoint) => membership.answeredAt[endpoint] === undefined)
   const given = unclaimed.find((endpoint) => member.addresses.some((each) => sameAddress(each, endpoint)))
-  return given ?? member.addresses[0] ?? ''
+  const isLikely = (endpoint: string): boolean => {
+    const [only, other] = membership.members.filter(({ addresses, notes }) =>
+      [...addresses, notes?.[LIKELY_ADDRESS] ?? ''].some((each) => sameAddress(each, endpoint)),
+    )
+    return only === member && other === undefined
+  }
+  return given ?? member.addresses[0] ?? unclaimed.find(isLikely) ?? ''
 }
 
 /** Returns every member once, followed by the given endpoints that are not yet matched to a member. */

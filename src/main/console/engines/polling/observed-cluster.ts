@@ -432,6 +432,7 @@ export class ObservedCluster {
         ...(clientAddress !== undefined && { clientAddress }),
         ...(lacksSecret && { lacksSecret }),
         ...(isUnpolled && { isUnpolled }),
+        ...(outcome.connectionError.rejectsClients && { progress: { rejectsClients: message } }),
         ...(unreachedHost !== undefined && { unreachedHost }),
         ...(this.#membership.members.length === 0 && { isUnidentified: true }),
       }
