@@ -1,5 +1,6 @@
 import * as v from 'valibot'
 import { knownOr } from '../../../../../core/observation'
+import { restartVerb } from '../../../operations/restart'
 import { text } from '../../../operations/verb'
 import type { EngineOperations } from '../../engine'
 import { parseBody } from '../hashicorp/api'
@@ -33,5 +34,6 @@ const SWITCHOVER = switchoverVerb({
 
 export const OPERATIONS: EngineOperations<Control> = {
   openControl: (endpoint, access) => new Control(PRODUCT, endpoint, access),
-  verbs: [SWITCHOVER],
+  // A restart hands nothing over, so that it needs neither a second token nor a recent version.
+  verbs: [SWITCHOVER, restartVerb<Control>()],
 }

@@ -8,10 +8,12 @@ interface View {
   term: number
   voters: readonly string[]
   isClient?: true
+  isFull?: true
+  indexes?: Readonly<Record<string, string>>
 }
 const raftAddress = (name: string): string => `${hostOf(name)}:8300`
 
-function selfOf(engine: string, name: string, { leader, term, voters, isClient }: View): object {
+function selfOf(engine: string, name: string, { leader, term, voters, isClient, indexes }: View): object {
   const raft = {
     applied_index: '27',
     commit_index: '28',
@@ -22,6 +24,8 @@ function selfOf(engine: string, name: string, { leader, term, voters, isClient }
     latest_configuration: `[${voters.map((each) => `{Suffrage:Voter ID:id-${each} Address:${raftAddress(each)}}`).join(' ')}]`,
     state: leader === name ? 'Leader' : leader === null ? 'Candidate' : 'Follower',
     term: String(term),
+    ...(leader === name && { applied_index: '29', commit_index: '29' }),
+    ...indexes,
   }
   const stats = {
     ...(!isClient && { raft }),
@@ -42,7 +46,7 @@ function selfOf(engine: string, name: string, { leader, term, voters, isClient }
 }
 
 describe.each(['consul', 'nomad'])('%s', (engine) => {
-  async function start(token?: string | null) {
+  async function start(token?: string | null, given?: readonly string[]) {
     const views: Record<string, View> = Object.fromEntries(
       NAMES.map((name) => [name, { leader: 'n1', term: 4, voters: NAMES }]),
     )
@@ -51,6 +55,7 @@ describe.each(['consul', 'nomad'])('%s', (engine) => {
     }
     const respond: Responder = (name, path, sent) => {
       const view = views[name] ?? { leader: null, term: 0, voters: [] }
+      if (view.isFull) return [429, 'Your IP is issuing too many concurrent connections, please rate limit your calls']
       if (path === 'status/peers?stale') return [200, view.voters.map(raftAddress)]
       if (path === 'status/leader?stale') return [200, view.leader === null ? '""' : `"${raftAddress(view.leader)}"`]
       if (sent !== TOKEN) return [403, sent === 'expired' ? 'ACL not found' : 'Permission denied']
@@ -60,7 +65,7 @@ describe.each(['consul', 'nomad'])('%s', (engine) => {
         { Servers: view.voters.map((each) => ({ ID: `id-${each}`, Name: each, SerfStatus: 'alive', Healthy: true })) },
       ]
     }
-    return { change, ...(await mockServers(engine, respond, onTestFinished, token)) }
+    return { change, ...(await mockServers(engine, respond, onTestFinished, token, given)) }
   }
 
   test('one address finds all servers, each with its own values', async () => {
@@ -120,6 +125,39 @@ describe.each(['consul', 'nomad'])('%s', (engine) => {
     const { change, observe } = await start('expired')
     change(NAMES, { leader: null })
     expect((await observe()).reasons).toMatch(/has no leader, so it cannot verify the token/)
+  })
+
+  test.each([{ last_log_index: '31' }, { fsm_pending: '2' }])(
+    'entries that wait at the leader stop writes: %o',
+    async (indexes) => {
+      const { change, observe } = await start()
+      await observe()
+      change(['n1'], { indexes })
+      expect((await observe(8)).writes).toBe('accepted')
+      expect(await observe(12)).toMatchObject({ writes: 'refused', codes: ['writes-stalled'] })
+    },
+  )
+
+  test('a follower that answers heartbeats and stores nothing does not count', async () => {
+    const { change, observe } = await start()
+    change(['n1', 'n2'], { indexes: { last_log_index: '40', commit_index: '40', applied_index: '40' } })
+    await observe()
+    expect(await observe(44)).toMatchObject({
+      writes: 'accepted',
+      margin: { canLose: 0 },
+      codes: expect.arrayContaining(['member-stalled']),
+    })
+  })
+
+  test.each([
+    ['n1', 'partial'],
+    ['n3', 'accepted'],
+  ])('if %s turns new clients away at the first look, writes are %s', async (name, writes) => {
+    const { change, observe } = await start(TOKEN, NAMES)
+    change([name], { isFull: true })
+    const seen = await observe()
+    expect(seen).toMatchObject({ writes, codes: expect.arrayContaining(['connections-rejected']) })
+    expect(seen.moment.expected).toHaveLength(3)
   })
 
   test('a client agent is refused with the address of a server', async () => {

@@ -1,6 +1,12 @@
 /** The HTTP API of one server. Its callers send the token only after they have identified the server. */
 import * as v from 'valibot'
-import { connectionError, DriverError, missingPrivilegeError, wrongEngineError } from '../../connection/errors'
+import {
+  connectionError,
+  DriverError,
+  missingPrivilegeError,
+  wrongEngineError,
+  type ConnectionError,
+} from '../../connection/errors'
 import type { HttpClient, HttpResponse } from '../../connection/http-client'
 import type { MemberConnection } from '../../connection/member-connection'
 import { ABANDON_AFTER_MS } from '../../limits'
@@ -147,8 +153,11 @@ export async function probeAt(spec: Product, fresh: MemberConnection, path: stri
 }
 
 /** For a server of the right engine that cannot be observed. */
-export const unusableError = (message: string, hint: string): DriverError =>
-  new DriverError(connectionError('bad-answer', 'unknown', 'status', message, hint))
+export const unusableError = (
+  message: string,
+  hint: string,
+  marks: Pick<ConnectionError, 'isOtherCluster'> = {},
+): DriverError => new DriverError({ ...connectionError('bad-answer', 'unknown', 'status', message, hint), ...marks })
 
 const DURATION_UNITS_MS: Readonly<Record<string, number>> = {
   ns: 1e-6,

@@ -21,12 +21,13 @@ export async function mockServers(
   respond: Responder,
   whenOver: (end: () => void) => void,
   token: string | null = TOKEN,
+  given: readonly string[] = ['n2'],
 ) {
   const engine = present(engineOf({ engine: engineId }), 'it is in the table')
   /** The servers that have received the token. */
   const trusted = new Set<string>()
   const stops = new Map<string, () => void>()
-  let port = 0
+  let [port, nowMs] = [0, 0]
   for (const name of NAMES) {
     const server = createServer(({ url = '', headers }, response) => {
       const sent = headers[`x-${engineId}-token`] as string | undefined
@@ -42,14 +43,14 @@ export async function mockServers(
     clusterId: 'c',
     engine,
     target: {
-      endpoints: [`${hostOf('n2')}:${port}`],
+      endpoints: given.map((name) => `${hostOf(name)}:${port}`),
       tls: null,
       auth: token === null ? null : { user: 'token', password: token },
     },
     tls: null,
     tunnels: null,
     withheld: null,
-    nowMs: () => 0,
+    nowMs: () => nowMs,
     timeoutMs: 60_000,
   })
   whenOver(() => {
@@ -60,11 +61,14 @@ export async function mockServers(
   const engineRules = Object.fromEntries(engine.rules.map((rule) => [rule.code, rule]))
   return {
     trusted,
+    endpointOf: (name: string) => `${hostOf(name)}:${port}`,
     kill: (name: string) => stops.get(name)?.(),
-    async observe() {
-      await cluster.discover()
+    /** Without `forSeconds`, it is a first look. */
+    async observe(forSeconds = 0) {
+      if (forSeconds === 0) await cluster.discover()
+      for (const endMs = nowMs + 1_000 * forSeconds; nowMs < endMs; await cluster.observeAll()) nowMs += 4_000
       const moment = cluster.moment()
-      const derivation = derive(moment, 0, { ...DEFAULT_THRESHOLDS, engineRules })
+      const derivation = derive(moment, nowMs, { ...DEFAULT_THRESHOLDS, engineRules })
       return {
         ...derivation,
         moment,

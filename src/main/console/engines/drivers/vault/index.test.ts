@@ -9,9 +9,10 @@ interface View {
   isConnected?: boolean
   clusterId?: string
   token?: string
+  isAuditFailing?: boolean
 }
 
-async function start() {
+async function start(given?: readonly string[]) {
   const views: Record<string, View> = Object.fromEntries(NAMES.map((name) => [name, { leader: 'n1' }]))
   const respond: Responder = (name, path, sent) => {
     const {
@@ -29,13 +30,20 @@ async function start() {
         : [isConnected ? 429 : 474, { ...health, cluster_id: clusterId, ha_connection_healthy: isConnected }]
     if (path === 'sys/leader') {
       const urlAt = (port: number): string => (leader === null ? '' : `https://${hostOf(leader)}:${port}`)
-      const indexes = { raft_committed_index: 60, raft_applied_index: 59 }
+      const indexes = { raft_committed_index: 60, raft_applied_index: leader === name ? 60 : 59 }
       return [
         200,
-        { is_self: leader === name, leader_address: urlAt(8200), leader_cluster_address: urlAt(8201), ...indexes },
+        // OpenBao omits `is_self` when it is false.
+        {
+          ...(leader === name && { is_self: true }),
+          leader_address: urlAt(8200),
+          leader_cluster_address: urlAt(8201),
+          ...indexes,
+        },
       ]
     }
-    if (sent !== token || path === 'sys/ha-status') return [403, { errors: ['permission denied'] }]
+    if (views[leader ?? '']?.isAuditFailing) return [500, { errors: ['internal error'] }]
+    if (sent !== token || !path.endsWith('/state')) return [403, { errors: ['permission denied'] }]
     const servers = NAMES.map((id) => {
       const status = id === leader ? 'leader' : 'voter'
       return [
@@ -48,7 +56,7 @@ async function start() {
   const change = (names: readonly string[], view: Partial<View>): void => {
     for (const name of names) Object.assign(views[name] ?? {}, view)
   }
-  return { change, ...(await mockServers('vault', respond, onTestFinished)) }
+  return { change, ...(await mockServers('vault', respond, onTestFinished, TOKEN, given)) }
 }
 
 test('a standby leads to all members, and its term stays unknown', async () => {
@@ -96,7 +104,35 @@ test('an expired token raises an alert, and hides no member', async () => {
   const { change, observe } = await start()
   await observe()
   change(NAMES, { token: 'another' })
-  expect(await observe()).toMatchObject({ state: 'quorate', codes: ['vault.token-refused'] })
+  expect(await observe(24)).toMatchObject({ state: 'quorate', codes: ['vault.token-refused'] })
+})
+
+test('writes stop while the active node fails authenticated requests', async () => {
+  const { change, observe } = await start()
+  await observe()
+  change(['n1'], { isAuditFailing: true })
+  expect((await observe(4)).writes).toBe('accepted')
+  expect(await observe(4)).toMatchObject({ writes: 'refused', codes: ['vault.requests-failing'] })
+  change(NAMES, { leader: 'n2' })
+  expect(await observe(4)).toMatchObject({ writes: 'accepted', codes: [] })
+})
+
+test.each([[NAMES], [['n1']], [['n2']]])('so does a first look at %s, which gets no member list', async (given) => {
+  const { change, observe } = await start(given)
+  change(['n1'], { isAuditFailing: true })
+  expect(await observe()).toMatchObject({
+    writes: 'refused',
+    codes: ['vault.requests-failing'],
+    text: expect.stringMatching(/^Writes have stopped.*internal error/),
+  })
+  change(['n1'], { isAuditFailing: false })
+  expect((await observe()).text).toMatch(/^Writes go on.*3 of 3 voters/)
+})
+
+test('a given address that has never responded is no further voter', async () => {
+  const { kill, observe } = await start(NAMES)
+  kill('n1')
+  expect((await observe()).margin).toMatchObject({ voters: 3, answering: 2 })
 })
 
 test('another cluster at a guessed address gets no token', async () => {

@@ -207,6 +207,7 @@ class VaultSession implements Session {
       throw unusableError(
         `${this.#endpoint} belongs to another cluster, so it was not sent the token.`,
         'Detach the cluster and attach it again if that is intended.',
+        { isOtherCluster: true },
       )
   }
 
