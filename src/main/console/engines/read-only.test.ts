@@ -20,7 +20,7 @@ import { PRODUCT } from './drivers/vault/product'
 const CHANGES: Record<string, (connection: MemberConnection) => Promise<unknown>> = {
   'Patroni, an empty patch': ({ endpoint, access }) =>
     openControl(endpoint, access).send({ method: 'PATCH', path: '/config', body: {} }),
-  'Vault, a step-down': (connection) => new Api(PRODUCT, connection).put('sys/step-down'),
+  'Vault, a step-down': (connection) => new Api(PRODUCT, connection).send('PUT', 'sys/step-down'),
   'Vault, a GET that issues credentials': (connection) => new Api(PRODUCT, connection).get('database/creds/app'),
   'etcd, a transfer to nobody': ({ endpoint, access }) => {
     const control = new EtcdControl(endpoint, access)

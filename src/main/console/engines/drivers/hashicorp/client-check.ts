@@ -62,8 +62,9 @@ export class ClientCheck {
   async #send(): Promise<void> {
     try {
       const response = await this.#api.get(this.#request.path, this.#timeoutMs)
-      const error = response.status === 200 ? null : this.#api.describe(response)
-      // A missing grant or a rate limit concerns only this client.
+      // The drivers report a refused token themselves.
+      const error = response.status === 200 || response.status === 403 ? null : this.#api.describe(response)
+      // A rate limit concerns only this client.
       const isCommon = response.status === 500
       this.#last = { response, error, ...(isCommon && { kind: 'client' }) }
       this.#dueAtMs = performance.now() + (isCommon ? 0 : this.#request.everyMs)
