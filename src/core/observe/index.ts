@@ -43,3 +43,4 @@ export {
 } from './messages'
 export { withoutManagerName } from './managers'
 export { reasonKeyOf, storesNothing } from './promotion'
+export { CatchUp, UNARCHIVED_BYTES_MAX } from './catch-up'

@@ -12,6 +12,7 @@ import { Execution, JOURNAL_FAILED } from './execution'
 import { NO_FENCE, type Fence } from './fence'
 import type { PlanBasis } from './journal'
 import { managerConditions } from './managers'
+import { successorConditions } from './stalled-members'
 import { additionsTo, withChecks } from './participants'
 import {
   allConditions,
@@ -319,7 +320,12 @@ export class Operations {
     const election = electionConditions(this.#ports, session.cluster.info.id)
     const conditions = await checkConditions(
       session,
-      [...election, ...managerConditions(procedure, now), ...asked],
+      [
+        ...election,
+        ...managerConditions(procedure, now),
+        ...successorConditions(verb.id, procedure, now.moment, request),
+        ...asked,
+      ],
       request.waive,
     )
     // A condition that timed out may still occupy a connection.

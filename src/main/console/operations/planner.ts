@@ -21,6 +21,7 @@ import { checkConditions, isSatisfied } from './preflight'
 import { NO_OTHER_OPERATION, type Busy, noSuchVerb } from './refusals'
 import { Session } from './session'
 import { electionConditions } from './shared'
+import { successorConditions } from './stalled-members'
 import {
   OperationError,
   text,
@@ -198,6 +199,7 @@ export async function makePlan(
     const asked = [
       ...electionConditions(ports, info.id),
       ...managerConditions(procedure, snapshot),
+      ...successorConditions(verb.id, procedure, snapshot.moment, request),
       ...allConditions(verb, procedure, request, { allowed: whyNotAllowed(info, ports, verb.id), idle: whyBusy() }),
     ]
     const unknownCode = waive.find((code) => !asked.some((each) => each.code === code))

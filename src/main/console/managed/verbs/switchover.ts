@@ -3,6 +3,7 @@ import type { Translations } from '../../../../contract/engines'
 import type { Refusal } from '../../../../contract/operations'
 import type { NodeObservation } from '../../../../core/observation'
 import { CONFIGURATION_GROUP, rangesOf } from '../../../../core/shards'
+import { stalledLast } from '../../operations/stalled-members'
 import { text, type ClusterSnapshot, type Condition, type Procedure } from '../../operations/verb'
 import type { DirectPlan } from '../../operations/planner'
 import type { Cluster } from '../cluster'
@@ -193,7 +194,12 @@ export function switchover(target: Target): ManagedVerb<Facts> {
           advice: text(`Its groups: ${rangesOf(groupIds)}.`, `现有的组：${rangesOf(groupIds)}。`),
         }
       if (leaderId === null) return noCandidate(text('There is no leader to hand over.', '当前没有可移交的领导者。'))
-      const to = request.to ?? candidates[0]
+      const to =
+        request.to ??
+        stalledLast(
+          snapshot.moment,
+          candidates.map((each) => ({ id: each })),
+        )[0]?.id
       if (to === undefined) return noCandidate(text('No other voter can take over.', '没有其他投票成员可以接任。'))
       if (to === leaderId)
         return {

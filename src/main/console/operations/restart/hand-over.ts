@@ -15,6 +15,7 @@ import {
   type Verb,
   type VerbRequest,
 } from '../verb'
+import { successorConditions } from '../stalled-members'
 import { groupsLedBy } from './readiness'
 
 /** Members need a moment to notice that the one restarted before is back. */
@@ -101,11 +102,12 @@ export function embed<Control>(
     ...(step.send && { send: using(step.id, async (now, context) => now.send?.(context)) }),
     ...(step.undo && { undo: using(step.id, async (now, context) => now.undo?.(context)) }),
   }))
-  async function prepare(context: Context<Control>): Promise<string> {
+  async function prepare(context: Context<Control>, now: ClusterSnapshot['moment']): Promise<string> {
     const facts = toJson([(await verb.inspect?.(context, cluster, pinned)) ?? null])
-    const asked = procedureOf(facts).conditions.filter(
-      ({ code, canWaive }) => !(canWaive && request.waive.includes(code)),
-    )
+    const asked = [
+      ...procedureOf(facts).conditions,
+      ...successorConditions('switchover', planned, now, request),
+    ].filter(({ code, canWaive }) => !(canWaive && request.waive.includes(code)))
     const reason = await firstReason(asked, context)
     if (reason !== null) throw new OperationError(reason)
     return facts
@@ -117,10 +119,10 @@ export function embed<Control>(
     command: '',
     timeoutMs: READY_TIMEOUT_MS,
     async isDone(context) {
-      if (handOverRequest(await context.observe(), memberId, request) === null)
-        throw new OperationError(leaderChanged(name))
+      const view = await context.observe()
+      if (handOverRequest(view, memberId, request) === null) throw new OperationError(leaderChanged(name))
       // A plain Error is retried, and quoted if the step times out.
-      const facts = await prepare(context).catch((error: Error) => {
+      const facts = await prepare(context, view.moment).catch((error: Error) => {
         throw new Error(error.message)
       })
       context.remember(factsKey, facts)
@@ -129,6 +131,7 @@ export function embed<Control>(
   }
   return {
     ...planned,
+    conditions: [...planned.conditions, ...successorConditions('switchover', planned, cluster.moment, request)],
     steps: [ready, ...steps],
     async guard(context, step) {
       const id = planned.steps[steps.indexOf(step)]?.id

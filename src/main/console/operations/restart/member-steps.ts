@@ -5,7 +5,8 @@ import { isDown } from '../../../../core/observation'
 import { waitUntil } from '../../time/wait'
 import { CHECK_COMMANDS, commandFailure } from '../command-failure'
 import { memberName, OperationError, text, type ClusterSnapshot, type Context, type Step } from '../verb'
-import { CatchUp, observationOf, responds } from './readiness'
+import { CatchUp } from '../../../../core/observe'
+import { observationOf, responds } from './readiness'
 
 /** systemd waits as long before it kills a service. */
 const STOP_TIMEOUT_MS = 90_000

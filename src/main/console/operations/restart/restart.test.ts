@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { NodeObservation } from '../../../../core/observation'
-import { derive } from '../../../../core/observe'
+import { derive, CatchUp } from '../../../../core/observe'
 import {
   expectedMembers,
   leader,
@@ -12,7 +12,7 @@ import {
 import { text, type ClusterSnapshot, type Context, type Procedure, type VerbRequest } from '../verb'
 import { restartVerb } from '.'
 import type { Switchover } from './hand-over'
-import { CatchUp, costOfStopping } from './readiness'
+import { costOfStopping } from './readiness'
 
 function snapshot(observations: NodeObservation[]): ClusterSnapshot {
   const ids = observations.map(({ nodeId }) => nodeId)

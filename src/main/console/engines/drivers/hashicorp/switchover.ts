@@ -4,6 +4,7 @@ import type { Refusal } from '../../../../../contract/operations'
 import type { Explanation } from '../../../../../contract/plans'
 import { knownOr, type ClusterMoment } from '../../../../../core/observation'
 import { bystandersCondition, namesOf } from '../../../operations/members'
+import { stalledLast } from '../../../operations/stalled-members'
 import {
   memberName,
   OperationError,
@@ -230,7 +231,7 @@ export const switchoverVerb = (transfer: Transfer): Verb<Control> => ({
     const eligible = followers
       .filter(({ id }) => id === (request.to ?? id))
       .sort((one, other) => distance(one) - distance(other))
-    const [best] = eligible
+    const [best] = stalledLast(moment, eligible)
     if (best === undefined)
       return noCandidate(
         text('The successor must be a voter other than the leader.', '继任者必须是领导者以外的投票成员。'),

@@ -4,6 +4,7 @@ import type { Explanation } from '../../../../../../contract/plans'
 import { present } from '../../../../../../core/base'
 import { isUnknown, type ExpectedMember } from '../../../../../../core/observation'
 import { bystandersCondition, mayBystandersHang, noResponse } from '../../../../operations/members'
+import { stalledLast } from '../../../../operations/stalled-members'
 import {
   OperationError,
   text,
@@ -130,9 +131,9 @@ export async function caughtUp(context: EtcdContext, voters: readonly Member[]):
 export type Ranking = readonly string[]
 
 export async function rankVoters(context: EtcdContext, cluster: ClusterSnapshot): Promise<Ranking> {
-  const ranking: string[] = []
-  await Promise.all(votersOf(cluster).map(async (each) => (await isCaughtUp(context, each)) && ranking.push(each.id)))
-  return ranking
+  const ranking: Member[] = []
+  await Promise.all(votersOf(cluster).map(async (each) => (await isCaughtUp(context, each)) && ranking.push(each)))
+  return stalledLast(cluster.moment, ranking).map(({ id }) => id)
 }
 
 /** If none is caught up, it returns the first, for the conditions to reject. */

@@ -6,6 +6,7 @@ import type { Translations } from '../../../../../../contract/engines'
 import type { Refusal } from '../../../../../../contract/operations'
 import type { Explanation } from '../../../../../../contract/plans'
 import { namesOf } from '../../../../operations/members'
+import { stalledLast } from '../../../../operations/stalled-members'
 import { memberName, OperationError, text } from '../../../../operations/verb'
 import type { ClusterSnapshot, Condition, Procedure, Verb, VerbRequest } from '../../../../operations/verb'
 import { retry } from '../../../../time/wait'
@@ -108,7 +109,10 @@ function select(
     whyIneligible(dialect, each, each) === null &&
     isReplicating(each.channel) &&
     !dialect.gtids.hasErrant(each, primary)
-  const candidate = to === undefined ? (replicas.find(isSound) ?? replicas[0]) : replicas.find(({ id }) => id === to)
+  const candidate =
+    to === undefined
+      ? (stalledLast(cluster.moment, replicas).find(isSound) ?? replicas[0])
+      : replicas.find(({ id }) => id === to)
   if (candidate !== undefined)
     return {
       dialect,

@@ -7,6 +7,7 @@ import type { Refusal } from '../../../../../../contract/operations'
 import type { Explanation } from '../../../../../../contract/plans'
 import { knownOr } from '../../../../../../core/observation'
 import { leaderOf } from '../../../../../../core/observe'
+import { stalledLast } from '../../../../operations/stalled-members'
 import {
   memberName,
   text,
@@ -51,7 +52,7 @@ function chooseRoles(cluster: ClusterSnapshot, to: string | undefined): Roles | 
       text('There is no primary that responds.', '没有可响应的主节点。'),
       text('Wait for the election, or bring a majority of the voters back.', '请等待选举完成，或恢复多数投票成员。'),
     )
-  const candidate = members.find(({ id }) => id !== primary.id && id === (to ?? id))
+  const candidate = stalledLast(cluster.moment, members).find(({ id }) => id !== primary.id && id === (to ?? id))
   if (candidate !== undefined)
     return { primary, candidate, rivals: members.filter((each) => each !== primary && each !== candidate) }
   const name = memberName(cluster, to ?? '')

@@ -4,6 +4,7 @@ import type { Translations } from '../../../../../../contract/engines'
 import type { Refusal } from '../../../../../../contract/operations'
 import type { Explanation } from '../../../../../../contract/plans'
 import { leaderOf } from '../../../../../../core/observe'
+import { stalledLast } from '../../../../operations/stalled-members'
 import { memberName, text, type ClusterSnapshot, type Procedure } from '../../../../operations/verb'
 import { retry } from '../../../../time/wait'
 import { permitted } from '../../mariadb/operations/accounts'
@@ -74,9 +75,10 @@ export function planGroupSwitchover(
       text('There is no primary that responds.', '没有可响应的主节点。'),
       text('Wait for the election, or bring a majority of the members back.', '请等待选举完成，或恢复多数成员。'),
     )
-  const candidate = online
-    .toSorted((a, b) => queueOf(a) - queueOf(b))
-    .find(({ id }) => id !== primary.id && id === (to ?? id))
+  const candidate = stalledLast(
+    cluster.moment,
+    online.toSorted((a, b) => queueOf(a) - queueOf(b)),
+  ).find(({ id }) => id !== primary.id && id === (to ?? id))
   if (candidate === undefined) {
     const name = memberName(cluster, to ?? '')
     return noCandidate(

@@ -3,7 +3,7 @@
  */
 import type { Explanation } from '../../../../../../contract/plans'
 import { bystandersCondition } from '../../../../operations/members'
-import { UNARCHIVED_BYTES_MAX } from '../../../../operations/restart/readiness'
+import { UNARCHIVED_BYTES_MAX } from '../../../../../../core/observe'
 import { OperationError, text, type ClusterSnapshot, type Condition } from '../../../../operations/verb'
 import { retry } from '../../../../time/wait'
 import { isNeverSynchronous } from '../promotion'

@@ -1,0 +1,59 @@
+import { expect, test } from 'vitest'
+import type { GroupObservation, Ineligibility, NodeObservation } from '../../../core/observation'
+import { derive } from '../../../core/observe'
+import { leader, momentOf, NOW, responding } from '../../../core/observe/cluster.fixture'
+import { costOfStopping } from './restart/readiness'
+import { stalledLast, successorConditions } from './stalled-members'
+import type { Context } from './verb'
+
+const stall = (reason: Ineligibility['reason'], memberId = 'n1'): Ineligibility => ({
+  memberId,
+  reason,
+  setting: '',
+  isStalled: true,
+})
+
+/** n2 leads, and reports these fields. */
+function viewOf(fields: Partial<GroupObservation>, own: Partial<NodeObservation> = {}) {
+  const leading = leader('n2')
+  const groups = leading.groups.map((group) => ({ ...group, ...fields }))
+  const moment = momentOf([responding('n1'), { ...leading, groups, ...own }, responding('n3')])
+  return { moment, derivation: derive(moment, NOW) }
+}
+
+async function verdictOn(view: ReturnType<typeof viewOf>, memberId?: string): Promise<string | undefined> {
+  const procedure = memberId === undefined ? {} : { candidate: { memberId, why: null } }
+  const [condition] = successorConditions('switchover', procedure, view.moment, { waive: [] })
+  return (await condition?.check({ observe: () => Promise.resolve(view) } as Context<unknown>))?.message.en
+}
+
+test('a stalled member is the last choice, and needs a waiver', async () => {
+  const view = viewOf({ ineligible: [stall('replay-stopped')] })
+  expect(stalledLast(view.moment, [{ id: 'n1' }, { id: 'n3' }])).toEqual([{ id: 'n3' }, { id: 'n1' }])
+  for (const to of ['n1', undefined])
+    await expect(verdictOn(view, to)).rejects.toThrow('n1 cannot take over: no new writes are applied.')
+  expect(await verdictOn(view, 'n3')).toBeUndefined()
+})
+
+test('a diverged member is refused', async () => {
+  const view = viewOf(
+    { ineligible: [{ memberId: 'n1', reason: 'diverged', setting: '' }] },
+    { progress: { findings: [{ kind: 'contents', sinceMs: NOW, memberId: 'n1' }] } },
+  )
+  expect(await verdictOn(view, 'n1')).toBe('n1 cannot take over: the data has diverged.')
+})
+
+test('a stalled leader can hand over', async () => {
+  expect(await verdictOn(viewOf({ writesRefused: 'writes-stalled', stalledSinceMs: NOW }), 'n1')).toBeUndefined()
+})
+
+test.each([
+  [[stall('unhealthy')], ['none', 'outage']],
+  [[stall('replay-stopped')], ['none', 'none']],
+  [
+    [stall('unhealthy'), stall('unhealthy', 'n3')],
+    ['none', 'none'],
+  ],
+])('a member that stores nothing can be restarted, and stands in for no other: %#', (ineligible, costs) => {
+  expect(['n1', 'n3'].map((id) => costOfStopping(viewOf({ ineligible }), id))).toEqual(costs)
+})

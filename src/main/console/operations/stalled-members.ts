@@ -1,0 +1,79 @@
+/** Keeps a plan from making a leader of a member that is stalled or has diverged, whatever its engine says of it. */
+import { CHINESE } from '../../../contract/zh-CN'
+import type { ClusterMoment, Ineligibility } from '../../../core/observation'
+import { reasonKeyOf, renderMessage, storesNothing } from '../../../core/observe'
+import { memberName, OperationError, text, type Condition, type Procedure, type VerbRequest } from './verb'
+
+const CODE = 'successor-progresses'
+const CHECK_TIMEOUT_MS = 15_000
+
+/** Without `groupId`, it omits the groups that come and go with the workload. Verbs check what the engine reports. */
+function stallsIn({ observations }: ClusterMoment, groupId?: string): Ineligibility[] {
+  const diverged = observations.flatMap(({ nodeId, progress }) =>
+    (progress?.findings ?? []).flatMap(({ kind, memberId = nodeId }) => (kind === 'contents' ? [memberId] : [])),
+  )
+  return observations
+    .flatMap(({ groups }) => groups)
+    .filter(({ groupId: id, kind = 'data' }) =>
+      groupId === undefined ? ['data', 'shard', 'meta'].includes(kind) : id === groupId,
+    )
+    .flatMap(({ ineligible = [] }) => ineligible)
+    .filter(
+      ({ memberId, reason, isStalled }) => isStalled === true || (reason === 'diverged' && diverged.includes(memberId)),
+    )
+}
+
+/** Moves the stalled and diverged members to the end of a ranking. */
+export function stalledLast<Member extends { readonly id: string }>(
+  moment: ClusterMoment,
+  ranked: readonly Member[],
+): Member[] {
+  const stalled = new Set(stallsIn(moment).map(({ memberId }) => memberId))
+  return ranked.toSorted((one, other) => Number(stalled.has(one.id)) - Number(stalled.has(other.id)))
+}
+
+/**
+ * Returns the condition on the candidate, if it is in doubt or waived. Where the engine chooses the successor of a
+ * hand-over, any member that has the whole log can win. A stall leaves the status unknown, so that it can be waived.
+ */
+export function successorConditions<Control>(
+  verb: string,
+  { candidate }: Pick<Procedure<Control>, 'candidate'>,
+  moment: ClusterMoment,
+  { group, waive }: VerbRequest,
+): Condition<Control>[] {
+  if (candidate === undefined && verb !== 'switchover') return []
+  const stallIn = (now: ClusterMoment): Ineligibility | undefined =>
+    candidate
+      ? stallsIn(now).find(({ memberId }) => memberId === candidate.memberId)
+      : stallsIn(now, group).find((each) => !storesNothing(each))
+  if (stallIn(moment) === undefined && !waive.includes(CODE)) return []
+  const check: Condition<Control>['check'] = async (context) => {
+    const view = await context.observe()
+    const stall = stallIn(view.moment)
+    if (stall === undefined) return null
+    const why = {
+      key: 'margin.stalled',
+      parameters: { names: memberName(view, stall.memberId), reasonKey: reasonKeyOf(stall) },
+    }
+    const message = text(renderMessage(why), renderMessage(why, CHINESE.sentences))
+    if (!stall.isStalled)
+      return { message, advice: text('Rebuild it first, or choose another member.', '请先重建它，或选择其他成员。') }
+    throw new OperationError({
+      message,
+      advice: text(
+        `Remove the cause, or choose another member. As the leader it may accept no writes; to risk that: --waive ${CODE}`,
+        `请排除原因，或选择其他成员。它成为领导者后可能无法接受写入；如愿承担此风险：--waive ${CODE}`,
+      ),
+    })
+  }
+  return [
+    {
+      code: CODE,
+      text: text('The successor makes progress, and has the same data', '继任者在正常推进，且数据一致'),
+      canWaive: true,
+      timeoutMs: CHECK_TIMEOUT_MS,
+      check,
+    },
+  ]
+}
