@@ -174,6 +174,18 @@ export const CONSOLE_MESSAGES = {
     'Whether writes were lost cannot be known: the position of the primary before {leader} was not seen.',
   'incident.loss.unknown.fork':
     'Whether writes were lost cannot be known: {leader} reports no fork point to compare with.',
+  'incident.title.failover': 'Failover from {from} to {to}.',
+  'incident.title.down': 'Failover from {from} to {to}: {forMs} down.',
+  'incident.title.lost': 'Failover from {from} to {to}: writes lost.',
+  'incident.title.lost-down': 'Failover from {from} to {to}: writes lost, {forMs} down.',
+  'incident.title.stopped': 'Writes stopped for {forMs}.',
+  'incident.loss.idle': 'No client was seen to write in that part of the log.',
+  'incident.loss.unacknowledged': 'A failover lost writes, and nobody has acknowledged that.',
+  'cause.failover-loss': 'The new primary was promoted before it had received all writes of the former one.',
+  'advice.loss-rejoined':
+    'The former primary has rejoined, and may have discarded the lost writes. Look for them in its old log, a backup or the records of the applications.',
+  'advice.recovering':
+    'The failed members are back. Change nothing else until they have caught up; if they do not, read their logs.',
   'incident.cost.none': 'No write waited, none failed.',
   'incident.cost.waited': '{count} write waited, none failed. | {count} writes waited, none failed.',
   'incident.cost.failed':

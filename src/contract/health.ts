@@ -32,11 +32,13 @@ export interface AlertState {
   /** When the condition was last seen to hold. */
   readonly seenAtMs: number
   readonly by: readonly string[]
-  /** The message at the time it fired. */
+  /** The latest message while the condition held. History has that of each transition. */
   readonly sentence: { readonly key: string; readonly parameters: Readonly<Record<string, string | number>> }
   readonly cause: string
   readonly advice: string
   readonly acknowledged: { readonly atMs: number; readonly note: string; readonly by?: string } | null
+  /** It reports something that has happened, so only an acknowledgement resolves it. It can outlast its incident. */
+  readonly needsAcknowledgement?: true
   /** Null if no active silence matches it. */
   readonly silencedUntilMs: number | null
 }
@@ -51,6 +53,9 @@ export const alertMembersOf = ({
 /** True if the alert is firing and not silenced. Only such alerts are counted. */
 export const isFiringUnsilenced = ({ phase, silencedUntilMs }: AlertState): boolean =>
   phase === 'firing' && silencedUntilMs === null
+
+export const awaitsAcknowledgement = ({ needsAcknowledgement, acknowledged }: AlertState): boolean =>
+  needsAcknowledgement === true && acknowledged === null
 
 export interface AlertRule {
   readonly code: string

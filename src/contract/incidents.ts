@@ -85,6 +85,10 @@ export interface Incident {
   readonly alertIds: readonly string[]
   /** The messages of its card: the cause, the new leader, the impact, and what the console did not observe. */
   readonly what: readonly LocalizedMessage[]
+  /** What it has cost, for its title. Omitted if writes went on, or if the Lab caused it. */
+  readonly impact?: LocalizedMessage
+  /** Its failed members are back, but have not caught up. */
+  readonly isRecovering?: true
   /** Message keys. */
   readonly likelyCause: string
   readonly advice: string
@@ -115,6 +119,13 @@ export const hasOutage = ({
   isReadOnly,
 }: Pick<ClusterDerivation, 'state' | 'writes' | 'isReadOnly'>): boolean =>
   state === 'no-quorum' || (writes === 'refused' && isReadOnly !== true && (state === 'quorate' || state === 'at-risk'))
+
+/** Returns the title, then the other messages. A title has the impact, and the cause unless it names a failover. */
+export function titledMessagesOf({ impact, what }: Pick<Incident, 'impact' | 'what'>): readonly LocalizedMessage[] {
+  if (impact === undefined) return what
+  const others = what.filter(({ key }) => key !== 'incident.outage' && key !== impact.key)
+  return 'to' in impact.parameters ? [impact, ...others] : [{ ...impact, rest: others.slice(0, 1) }, ...others.slice(1)]
+}
 
 /** Returns the clusters for which an incident is shown. */
 export const affectedClusterIds = ({ clusterId, dependents = [] }: Incident): string[] => [
@@ -161,7 +172,7 @@ function visibleMessages({ what, clusterId, dependents = [] }: Incident, sees: S
  * the first visible dependent.
  */
 export function visibleIncident(incident: Incident, sees: Sees): Incident | undefined {
-  const { dependents = [], lostWrites, changedFirst, ...own } = incident
+  const { dependents = [], lostWrites, changedFirst, impact, ...own } = incident
   // The incident that it was merged into takes its place, under the same id.
   if (own.partOf !== undefined && !sees(clusterOfIncidentId(own.partOf))) return undefined
   const visible = dependents.filter(({ clusterId }) => sees(clusterId))
@@ -175,6 +186,7 @@ export function visibleIncident(incident: Incident, sees: Sees): Incident | unde
   if (sees(own.clusterId))
     return {
       ...shown,
+      ...(impact && { impact }),
       ...(lostWrites && { lostWrites }),
       ...(changedFirst && { changedFirst }),
       ...(visible.length > 0 && { dependents: visible }),

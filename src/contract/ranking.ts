@@ -1,7 +1,7 @@
 /** Ranks clusters by urgency, for the overview and for `quorate status`. Pure. */
 import type { AttentionLevel, ClusterDerivation } from '../core/observe'
 import { SECTIONS, type ClusterInfo, type Section } from './clusters'
-import type { AlertState } from './health'
+import { awaitsAcknowledgement, type AlertState } from './health'
 import { hasOutage, type Incident } from './incidents'
 import { silenceEndMs, type Silence } from './silences'
 
@@ -29,6 +29,10 @@ export function withOpenRecords(status: Status, { alerts, incidents }: OpenRecor
   if (unconfirmed !== undefined) {
     const rest = [...(status.sentence.rest ?? []), unconfirmed.sentence]
     return { ...status, need: 'needs-you', sentence: { ...status.sentence, rest } }
+  }
+  if (alerts.some(awaitsAcknowledgement)) {
+    const rest = [...(status.sentence.rest ?? []), { key: 'incident.loss.unacknowledged', parameters: {} }]
+    return { ...status, need: status.need === 'well' ? 'watch' : status.need, sentence: { ...status.sentence, rest } }
   }
   if (status.need !== 'well' || status.state !== 'quorate') return status
   const hostAlert = alerts.find(({ code }) => code.startsWith('host-'))

@@ -2,7 +2,7 @@
 import type { Translations } from '../../contract/engines'
 import { alertMembersOf, type AlertState } from '../../contract/health'
 import type { RecordedEvent } from '../../contract/history'
-import type { Incident } from '../../contract/incidents'
+import { titledMessagesOf, type Incident } from '../../contract/incidents'
 import type { Run } from '../../contract/plans'
 import { formatInEnglish } from '../console/messages'
 
@@ -45,12 +45,18 @@ export function publicAlert(alert: AlertState, cluster: string | null) {
     cause: formatMessageKey(alert.cause),
     advice: formatInEnglish({ key: alert.advice, parameters: alert.sentence.parameters }),
     acknowledged,
+    ...(alert.needsAcknowledgement && { needsAcknowledgement: true }),
     silencedUntilMs,
   }
 }
 
-export const publicIncident = (incident: Incident, nameOf: NameOf) => ({
+export const publicIncident = ({ impact, ...incident }: Incident, nameOf: NameOf) => ({
   ...incident,
+  title: titledMessagesOf({ ...incident, ...(impact && { impact }) })
+    .slice(0, 1)
+    .map(formatInEnglish)
+    .join(),
+  isRecovering: incident.isRecovering === true,
   cluster: nameOf(incident.clusterId),
   what: incident.what.map(formatInEnglish).join(' '),
   likelyCause: formatMessageKey(incident.likelyCause),

@@ -30,7 +30,9 @@ function failedOver(name = 'n1'): Standbys {
 test('holds the summary, the timeline, the topology before, during and after, and charts', () => {
   const cluster = failedOver()
   const html = reportOf(cluster)
-  expect(html).toMatch(/<h1>n1 began to refuse connections\.<\/h1>.*n3 took over after 11 s.*lost at least 2 KiB/)
+  expect(html).toMatch(
+    /<h1>Failover from n1 to n3: writes lost, 11 s down\.<\/h1>.*n1 began to refuse.*n3 took over after 11 s.*lost at least 2 KiB/,
+  )
   expect([...html.matchAll(/<title>[\d:]+ Writes: (\w+)/g)].map(([, state]) => state)).toEqual([
     'accepted',
     'rejected',

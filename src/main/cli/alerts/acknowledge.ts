@@ -36,6 +36,8 @@ export const acknowledgeCommand = (dataDirectory: string, finish: Finish): Comma
     .addHelpText(
       'after',
       `
+This also resolves the alert of a failover that lost writes, which stays after its incident has ended.
+
 Examples:
   $ quorate incidents acknowledge ID --note "replacing the disk"
 ${EXIT_CODES_HELP}`,

@@ -1,7 +1,8 @@
 /** `quorate incidents`, `quorate alerts` and `quorate events`: recorded history, newest first. */
 import type { Command } from 'commander'
 import type { RecordedEvent } from '../../../contract/history'
-import { INCIDENTS_LISTED_MAX } from '../../../contract/incidents'
+import { awaitsAcknowledgement } from '../../../contract/health'
+import { INCIDENTS_LISTED_MAX, type Incident } from '../../../contract/incidents'
 import { fail, ok, parseDuration, parseTime, type Result } from '../../../core/base'
 import { formatDuration } from '../../../core/observe'
 import { formatInEnglish } from '../../console/messages'
@@ -11,10 +12,12 @@ import type { Outcome, Finish } from '../outcome'
 import { acknowledgeCommand } from './acknowledge'
 import { receiversCommand } from './receivers'
 import { localTime, withHistory, historyCommand, tableOutcome, type HistoryContext } from './history-access'
-import { showIncidentCommand } from './show-incident'
+import { incidentSummary, showIncidentCommand } from './show-incident'
 import { silenceCommands } from './silences'
 
 const PAGE_ROWS = 1_000
+/** A loss can be found after its incident has ended. */
+const LOSS_FOUND_WITHIN_MS = 60_000
 const EVENTS_LISTED_MAX = 50_000
 
 interface Flags {
@@ -31,22 +34,38 @@ interface List {
 }
 export type ListReader = (records: HistoryContext, fromMs: number) => Promise<Result<List>>
 
+function durationOf({ sinceMs, untilMs, isRecovering, isSilenced }: Incident): string {
+  if (untilMs !== null) return formatDuration(untilMs - sinceMs)
+  return `${isRecovering ? 'recovering' : 'open'}${isSilenced ? ', silenced' : ''}`
+}
+
+/** One that lost writes is listed until that is acknowledged, however old it is. */
 const readIncidents: ListReader = async ({ client, clusterId, nameOf }, fromMs) => {
-  const listed = await client.call('incidents.list', { clusterId, fromMs, toMs: null, limit: INCIDENTS_LISTED_MAX })
+  const alerts = await client.call('health.list', { clusterId, resolvedSinceMs: null, limit: PAGE_ROWS })
+  if (!alerts.ok) return alerts
+  const awaiting = alerts.value.filter(awaitsAcknowledgement)
+  const isAwaiting = ({ alertIds }: Incident): boolean => awaiting.some(({ id }) => alertIds.includes(id))
+  const listed = await client.call('incidents.list', {
+    clusterId,
+    fromMs: Math.min(fromMs, ...awaiting.map(({ sinceMs }) => Math.max(0, sinceMs - LOSS_FOUND_WITHIN_MS))),
+    toMs: null,
+    limit: INCIDENTS_LISTED_MAX,
+  })
   if (!listed.ok) return listed
-  const entries = listed.value.map((incident) => publicIncident(incident, nameOf))
-  const rows = entries.map(({ id, sinceMs, untilMs, isSilenced, cluster, what }) => [
-    localTime(sinceMs),
-    cluster ?? '',
-    untilMs !== null ? formatDuration(untilMs - sinceMs) : isSilenced ? 'open, silenced' : 'open',
-    id,
-    what,
+  const incidents = listed.value.filter((each) => (each.untilMs ?? Infinity) >= fromMs || isAwaiting(each))
+  const entries = incidents.map((incident) => publicIncident(incident, nameOf))
+  const rows = incidents.map((each) => [
+    localTime(each.sinceMs),
+    nameOf(each.clusterId) ?? '',
+    `${durationOf(each)}${isAwaiting(each) ? ', unacknowledged' : ''}`,
+    each.id,
+    incidentSummary(each),
   ])
   return ok({
     headings: ['SINCE', 'CLUSTER', 'DURATION', 'ID', 'SUMMARY'],
     rows,
     entries,
-    truncated: entries.length === INCIDENTS_LISTED_MAX,
+    truncated: listed.value.length === INCIDENTS_LISTED_MAX,
   })
 }
 

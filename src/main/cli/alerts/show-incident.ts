@@ -2,9 +2,10 @@
 import { writeFile } from 'node:fs/promises'
 import path from 'node:path'
 import { Option, type Command } from 'commander'
-import { REPORT_LANGUAGES, type ReportLanguage } from '../../../contract/incidents'
+import { REPORT_LANGUAGES, titledMessagesOf, type Incident, type ReportLanguage } from '../../../contract/incidents'
 import { fail, ok, oneLine, type Result } from '../../../core/base'
 import { formatDuration, formatTimeOfDay } from '../../../core/observe'
+import { formatInEnglish } from '../../console/messages'
 import { publicIncident } from '../../public-json/records'
 import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
 import { printed, type Outcome, type Finish } from '../outcome'
@@ -16,12 +17,22 @@ interface Flags {
   readonly lang: ReportLanguage
 }
 
-function formatIncident(incident: ReturnType<typeof publicIncident>, nameOf: HistoryContext['nameOf']): string {
-  const { what, cluster, dependents, sinceMs, untilMs, likelyCause, advice, parts, changedFirst } = incident
+export const incidentSummary = (incident: Incident): string => titledMessagesOf(incident).map(formatInEnglish).join(' ')
+
+function formatIncident(incident: Incident, nameOf: HistoryContext['nameOf']): string {
+  const { cluster, dependents, sinceMs, untilMs, likelyCause, advice, parts, changedFirst } = publicIncident(
+    incident,
+    nameOf,
+  )
   const facts = [
     ['Cluster', [cluster, ...dependents.map((each) => each.cluster)].join(', ')],
     ['Started', localTime(sinceMs)],
-    ['Ended', untilMs === null ? 'not yet' : `${localTime(untilMs)} (${formatDuration(untilMs - sinceMs)})`],
+    [
+      'Ended',
+      untilMs === null
+        ? `not yet${incident.isRecovering ? ', recovering' : ''}`
+        : `${localTime(untilMs)} (${formatDuration(untilMs - sinceMs)})`,
+    ],
     ['Likely cause', likelyCause],
     ['What to do', advice],
     ...changedFirst.map(({ atMs, sentence }, at) => [
@@ -34,7 +45,7 @@ function formatIncident(incident: ReturnType<typeof publicIncident>, nameOf: His
     `${clusterId === undefined ? '' : `${nameOf(clusterId) ?? ''}: `}${sentence}`,
   ])
   return [
-    oneLine(what),
+    oneLine(incidentSummary(incident)),
     ...[facts, timelineRows]
       .filter((rows) => rows.length > 0)
       .map((rows) => formatColumns(rows.map((row) => row.map(oneLine)))),
@@ -49,7 +60,7 @@ async function show(
   const found = await client.call('incidents.get', { incidentId })
   if (!found.ok) return found
   const incident = publicIncident(found.value, nameOf)
-  if (html === undefined) return ok(printed(formatIncident(incident, nameOf), EXIT.ok, { incident }))
+  if (html === undefined) return ok(printed(formatIncident(found.value, nameOf), EXIT.ok, { incident }))
   const report = await client.call('incidents.report', { incidentId, language: lang })
   if (!report.ok) return report
   const file = path.resolve(html)

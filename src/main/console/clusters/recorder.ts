@@ -478,6 +478,21 @@ export class Recorder {
       nameOf: (clusterId) => this.describe(clusterId)?.name,
       isSilenced: (clusterId, nodeId) => health.isSilenced(clusterId, nodeId, null),
       notifies: (clusterId, code) => health.rule(clusterId, code)?.notify === true,
+      losses: {
+        report: (issue, nodeId) => {
+          const { clusterId, severity, sentence } = issue
+          this.event({
+            atMs: this.dependencies.options.nowMs(),
+            clusterId,
+            nodeId,
+            kind: 'data-lost',
+            severity,
+            sentence,
+          })
+          return health.raise(issue)
+        },
+        amend: (alertId, issue) => health.amend(alertId, issue),
+      },
       notify: (incident, messages) => this.notify(incident, messages),
     })
   }

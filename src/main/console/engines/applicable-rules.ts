@@ -43,6 +43,7 @@ export function canFire(
   attached: { readonly engine: EngineDescription; readonly target: Pick<Target, 'via'> } | null,
 ): boolean {
   if (code === 'primary-unconfirmed') return canFire('two-primaries', attached)
+  if (code === 'data-lost' && canFire('standby-astray', attached)) return true
   if (attached === null) return !ATTACHED_ONLY_RULES.includes(code)
   const {
     engine: { canaryTarget, sharedRules = [] },

@@ -9,19 +9,13 @@
 import type { AlertRule, AlertState } from '../../../contract/health'
 import type { HealthIssue } from '../../../core/observe'
 
-/** The texts of an alert are frozen once it fires, except where they count down or name the way out. */
-const WITH_CURRENT_TEXTS: ReadonlySet<string> = new Set([
-  'runs-out',
-  'operation-unfinished',
-  'primary-unconfirmed',
-  'route-down',
-])
-
 export const ALERT_LIMITS = {
   /** A longer interval between two steps is a gap in observation. */
   gapMs: 5_000,
   /** The grace period after a gap, while connections are re-established. This time does not count. */
   settleMs: 3_000,
+  /** The values in the message of a firing alert are refreshed at most this often. */
+  refreshMs: 1_000,
   /** The maximum number of open alerts per cluster. Further issues wait. */
   openMax: 500,
 } as const
@@ -72,7 +66,7 @@ export interface AlertOutcome {
 const displayKey = ({ severity, sentence, by, cause, advice, members, silencedUntilMs }: AlertState): string =>
   JSON.stringify([severity, sentence, by, cause, advice, members, silencedUntilMs])
 
-function createPendingAlert(issue: HealthIssue, atMs: number): AlertState {
+export function createPendingAlert(issue: HealthIssue, atMs: number): AlertState {
   return {
     id: `${issue.clusterId}/${issue.key}/${atMs}`,
     clusterId: issue.clusterId,
@@ -104,13 +98,10 @@ function stepPresent(
 ): TrackedAlert {
   const heldMs = tracked.present && tracked.wasEvaluated ? tracked.heldMs + countedMs : tracked.heldMs
   const { severity, by, sentence, cause, advice } = issue
-  const hasOtherManager = sentence.parameters['manager'] !== tracked.alert.sentence.parameters['manager']
-  const texts = (tracked.alert.phase === 'pending' || hasOtherManager || WITH_CURRENT_TEXTS.has(issue.code)) && {
-    by,
-    sentence,
-    cause,
-    advice,
-  }
+  const { alert } = tracked
+  const isDue = Math.floor(atMs / ALERT_LIMITS.refreshMs) !== Math.floor(alert.seenAtMs / ALERT_LIMITS.refreshMs)
+  const isReworded = severity !== alert.severity || sentence.key !== alert.sentence.key || advice !== alert.advice
+  const texts = (alert.phase === 'pending' || isDue || isReworded) && { by, sentence, cause, advice }
   const updated: AlertState = { ...tracked.alert, ...texts, ...about(issue), severity, seenAtMs: atMs }
   const { pendingForMsMin = 0, pendingForMsMax = Infinity } = issue
   const fires =
@@ -157,6 +148,8 @@ function stepAlert(
 ): TrackedAlert {
   const rule = step.rules.get(tracked.alert.code)
   if (step.paused || rule?.enabled !== true) return { ...tracked, alert: resolve(tracked.alert, step.atMs) }
+  if (tracked.alert.needsAcknowledgement)
+    return tracked.alert.acknowledged === null ? tracked : stepAbsent(tracked, rule, step.atMs, countedMs)
   if (issue !== undefined)
     return stepPresent(tracked, issue, rule, step, step.isExpected?.(issue) === true ? 0 : countedMs)
   return step.canEvaluate(tracked.alert)
@@ -203,6 +196,12 @@ export function restoreTracker(alerts: readonly AlertState[]): AlertTracker {
   )
   return { ...EMPTY_TRACKER, open }
 }
+
+/** Returns the tracker with one more open alert, in place of any with the same issue key. */
+export const withAlert = (tracker: AlertTracker, alert: AlertState): AlertTracker => ({
+  ...tracker,
+  open: new Map([...tracker.open, ...restoreTracker([alert]).open]),
+})
 
 /** Returns the tracker with new states for some of its open alerts, such as acknowledged or silenced. */
 export function updateOpenAlerts(tracker: AlertTracker, alerts: readonly AlertState[]): AlertTracker {

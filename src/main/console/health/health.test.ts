@@ -160,12 +160,12 @@ describe('alerts of a console', () => {
     expect(list(health)).toEqual([])
   })
 
-  test('keep the words they fired with', () => {
+  test('keep their words current', () => {
     const here = world()
     const health = here.start()
     watch(here, health, 5, [failed('n1')])
     watch(here, health, 5, [{ ...failed('n1'), sentence: failed('n2').sentence }])
-    expect(health.open()).toMatchObject([{ sentence: failed('n1').sentence, seenAtMs: here.clock.nowMs }])
+    expect(health.open()).toMatchObject([{ sentence: failed('n2').sentence, seenAtMs: here.clock.nowMs }])
   })
 
   test('are acknowledged, and an unknown one is not', () => {

@@ -15,7 +15,15 @@ import { DEFAULT_THRESHOLDS, type ClusterDerivation, type HealthIssue, type Thre
 import type { CommonErrorCode } from '../../../contract/define'
 import type { CallContext, Handlers } from '../../../wire/handlers'
 import { Acknowledgements, type Sharing } from './acknowledgements'
-import { updateOpenAlerts, EMPTY_TRACKER, restoreTracker, stepAlerts, type AlertTracker } from './alerts'
+import {
+  createPendingAlert,
+  withAlert,
+  updateOpenAlerts,
+  EMPTY_TRACKER,
+  restoreTracker,
+  stepAlerts,
+  type AlertTracker,
+} from './alerts'
 import type { OpenStoredList } from './stored-list'
 import { noSuchRule, RuleRegistry } from './rule-registry'
 import { engineLimits, thresholdsOf } from './rules'
@@ -223,6 +231,40 @@ export class Health {
       this.ports.onTransition(alert, 'alert-fired')
     }
     this.applyAcknowledgements()
+    this.publishChange()
+  }
+
+  /**
+   * Fires an alert about something that has happened, and that no observation undoes. It stays until it is
+   * acknowledged, or happens again. Returns null if its rule is disabled.
+   */
+  raise(issue: HealthIssue): AlertState | null {
+    const [{ clusterId, code, key }, atMs] = [issue, this.ports.nowMs()]
+    if (this.rule(clusterId, code)?.enabled !== true) return null
+    const tracker = this.trackers.get(clusterId) ?? EMPTY_TRACKER
+    const earlier = tracker.open.get(key)?.alert
+    const alert: AlertState = {
+      ...createPendingAlert(issue, atMs),
+      ...this.about(issue),
+      phase: 'firing',
+      firedAtMs: atMs,
+      needsAcknowledgement: true,
+    }
+    const changed: AlertState[] = earlier ? [{ ...earlier, phase: 'resolved', resolvedAtMs: atMs }, alert] : [alert]
+    this.trackers.set(clusterId, withAlert(tracker, alert))
+    this.acknowledgements?.prune(clusterId, new Map([...tracker.open].filter(([each]) => each !== key)), changed, atMs)
+    this.ports.alerts.save(changed, atMs)
+    for (const each of changed) this.ports.onTransition(each, each === alert ? 'alert-fired' : 'alert-resolved')
+    this.applyAcknowledgements()
+    this.publishChange()
+    return alert
+  }
+
+  /** Updates the texts of an alert that `raise` has fired, if it is still open. */
+  amend(alertId: string, { clusterId, key, sentence, advice }: HealthIssue): void {
+    const alert = this.trackers.get(clusterId)?.open.get(key)?.alert
+    if (alert?.id !== alertId || (alert.advice === advice && diff(alert.sentence, sentence) === undefined)) return
+    this.updateAlerts(clusterId, [{ ...alert, sentence, advice }])
     this.publishChange()
   }
 

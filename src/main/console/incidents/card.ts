@@ -1,7 +1,8 @@
 /** Builds the card of an incident from its record. */
 import { INCIDENT_PART_KINDS, type Incident, type IncidentCost } from '../../../contract/incidents'
 import { withoutManagerName, type LocalizedMessage } from '../../../core/observe'
-import { incidentMessage, type IncidentRecord, type BaseIncidentRecord } from './incident-record'
+import { adviceOnLoss, hasLostWrites } from './failovers'
+import { incidentMessage, isOutage, type IncidentRecord, type BaseIncidentRecord } from './incident-record'
 import { INCIDENT_LIMITS } from './limits'
 
 /** The durations of an open incident are rounded to these steps, so that its card does not change constantly. */
@@ -62,7 +63,7 @@ function describeWrites(record: BaseIncidentRecord): (LocalizedMessage | null)[]
         )
       : null,
     ...describeRefusal(record),
-    ...losses.map(({ sentence }) => sentence),
+    ...losses.flatMap(({ sentence, isIdle }) => [sentence, isIdle ? incidentMessage('incident.loss.idle') : null]),
   ]
 }
 
@@ -75,6 +76,31 @@ function costOf({ cost, refusal }: BaseIncidentRecord): IncidentCost {
     leaderlessMs: cost.leaderlessMs + refusal.forMs,
     leaderlessSinceMs: cost.leaderlessSinceMs ?? refusal.sinceMs,
   }
+}
+
+function impactOf(record: BaseIncidentRecord): LocalizedMessage | null {
+  const { faultIds, failover, losses, stoppedGroups, outcome, cost } = record
+  if (faultIds.length > 0) return null
+  const { leaderlessMs: forMs, leaderlessSinceMs } = costOf(record)
+  if (leaderlessSinceMs !== null) return { key: 'writes.stopped', parameters: {} }
+  const wasDown = forMs >= INCIDENT_LIMITS.needMs
+  const { name: from, leader: to } = losses?.find(hasLostWrites)?.sentence.parameters ?? {}
+  if (from !== undefined && to !== undefined)
+    return incidentMessage(wasDown ? 'incident.title.lost-down' : 'incident.title.lost', { from, to, forMs })
+  // A quick election has cost too little to displace its cause.
+  if (failover !== undefined && failover.from !== failover.to && (wasDown || cost.hasPrimary))
+    return incidentMessage(wasDown ? 'incident.title.down' : 'incident.title.failover', { ...failover, forMs })
+  if (stoppedGroups !== undefined) return outcome
+  return wasDown ? incidentMessage('incident.title.stopped', { forMs }) : (describeRefusal(record)[1] ?? null)
+}
+
+/** Saving lost writes comes before all but an outage. */
+function adviceOf(record: BaseIncidentRecord): string {
+  const { losses, current, head, manager } = record
+  const loss = losses?.findLast(hasLostWrites)
+  if (loss !== undefined && !isOutage(record) && head.cause !== 'two-primaries') return adviceOnLoss(loss)
+  const { advice } = current ?? head
+  return manager !== undefined && advice === 'advice.promote' ? 'advice.manager.unnamed' : withoutManagerName(advice)
 }
 
 const lostWritesOf = ({ losses }: BaseIncidentRecord): Pick<Incident, 'lostWrites'> =>
@@ -117,7 +143,7 @@ function dependentsOf(owner: IncidentRecord): Pick<Incident, 'dependents'> {
  */
 export function toIncidentCard(record: IncidentRecord): Incident {
   const { id, clusterId, head, faultIds, cost, times, unseenMs, partOf, manager } = record
-  const defers = manager !== undefined && head.advice === 'advice.promote'
+  const impact = impactOf(record)
   const others = record.dependents?.map((each) => each.kept) ?? []
   const all = [record, ...others]
   const what = [
@@ -151,12 +177,10 @@ export function toIncidentCard(record: IncidentRecord): Incident {
     faultIds: [...faultIds],
     alertIds: all.flatMap(({ alertIds }) => alertIds),
     what: what.filter((each) => each !== null),
-    likelyCause: head.likelyCause,
-    advice: record.losses?.some(({ finding }) => finding.verdict === 'lost')
-      ? 'advice.save-former-primary'
-      : defers
-        ? 'advice.manager.unnamed'
-        : withoutManagerName(head.advice),
+    ...(impact !== null && { impact }),
+    ...(record.untilMs === null && record.recovery?.areBack && !isOutage(record) && { isRecovering: true }),
+    likelyCause: (record.current ?? head).likelyCause,
+    advice: adviceOf(record),
     cost: costOf(record),
     parts: parts.sort((one, other) => one.atMs - other.atMs),
     isSilenced: all.every(({ isSilenced }) => isSilenced),

@@ -38,6 +38,7 @@ export const involvesMembers = ({ record, symptoms }: TrackedIncident, nodeIds: 
 const hasOnlyWarningsLeft = ({ record }: TrackedIncident, symptom: Symptom): boolean =>
   record.wellSinceMs === null &&
   !isWarning(symptom) &&
+  !(symptom.family === 'member' && symptom.nodeIds.some((id) => record.recovery?.nodeIds.includes(id))) &&
   symptom.sinceMs - (record.graveAtMs ?? record.sinceMs) > INCIDENT_LIMITS.aftermathMs
 
 /** True if the symptom and the incident concern the same member, at about the time when it became unobserved. */
@@ -205,6 +206,15 @@ function findIncidentForEffect(open: readonly TrackedIncident[], symptom: Sympto
 export function findIncidentFor(incidents: readonly TrackedIncident[], symptom: Symptom): TrackedIncident | undefined {
   const open = incidents.filter((each) => each.record.untilMs === null && !hasOnlyWarningsLeft(each, symptom))
   if (!symptom.isPresent) return open.findLast((each) => hasSeenSymptom(each, symptom))
+  const { relatedKeys = [] } = symptom
+  const related = open.filter(
+    ({ record }) => record.wellSinceMs === null && relatedKeys.some((key) => record.keys.includes(key)),
+  )
+  // The effect follows its explanation, which is assigned first.
+  const joined =
+    related.findLast(({ symptoms }) => symptoms.some(({ key }) => relatedKeys.includes(key))) ??
+    (open.some((each) => hasSeenSymptom(each, symptom)) ? undefined : related.at(-1))
+  if (joined !== undefined) return joined
   if (!isCause(symptom)) return findIncidentForEffect(open, symptom)
   const candidates = open.filter(
     (each) => !isAfterRecovery(each, symptom) && (hasSeenSymptom(each, symptom) || sharesCause(each, symptom)),

@@ -2,7 +2,6 @@
  * Determines whether a failover lost writes, by comparing the last seen position of the former primary with the fork
  * point of the new one. Pure.
  */
-import type { LostWrites } from '../../../contract/incidents'
 import {
   isUnknown,
   knownOr,
@@ -10,8 +9,8 @@ import {
   type NodeObservation,
   type Position,
 } from '../../../core/observation'
-import { formatBytes, isWritableKind, type LocalizedMessage } from '../../../core/observe'
-import { incidentMessage } from './incident-record'
+import { formatBytes, isWritableKind, type HealthIssue } from '../../../core/observe'
+import { incidentMessage, type RecordedLoss } from './incident-record'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { memberName, type IncidentSnapshot } from './symptoms'
 
@@ -19,6 +18,9 @@ import { memberName, type IncidentSnapshot } from './symptoms'
 interface Primary {
   readonly nodeId: string
   position: Position | null
+  /** Its position when a client may last have written. Heartbeats move only `position`. */
+  written: Position | null
+  showsCommits?: boolean
   seenAtMs: number
   /** When it was first seen unreachable or demoted; null while it responds as primary. */
   failedAtMs: number | null
@@ -31,6 +33,10 @@ export interface Failover {
   readonly toId: string
   readonly atMs: number
   forkedAt: Position | null
+  /** An operation other than a failover made it, and has checked that nothing is lost. */
+  readonly isGuarded: boolean
+  /** An incident has its finding. */
+  isRecorded?: true
 }
 
 interface Group {
@@ -71,7 +77,7 @@ export class FailoverTracker {
   recent: Failover[] = []
   private readonly groups = new Map<string, Group>()
 
-  step({ moment: { observations }, derivation: { atMs, rule } }: IncidentSnapshot): void {
+  step({ moment: { observations }, derivation: { atMs, rule } }: IncidentSnapshot, isGuarded: boolean): void {
     if (rule !== 'primary' && this.groups.size === 0) return
     this.recent = this.recent.filter(
       ({ from, atMs: promotedAtMs }) =>
@@ -81,10 +87,10 @@ export class FailoverTracker {
       if (primary !== null) updatePrimary(primary, groupId, observations)
     for (const { from, groupId } of this.recent) if (from !== null) updatePrimary(from, groupId, observations)
     for (const observation of observations)
-      for (const group of observation.groups) if (hasPrimary(group)) this.recordRole(observation, group)
+      for (const group of observation.groups) if (hasPrimary(group)) this.recordRole(observation, group, isGuarded)
   }
 
-  private recordRole({ nodeId, atMs }: NodeObservation, group: GroupObservation): void {
+  private recordRole({ nodeId, atMs }: NodeObservation, group: GroupObservation, isGuarded: boolean): void {
     const { groupId, role, forkedAt } = group
     const known = this.groups.get(groupId) ?? { primary: null, standbys: new Set() }
     this.groups.set(groupId, known)
@@ -92,10 +98,16 @@ export class FailoverTracker {
     if (role !== 'primary') return
     const from = known.primary
     const isPromoted = known.standbys.delete(nodeId) && from?.nodeId !== nodeId
-    if (isPromoted) this.recent.push({ groupId, from, toId: nodeId, atMs, forkedAt: null })
+    if (isPromoted) this.recent.push({ groupId, from, toId: nodeId, atMs, forkedAt: null, isGuarded })
     // A former primary that returns alongside the new one is not a promotion.
     if (isPromoted || from === null || (from.failedAtMs !== null && from.failedAtMs <= atMs)) {
-      known.primary = { nodeId, position: positionIn(group), seenAtMs: atMs, failedAtMs: null }
+      known.primary = {
+        nodeId,
+        position: positionIn(group),
+        written: positionIn(group),
+        seenAtMs: atMs,
+        failedAtMs: null,
+      }
     }
     const failover = this.recent.findLast((each) => each.groupId === groupId)
     if (failover?.toId === nodeId && forkedAt !== undefined) failover.forkedAt = forkedAt
@@ -112,7 +124,12 @@ function updatePrimary(primary: Primary, groupId: string, observations: readonly
   const group = observation.groups.find((each) => each.groupId === groupId)
   if (group?.role !== 'primary') return void (primary.failedAtMs = observation.atMs)
   const position = positionIn(group)
-  if (position !== null) Object.assign(primary, { position, seenAtMs: observation.atMs })
+  if (position === null) return
+  const committedAtMs = observation.progress?.committedAtMs
+  const showsCommits = committedAtMs !== undefined
+  // That time is rounded down to the second.
+  if (!showsCommits || (committedAtMs ?? -Infinity) > primary.seenAtMs - 1_000) primary.written = position
+  Object.assign(primary, { position, showsCommits, seenAtMs: observation.atMs })
 }
 
 /**
@@ -122,7 +139,7 @@ function updatePrimary(primary: Primary, groupId: string, observations: readonly
 export function assessLostWrites(
   snapshot: IncidentSnapshot,
   { groupId, from, toId, atMs, forkedAt }: Failover,
-): { finding: LostWrites; sentence: LocalizedMessage } | null {
+): Pick<RecordedLoss, 'finding' | 'sentence' | 'isIdle'> | null {
   const lastPosition = from?.position ?? null
   const missing = lastPosition && forkedAt && lostAmount(forkedAt, lastPosition)
   if (missing === null && lastPosition !== null && snapshot.derivation.atMs - atMs < LIMITS.forkExpectedMs) return null
@@ -158,6 +175,36 @@ export function assessLostWrites(
   const amount = lastPosition.unit === 'bytes' ? { amount: formatBytes(count) } : { count }
   return {
     finding,
+    isIdle: (forkedAt && from.written && lostAmount(forkedAt, from.written)) === 0n,
     sentence: incidentMessage(`incident.loss.${lastPosition.unit}`, { ...amount, leader, name, seenKey, beforeMs }),
   }
+}
+
+export const hasLostWrites = ({ finding, isIdle }: Pick<RecordedLoss, 'finding' | 'isIdle'>): boolean =>
+  finding.verdict === 'lost' && isIdle !== true
+
+export const adviceOnLoss = ({ hasRejoined }: Pick<RecordedLoss, 'hasRejoined'>): string =>
+  hasRejoined ? 'advice.loss-rejoined' : 'advice.save-former-primary'
+
+/** It is about the cluster, so a silence of the failed member does not cover it. All servers derive the same key. */
+export const issueOfLoss = (clusterId: string, loss: RecordedLoss): HealthIssue => ({
+  key: `data-lost:${loss.finding.groupId}:${loss.finding.formerPrimaryId}>${loss.finding.newPrimaryId}`,
+  code: 'data-lost',
+  severity: 'critical',
+  clusterId,
+  by: [loss.finding.newPrimaryId],
+  sentence: loss.sentence,
+  cause: 'cause.failover-loss',
+  advice: adviceOnLoss(loss),
+})
+
+export function noteRejoin(loss: RecordedLoss, { moment }: IncidentSnapshot): void {
+  const { groupId, formerPrimaryId, newPrimaryId } = loss.finding
+  const groupAt = (id: string | null): GroupObservation | undefined =>
+    moment.observations.find(({ nodeId }) => nodeId === id)?.groups.find((each) => each.groupId === groupId)
+  if (
+    groupAt(formerPrimaryId)?.leaderId === newPrimaryId ||
+    groupAt(newPrimaryId)?.peers.some(({ id }) => id === formerPrimaryId)
+  )
+    loss.hasRejoined = true
 }

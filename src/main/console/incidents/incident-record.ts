@@ -39,6 +39,19 @@ const lostWrites = v.object({
   seenBeforeMs: v.nullable(number),
 })
 
+const loss = v.object({
+  atMs: number,
+  finding: lostWrites,
+  sentence,
+  /** The missing log holds only the engine's own records, such as heartbeats. */
+  isIdle: v.exactOptional(v.boolean()),
+  /** The former primary has become a standby. */
+  hasRejoined: flag,
+  /** Set once the loss is reported; null if the rule was disabled. */
+  alertId: v.exactOptional(v.nullable(v.string())),
+})
+export type RecordedLoss = v.InferOutput<typeof loss>
+
 const baseRecordSchema = v.object({
   id: v.string(),
   clusterId: v.string(),
@@ -85,7 +98,13 @@ const baseRecordSchema = v.object({
   /** How long members were unobserved, and whether all of them were. */
   blindness: v.exactOptional(v.object({ forMs: number, isWhole: v.boolean(), members: sentence.entries.parameters })),
   /** The lost writes of each failover. `atMs` is when the new primary was first seen. */
-  losses: v.exactOptional(v.array(v.object({ atMs: number, finding: lostWrites, sentence }))),
+  losses: v.exactOptional(v.array(loss)),
+  /** The names of the first leader that was replaced, and of the latest one that took over. */
+  failover: v.exactOptional(v.object({ from: v.string(), to: v.string() })),
+  /** Its failed members that have not caught up, and whether all of those are back. */
+  recovery: v.optional(v.object({ nodeIds: texts, areBack: v.boolean() })),
+  /** What is wrong now, where that is no longer what `head` says. */
+  current: v.optional(v.object({ advice: v.string(), likelyCause: v.string() })),
   /** The incident started as a planned switchover that became overdue. */
   isOverdue: flag,
   cost: v.object({

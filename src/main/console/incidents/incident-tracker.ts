@@ -16,7 +16,6 @@ import {
   findIncidentFor,
   involvesMembers,
   isUnobserved,
-  SHARED_REMEDY_FAMILIES,
   type TrackedIncident,
 } from './correlation'
 import {
@@ -26,12 +25,17 @@ import {
   addUnique,
   incidentMessage,
   type IncidentRecord,
+  type RecordedLoss,
 } from './incident-record'
-import { FailoverTracker, assessLostWrites, type Failover } from './failovers'
+import { refreshDiagnosis } from './diagnosis'
+import { findRecoveryFor, RecoveryTracker } from './recovery'
+import { FailoverTracker, assessLostWrites, hasLostWrites, issueOfLoss, noteRejoin, type Failover } from './failovers'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { describeOutcome, LeaderTermTracker, countWritableGroups } from './leader-terms'
 import { endOutage, endLeaderlessPeriod, recordUnobservedTime, recordWriteRefusal } from './outages'
 import {
+  findOutageSymptom,
+  memberName,
   toDiagnosis,
   isCause,
   isWarning,
@@ -70,6 +74,7 @@ export class IncidentTracker {
   private readonly clusterId: string
   private readonly leaderTerms = new LeaderTermTracker()
   private readonly failovers = new FailoverTracker()
+  private readonly recoveries = new RecoveryTracker()
   /** The incident of the last leader change. */
   private takeover: {
     readonly record: IncidentRecord
@@ -142,8 +147,9 @@ export class IncidentTracker {
       for (const event of snapshot.events) this.attachEvent(event)
     }
     for (const incident of this.open()) this.updateLifecycle(incident, snapshot, previousMs)
-    this.failovers.step(snapshot)
+    this.failovers.step(snapshot, isPlanned || snapshot.isHandingOver === true)
     for (const failover of this.failovers.recent) this.recordLostWrites(failover, snapshot)
+    for (const { record } of this.incidents) for (const loss of record.losses ?? []) noteRejoin(loss, snapshot)
     this.updateAttention(snapshot)
   }
 
@@ -196,8 +202,11 @@ export class IncidentTracker {
     return this.plannedAtMs !== null
   }
 
-  private assignSymptom(symptom: Symptom, snapshot: IncidentSnapshot): TrackedIncident | undefined {
-    const incident = findIncidentFor(this.incidents, symptom) ?? this.openDraft(symptom, snapshot.derivation.atMs)
+  private assignSymptom(found: Symptom, snapshot: IncidentSnapshot): TrackedIncident | undefined {
+    const recovering = findRecoveryFor(this.open(), found, snapshot)
+    const symptom: Symptom = recovering ? { ...found, family: 'effect' } : found
+    const incident =
+      recovering ?? findIncidentFor(this.incidents, symptom) ?? this.openDraft(symptom, snapshot.derivation.atMs)
     if (incident === undefined) return undefined
     const { record, symptoms } = incident
     const { alert, faultId, sinceMs, sentence } = symptom
@@ -274,6 +283,12 @@ export class IncidentTracker {
       if (record.outcome === null || by.leaderId !== leaderless.from?.leaderId || afterMs >= LIMITS.needMs)
         addOutcome(record, describeOutcome(snapshot, leaderless, by, afterMs))
       if (by.leaderId !== leaderless.from?.leaderId) this.takeover = { record, leaderId: by.leaderId, atMs }
+      const fromId = leaderless.from?.leaderId
+      if (fromId && by.leaderId && fromId !== by.leaderId)
+        record.failover = {
+          from: record.failover?.from ?? memberName(snapshot, fromId),
+          to: memberName(snapshot, by.leaderId),
+        }
     }
     // The leaderless period is over. Its symptom remains only to wait for the cause.
     incident.symptoms.splice(-1, 1, {
@@ -291,8 +306,7 @@ export class IncidentTracker {
    */
   private recordLostWrites(failover: Failover, snapshot: IncidentSnapshot): void {
     const { groupId, from, toId, atMs } = failover
-    const isSameFailover = (loss: NonNullable<IncidentRecord['losses']>[number]): boolean =>
-      loss.atMs === atMs && loss.finding.groupId === groupId
+    const isSameFailover = (loss: RecordedLoss): boolean => loss.atMs === atMs && loss.finding.groupId === groupId
     const incidents = this.incidents.filter(
       ({ record }) => !record.isDraft && (record.untilMs ?? Infinity) >= atMs - LIMITS.togetherMs,
     )
@@ -308,18 +322,61 @@ export class IncidentTracker {
     const isSplit = (each: TrackedIncident): boolean =>
       each.record.head.cause === 'two-primaries' && involvesMembers(each, [from?.nodeId ?? ''])
     const isLatest = this.failovers.recent.findLast((each) => each.groupId === groupId) === failover
+    const loss = assessLostWrites(snapshot, failover)
+    if (loss === null) return
     const { record } =
       incidents.findLast(
         (each) =>
           each.record.losses?.some(isSameFailover) === true ||
           (isLatest && (each.record === takeover || involvesFormerPrimary(each) || isSplit(each))),
-      ) ?? {}
-    const loss = record && assessLostWrites(snapshot, failover)
-    if (!record || !loss) return
+      ) ??
+      this.openForLoss(failover, { atMs, ...loss }, snapshot) ??
+      {}
+    if (record === undefined) return
+    failover.isRecorded = true
     const known = record.losses?.find(isSameFailover)
     if (known === undefined) record.losses = [...(record.losses ?? []), { atMs, ...loss }].slice(0, LIMITS.lossesMax)
-    else if ((loss.finding.atLeast ?? -1) > (known.finding.atLeast ?? -1) * (from?.failedAtMs === null ? 2 : 1))
+    else if (
+      (hasLostWrites(loss) && !hasLostWrites(known)) ||
+      (loss.finding.atLeast ?? -1) > (known.finding.atLeast ?? -1) * (from?.failedAtMs === null ? 2 : 1)
+    )
       Object.assign(known, loss)
+  }
+
+  /** A switchover is no incident, unless it loses the writes of clients. */
+  private openForLoss(
+    { from, isGuarded, isRecorded }: Failover,
+    loss: RecordedLoss,
+    snapshot: IncidentSnapshot,
+  ): TrackedIncident | undefined {
+    const { atMs } = snapshot.derivation
+    if (
+      isGuarded ||
+      isRecorded ||
+      !from?.showsCommits ||
+      !hasLostWrites(loss) ||
+      atMs - loss.atMs < LIMITS.forkExpectedMs
+    )
+      return undefined
+    const { key, code, cause, advice } = issueOfLoss(this.clusterId, loss)
+    const sentence = incidentMessage('incident.stepped-down.primary', { name: memberName(snapshot, from.nodeId) })
+    const incident = this.openDraft(
+      {
+        key,
+        family: 'other',
+        cause: code,
+        nodeIds: [from.nodeId],
+        sentence,
+        likelyCause: cause,
+        advice,
+        sinceMs: loss.atMs,
+        isConfirmed: true,
+        isPresent: true,
+      },
+      atMs,
+    )
+    if (incident !== undefined) incident.record.isDraft = false
+    return incident
   }
 
   private attachEvent({ kind, atMs, nodeId, sentence }: ClusterEvent): void {
@@ -366,14 +423,17 @@ export class IncidentTracker {
     if (stallsWithoutElection(snapshot)) record.cost.hasNoElections = true
     if (snapshot.derivation.rule === 'primary') record.cost.hasPrimary = true
     if (record.cost.hasPrimary) record.manager = managerOf(snapshot.moment.observations)?.name
-    refreshDiagnosis(incident)
+    if (isStopped(snapshot)) record.recovery = undefined
+    else this.recoveries.step(incident, snapshot)
+    refreshDiagnosis(incident, Math.floor(atMs / LIMITS.refreshMs) !== Math.floor((previousMs ?? 0) / LIMITS.refreshMs))
     recordStoppedGroups(incident, snapshot)
     recordWriteRefusal(incident, snapshot, this.leaderTerms.leaderlessPeriod?.filled === null)
     recordUnobservedTime(incident, snapshot, previousMs)
     const present = symptoms.filter(({ isPresent }) => isPresent)
     const isMasked = !record.isDraft && isRecoveryUnknown(record, snapshot)
     if (isMasked || !present.every(isWarning)) record.graveAtMs = atMs
-    if (isMasked || present.some((symptom) => holdsOpen(record, symptom))) return void (record.wellSinceMs = null)
+    if (isMasked || record.recovery?.areBack || present.some((symptom) => holdsOpen(record, symptom)))
+      return void (record.wellSinceMs = null)
     if (record.wellSinceMs === null) record.isCutShort = isStopped(snapshot)
     record.wellSinceMs ??= atMs
     const quietPeriodMs = Math.min(LIMITS.flapMs, LIMITS.calmMs + 2 * record.pauseMs)
@@ -430,9 +490,6 @@ const stallsWithoutElection = ({ moment, derivation }: IncidentSnapshot): boolea
   moment.observations.some(({ groups }) => groups[0]?.rule === 'last-view') ||
   (derivation.state === 'no-quorum' && leaderOf(derivation) !== null)
 
-const findOutageSymptom = (symptoms: readonly Symptom[]): Symptom | undefined =>
-  symptoms.find(({ alert, isPresent }) => isPresent && (alert?.code === 'quorum-lost' || alert?.code === 'no-leader'))
-
 /**
  * `LeaderTermTracker` tracks a single group. With several, the alert identifies the groups in which writes have
  * stopped.
@@ -460,32 +517,4 @@ function isRecoveryUnknown({ head, faultIds }: IncidentRecord, snapshot: Inciden
     members.some(({ reachability }) => reachability !== 'ok') ||
     (head.family === 'network' && issues.some(({ key }) => key.startsWith(PARTITION_KEY_PREFIX)))
   )
-}
-
-/**
- * Updates a long-running incident to describe what is wrong now, such as the remaining certificate, or the evidence
- * left after misbehaviour.
- */
-function refreshDiagnosis({ record, symptoms }: TrackedIncident): void {
-  const { head } = record
-  const present = symptoms.filter(
-    ({ isPresent, isConfirmed, family }) => isPresent && isConfirmed && family === head.family,
-  )
-  const worst =
-    present.find(({ alert, faultId }) => faultId !== undefined || alert?.severity === 'critical') ?? present[0]
-  if (worst === undefined) return
-  if (head.cause === 'runs-out' && worst.cause === head.cause) head.sentence = worst.sentence
-  if (head.family === 'lie') head.advice = worst.advice
-  // In a primary-standby cluster, whether a member can simply be restarted depends on which one is primary now.
-  if (
-    record.cost.hasPrimary &&
-    head.family === 'member' &&
-    head.advice !== 'advice.check-shared' &&
-    record.faultIds.length === 0
-  )
-    head.advice = (findOutageSymptom(symptoms) ?? worst).advice
-  const isSame =
-    worst.sentence.key === head.sentence.key && worst.sentence.parameters['name'] === head.sentence.parameters['name']
-  if (SHARED_REMEDY_FAMILIES.includes(head.family) && worst.cause === head.cause && !isSame)
-    head.sentence = worst.sentence
 }

@@ -2,14 +2,16 @@
 import * as v from 'valibot'
 import type { InputOf } from '../../../contract/define'
 import { affectedClusterIds, type Incident, type incidentsContract } from '../../../contract/incidents'
+import { isFiringUnsilenced, type AlertState } from '../../../contract/health'
 import type { LoadSample } from '../../../contract/load'
 import { fail, ok, type Result } from '../../../core/base'
-import type { LocalizedMessage } from '../../../core/observe'
+import type { HealthIssue, LocalizedMessage } from '../../../core/observe'
 import type { Handlers } from '../../../wire/handlers'
 import type { TrackedIncident } from './correlation'
 import { IncidentTracker } from './incident-tracker'
 import { toIncidentCard } from './card'
-import { incidentRecordSchema, incidentMessage, type IncidentRecord } from './incident-record'
+import { hasLostWrites, issueOfLoss } from './failovers'
+import { addPart, addUnique, incidentRecordSchema, incidentMessage, type IncidentRecord } from './incident-record'
 import { INCIDENT_LIMITS } from './limits'
 import { isCause, stopsWrites, type IncidentSnapshot } from './symptoms'
 import { DependencyCorrelator } from './dependency-correlator'
@@ -30,6 +32,11 @@ export interface IncidentPorts {
   readonly isSilenced: (clusterId: string, nodeId: string | null) => boolean
   /** Whether the rule with this code has notifications enabled. */
   readonly notifies: (clusterId: string, code: string) => boolean
+  readonly losses?: {
+    /** Called once for each failover that lost writes. Returns its alert, or null if the rule is disabled. */
+    report(issue: HealthIssue, formerPrimaryId: string | null): AlertState | null
+    amend(alertId: string, issue: HealthIssue): void
+  }
   /** Called when an incident needs attention, and when such an incident ends. */
   readonly notify: (incident: Incident, sentences: readonly LocalizedMessage[]) => void
 }
@@ -149,6 +156,7 @@ export class Incidents {
       for (const { record } of this.trackers.get(id)?.incidents ?? []) this.link(record, atMs)
     for (const tracked of tracker.incidents) {
       const { record } = tracked
+      this.reportLosses(record, atMs)
       const changes = snapshot.changesOf?.(record.sinceMs, record.untilMs) ?? []
       // The list never shrinks, although the detectors forget.
       if (changes.length >= (record.changedFirst?.length ?? 1)) record.changedFirst = changes
@@ -195,6 +203,25 @@ export class Incidents {
     this.detach(clusterId, nowMs)
     for (const record of this.open()) if (this.parents.get(record)?.clusterId === clusterId) this.unlink(record, nowMs)
     this.ended = this.ended.filter((record) => record.clusterId !== clusterId)
+  }
+
+  private reportLosses(record: IncidentRecord, atMs: number): void {
+    for (const loss of record.losses?.filter(hasLostWrites) ?? []) {
+      const issue = issueOfLoss(record.clusterId, loss)
+      if (loss.alertId) this.ports.losses?.amend(loss.alertId, issue)
+      if (loss.alertId !== undefined) continue
+      const alert = this.ports.losses?.report(issue, loss.finding.formerPrimaryId)
+      loss.alertId = alert?.id ?? null
+      record.needsYou = true
+      if (!alert) continue
+      addUnique(record.alertIds, alert.id)
+      addPart(record, { atMs, kind: 'alert', sentence: alert.sentence, alertId: alert.id })
+      if (isFiringUnsilenced(alert) && this.ports.notifies(record.clusterId, alert.code))
+        this.ports.notify({ ...toIncidentCard(record), untilMs: null }, [
+          alert.sentence,
+          { key: alert.advice, parameters: {} },
+        ])
+    }
   }
 
   private open(): IncidentRecord[] {

@@ -40,6 +40,10 @@ export const INCIDENT_LIMITS = {
   gapMs: 5_000,
   /** No incident ends for this long after a gap, while connections are re-established. */
   settleMs: 3_000,
+  /** A member that is back, and raises no alert, holds its incident open for at most this long. */
+  recoveryMs: 900_000,
+  /** The values in the first message of an open incident are refreshed this often. Each time, it is saved. */
+  refreshMs: 30_000,
   /** Limits per incident. */
   partsMax: 32,
   linkPartsMax: 6,

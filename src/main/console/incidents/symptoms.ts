@@ -36,6 +36,8 @@ export interface Symptom extends Omit<IncidentDiagnosis, 'rank'> {
   readonly isPresent: boolean
   readonly alert?: AlertState
   readonly faultId?: string
+  /** The keys of the issue that explains it, and of those that it explains. */
+  readonly relatedKeys?: readonly string[]
 }
 
 const FAMILY_OF: Readonly<Record<string, Family>> = {
@@ -44,6 +46,7 @@ const FAMILY_OF: Readonly<Record<string, Family>> = {
   'member-damaged': 'member',
   'host-away': 'member',
   'k8s.not-ready': 'member',
+  'patroni.not-running': 'member',
   'link-failed': 'network',
   'link-unstable': 'effect',
   misbehaviour: 'lie',
@@ -87,6 +90,9 @@ export const stopsWrites = ({ alert, isPresent, stopsWrites: refuses }: Symptom)
   isPresent &&
   alert?.phase === 'firing' &&
   (refuses === true || alert.code === 'quorum-lost' || alert.code === 'no-leader')
+
+export const findOutageSymptom = (symptoms: readonly Symptom[]): Symptom | undefined =>
+  symptoms.find(({ alert, isPresent }) => isPresent && (alert?.code === 'quorum-lost' || alert?.code === 'no-leader'))
 
 export const unobservedMemberIds = ({ derivation }: IncidentSnapshot): readonly string[] =>
   derivation.issues.find(({ code }) => code === NOT_OBSERVED)?.nodeIds ?? []
@@ -203,9 +209,13 @@ const looksPartitioned = ({ moment }: IncidentSnapshot, { nodeIds }: Symptom): b
 
 /**
  * Each leader change already has its own incident, and members disagree briefly after each. Informational alerts are
- * not symptoms.
+ * not symptoms, nor are those about the past.
  */
-const isSymptom = ({ moment }: IncidentSnapshot, { code, severity, sinceMs }: AlertState): boolean =>
+const isSymptom = (
+  { moment }: IncidentSnapshot,
+  { code, severity, sinceMs, needsAcknowledgement }: AlertState,
+): boolean =>
+  needsAcknowledgement !== true &&
   severity !== 'info' &&
   code !== 'leader-changes' &&
   (code !== 'members-disagree' || moment.atMs - sinceMs >= INCIDENT_LIMITS.newsMs)
@@ -231,6 +241,9 @@ function alertSymptom(snapshot: IncidentSnapshot, alert: AlertState): Symptom {
     nodeIds: [...(onHost ?? issue?.nodeIds ?? [nodeId, peerId].filter((id) => id !== null))],
     isConfirmed: alert.phase === 'firing',
     isPresent: issue !== undefined,
+    relatedKeys: snapshot.derivation.issues.flatMap((each) =>
+      each.explainedBy === key || each.key === issue?.explainedBy ? [each.key] : [],
+    ),
     ...((issue?.stopsWrites ?? (issue?.stopsSomeWrites && issue.severity === 'critical')) && { stopsWrites: true }),
   }
   if (code === 'host-away' && symptom.nodeIds.some((id) => unobservedMemberIds(snapshot).includes(id)))

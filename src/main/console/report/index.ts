@@ -1,5 +1,5 @@
 /** Renders an incident as one self-contained HTML file. */
-import type { Incident, ReportLanguage } from '../../../contract/incidents'
+import { titledMessagesOf, type Incident, type ReportLanguage } from '../../../contract/incidents'
 import { CHINESE } from '../../../contract/zh-CN'
 import { formatDuration, formatTimeOfDay, type LocalizedMessage } from '../../../core/observe'
 import { drawChart, drawLanes, drawLegend, MEMBERS_DRAWN_MAX, drawTopology, type Canvas } from './svg'
@@ -157,12 +157,12 @@ export function renderIncidentReport(input: ReportInput): string {
       (section) =>
         html`${sections.length > 1 && html`<h3>${section.cluster.name}</h3>`}${section.samples.length === 0 ? html`<p class="note">${words.notRecorded}</p>` : draw(section)}`,
     )
-  const headline = formatMessages(incident.what.slice(0, 1))
+  const headline = formatMessages(titledMessagesOf(incident).slice(0, 1))
   return html`<!doctype html>
 <html lang="${language}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
 <title>${clusters[0]?.name ?? ''}: ${headline}</title><style>${STYLE}</style></head>
-<body><main><p class="note">${words.title} · ${incident.id}</p><h1>${headline}</h1><p class="summary">${formatMessages(incident.what.slice(1))}</p>${renderFacts(input)}
+<body><main><p class="note">${words.title} · ${incident.id}</p><h1>${headline}</h1><p class="summary">${formatMessages(titledMessagesOf(incident).slice(1))}</p>${renderFacts(input)}
 <h2>${words.changedFirst}</h2>${renderChanges(input)}
 <h2>${words.timeline}</h2>${forEach((section) => renderTimeline(section, language))}${renderEventTable(input)}
 <h2>${words.topology}</h2><p class="note">${words.arrows}</p>${forEach((section) => renderTopologies(section, incident.untilMs !== null))}

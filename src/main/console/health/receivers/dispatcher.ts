@@ -9,7 +9,7 @@ import { KIND_TRAITS, RECEIVER_LIMITS } from '../../../../contract/receivers'
 import type { LocalizedMessage } from '../../../../core/observe'
 import { deliver } from './deliver'
 import type { Delivery } from './delivery'
-import { incidentAnnotations, testLetter, type Letter, type Notification, type Wording } from './message'
+import { alertLetter, incidentAnnotations, testLetter, type Letter, type Notification, type Wording } from './message'
 import type { OutboxPolicy, OutboxPorts, Outgoing, Subject } from './outbox'
 import { ALERTMANAGER } from './services'
 import { isDeclared, show, type Settings } from './settings'
@@ -155,7 +155,12 @@ export class Dispatcher {
     const notifications = outgoing.map(({ id, letter, heard, resolvedAtMs }): Notification => {
       const incident = KIND_TRAITS[target.kind].gets === 'incidents' ? this.ports.incident(id) : null
       const link = this.linkTo(incident?.clusterId ?? letter.labels['cluster_id'] ?? '', incident?.id)
-      if (incident === null) return { letter, heard, resolvedAtMs, link }
+      if (incident === null) {
+        // An escalation or a repetition has the current texts.
+        const alert = heard === null ? undefined : this.alerts.get(id)
+        const { annotations } = alert ? alertLetter(alert, this.wordingOf(alert.clusterId, language)) : letter
+        return { letter: { ...letter, annotations }, heard, resolvedAtMs, link }
+      }
       // An incident is described as it stands now, so its end tells the outcome.
       const annotations = incidentAnnotations(incident, this.wordingOf(incident.clusterId, language))
       return {

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import * as v from 'valibot'
 import { timeMs } from '../../../../contract/fields'
 import { alertMembersOf, type AlertState } from '../../../../contract/health'
-import type { Incident, ReportLanguage } from '../../../../contract/incidents'
+import { titledMessagesOf, type Incident, type ReportLanguage } from '../../../../contract/incidents'
 import { SEVERITIES, type Severity } from '../../../../contract/receivers'
 import type { LocalizedMessage } from '../../../../core/observe'
 import { notificationText } from '../../messages'
@@ -81,8 +81,8 @@ export function alertLetter(alert: AlertState, wording: Wording): Letter {
   }
 }
 
-export const incidentAnnotations = ({ what, likelyCause, advice }: Incident, wording: Wording): Letter['annotations'] =>
-  annotationsOf(what, [likelyCause, advice], wording)
+export const incidentAnnotations = (incident: Incident, wording: Wording): Letter['annotations'] =>
+  annotationsOf(titledMessagesOf(incident), [incident.likelyCause, incident.advice], wording)
 
 /** `site` tells apart the clusters of one name at different sites. Servers of one site derive the same fingerprint. */
 export const incidentLetter = (incident: Incident, severity: Severity, site: string, wording: Wording): Letter => ({

@@ -31,6 +31,10 @@ export const sharedKey = (cluster: string, { issueKey }: AlertState): string => 
 
 const rank = (severity: Severity): number => SEVERITIES.indexOf(severity)
 
+/** An alert of the console belongs to no incident. Lost writes are found after theirs was sent, and outlast it. */
+const standsAlone = ({ clusterId, needsAcknowledgement }: AlertState): boolean =>
+  clusterId === CONSOLE_ALERTS_ID || needsAcknowledgement === true
+
 export function subjectsFor(route: Route, situation: Situation): Subject[] {
   const { alerts, incidents, site, nameOf, wordingOf, isShared } = situation
   const concerns = (clusterId: string): boolean =>
@@ -55,7 +59,7 @@ export function subjectsFor(route: Route, situation: Situation): Subject[] {
   })
   const ofIncident = (incident: Incident): Subject => {
     const { id, clusterId, alertIds } = incident
-    const parts = alertIds.flatMap((alertId) => alerts.get(alertId) ?? [])
+    const parts = alertIds.flatMap((alertId) => alerts.get(alertId) ?? []).filter((each) => !standsAlone(each))
     const subject = subjectOf(id, clusterId, parts)
     return {
       ...subject,
@@ -69,10 +73,9 @@ export function subjectsFor(route: Route, situation: Situation): Subject[] {
     case 'alerts':
       return open.filter(({ clusterId }) => concerns(clusterId)).map(ofAlert)
     case 'incidents':
-      // An alert of the console itself belongs to no incident.
       return [
         ...incidents.filter((incident) => affectedClusterIds(incident).some(concerns)).map(ofIncident),
-        ...open.filter(({ clusterId }) => clusterId === CONSOLE_ALERTS_ID).map(ofAlert),
+        ...open.filter((alert) => standsAlone(alert) && concerns(alert.clusterId)).map(ofAlert),
       ]
   }
 }

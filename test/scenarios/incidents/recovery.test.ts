@@ -1,0 +1,132 @@
+/** A failover from the failure to the end of its recovery: the title, the advice, and the alert on lost writes. */
+import { describe, expect, test, vi } from 'vitest'
+import { subjectsFor } from '../../../src/main/console/health/receivers/subjects'
+import { publicIncident } from '../../../src/main/public-json/records'
+import { bytes, Standbys } from './standbys'
+
+const FORKED = { n3: { forkedAt: bytes(1_000) } }
+const PROMOTED = { primary: 'n3', timeline: 2n, groups: FORKED }
+const failOver = (cluster: Standbys): Standbys =>
+  cluster.pass(11, { down: { n1: 'refused' }, primary: null }).pass(5, PROMOTED)
+const writing = (cluster = new Standbys()): Standbys => cluster.pass(1, { written: bytes(3_048) })
+const titles = (cluster: Standbys): string[] =>
+  cluster.incidents().map((each) => publicIncident(each, () => 'orders').title)
+const losses = ({ recorder }: Standbys) => recorder.health.open().filter(({ code }) => code === 'data-lost')
+const lossEvents = ({ recorder }: Standbys) =>
+  recorder.events(
+    { clusterId: null, nodeIds: [], kinds: ['data-lost'], severities: [], text: '', fromMs: null, toMs: null },
+    10,
+  )
+
+describe('lost writes', () => {
+  test('raise one alert, which outlasts the incident and a restart until it is acknowledged', () => {
+    const cluster = failOver(writing())
+    expect(titles(cluster)).toEqual(['Failover from n1 to n3: writes lost, 11 s down.'])
+    expect(losses(cluster)).toMatchObject([
+      { phase: 'firing', severity: 'critical', advice: 'advice.save-former-primary' },
+    ])
+    expect(cluster.notified.at(-1)?.body).toMatch(/lost at least 2 KiB.* Copy the data/)
+    cluster.restart(1_000)
+    cluster.pass(5).pass(90, { down: {} }).restart(1_000)
+    const [alertId = ''] = losses(cluster.pass(10)).map(({ id }) => id)
+    expect(losses(cluster)).toMatchObject([{ advice: 'advice.loss-rejoined' }])
+    expect(cluster.incidents().map(({ untilMs, alertIds }) => [untilMs !== null, alertIds.includes(alertId)])).toEqual([
+      [true, true],
+    ])
+    cluster.recorder.health.handlers['health.acknowledge']({ alertId, note: '' })
+    expect([losses(cluster.pass(10)), lossEvents(cluster).length]).toEqual([[], 1])
+  })
+
+  test.each(['webhook', 'pagerduty'] as const)('are a message of their own to a %s', (kind) => {
+    const cluster = failOver(writing())
+    const subjects = subjectsFor(
+      { kind, clusterId: null, clusters: null, severity: 'critical', language: 'en' },
+      {
+        alerts: new Map(cluster.recorder.health.open().map((each) => [each.id, each])),
+        incidents: cluster.incidents(),
+        site: '',
+        nameOf: () => 'orders',
+        wordingOf: (_id, language) => ({ language, cluster: 'orders' }),
+        isShared: () => false,
+      },
+    )
+    expect(subjects.filter(({ state }) => state === 'firing').map((each) => each.letter().labels['alertname'])).toEqual(
+      ['data-lost'],
+    )
+  })
+
+  test('are recorded for functions although the rule is disabled', () => {
+    const cluster = writing()
+    cluster.recorder.health.rules.change(null, 'data-lost', { enabled: false })
+    expect([losses(failOver(cluster)), lossEvents(cluster).length]).toEqual([[], 1])
+  })
+
+  test('do not include heartbeats', () => {
+    const cluster = failOver(writing(new Standbys().pass(1, { says: { n1: { progress: { committedAtMs: null } } } })))
+    expect([titles(cluster), losses(cluster), lossEvents(cluster)]).toEqual([
+      ['Failover from n1 to n3: 11 s down.'],
+      [],
+      [],
+    ])
+  })
+
+  test('make an incident of a switchover by the engine', () => {
+    const cluster = new Standbys()
+    writing(
+      cluster.pass(0, { says: { n1: { progress: { committedAtMs: Date.now() } }, n2: { isSwitchingOver: true } } }),
+    )
+    cluster.pass(1, { primary: null }).pass(90, { ...PROMOTED, says: {} })
+    expect([titles(cluster), losses(cluster).length]).toEqual([['Failover from n1 to n3: writes lost.'], 1])
+  })
+})
+
+describe('a recovery', () => {
+  const astray = { ...FORKED, n1: { leaderId: null } }
+  const behind = {
+    firstAvailable: bytes(0),
+    last: bytes(1_000),
+    persisted: bytes(1_000),
+    committed: bytes(10),
+    applied: bytes(10),
+  }
+
+  test('belongs to the incident of the failure, until the member has caught up', () => {
+    const cluster = failOver(new Standbys())
+      .pass(60)
+      .pass(40, { down: {}, groups: astray, says: { n1: { alarms: [{ code: 'starting', text: '' }] } } })
+    expect(cluster.incidents()).toMatchObject([{ untilMs: null, isRecovering: true, cause: 'refused' }])
+    expect(cluster.pass(10, { says: {} }).incidents()).toMatchObject([{ advice: 'advice.standby.detached' }])
+    cluster.pass(20, { down: { n1: 'refused' } }).restart(1_000)
+    cluster.pass(30, { down: {}, groups: { ...FORKED, n1: { log: behind } } })
+    expect(cluster.incidents()).toMatchObject([{ untilMs: null, isRecovering: true, advice: 'advice.recovering' }])
+    expect(cluster.pass(20, { groups: FORKED }).cards()).toEqual([expect.stringMatching(/^over: /)])
+  })
+
+  test('hides no failure of another member', () => {
+    const cluster = failOver(new Standbys())
+      .pass(30, { down: {}, groups: astray })
+      .pass(5, { down: { n2: 'refused' } })
+    expect(cluster.incidents()).toMatchObject([{ nodeIds: ['n1'] }, { nodeIds: ['n2'] }])
+  })
+
+  test('that leaves writes stopped has the advice for that', () => {
+    const cluster = new Standbys().pass(30, { down: { n1: 'refused', n2: 'refused', n3: 'refused' }, primary: null })
+    cluster.pass(30, { down: {}, says: { n2: { alarms: [{ code: 'offline', text: '' }] } } })
+    expect(cluster.incidents()).toMatchObject([{ likelyCause: 'cause.all-standbys', advice: 'advice.watch-failover' }])
+    expect(titles(cluster)).toEqual(['Writes have stopped. n1, n2, n3 began to refuse connections.'])
+  })
+})
+
+test('the texts of a firing alert and its incident follow the condition, without a transition', () => {
+  const cluster = new Standbys().pass(10, { says: { n2: { rttMs: 900 } } })
+  const onAlert = vi.fn()
+  cluster.recorder.subscribe((each) => void ('alert' in each && onAlert()))
+  cluster.pass(31, { says: { n2: { rttMs: 700 } } })
+  const { health } = cluster.recorder
+  expect(health.open()).toMatchObject([{ sentence: { parameters: { rttMs: 700 } } }])
+  expect(titles(cluster)).toEqual([expect.stringContaining('700 ms')])
+  expect(health.handlers['health.at']({ clusterId: null, atMs: Date.now() }).value).toMatchObject([
+    { sentence: { parameters: { rttMs: 900 } } },
+  ])
+  expect(onAlert).not.toHaveBeenCalled()
+})
