@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /**
- * Line below the summary of an attached cluster: the leader's client address, and the configured or suggested
- * dependency.
+ * Line below the summary: an attached cluster's client address and dependency, and the evidence that writes go on.
+ * The evidence comes last, so that its changes move nothing.
  */
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -15,6 +15,7 @@ import {
   useClusters,
   useConsole,
   useDerivation,
+  useMessageFormatter,
   useRequest,
   useToasts,
 } from '../../composables'
@@ -30,6 +31,10 @@ const { moment } = useClusterMoment(() => props.cluster.id)
 const derivation = useDerivation(() => props.cluster.id)
 const leader = computed(() =>
   moment.value?.observations.find(({ nodeId }) => derivation.value && nodeId === soleLeaderOf(derivation.value)),
+)
+const formatMessage = useMessageFormatter()
+const evidence = computed(() =>
+  derivation.value?.state === 'behind' ? undefined : derivation.value?.evidence?.sentence,
 )
 const alerts = useAlerts()
 const isDisputed = computed(() =>
@@ -60,8 +65,8 @@ async function accept(on: string): Promise<void> {
 </script>
 
 <template>
-  <p v-if="!cluster.isManaged" class="links">
-    <span v-if="leader?.clientAddress && !isDisputed">
+  <p class="links">
+    <span v-if="!cluster.isManaged && leader?.clientAddress && !isDisputed">
       {{ t('clientAddress.leader', { name: leader.name }) }} <span class="mono">{{ leader.clientAddress }}</span>
       <CopyButton bare :text="leader.clientAddress" :label="t('member.copy', { what: t('clientAddress.title') })" />
     </span>
@@ -75,6 +80,7 @@ async function accept(on: string): Promise<void> {
       >{{ t('depends.suggested', { name: suggested.name }) }}
       <Button size="s" @press="accept(suggested.id)">{{ t('depends.accept') }}</Button></span
     >
+    <span v-if="evidence" class="tabular">{{ formatMessage(evidence) }}</span>
   </p>
 </template>
 

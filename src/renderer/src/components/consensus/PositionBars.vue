@@ -3,10 +3,12 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown, positionLabel, type Measured, type Position } from '../../../../core/observation'
+import type { TopologyNode } from '../../../../core/observe'
+import { faultTextOf } from '../../composables/drawing/drawing'
 import { namesWidthPx } from '../../composables/format/names'
 import { logEndOf, type PositionBar, type PositionScale } from '../../composables/consensus/positions'
 
-const props = defineProps<{ scale: PositionScale }>()
+const props = defineProps<{ scale: PositionScale; nodes?: readonly TopologyNode[] | undefined }>()
 const { t, locale } = useI18n()
 const number = computed(() => new Intl.NumberFormat(locale.value))
 const formatNumber = (value: bigint): string => number.value.format(value)
@@ -21,7 +23,10 @@ function describe(bar: PositionBar): string {
   const parts = FIELDS.map((field) => `${t(`consensus.positions.${field}`)} ${formatPosition(bar.positions[field])}`)
   return `${bar.name}: ${parts.join(', ')}`
 }
+const faults = computed(() => new Map(props.nodes?.map((node) => [node.id, faultTextOf(node, t)])))
 function missingText(bar: PositionBar): string {
+  const fault = faults.value.get(bar.nodeId)
+  if (fault !== undefined) return fault
   if (bar.foreignLineage) return t('consensus.positions.foreign')
   if (bar.missing === null) return t('consensus.positions.silent')
   return bar.missing === 0n
@@ -91,7 +96,8 @@ function missingText(bar: PositionBar): string {
         <span v-else class="unheard" />
       </span>
       <span class="figures"
-        ><b>{{ formatPosition(logEndOf(bar.positions)) }}</b><small>{{ missingText(bar) }}</small></span
+        ><b>{{ formatPosition(logEndOf(bar.positions)) }}</b
+        ><small :class="{ faulty: faults.get(bar.nodeId) }">{{ missingText(bar) }}</small></span
       >
     </div>
     <p class="scale" aria-hidden="true">
@@ -205,5 +211,8 @@ function missingText(bar: PositionBar): string {
   .legend {
     padding-left: 0;
   }
+}
+.figures .faulty {
+  color: var(--state-risk);
 }
 </style>

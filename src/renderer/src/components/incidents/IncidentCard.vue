@@ -4,7 +4,7 @@ import { computed, nextTick, ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { BellOff, Check, ChevronRight, Clock3, FileDown } from 'lucide-vue-next'
-import type { AlertState } from '../../../../contract/health'
+import { awaitsAcknowledgement, type AlertState } from '../../../../contract/health'
 import type { Incident, IncidentPart } from '../../../../contract/incidents'
 import { CONSOLE } from '../../../../core/observe'
 import { saveFile } from '../../bridge/desktop'
@@ -57,8 +57,13 @@ const displayStatus = computed(() => incidentStatusAt(props.incident, time.viewM
 /** An incident with dependent clusters has alerts in several clusters. */
 const candidateAlerts = computed(() => (props.incident.dependents && time.isLive ? (live.active ?? []) : props.alerts))
 const incidentAlerts = computed(() =>
-  displayStatus.value === 'over' ? [] : candidateAlerts.value.filter(({ id }) => props.incident.alertIds.includes(id)),
+  candidateAlerts.value.filter(
+    ({ id, needsAcknowledgement }) =>
+      (displayStatus.value !== 'over' || needsAcknowledgement) && props.incident.alertIds.includes(id),
+  ),
 )
+/** Lost writes need a response even after their incident has ended. */
+const needsResponse = computed(() => displayStatus.value !== 'over' || incidentAlerts.value.some(awaitsAcknowledgement))
 const unacknowledged = computed(() => incidentAlerts.value.filter(({ acknowledged }) => acknowledged === null))
 const lastAcknowledgement = computed(
   () =>
@@ -170,13 +175,14 @@ async function acknowledge(): Promise<void> {
         <time>{{ format.when(incident.sinceMs) }}</time> {{ rootClusterName && `${rootClusterName} · `
         }}{{ incidentText.head(incident) }}
       </h2>
-      <p v-if="incident.what.length > 1">{{ incidentText.rest(incident) }}</p>
+      <p v-if="incidentText.rest(incident)">{{ incidentText.rest(incident) }}</p>
       <p class="life faint tabular">
         <Badge v-if="displayStatus === 'silenced'" tone="unknown">{{
           silenceEndsAtMs < Infinity
             ? t('incidents.silentUntil', { when: incidentText.short(silenceEndsAtMs) })
             : t('incidents.alert.silenced')
         }}</Badge>
+        <Badge v-if="incident.isRecovering && time.isLive">{{ t('incidents.recovering') }}</Badge>
         <span v-if="displayStatus !== 'over'">{{
           t(time.isLive ? 'incidents.openFor' : 'incidents.openThen', {
             span: format.duration(Math.max(1_000, time.atMs - incident.sinceMs)),
@@ -211,7 +217,7 @@ async function acknowledge(): Promise<void> {
             </ol>
           </dd></template
         >
-        <template v-if="displayStatus !== 'over'"
+        <template v-if="needsResponse"
           ><dt>{{ t('incidents.advice') }}</dt>
           <dd>{{ formatMessage({ key: incident.advice, parameters: {} }) }}</dd></template
         >
@@ -224,8 +230,8 @@ async function acknowledge(): Promise<void> {
         <Button v-if="isRecorded && !brief" size="s" :busy="isSaving" @press="saveReport"
           ><template #icon><FileDown :size="13" aria-hidden="true" /></template>{{ t('incidents.save') }}</Button
         >
-        <template v-if="time.isLive && displayStatus !== 'over' && access.can('operate', incident.clusterId)">
-          <Button v-if="displayStatus !== 'silenced'" size="s" @press="emit('silence')"
+        <template v-if="time.isLive && needsResponse && access.can('operate', incident.clusterId)">
+          <Button v-if="displayStatus !== 'silenced' && displayStatus !== 'over'" size="s" @press="emit('silence')"
             ><template #icon><BellOff :size="13" aria-hidden="true" /></template>{{ t('incidents.silence') }}</Button
           >
           <Button v-if="!brief && unacknowledged.length > 0 && note === null" size="s" @press="editNote('')">{{

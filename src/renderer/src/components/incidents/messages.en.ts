@@ -20,6 +20,8 @@ export default {
     silence: 'Silence…',
     newSilence: 'New silence…',
     plan: 'Schedule maintenance…',
+    recovering: 'Recovering',
+    losses: 'Lost writes',
     acknowledge: 'Acknowledge',
     notAcknowledged: 'Could not acknowledge the incident',
     note: 'Note',

@@ -23,6 +23,8 @@ export default {
     silence: '静默…',
     newSilence: '新建静默…',
     plan: '计划维护…',
+    recovering: '恢复中',
+    losses: '丢失的写入',
     acknowledge: '确认',
     notAcknowledged: '未能确认此事故',
     note: '备注',

@@ -60,6 +60,7 @@ export const DRAWN_FIELDS = [
   'isProvenByzantine',
   'isUnobserved',
   'isRefilling',
+  'fault',
 ] as const
 type DrawnMember = Pick<TopologyNode, (typeof DRAWN_FIELDS)[number]>
 
@@ -90,10 +91,16 @@ function roleKeyOf(
   return glyph === 'learner' && node.isRefilling ? 'refilling' : glyph
 }
 
+/** Returns the label of the fault that keeps a responding member from taking over, such as "Not applying". */
+export const faultTextOf = ({ fault }: Pick<TopologyNode, 'fault'>, t: TranslateFn): string | undefined =>
+  fault &&
+  t(`drawing.faults.${fault.isStalled && fault.reason !== 'replay-stopped' ? `stalled-${fault.reason}` : fault.reason}`)
+
 /** Returns the label of a member's role, such as "Follower" or "Leader · Proven Byzantine". */
 export function roleTextOf(node: DrawnMember, processes: ProcessStates, t: TranslateFn): string {
   const role = t(`drawing.roles.${roleKeyOf(node, processes)}`)
-  return node.isProvenByzantine ? `${role} · ${t('drawing.roles.byzantine')}` : role
+  const note = node.isProvenByzantine ? t('drawing.roles.byzantine') : faultTextOf(node, t)
+  return note === undefined ? role : `${role} · ${note}`
 }
 
 export function drawingNodes(
@@ -126,6 +133,7 @@ export function drawingNodes(
       epochText,
       epoch: epoch === null ? null : epochNumber(epoch),
       stale: node.stale,
+      ...(node.fault && { isFaulty: true }),
       domain: node.domain,
       fedBy: node.fedBy,
       isHead: node.place === 'head',

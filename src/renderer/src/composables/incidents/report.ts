@@ -1,5 +1,5 @@
 /** Formatters used to render an incident as a Markdown report. */
-import type { Incident, IncidentPart } from '../../../../contract/incidents'
+import { titledMessagesOf, type Incident, type IncidentPart } from '../../../../contract/incidents'
 import type { LocalizedMessage } from '../../../../core/observe'
 import { omittedPartCount } from './model'
 
@@ -24,9 +24,9 @@ export function incidentReportOf(
   cluster: { readonly name: string; readonly engine: string },
   { t, formatMessage, span, clock, dated }: ReportFormatters,
 ): string {
-  const { sinceMs, untilMs, what, cost, parts, changedFirst = [] } = incident
+  const { sinceMs, untilMs, cost, parts, changedFirst = [] } = incident
   const label = (key: string, values = {}): string => t(`incidents.${key}`, values)
-  const [head = '', ...rest] = what.map(formatMessage)
+  const [head = '', ...rest] = titledMessagesOf(incident).map(formatMessage)
   const facts = [
     ['report.cluster', `${cluster.name} (${cluster.engine})`],
     ['report.began', dated(sinceMs)],

@@ -1,5 +1,5 @@
 import { useI18n } from 'vue-i18n'
-import type { Incident } from '../../../../contract/incidents'
+import { titledMessagesOf, type Incident } from '../../../../contract/incidents'
 import { useClusters } from '../clusters/clusters'
 import { useFormat } from '../format/format'
 import { useMessageFormatter } from '../message/useMessageFormatter'
@@ -17,10 +17,11 @@ export function useIncidentText() {
   const joinMessages = (messages: Incident['what']): string =>
     messages.map(formatMessage).join(' ').replaceAll('。 ', '。')
   return {
-    head: ({ what }: Incident): string => joinMessages(what.slice(0, 1)),
-    rest: ({ what }: Incident): string => joinMessages(what.slice(1)),
-    whole: ({ what }: Incident): string => joinMessages(what),
-    line: ({ sinceMs, what }: Incident): string => `${format.value.when(sinceMs)} ${joinMessages(what)}`,
+    head: (incident: Incident): string => joinMessages(titledMessagesOf(incident).slice(0, 1)),
+    rest: (incident: Incident): string => joinMessages(titledMessagesOf(incident).slice(1)),
+    whole: (incident: Incident): string => joinMessages(titledMessagesOf(incident)),
+    line: (incident: Incident): string =>
+      `${format.value.when(incident.sinceMs)} ${joinMessages(titledMessagesOf(incident))}`,
     lasted: ({ sinceMs, untilMs }: Incident): string => (untilMs === null ? '' : format.value.span(untilMs - sinceMs)),
     /** Formats a time of day if it is today, otherwise the date, hour and minute. */
     short: (atMs: number): string =>

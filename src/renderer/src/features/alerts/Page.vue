@@ -17,6 +17,7 @@ import {
   useSilences,
   useTime,
 } from '../../composables'
+import LostWrites from '../../components/incidents/LostWrites.vue'
 import ClusterPreview from '../../components/drawing/ClusterPreview.vue'
 import { useClusterIncidents } from '../../composables/incidents/useClusterIncidents'
 import { Button, FailureNotice, LoadingState, Segmented } from '../../ui'
@@ -130,6 +131,7 @@ onScopeDispose(router.afterEach(({ query }) => applyRouteQuery(query)))
       </template>
     </div>
     <FailureNotice v-if="failure" :words="describeFailure(failure)" :title="t('incidents.unavailable')" />
+    <LostWrites v-if="view === 'open'" :cluster-id="clusterId" />
     <IncidentTimeline
       v-if="view !== 'rules'"
       :incidents="[...open, ...past]"

@@ -85,7 +85,7 @@ export default {
       'node-failed': 'A member is not responding.',
       'member-damaged': 'A member’s data is corrupt or incomplete.',
       'other-cluster': 'Another cluster responds at a member’s address.',
-      'data-lost': 'A member proves that committed entries are missing.',
+      'data-lost': 'A failover lost writes, or a member proves that committed entries are missing.',
       'link-unstable': 'A link loses messages, or comes and goes.',
       'link-failed': 'A member receives no messages from another.',
       'high-latency': 'Response time or RTT is too high.',

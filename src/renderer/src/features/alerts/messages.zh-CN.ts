@@ -88,7 +88,7 @@ export default {
       'node-failed': '有成员没有响应。',
       'member-damaged': '有成员的数据已损坏或不完整。',
       'other-cluster': '另一个集群在成员的地址上作出响应。',
-      'data-lost': '有成员证明已提交的日志缺失。',
+      'data-lost': '故障转移丢失了写入，或有成员证明已提交的日志缺失。',
       'link-unstable': '链路丢失消息，或时断时续。',
       'link-failed': '有成员收不到另一成员的消息。',
       'high-latency': '响应时间或 RTT 过高。',

@@ -175,7 +175,7 @@ const stateText = computed(() => (derivation.value ? formatMessage(derivation.va
           ]"
       /></template>
       <LoadingState v-if="!moment && status === 'loading'" :rows="3" />
-      <PositionBars v-else-if="scale" :scale="scale" />
+      <PositionBars v-else-if="scale" :scale="scale" :nodes="derivation?.topology.nodes" />
       <EmptyState v-else :title="t('consensus.positions.none')" :text="stateText" />
     </Panel>
   </div>

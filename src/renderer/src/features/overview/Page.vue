@@ -4,6 +4,7 @@ import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { useClusters, useRanking, useSites, useTime } from '../../composables'
+import LostWrites from '../../components/incidents/LostWrites.vue'
 import OutlookList from '../../components/outlook/OutlookList.vue'
 import { useOutlook } from '../../composables/outlook/useOutlook'
 import { Button, EmptyState, LoadingState, Segmented, TextInput } from '../../ui'
@@ -80,6 +81,7 @@ function open(clusterId: string, atMs?: number): void {
         @enter="table?.walk(-Infinity)"
       />
     </header>
+    <LostWrites />
     <SiteStates />
     <LoadingState v-if="clusters.list === null" :text="t('overview.loading')" />
     <EmptyState v-else-if="lines.length === 0" :title="t('overview.nothingFits')"

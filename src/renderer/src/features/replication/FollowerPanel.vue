@@ -30,6 +30,8 @@ const props = defineProps<{
   leads: boolean
   /** There is no leader, and the lag is the member's own backlog. */
   isOwnBacklog?: boolean
+  /** The label of a stall or divergence, which its lag may not show. */
+  fault?: string | undefined
 }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const { t, locale } = useI18n()
@@ -38,7 +40,7 @@ const toasts = useToasts()
 const chart = useTemplateRef<{ csv(): string; png(): Uint8Array | null }>('chart')
 
 const lagStatus = computed(() =>
-  props.leads ? 'leads' : props.lag ? lagStatusOf(props.lag, props.silentAfterMs) : 'unknown',
+  props.leads ? 'leads' : props.fault ? 'faulty' : props.lag ? lagStatusOf(props.lag, props.silentAfterMs) : 'unknown',
 )
 const current = computed(() => (props.lag ? currentLagOf(props.lag, props.unit) : null))
 const shown = computed(() => {
@@ -50,6 +52,7 @@ const unreachableForText = computed(() =>
 )
 const statusText = computed(() => {
   if (props.leads) return t('replication.standing.leads')
+  if (props.fault) return props.fault
   if (lagStatus.value === 'silent') return t('replication.standing.silent', { span: unreachableForText.value })
   const { lag } = props
   if (!lag || lagStatus.value === 'unknown') return t('replication.standing.unknown')
@@ -176,10 +179,12 @@ h2 {
 .behind .sign::before {
   content: '≈';
 }
+.faulty .sign::before,
 .falling-behind .sign::before {
   content: '▲';
   color: var(--state-risk);
 }
+.faulty .words,
 .falling-behind .words {
   color: var(--state-risk);
 }

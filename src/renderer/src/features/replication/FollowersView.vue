@@ -8,6 +8,7 @@ import { sharedCeiling } from '../../composables/charts/points'
 import { useMarks } from '../../composables/charts/useMarks'
 import { useStable } from '../../composables/moments/useStable'
 import { Button, EmptyState } from '../../ui'
+import { faultTextOf } from '../../composables/drawing/drawing'
 import FollowerPanel from './FollowerPanel.vue'
 import { chartedOf, CHARTS_MAX, followersOf, LAG_METRICS, linesOf, type PairCharts } from './model'
 
@@ -45,6 +46,10 @@ const charted = useStable(() =>
 const linesById = computed(
   () => new Map(charted.value.map((id) => [id, linesOf(series.value, LAG_METRICS[unit.value], id, reporterOf)])),
 )
+function faultOf(nodeId: string): string | undefined {
+  const node = derivation.value?.topology.nodes.find(({ id }) => id === nodeId)
+  return node === undefined || node.fault?.reason === 'lag' ? undefined : faultTextOf(node, t)
+}
 const panels = computed(() =>
   followers.value
     .filter((one) => charted.value.includes(one.id))
@@ -52,6 +57,7 @@ const panels = computed(() =>
       ...one,
       lag: derivation.value?.lag.find((lag) => lag.nodeId === one.id) ?? null,
       lines: linesById.value.get(one.id) ?? [],
+      fault: faultOf(one.id),
     })),
 )
 const ceiling = computed(() => sharedCeiling([...linesById.value.values()], range.value.fromMs, range.value.toMs))
@@ -104,6 +110,7 @@ function toggle(id: string): void {
           :key="panel.id"
           :name="panel.name"
           :lag="panel.lag"
+          :fault="panel.fault"
           :by-name="panel.lag ? nameOf(panel.lag.by) : ''"
           :unit="unit"
           :lines="panel.lines"

@@ -15,7 +15,7 @@ import {
 } from '../../../../core/observation'
 import type { ClusterDerivation, FollowerLag } from '../../../../core/observe'
 import { useFormat } from '../../composables'
-import { drawingNodes } from '../../composables/drawing/drawing'
+import { drawingNodes, faultTextOf } from '../../composables/drawing/drawing'
 import { formatEpoch } from '../../composables/epoch/epoch'
 import { messagePath } from '../../composables/message/useMessageFormatter'
 import { FormattedNumber } from '../../ui'
@@ -53,6 +53,9 @@ const waiting = computed(() => {
 
 function trendText(lag: FollowerLag): Measured<string> {
   const course = lagTrendOf(lag, props.unit)
+  const node = props.derivation.topology.nodes.find(({ id }) => id === lag.nodeId)
+  const fault = node && faultTextOf(node, t)
+  if (fault !== undefined && course !== 'falling' && course !== 'gaining') return fault
   if (course === null) return unknown('not-measured')
   return course === 'level'
     ? t('standbys.level')
@@ -102,6 +105,7 @@ const rows = computed(() => {
       glyph: 'unknown' as const,
       roleText: t(isSubscriber ? 'standbys.subscriber' : 'standbys.unasked'),
       stale: false,
+      isFaulty: false,
     }))
   return [...members, ...nonMembers]
     .map((node, at) => {
@@ -163,11 +167,11 @@ const rows = computed(() => {
       </tr>
     </thead>
     <tbody>
-      <tr v-for="row of rows" :key="row.id" :class="{ troubled: row.trouble !== null }">
+      <tr v-for="row of rows" :key="row.id" :class="{ troubled: row.trouble !== null || row.isFaulty }">
         <th scope="row">
           <span class="name"
             ><svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true">
-              <GlyphShape :glyph="row.glyph" :stale="row.stale" /></svg
+              <GlyphShape :glyph="row.glyph" :stale="row.stale" :faulty="row.isFaulty === true" /></svg
             >{{ row.name }}</span
           >
           <small>{{ [row.roleText, row.note].filter(Boolean).join(' · ') }}</small>

@@ -228,13 +228,19 @@ defineExpose({
       >
         <g aria-hidden="true">
           <circle class="halo" :r="RADIUS + 9" />
-          <GlyphShape :glyph="node.glyph" :radius="RADIUS" :stale="node.stale" :selected="node.id === selectedNode" />
+          <GlyphShape
+            :glyph="node.glyph"
+            :radius="RADIUS"
+            :stale="node.stale"
+            :faulty="node.isFaulty === true"
+            :selected="node.id === selectedNode"
+          />
           <!-- The spaces separate the labels for tools that compare visible text with the accessible name. -->
           <text class="name" text-anchor="middle" :y="RADIUS + 20">{{ node.name }}</text>
           {{ ' ' }}
           <text
             class="role"
-            :class="{ down: node.glyph === 'down' || node.glyph === 'byzantine' }"
+            :class="{ down: node.glyph === 'down' || node.glyph === 'byzantine', faulty: node.isFaulty }"
             text-anchor="middle"
             :y="RADIUS + 35"
           >
@@ -288,6 +294,9 @@ defineExpose({
   stroke: var(--state-lost-soft);
 }
 .region.lost text,
+.role.faulty {
+  fill: var(--state-risk);
+}
 .role.down {
   fill: var(--state-lost);
 }

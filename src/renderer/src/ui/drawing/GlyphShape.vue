@@ -3,17 +3,16 @@
 import { computed } from 'vue'
 import { glyphCorners, glyphMark, type Glyph } from './glyphs'
 
-const props = withDefaults(defineProps<{ glyph: Glyph; radius?: number; stale?: boolean; selected?: boolean }>(), {
-  radius: 24,
-  stale: false,
-  selected: false,
-})
+const props = withDefaults(
+  defineProps<{ glyph: Glyph; radius?: number; stale?: boolean; selected?: boolean; faulty?: boolean }>(),
+  { radius: 24, stale: false, selected: false },
+)
 const corners = computed(() => glyphCorners(props.glyph, props.radius))
 const mark = computed(() => glyphMark(props.glyph, props.radius))
 </script>
 
 <template>
-  <g class="glyph" :class="[`glyph-${glyph}`, { stale, selected }]">
+  <g class="glyph" :class="[`glyph-${glyph}`, { stale, selected, faulty }]">
     <polygon v-if="corners" class="body" :points="corners" />
     <circle v-else class="body" :r="radius" />
     <path v-if="mark" class="mark" :d="mark" />
@@ -123,6 +122,11 @@ const mark = computed(() => glyphMark(props.glyph, props.radius))
 }
 .stale:not(.glyph-down) .mark {
   opacity: 0.7;
+}
+.faulty .body {
+  stroke: var(--state-risk);
+  stroke-width: 3;
+  stroke-dasharray: 7 4;
 }
 .selected .body {
   stroke: var(--focus);

@@ -29,6 +29,8 @@ export interface DrawingNode {
   readonly epochText: string | null
   readonly epoch: bigint | null
   readonly stale: boolean
+  /** It responds, but has the fault that `roleText` names. */
+  readonly isFaulty?: boolean
   readonly domain?: string | undefined
   /** The upstream member that sends it entries, if replication follows a route. */
   readonly fedBy?: string | undefined

@@ -261,7 +261,7 @@ function coloursOf(node: DrawingNode, palette: Palette): readonly [fill: string,
   if (node.glyph === 'down') return [palette.ground, palette.lost]
   if (node.glyph === 'byzantine') return [palette.lost, palette.lost]
   if (node.glyph === 'paused') return [palette.text, palette.text]
-  if (node.glyph === 'candidate') return [palette.shape, palette.risk]
+  if (node.glyph === 'candidate' || node.isFaulty) return [palette.shape, palette.risk]
   if (['unknown', 'stopped', 'deposed'].includes(node.glyph) || node.stale) return [palette.ground, palette.unknown]
   return [
     palette.shape,
