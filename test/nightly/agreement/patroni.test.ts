@@ -1,5 +1,6 @@
 import { PatroniCluster, patroniInstalled, MONITOR } from '../../integration/engines/support/patroni'
 import { PATIENCE_MS } from '../../integration/engines/support/servers'
+import { freePorts } from '../../integration/support/ports'
 import { until } from '../../integration/support/until'
 import { agreement, type Situation } from './table'
 
@@ -43,7 +44,6 @@ const STOPPED_FOR_UPGRADE: Row = {
   canLose: 0,
   says: /^Writes go on\..* Patroni on p\d is not responding, but its PostgreSQL runs\..* paused/,
   alerts: ['patroni.api-silent', PAUSED],
-  needsHistoryBecause: 'the member has left the store, and with it the address of its PostgreSQL',
 }
 
 const WITHOUT_LOGIN: readonly Row[] = [
@@ -127,10 +127,62 @@ const WITHOUT_LOGIN: readonly Row[] = [
     alerts: [],
     passing: ['no-leader'],
   },
-  STOPPED_FOR_UPGRADE,
+  {
+    name: 'a standby cluster receives nothing from its source',
+    arrange: async (cluster) =>
+      configure({ standby_cluster: { host: '127.0.0.1', port: (await freePorts(1))[0] } })(cluster),
+    writes: 'refused',
+    says: /receives no WAL/,
+    alerts: ['patroni.source-lost'],
+    passing: ['no-leader'],
+  },
+  {
+    name: 'a standby replays nothing',
+    arrange: async (cluster) => cluster.sql(await firstStandby(cluster), 'select pg_wal_replay_pause()'),
+    writes: 'accepted',
+    canLose: 1,
+    alerts: ['member-stalled'],
+  },
+  {
+    name: 'a former primary has diverged, and is not rewound',
+    arrange: async (cluster) => {
+      const former = await cluster.leader()
+      await configure({ maximum_lag_on_failover: 1e9, postgresql: { use_pg_rewind: false } })(cluster)
+      for (const pid of (await cluster.sql(former, 'select pid from pg_stat_replication')).split('\n'))
+        process.kill(Number(pid), 'SIGSTOP')
+      await onLeader(cluster, 'insert into written select from generate_series(1, 5000)')
+      await cluster.servers.kill(former)
+      await until('a failover', PATIENCE_MS, () => cluster.takesWrite())
+      cluster.servers.restart(former)
+    },
+    writes: 'accepted',
+    says: /Patroni may promote it/,
+    alerts: ['data-lost', 'patroni.diverged-candidate', 'standby-astray'],
+    passing: ['no-leader', 'node-failed', 'patroni.not-running'],
+  },
+  {
+    ...STOPPED_FOR_UPGRADE,
+    needsHistoryBecause: 'the member has left the store, and with it the address of its PostgreSQL',
+  },
 ]
 
 const WITH_LOGIN: readonly Row[] = [
+  {
+    name: 'a standby cascades, and a permanent slot is unused',
+    arrange: async (cluster) => {
+      const [first = '', second = ''] = await cluster.standbys()
+      await configure({ slots: { spare: { type: 'physical' } } })(cluster)
+      await cluster.setTags(second, { replicatefrom: first })
+      await until(
+        'the cascade',
+        PATIENCE_MS,
+        async () => (await cluster.sql(first, 'select state from pg_stat_replication')) === 'streaming',
+      )
+    },
+    writes: 'accepted',
+    alerts: ['patroni.slot-unused (pending)'],
+    passing: ['standby-astray'],
+  },
   {
     name: 'read-only by ALTER SYSTEM',
     arrange: (cluster) =>

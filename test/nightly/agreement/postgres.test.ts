@@ -159,7 +159,7 @@ const SYNCHRONOUS: readonly Situation<Cluster>[] = [
   {
     name: 'max_connections is reached',
     writes: 'partial',
-    says: /refuses new clients/,
+    says: /refuses new clients.*app@127\.0\.0\.1: \d+/,
     alerts: ['postgres.connections (pending)', 'postgres.connections-exhausted'],
     needsHistoryBecause: 'a new monitoring connection is refused too',
     restore: release,
@@ -376,6 +376,97 @@ const ASYNCHRONOUS: readonly Situation<Cluster>[] = [
   },
 ]
 
+/** Opens a session that the row holds, and runs statements in it without a timeout. */
+async function session(cluster: Cluster, text: string, name: Name = 'p1'): Promise<void> {
+  const client = clientOf(
+    { ...cluster, primary: name },
+    { user: 'postgres', database: 'shop', application_name: 'report', query_timeout: 0 },
+  )
+  cluster.held.push(client)
+  await client.connect()
+  await client.query(text)
+}
+
+async function queue(cluster: Cluster, ...statements: readonly string[]): Promise<void> {
+  for (const [at, text] of statements.entries()) {
+    session(cluster, text).catch(() => undefined)
+    await cluster.db.untilTrue('p1', `count(*) > ${at} from pg_locks where not granted`)
+  }
+}
+
+async function restartWith({ db }: Cluster, settings: Record<string, string>): Promise<void> {
+  await db.set('p1', settings)
+  await db.servers.run([program('pg_ctl'), 'stop', '-D', 'p1', '-m', 'fast'])
+  db.servers.restart('p1')
+  await db.untilTrue('p1', 'true')
+}
+
+const PROGRESS: readonly Situation<Cluster>[] = [
+  {
+    name: 'writers queue behind a migration',
+    writes: 'partial',
+    says: /table lock.*pid \d+, which waits for pid \d+ \(report, user postgres, idle in transaction/,
+    alerts: ['writes-waiting'],
+    arrange: async (cluster) => {
+      await session(cluster, 'begin; select from notes')
+      await queue(cluster, 'alter table notes add e text')
+    },
+    restore: release,
+  },
+  {
+    name: 'one session waits for a row, and two for an advisory lock',
+    writes: 'accepted',
+    alerts: [],
+    arrange: async (cluster) => {
+      const [row, advisory] = ['select from notes for update', 'select pg_advisory_lock(1)']
+      await session(cluster, `insert into notes values ('x'); commit; begin; ${row}; ${advisory}`)
+      await queue(cluster, row, advisory, advisory)
+      await cluster.db.untilTrue('p1', `max(waitstart) < now() - interval '20 s' from pg_locks`)
+    },
+    restore: release,
+  },
+  {
+    name: 'a query holds up replay',
+    writes: 'accepted',
+    canLose: 0,
+    says: /p2 has replayed nothing.*pid \d+ \(report/,
+    alerts: ['postgres.replay-conflict'],
+    arrange: async (cluster) => {
+      await cluster.db.set('p2', { max_standby_streaming_delay: '-1' })
+      await session(cluster, 'begin; select from notes', 'p2')
+      await session(cluster, 'alter table notes add f text')
+    },
+    restore: release,
+  },
+  {
+    name: 'an idle synchronous standby keeps reloading',
+    writes: 'accepted',
+    alerts: [],
+    arrange: async ({ db }) => {
+      await db.set('p1', { synchronous_standby_names: 'p2' })
+      await db.sql('p2', 'select pg_reload_conf(), pg_sleep(0.5) from generate_series(1, 30)')
+    },
+    restore: ({ db }) => db.reset('p1', 'synchronous_standby_names'),
+  },
+  {
+    name: 'a function of the status query is revoked',
+    writes: 'accepted',
+    canLose: 1,
+    says: /pg_ls_waldir/,
+    alerts: ['request-failing'],
+    arrange: ({ db }) => db.sql('p1', 'revoke execute on function pg_ls_waldir from pg_monitor'),
+  },
+  {
+    name: 'a standby pauses for a lower max_connections',
+    writes: 'accepted',
+    canLose: 0,
+    says: /max_connections 40 < 50/,
+    alerts: ['postgres.setting-too-low'],
+    passing: ['node-failed', 'no-leader', 'standby-astray'],
+    arrange: (cluster) => restartWith(cluster, { max_connections: '50' }),
+  },
+]
+
 const POOLED: readonly Situation<Cluster>[] = [
   {
     name: 'PgBouncer is in front of the primary',
@@ -420,6 +511,17 @@ const POOLED: readonly Situation<Cluster>[] = [
 
 const ALONE: readonly Situation<Cluster>[] = [
   {
+    name: 'a prepared transaction holds a table lock',
+    writes: 'partial',
+    says: /prepared transaction 'forgotten'/,
+    alerts: ['writes-waiting'],
+    passing: ['node-failed', 'quorum-lost'],
+    arrange: async (cluster) => {
+      await restartWith(cluster, { max_prepared_transactions: '1' })
+      await session(cluster, `begin; lock notes; prepare transaction 'forgotten'`)
+    },
+  },
+  {
     name: 'a logical subscriber copies a table',
     writes: 'accepted',
     canLose: 0,
@@ -458,6 +560,7 @@ const ALONE: readonly Situation<Cluster>[] = [
     name: 'a smart shutdown waits for a session',
     writes: 'refused',
     alerts: ['node-failed', 'quorum-lost'],
+    passing: ['connections-rejected'],
     needsHistoryBecause: 'the server has never answered',
     arrange: async (cluster) => {
       await hold(cluster)
@@ -479,5 +582,11 @@ agreement('PostgreSQL', {
   start: () => start({}, true),
   tryWrite,
   situations: POOLED,
+})
+agreement('PostgreSQL', {
+  isInstalled,
+  start: () => start({ standbys: 1, isSynchronous: false }),
+  tryWrite,
+  situations: PROGRESS,
 })
 agreement('PostgreSQL', { isInstalled, start: () => start({ standbys: 0 }), tryWrite, situations: ALONE })

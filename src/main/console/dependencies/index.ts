@@ -63,7 +63,8 @@ export class Dependencies {
     this.#declared = dependencies
   }
 
-  annotate(observation: NodeObservation): NodeObservation {
+  annotate(reported: NodeObservation): NodeObservation {
+    const observation = this.#comparedWithOthers(reported)
     const on = this.dependencyOf(observation.clusterId)
     const other = on === null ? null : this.#ports.clusters.get(on)
     if (other === null) return observation
@@ -90,6 +91,17 @@ export class Dependencies {
     const declared = this.#declared.get(clusterId)
     if (declared !== undefined) return declared
     return this.#ports.stored.get().find((each) => each.clusterId === clusterId)?.on ?? null
+  }
+
+  #comparedWithOthers(own: NodeObservation): NodeObservation {
+    const { attached, clusters } = this.#ports
+    const found = attached(own.clusterId)?.engine.compareWithOthers?.(own, () =>
+      clusters
+        .list()
+        .filter(({ id }) => id !== own.clusterId)
+        .map(({ id, name }) => ({ name, observations: attached(id)?.observed.moment().observations ?? [] })),
+    )
+    return found?.length ? { ...own, readings: [...(own.readings ?? []), ...found] } : own
   }
 
   /** Finds the cluster's coordination store by reading its identifying key in each attached cluster that can be one. */

@@ -6,7 +6,7 @@
 import type { EngineDescription, ConnectionTestStep, Target } from '../../../contract/engines'
 import type { AuthorityCheck, RoleCheck } from '../../../contract/routes'
 import type { TimeoutGuidance } from '../../../contract/tuning'
-import type { NodeObservation, ProgressFacts } from '../../../core/observation'
+import type { NodeObservation, ProgressFacts, Reading } from '../../../core/observation'
 import type { Logins } from '../operations/ports'
 import type { RestartHook } from '../operations/restart'
 import type { Verb } from '../operations/verb'
@@ -152,6 +152,11 @@ export interface EngineSpec extends EngineDescription {
   loadDiscovery?(): Promise<{ readonly DISCOVERY: EngineDiscovery }>
   /** Loads the engine's verbs. Default: only the generic restart. */
   loadOperations?(): Promise<{ readonly OPERATIONS: EngineOperations }>
+  /** What only the other attached clusters reveal about a member. Runs for every observation. */
+  readonly compareWithOthers?: (
+    own: NodeObservation,
+    others: () => readonly { readonly name: string; readonly observations: readonly NodeObservation[] }[],
+  ) => Reading[]
   /** How a route's proxy checks that a member is still the primary. Null if it cannot with this login or TLS. */
   roleCheck?(access: ConnectionConfig): RoleCheck | null
   /** How it follows a failover without a console. Null if this cluster has no authority. It needs `roleCheck`. */

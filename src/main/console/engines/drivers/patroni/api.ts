@@ -10,6 +10,7 @@ import { ABANDON_AFTER_MS } from '../../limits'
 import type { MemberConnection } from '../../connection/member-connection'
 import type { KnownMember } from '../../polling/membership'
 import { createRefreshSchedule } from '../../polling/background-fetch'
+import { failureText } from '../../polling/requests'
 import { createRates } from '../../polling/rates'
 import { timed } from '../../polling/observation-builders'
 import type { Session } from '../../polling/session'
@@ -169,15 +170,13 @@ export class ApiSession implements Session {
   async #readDcs(seen: Sighting, known: readonly KnownMember[]): Promise<void> {
     const { own } = seen
     const withSettings = this.#needsSettingsRead || this.#dcs.settings === null
-    const lacksForkPoint =
-      acceptsWrites(own) && own.timeline !== 1n && !this.#history.some(([timeline]) => timeline + 1n === own.timeline)
     this.#dcsDueAtMs = Infinity
     this.#needsDcsRead = this.#needsSettingsRead = false
-    const cluster = (this.#cluster = await this.#dcs.readCluster(seen).catch(() => null))
+    const cluster = (this.#cluster = await this.#recorded('/cluster', seen, this.#dcs.readCluster(seen)))
     if (cluster === null) this.#needsSettingsRead ||= withSettings
-    else if (withSettings) {
-      await this.#dcs.readSettings(seen).catch(() => null)
-      if (lacksForkPoint) this.#history = (await this.#dcs.readHistory(seen).catch(() => this.#history)).slice(-1)
+    else {
+      if (withSettings) await this.#recorded('/config', seen, this.#dcs.readSettings(seen))
+      await this.#readForkPoint(seen, cluster, withSettings)
     }
     this.#lag =
       cluster === null
@@ -187,6 +186,30 @@ export class ApiSession implements Session {
             identifySelf({ endpoint: this.#connection.endpoint, known, own, cluster })?.name,
           )
     this.#dcsDueAtMs = performance.now() + DCS_INTERVAL_MS
+  }
+
+  /** Resolves to null if the request fails. A member that misses the DCS is reported as such. */
+  async #recorded<Value>(name: string, seen: Sighting, request: Promise<Value>): Promise<Value | null> {
+    const { requests } = this.#connection
+    try {
+      const value = await request
+      requests.record({ name, error: null })
+      return value
+    } catch (error) {
+      if (dcsUnreachableForMs({ ...seen, settings: this.#dcs.settings }) === null)
+        requests.record({ name, error: failureText(error) })
+      return null
+    }
+  }
+
+  /** A primary needs the end of the timeline before its own, and a standby that of its own, once it has ended. */
+  async #readForkPoint(seen: Sighting, cluster: Cluster, withSettings: boolean): Promise<void> {
+    const [own, isPrimary] = [seen.own.timeline ?? 0n, acceptsWrites(seen.own)]
+    const ended = isPrimary ? own - 1n : own
+    const isDue = isPrimary ? withSettings : own < (lockHolderOf(cluster)?.timeline ?? 0n)
+    if (!isDue || ended < 1n || this.#history[0]?.[0] === ended) return
+    const history = await this.#recorded('/history', seen, this.#dcs.readHistory(seen))
+    this.#history = history?.filter(([timeline]) => timeline === ended) ?? []
   }
 
   /**

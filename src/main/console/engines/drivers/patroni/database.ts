@@ -12,8 +12,6 @@ import { splitEndpoint } from '../../connection/transport'
 import { fromTunnelFailure, connectionError, DriverError } from '../../connection/errors'
 import { storedDatabaseAddress } from './poll-result'
 
-/** Each rejected login is a line in the server's log, and may count toward a lockout. */
-const LOGIN_RETRY_MS = 10_000
 /** PostgreSQL responds to this with one letter, before any login. */
 const GSSENC_REQUEST = Buffer.from('0000000804d21630', 'hex')
 const SSL_MODES = 'values' in POSTGRES.tls ? POSTGRES.tls.values : {}
@@ -46,7 +44,7 @@ const toPostgresMembers = (known: readonly KnownMember[]): KnownMember[] =>
   known.map((member) => ({
     ...member,
     addresses: [storedDatabaseAddress(member) ?? []].flat(),
-    notes: { managedAs: member.name },
+    notes: { ...member.notes, managedAs: member.name },
   }))
 
 /** Rewrites the postgres:// addresses in the PostgreSQL driver's hints to patroni://. */
@@ -63,7 +61,6 @@ export class DatabaseConnection {
   readonly address: string
   readonly #access: ConnectionConfig
   #member: Promise<MemberClient> | null = null
-  #loginRejection: { readonly outcome: PollResult; readonly atMs: number } | null = null
 
   constructor(address: string, access: ConnectionConfig) {
     this.address = address
@@ -72,22 +69,17 @@ export class DatabaseConnection {
 
   /** Never throws. */
   async poll(timeoutMs: number, known: readonly KnownMember[]): Promise<PollResult> {
-    if (this.#loginRejection !== null && performance.now() - this.#loginRejection.atMs < LOGIN_RETRY_MS)
-      return this.#loginRejection.outcome
     this.#member ??= databaseAccess(this.#access, this.#access.dbAuth ?? null).then((access) =>
       connectMember({ ...POSTGRES, driver }, this.address, access, this.#access.tunnels ?? null),
     )
-    const outcome = await this.#member.then(
+    return this.#member.then(
       async (member) => withPatroniHints(await member.poll(timeoutMs, toPostgresMembers(known))),
-      (error: unknown): PollResult => ({ ok: false, connectionError: (error as DriverError).connectionError }),
+      (error: unknown): PollResult => {
+        // The next attempt reads the CA file again.
+        this.#member = null
+        return { ok: false, connectionError: (error as DriverError).connectionError }
+      },
     )
-    this.#loginRejection =
-      !outcome.ok && outcome.connectionError.reachability === 'auth-failed'
-        ? { outcome, atMs: performance.now() }
-        : null
-    // The next attempt reads the CA file again.
-    if (this.#loginRejection !== null) this.close()
-    return outcome
   }
 
   close(): void {

@@ -4,6 +4,7 @@ import { PROMETHEUS_SERIES } from './prometheus-series'
 import { METRICS } from './metrics'
 import { authorityCheck, roleCheck } from './role-check'
 import { RULES } from './rules'
+import { compareWithOthers } from './standby-cluster'
 
 /** These rules do not apply: Patroni decides who the members are, and which of them are synchronous. */
 const NOT_UNDER_PATRONI = ['postgres.sync-lost', 'postgres.unlisted']
@@ -57,6 +58,7 @@ export const PATRONI: EngineSpec = {
     ),
   ],
   canaryTarget: CANARY_TABLE,
+  compareWithOthers,
   roleCheck,
   authorityCheck,
   loadDiscovery: () => import('./discovery'),

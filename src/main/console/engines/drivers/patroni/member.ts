@@ -11,7 +11,14 @@ import { PATRONI } from './description'
 import { mergeResponses } from './merge-responses'
 import { DEFAULT_SETTINGS } from './responses'
 import { currentCluster, storedDatabaseAddress, type ApiPollResult } from './poll-result'
-import { roleFromDatabase, roleFromDcs, roleFromApi, buildUnmanagedResponse, type KnownRole } from './unmanaged'
+import {
+  memberAt,
+  roleFromDatabase,
+  roleFromDcs,
+  roleFromApi,
+  buildUnmanagedResponse,
+  type KnownRole,
+} from './unmanaged'
 
 /** How many peers are queried about a member whose API does not respond. */
 const PEERS_MAX = 3
@@ -78,7 +85,7 @@ export class PatroniMember implements MemberClient {
   async poll(timeoutMs: number, known: readonly KnownMember[]): Promise<PollResult> {
     const deadlineMs = performance.now() + timeoutMs
     const remainingMs = (): number => deadlineMs - performance.now()
-    const self = findMemberByAddress(known, this.#endpoint)
+    const self = memberAt(known, this.#endpoint)
     const address = storedDatabaseAddress(self)
     const [apiPoll, databasePoll] = [this.#api.poll(timeoutMs, known), this.#pollDatabase(address, timeoutMs, known)]
     const early = await withTimeoutOr(apiPoll, timeoutMs / 2, null)
@@ -226,6 +233,8 @@ export class PatroniMember implements MemberClient {
   }
 
   #mergeDatabase(response: MemberResponse, database: PollResult | null): MemberResponse {
-    return database === null ? response : mergeResponses(response, database, this.#access.dbAuth?.password !== '')
+    return database === null
+      ? response
+      : mergeResponses(response, database, this.#access.dbAuth?.password !== '', this.#lastResult)
   }
 }

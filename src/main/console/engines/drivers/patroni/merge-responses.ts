@@ -7,13 +7,17 @@ import type { MemberResponse, PollResult } from '../../engine'
 import type { ConnectionError } from '../../connection/errors'
 import { PATRONI } from './description'
 import { STANDBY_CLUSTER } from './observation'
+import { withNotes, type ApiPollResult } from './poll-result'
+import { sourceLostReading } from './standby-cluster'
+import { noteOf } from '../postgres/identity'
 
+const SHARED_NOTES = ['statusIntervalMs', 'reloadedAtMs', 'replay', 'capacities'] as const
 const RULES = new Set(PATRONI.rules.map(({ code }) => code))
 const METRICS = new Set<string | undefined>(
   PATRONI.metrics?.map((metric) => (typeof metric === 'string' ? metric : metric.name)),
 )
-/** Patroni can only infer these from its configuration. */
-const INFERRED_RULES = ['patroni.read-only', 'patroni.confirmation-unknown']
+/** PostgreSQL knows these better than Patroni. */
+const INFERRED_RULES = ['patroni.read-only', 'patroni.confirmation-unknown', 'patroni.source-lost']
 
 /**
  * In synchronous mode Patroni replaces a failed standby, so PostgreSQL's own list is used only while it is too short.
@@ -62,7 +66,33 @@ function loginFailureReading(
   return shouldRespond ? { rule: 'patroni.db-login', about: null, detail: `${message} ${hint}` } : null
 }
 
-export function mergeResponses(response: MemberResponse, database: PollResult, hasPassword: boolean): MemberResponse {
+/** Patroni keeps a slot on the primary for a member that streams from another, and advances it itself. */
+function withManagedSlots(reading: Reading, api: ApiPollResult | null): Reading[] {
+  if (reading.rule !== 'postgres.slot-inactive' || api === null) return [reading]
+  const isOfCascade = api.cluster?.members.some(
+    ({ name, tags }) =>
+      Boolean(tags['replicatefrom']) && name.toLowerCase().replace(/[-.]/g, '_').slice(0, 63) === reading.subject,
+  )
+  if (isOfCascade) return []
+  return [api.settings?.slots.includes(reading.subject ?? '') ? { ...reading, rule: 'patroni.slot-unused' } : reading]
+}
+
+/** What the other servers' polls need to know of this one. Patroni's names identify the members. */
+function databaseNotes({ report: { extras } }: MemberResponse, { members }: MemberResponse): Record<string, string> {
+  const [own, isUnlocked] = [members?.[0], extras['paused'] === true && extras['locked'] === false]
+  return {
+    ...Object.fromEntries(SHARED_NOTES.map((name) => [name, noteOf(own, name)])),
+    unlockedUpstream: isUnlocked ? noteOf(own, 'upstream') : '',
+  }
+}
+
+/** `api` is the last result of the member's REST API. */
+export function mergeResponses(
+  response: MemberResponse,
+  database: PollResult,
+  hasPassword: boolean,
+  api: ApiPollResult | null = null,
+): MemberResponse {
   const { report: observation } = response
   if (!database.ok) {
     const reading = loginFailureReading(response, database.connectionError, hasPassword)
@@ -78,8 +108,13 @@ export function mergeResponses(response: MemberResponse, database: PollResult, h
   const certificateExpiries = [observation, server]
     .flatMap(({ vitals }) => vitals?.['certificate-ends-at'] ?? [])
     .filter((each) => typeof each === 'number')
+  const sourceLost = api !== null && postgres.leaderId === null && sourceLostReading(api)
+  const [ofApi, ofDatabase] = [response.progress, database.response.progress]
   return {
     ...response,
+    members:
+      response.members && withNotes(response.members, response.memberId, databaseNotes(response, database.response)),
+    progress: { ...ofApi, ...ofDatabase, requests: [...(ofApi?.requests ?? []), ...(ofDatabase?.requests ?? [])] },
     report: {
       ...observation,
       rttMs: isUnknown(observation.rttMs) ? server.rttMs : observation.rttMs,
@@ -87,7 +122,10 @@ export function mergeResponses(response: MemberResponse, database: PollResult, h
       groups: [mergeGroups(patroni, postgres, observation.extras['synchronousMode'] === true)],
       readings: [
         ...(observation.readings ?? []).filter(({ rule }) => !INFERRED_RULES.includes(rule)),
-        ...(server.readings ?? []).filter((reading) => RULES.has(reading.rule) && !isExpected(reading)),
+        ...(server.readings ?? [])
+          .filter((reading) => RULES.has(reading.rule) && !isExpected(reading))
+          .flatMap((reading) => withManagedSlots(reading, api)),
+        ...(sourceLost ? [sourceLost] : []),
       ],
       metrics: {
         ...observation.metrics,

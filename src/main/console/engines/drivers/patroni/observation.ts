@@ -23,7 +23,17 @@ import {
 } from '../../polling/observation-builders'
 import { metricsOf } from './metrics'
 import { lockHolderOf, isVersionAtLeast, acceptsWrites, type MemberStatus } from './responses'
-import { failoverTagBlocker, failoverModeOf, ineligibleMembers, isNeverSynchronous, isTooFarBehind } from './promotion'
+import {
+  failoverTagBlocker,
+  failoverModeOf,
+  ineligibleMembers,
+  isDivergedCandidate,
+  isNeverSynchronous,
+  isTooFarBehind,
+} from './promotion'
+import { RULES } from './rules'
+import { progressOf } from './progress'
+import { sourceLostReading, wasStandbyCluster } from './standby-cluster'
 import { pendingSettings } from './pending-restart'
 import {
   CLOCK_RESOLUTION_MS,
@@ -33,6 +43,7 @@ import {
   knownMembersOf,
   identifySelf,
   dcsUnreachableForMs,
+  withNotes,
   type ApiPollResult,
 } from './poll-result'
 
@@ -201,7 +212,10 @@ function formatScheduledSwitchover({ cluster }: ApiPollResult): string | null {
   return at === undefined ? null : `${at}, ${from ?? '*'} → ${to ?? '*'}`
 }
 
-function readingsOf(result: ApiPollResult, { peers, writesRefused, writesInDoubt }: GroupObservation): Reading[] {
+export const verdictReadings = ({ writesRefused, writesInDoubt }: GroupObservation): Reading[] =>
+  RULES.flatMap(({ code }) => (code === writesRefused || code === writesInDoubt ? [{ rule: code }] : []))
+
+function readingsOf(result: ApiPollResult, group: GroupObservation): Reading[] {
   const { own, cluster, settings, lag } = result
   const [unseenMs, switchover] = [dcsUnreachableForMs(result), formatScheduledSwitchover(result)]
   const pending = pendingSettings(own).join(', ')
@@ -212,18 +226,19 @@ function readingsOf(result: ApiPollResult, { peers, writesRefused, writesInDoubt
       settings !== null &&
       settings.synchronous_mode !== false &&
       !settings.synchronous_mode_strict &&
-      !peers.some(isSynchronous) && { rule: 'patroni.asynchronous' },
+      !group.peers.some(isSynchronous) && { rule: 'patroni.asynchronous' },
     !own.xlog && { rule: 'patroni.not-running', detail: own.state },
     isTooFarBehind(result) && {
       rule: 'patroni.too-far-behind',
       detail: `(${formatBytes(Number(lag))} > ${formatBytes(settings?.maximum_lag_on_failover ?? 0)})`,
     },
+    isDivergedCandidate(result) && { rule: 'patroni.diverged-candidate', detail: String(own.timeline) },
+    isVersionAtLeast(own, '3.0.4') && own.replication_state !== 'streaming' && sourceLostReading(result),
     own.watchdog_failed && { rule: 'patroni.watchdog' },
     own.pause && { rule: 'patroni.paused', about: null },
     switchover !== null && { rule: 'patroni.switchover', about: null, detail: switchover },
     own.pending_restart && { rule: 'patroni.pending-restart', ...(pending !== '' && { detail: pending }) },
-    writesRefused !== undefined && { rule: writesRefused },
-    writesInDoubt !== undefined && { rule: writesInDoubt },
+    ...verdictReadings(group),
   ]
   return found.filter((each) => each !== false)
 }
@@ -242,6 +257,7 @@ function extrasOf(result: ApiPollResult): NodeObservation['extras'] {
     pendingRestart: own.pending_restart,
     ...(settings && acceptsWrites(own) && { synchronousMode: settings.synchronous_mode !== false }),
     ...(own.failsafe_mode_is_active && { failsafeActive: true }),
+    ...(acceptsWrites(own) && wasStandbyCluster(result) && { wasStandbyCluster: true }),
     databaseState: own.state,
     ...(own.xlog?.paused === true && { replayPaused: true }),
     ...(typeof own.server_version === 'number' && { databaseVersion: formatServerVersion(own.server_version) }),
@@ -262,7 +278,10 @@ export function buildMemberResponse(result: ApiPollResult): MemberResponse {
     clusterId: clusterIdOf(own),
     clusterName: own.patroni.scope,
     memberId: self?.id ?? null,
-    members,
+    members: wasStandbyCluster(result) ? withNotes(members, ownId, { standbyCluster: 'yes' }) : members,
+    // Until its Patroni responds, a member may be known by its address only.
+    replaces: [memberIdOf(endpoint)],
+    progress: progressOf(result),
     report: buildObservation({
       rttMs,
       version: own.patroni.version,

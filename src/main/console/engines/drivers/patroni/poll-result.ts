@@ -72,6 +72,12 @@ function toKnownMember(listed: ClusterMember): KnownMember {
 export const storedDatabaseAddress = (member: KnownMember | undefined): string | undefined =>
   member?.notes?.['database']
 
+export const withNotes = (
+  members: readonly KnownMember[],
+  id: string | null,
+  notes: KnownMember['notes'],
+): KnownMember[] => members.map((each) => (each.id === id ? { ...each, notes: { ...each.notes, ...notes } } : each))
+
 export const knownMembersOf = (cluster: Cluster | null): KnownMember[] => cluster?.members.map(toKnownMember) ?? []
 
 /**

@@ -44,6 +44,15 @@ function ownPromotionBlocker(result: ApiPollResult): PromotionBlocker | null {
   return null
 }
 
+/** True if the standby has replayed WAL that is not in the leader's history. */
+const hasDiverged = ({ own, history = [] }: ApiPollResult): boolean =>
+  own.replication_state !== 'streaming' &&
+  history.some(([timeline, end]) => timeline === own.timeline && (own.xlog?.replayed_location ?? 0n) > end)
+
+/** A leader race compares positions, whatever their timelines. */
+export const isDivergedCandidate = (result: ApiPollResult): boolean =>
+  hasDiverged(result) && ownPromotionBlocker(result) === null && !result.settings?.synchronous_mode
+
 /** In synchronous mode only the standbys in the /sync key are promoted. A standby cluster ignores that mode. */
 function asynchronousStandbys({ cluster, settings }: ApiPollResult): Ineligibility[] {
   if (!settings?.synchronous_mode || cluster === null || lockHolderOf(cluster)?.role === 'standby_leader') return []
@@ -56,6 +65,7 @@ function asynchronousStandbys({ cluster, settings }: ApiPollResult): Ineligibili
 export function ineligibleMembers(result: ApiPollResult, ownId: string): Ineligibility[] {
   if (acceptsWrites(result.own)) return asynchronousStandbys(result)
   const blocker = result.own.role === 'standby_leader' ? null : ownPromotionBlocker(result)
+  if (blocker === null && hasDiverged(result)) return [{ memberId: ownId, reason: 'diverged', setting: '/history' }]
   return blocker === null ? [] : [{ memberId: ownId, ...blocker }]
 }
 

@@ -152,6 +152,18 @@ const settingsSchema = v.object({
   synchronous_node_count: integer(1),
   check_timeline: booleanSetting,
   failsafe_mode: booleanSetting,
+  /** The names of the permanent slots. */
+  slots: v.optional(
+    v.fallback(
+      v.pipe(
+        v.record(text, v.unknown()),
+        v.transform((slots) => Object.keys(slots)),
+      ),
+      [],
+    ),
+    {},
+  ),
+  standby_cluster: v.fallback(v.nullish(v.object({ host: v.nullish(text) })), null),
   postgresql: v.nullish(
     v.object({
       parameters: v.nullish(

@@ -249,6 +249,97 @@ export const RULES: readonly EngineRule[] = [
     },
   },
   {
+    code: 'patroni.diverged-candidate',
+    severity: 'critical',
+    limit: null,
+    pendingForMs: 10_000,
+    source: 'Quorate',
+    translations: {
+      en: {
+        title: 'A diverged standby may be promoted',
+        message:
+          '{name} has diverged from the primary, and Patroni may promote it: all writes since the end of timeline {detail} would be lost.',
+        cause:
+          'It has replayed WAL beyond the fork, and was not rewound. Without check_timeline, Patroni compares only positions.',
+        advice:
+          'Stop this member, or give it the tag nofailover. Save the writes that only it has before you reinitialize it.',
+      },
+      'zh-CN': {
+        title: '已分叉的备库可能被提升',
+        message: '{name} 已与主节点分叉，而 Patroni 可能提升它：时间线 {detail} 结束以来的所有写入都将丢失。',
+        cause: '它重放了分叉点之后的 WAL，且未被回退。未开启 check_timeline 时，Patroni 只比较位置。',
+        advice: '停止该成员，或为它加上 nofailover 标签。重新初始化之前，先保存仅它持有的写入。',
+      },
+    },
+  },
+  {
+    code: 'patroni.source-lost',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 30_000,
+    source: 'Quorate',
+    translations: {
+      en: {
+        title: 'A standby cluster receives no WAL',
+        message: '{name} leads a standby cluster, and receives no WAL from {subject}.',
+        cause: 'The source is down, cannot be reached, rejects the replication login, or has removed the WAL.',
+        advice:
+          'Read the log of PostgreSQL on this member. Unless an archive feeds it, promoting this cluster loses what the source has written since.',
+      },
+      'zh-CN': {
+        title: '备用集群收不到 WAL',
+        message: '{name} 领导着备用集群，但未从 {subject} 收到 WAL。',
+        cause: '源端已停止、无法访问、拒绝复制登录，或已删除所需的 WAL。',
+        advice: '查看该成员上 PostgreSQL 的日志。除非有归档供给，提升此集群会丢失源端此后的写入。',
+      },
+    },
+  },
+  {
+    code: 'patroni.source-writable',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 10_000,
+    source: 'Quorate',
+    translations: {
+      en: {
+        title: 'A promoted cluster and its source both accept writes',
+        message: '{name} accepts writes, and so does {subject}, which has the same system identifier.',
+        cause: 'This was a standby cluster. It was promoted, and its source was not demoted.',
+        advice:
+          'Find out which one applications use, and keep them from the other: the data cannot be merged. Disable this rule if the copy is intended.',
+      },
+      'zh-CN': {
+        title: '已提升的集群与其源端都在接受写入',
+        message: '{name} 接受写入，系统标识符相同的 {subject} 也在接受写入。',
+        cause: '它原是备用集群，已被提升，而其源端未被降级。',
+        advice: '查明应用使用的是哪一个，并阻止它们访问另一个：两边的数据无法合并。若是有意创建的副本，请关闭此规则。',
+      },
+    },
+  },
+  {
+    code: 'patroni.slot-unused',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 1_800_000,
+    source: 'Quorate',
+    translations: {
+      en: {
+        title: 'A permanent slot is inactive',
+        message: 'The permanent slot {subject} is inactive and retains {detail} of WAL on {name}.',
+        cause: 'The dynamic configuration lists it under slots, and its consumer is offline.',
+        advice:
+          'Start its consumer. If it is gone for good, remove the slot from slots with patronictl edit-config. Patroni recreates a slot that is only dropped.',
+      },
+      'zh-CN': {
+        title: '永久复制槽不活跃',
+        message: '永久复制槽 {subject} 不活跃，在 {name} 上保留着 {detail} 的 WAL。',
+        cause: '动态配置的 slots 中列有该槽，而其消费者已离线。',
+        advice:
+          '启动其消费者。若它已永久移除，用 patronictl edit-config 将该槽移出 slots。仅删除该槽的话，Patroni 会重新创建。',
+      },
+    },
+  },
+  {
     code: 'patroni.watchdog',
     severity: 'warning',
     limit: null,

@@ -7,12 +7,12 @@ import {
   type Reading,
 } from '../../../../../core/observation'
 import type { MemberResponse } from '../../engine'
-import type { KnownMember } from '../../polling/membership'
+import { canonicalHost, findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { buildLag, buildLogObservation, NOT_REPORTED, buildObservation } from '../../polling/observation-builders'
-import { clusterIdOf, commitsWait, GROUP_ID, roleOf, STANDBY_CLUSTER } from './observation'
+import { clusterIdOf, commitsWait, GROUP_ID, roleOf, STANDBY_CLUSTER, verdictReadings } from './observation'
 import { lockHolderOf, type Cluster } from './responses'
 import { failoverModeOf, PAUSE_BLOCKER } from './promotion'
-import { currentCluster, storedDatabaseAddress, type ApiPollResult } from './poll-result'
+import { currentCluster, memberIdOf, storedDatabaseAddress, type ApiPollResult } from './poll-result'
 
 /** A server's last known role. Without Patroni, only a manual restart turns a primary into a standby. */
 export interface KnownRole {
@@ -45,6 +45,24 @@ export function roleFromDcs(cluster: Cluster | null, name: string): KnownRole | 
     role: listed !== lockHolder ? 'standby' : lockHolder.role === 'standby_leader' ? 'standby-leader' : 'primary',
     timeline: listed.timeline,
   }
+}
+
+/**
+ * Returns the member at a REST endpoint. If the primary's Patroni was stopped before the first poll, its name is
+ * unknown, and its PostgreSQL is the server on the same host from which the standbys stream.
+ */
+export function memberAt(known: readonly KnownMember[], endpoint: string): KnownMember | undefined {
+  const [id, found] = [memberIdOf(endpoint), findMemberByAddress(known, endpoint)]
+  if (found !== undefined && found.id !== id) return found
+  const database =
+    storedDatabaseAddress(found) ??
+    known
+      .map(({ notes }) => notes?.['unlockedUpstream'])
+      .find((each) => each && canonicalHost(each) === canonicalHost(endpoint))
+  const owner = known.find((each) => storedDatabaseAddress(each) === database)
+  return database === undefined || (owner?.id ?? id) !== id
+    ? undefined
+    : { id, name: endpoint, voter: true, addresses: [endpoint], notes: { database } }
 }
 
 export interface UnmanagedMember {
@@ -111,18 +129,17 @@ export function buildUnmanagedResponse(member: UnmanagedMember): MemberResponse 
     cluster !== null &&
     lockHolder?.name !== self.name &&
     (lockHolder !== undefined || other?.own.pause !== true)
-  const verdict = group.writesRefused ?? group.writesInDoubt
   const readings: Reading[] = [
     isUnguarded
       ? { rule: 'patroni.unguarded-primary', about: null, subject: self.name }
       : { rule: 'patroni.api-silent' },
-    ...(verdict === undefined ? [] : [{ rule: verdict }]),
+    ...verdictReadings(group),
   ]
   const own = (last ?? other)?.own
   return {
     clusterId: own ? clusterIdOf(own) : null,
     memberId: self.id,
-    members: null,
+    members: [self],
     report: buildObservation({
       rttMs: NOT_REPORTED,
       version: last?.own.patroni.version ?? NOT_REPORTED,

@@ -246,6 +246,27 @@ const tooManyConnectionsError = (endpoint: string, serverMessage: string, settin
 export const isCannotConnectNow = (error: unknown): error is Error =>
   error instanceof pg.DatabaseError && error.code === '57P03'
 
+/** True if the server has rejected a statement, and the session goes on. The classes 08 and 57P end it. */
+export const isQueryError = (error: unknown): error is pg.DatabaseError =>
+  error instanceof pg.DatabaseError && !/^(08|57P)/.test(error.code ?? '')
+
+export const auroraError = (endpoint: string): ConnectionError =>
+  connectionError(
+    'bad-answer',
+    'unknown',
+    'status',
+    `${endpoint} runs Amazon Aurora, which Quorate does not support: its replicas share storage, and stream no WAL.`,
+    'Watch it with CloudWatch, or with aurora_replica_status().',
+  )
+
+/** Names the object, since pg_monitor does not help where its privilege was revoked. */
+function revokedPrivilegeError(transport: MemberConnection, serverMessage: string): ConnectionError {
+  const [, kind, object] = /for (function|view|table) (\w+)$/.exec(serverMessage) ?? []
+  if (object === undefined) return missingPgMonitorError(transport)
+  const privilege = `${kind === 'function' ? 'EXECUTE ON FUNCTION' : 'SELECT ON'} ${object}`
+  return missingPrivilegeError(transport.endpoint, privilege, `GRANT ${privilege} TO ${quoted(userOf(transport))};`)
+}
+
 /** Returns the server's error message, truncated and without the password. */
 export function redactedMessage({ access: { auth } }: MemberConnection, { message }: Error): string {
   return (auth?.password ? String(message).replaceAll(auth.password, '…') : String(message)).slice(
@@ -274,7 +295,7 @@ export function classifyServerError(transport: MemberConnection, error: unknown)
             'the privilege CONNECT',
             `GRANT CONNECT ON DATABASE ${quoted(databaseOf(transport))} TO ${quoted(userOf(transport))};`,
           )
-        : missingPgMonitorError(transport)
+        : revokedPrivilegeError(transport, serverMessage)
     case '3D000':
       return unknownDatabaseError(transport)
     case '08P01':
@@ -297,11 +318,12 @@ export function classifyServerError(transport: MemberConnection, error: unknown)
             'Wait until it has started, and read its log.',
           )
     case '53300':
-      return tooManyConnectionsError(
-        endpoint,
-        serverMessage,
-        /for (role|database)/.test(serverMessage) ? 'the CONNECTION LIMIT' : 'max_connections',
-      )
+      return /for (role|database)/.test(serverMessage)
+        ? {
+            ...tooManyConnectionsError(endpoint, serverMessage, 'the CONNECTION LIMIT'),
+            ...(serverMessage.includes('for role') && { isOwnLimit: true }),
+          }
+        : tooManyConnectionsError(endpoint, serverMessage, 'max_connections')
     default:
       return badResponseError(endpoint, ENGINE, serverMessage)
   }

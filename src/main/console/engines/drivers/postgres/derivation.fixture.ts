@@ -3,8 +3,10 @@ import * as v from 'valibot'
 import { messagesOfRules } from '../../../../../contract/engines'
 import { unreachableObservation, type NodeObservation } from '../../../../../core/observation'
 import { DEFAULT_THRESHOLDS, derive, renderMessage, type LocalizedMessage } from '../../../../../core/observe'
+import { ProgressTracker } from '../../../../../core/progress'
 import { applyMembershipReport, expectedMembersOf, knownMembersOf, newMembership } from '../../polling/membership'
 import { P1, P2, P3 } from './responses.fixture'
+import type { Diagnosis } from './diagnosis'
 import { updatePollHistory, type PollHistory } from './liveness'
 import { buildMemberResponse } from './observation'
 import { statusSchema } from './queries'
@@ -12,7 +14,7 @@ import { RULES } from './rules'
 
 export const NOW = 1_798_224_847_314
 const inWords = (sentence: LocalizedMessage): string => renderMessage(sentence, messagesOfRules(RULES, 'en'))
-/** The response of each endpoint. */
+/** The response of each endpoint, which may carry a `diagnosis`. */
 export type Servers = Readonly<Record<string, unknown>>
 export const onLoopback = (
   ...responses: readonly (Readonly<Record<string, unknown>> & { readonly port: number })[]
@@ -23,19 +25,28 @@ export const HEALTHY = onLoopback(P1, P2, P3)
 export function deriveFrom(...steps: readonly Servers[]) {
   let membership = newMembership(Object.keys(steps[0] ?? {}))
   const progress = new Map<string, PollHistory>()
+  const tracker = new ProgressTracker()
   let responses: ReturnType<typeof buildMemberResponse>[] = []
   for (const servers of steps.flatMap((step) => [step, step, step])) {
     responses = Object.entries(servers).map(([endpoint, told]) => {
       const status = v.parse(statusSchema, told)
-      const after = updatePollHistory(progress.get(endpoint) ?? null, status)
+      const { diagnosis = {} } = told as { readonly diagnosis?: Diagnosis }
+      const after = updatePollHistory(progress.get(endpoint) ?? null, status, diagnosis)
       progress.set(endpoint, after)
-      const answer = buildMemberResponse({ endpoint, status, known: knownMembersOf(membership) }, after, {
+      const answer = buildMemberResponse({ endpoint, status, diagnosis, known: knownMembersOf(membership) }, after, {
         rttMs: 1,
         version: '15.20',
         usedBytes: 1n,
       })
       membership = applyMembershipReport(membership, { ...answer, endpoint }, true)
-      return answer
+      const about = {
+        clusterId: 'c',
+        nodeId: answer.memberId,
+        name: '',
+        atMs: status.nowMs,
+        source: { endpoint, path: 'direct' },
+      } as const
+      return { ...answer, report: tracker.judge({ ...answer.report, ...about }, answer.progress) }
     })
   }
   const expected = expectedMembersOf(membership, true)

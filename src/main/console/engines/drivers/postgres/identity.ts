@@ -8,6 +8,7 @@ import { joinHostPort, findMemberByAddress, type KnownMember } from '../../polli
 import { splitEndpoint } from '../../connection/transport'
 import { addressesOf, parseConninfo } from './conninfo'
 import { DEFAULTS } from './constants'
+import type { Diagnosis } from './diagnosis'
 import { servesStandby, type WalSender, type Status } from './queries'
 
 /** A standby's WAL receiver connects within this time of its start. */
@@ -32,6 +33,8 @@ type Notes = Readonly<
     | 'replay' // its wal_receiver_status_interval; 'paused' or 'delayed'
     | 'standbyTimeline'
     | 'pooler' // the timeline that it last followed in this run; 'yes' if it is reached through a pooler
+    | 'reloadedAtMs' // of a standby, by its clock
+    | 'capacities' // a primary's `CAPACITY_SETTINGS`
     | 'syncNames'
     | 'syncEndedAtMs', // its last non-empty synchronous_standby_names
     string
@@ -48,6 +51,7 @@ export interface PollResult {
   readonly status: Status
   readonly known: readonly KnownMember[]
   readonly isPooled?: boolean
+  readonly diagnosis?: Diagnosis
 }
 
 export const digest = (...parts: readonly unknown[]): string =>
@@ -192,6 +196,8 @@ export function buildOwnMember(poll: PollResult, id: string, served: ReadonlyMap
       standby?.timeline.toString() ??
       (noteOf(before, 'run') === runIdOf(status) ? noteOf(before, 'standbyTimeline') : ''),
     pooler: poll.isPooled === true ? 'yes' : '',
+    reloadedAtMs: String((standby && status.reloadedAtMs) ?? ''),
+    capacities: standby === null ? status.capacities.join(' ') : '',
     ...syncNotes(status, before),
   }
   const own = (['clusterName', 'application'] as const).find(

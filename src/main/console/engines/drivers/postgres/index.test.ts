@@ -134,3 +134,35 @@ test.each([
     connectionError: { reachability },
   })
 })
+
+const denying = (name: string, isAurora = false) =>
+  asked((text, count) =>
+    text.includes(SERVER_INFO_QUERY)
+      ? row(JSON.stringify({ version: '15.4', versionNumber: 150_004, isMonitor: true, pid: 1, isAurora }))
+      : text.includes(name)
+        ? [message('E', `SERROR\0C42501\0Mpermission denied for function ${name}\0\0`), READY]
+        : count === 0 || [CLOCK_QUERY, SIZE_QUERY].some((each) => text.includes(each))
+          ? answering(150_004)(text, count)
+          : row(JSON.stringify(P1)),
+  )
+
+test('a denied function is named, and fails the poll only if it is essential', async () => {
+  expect((await denying('pg_ls_waldir')).outcome).toMatchObject({
+    response: {
+      progress: {
+        requests: expect.arrayContaining([
+          { name: 'pg_ls_waldir', error: 'permission denied for function pg_ls_waldir' },
+        ]) as unknown,
+      },
+    },
+  })
+  expect((await denying('pg_control_system')).outcome).toMatchObject({
+    connectionError: { hint: 'Grant it: GRANT EXECUTE ON FUNCTION pg_control_system TO quorate;' },
+  })
+})
+
+test('Aurora is refused by name', async () => {
+  expect((await denying('pg_ls_waldir', true)).outcome).toMatchObject({
+    connectionError: { message: expect.stringContaining('Amazon Aurora') as string },
+  })
+})

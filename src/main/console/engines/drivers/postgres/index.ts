@@ -8,62 +8,57 @@ import { clockOffsetMs, timed } from '../../polling/observation-builders'
 import { createSessionDriver, type Session } from '../../polling/session'
 import { DriverError } from '../../connection/errors'
 import { candidateReadings } from './candidate-members'
-import { poolerError, classifyServerError, type PgConnection } from './connection'
+import { poolerError, classifyServerError, isQueryError, openPgConnection, type PgConnection } from './connection'
 import { POSTGRES } from './description'
 import { isLocalHost, noteOf } from './identity'
 import { updatePollHistory, type PollHistory } from './liveness'
-import { queryJson, createRenewingLogin } from './monitoring-connection'
+import { cachedFor, queryJson, createRenewingLogin } from './monitoring-connection'
 import { createMetricsCollector } from './metric-values'
 import { findLocalServerPorts } from './local-servers'
 import { buildMemberResponse } from './observation'
-import { CLOCK_QUERY, clockSchema, SIZE_QUERY, sizeSchema, STATUS_QUERY, statusSchema } from './queries'
+import { CLOCK_QUERY, clockSchema, SIZE_QUERY, sizeSchema } from './queries'
+import { StatusReader } from './status-reader'
+import { createDiagnoser } from './diagnosis'
 
 /** The database size is queried at this interval, and is unknown if the query exceeds the timeout. */
 const SIZE_INTERVAL_MS = 60_000
 const SIZE_TIMEOUT_MS = 400
+const SIZE_RETRY_MS = 900_000
 
-const queryDatabaseSize = (client: PgConnection): Promise<Measured<bigint>> =>
-  queryJson(client, SIZE_QUERY, sizeSchema, SIZE_TIMEOUT_MS).catch(() => unknown('not-measured'))
-
-/** Returns a cache that reuses its value until it is `ttlMs` old. */
-function cachedFor<Value>(ttlMs: number): (load: () => Promise<Value>) => Promise<Value> {
-  let cached: { readonly atMs: number; readonly value: Promise<Value> } | null = null
-  return (load) =>
-    (cached =
-      cached !== null && performance.now() - cached.atMs < ttlMs ? cached : { atMs: performance.now(), value: load() })
-      .value
-}
+const queryDatabaseSize = async ({ requests }: MemberConnection, client: PgConnection): Promise<Measured<bigint>> =>
+  (await requests.optional('pg_database_size', () => queryJson(client, SIZE_QUERY, sizeSchema, SIZE_TIMEOUT_MS), {
+    slowMs: 0,
+    retryMs: SIZE_RETRY_MS,
+    isFatal: (error) => !isQueryError(error),
+  })) ?? unknown('not-measured')
 
 export function openSession(transport: MemberConnection): Session {
   const [login, measure] = [createRenewingLogin(transport), createMetricsCollector()]
   const [size, localPorts] = [cachedFor<Measured<bigint>>(SIZE_INTERVAL_MS), cachedFor<number[]>(HINT_RETRY_MS)]
-  let progress: PollHistory | null = null
+  const [reader, diagnose] = [new StatusReader(transport), createDiagnoser(transport.requests)]
+  let history: PollHistory | null = null
 
   async function read(known: readonly KnownMember[]): Promise<MemberResponse> {
-    const { client, version, isPooled } = await login.current()
-    const usedBytes = await size(() => queryDatabaseSize(client))
+    const current = await login.current()
+    const { client, version, isPooled } = current
+    const usedBytes = await size(() => queryDatabaseSize(transport, client))
     const clock = await timed(() => queryJson(client, CLOCK_QUERY, clockSchema))
-    const status = await queryJson(client, STATUS_QUERY, statusSchema)
-    progress = updatePollHistory(progress, status)
+    const status = await reader.read(current)
+    const diagnosis = await diagnose(client, status)
+    history = updatePollHistory(history, status, diagnosis)
     const vitals = {
       'clock-offset-ms': clockOffsetMs(clock, clock.value),
       ...(Number.isFinite(transport.certificateExpiresAtMs) && {
         'certificate-ends-at': transport.certificateExpiresAtMs,
       }),
     }
-    const poll = { endpoint: transport.endpoint, status, known, isPooled }
+    const poll = { endpoint: transport.endpoint, status, known, isPooled, diagnosis }
     const {
       hasNeighbour: mayHaveLocalPeer,
       strangers: unknownSenders,
       report: observation,
       ...response
-    } = buildMemberResponse(poll, progress, {
-      rttMs: clock.rttMs,
-      version,
-      vitals,
-      usedBytes,
-      metrics: measure(status),
-    })
+    } = buildMemberResponse(poll, history, { rttMs: clock.rttMs, version, vitals, usedBytes, metrics: measure(status) })
     const ports =
       mayHaveLocalPeer && transport.access.tunnel === null && isLocalHost(transport.host)
         ? await localPorts(() => findLocalServerPorts(status.port, status.socketFolders))
@@ -87,6 +82,14 @@ export function openSession(transport: MemberConnection): Session {
           : classifyServerError(transport, error)
         throw failure === null ? error : new DriverError(failure)
       }),
+    probe: (fresh) =>
+      openPgConnection(fresh).then(
+        (client) => client.close(),
+        (error: unknown) => {
+          const failure = classifyServerError(fresh, error)
+          throw failure === null ? error : new DriverError(failure)
+        },
+      ),
     close: () => {
       login.close()
     },

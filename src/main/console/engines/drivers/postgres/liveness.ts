@@ -4,8 +4,10 @@
  */
 import type { KnownMember } from '../../polling/membership'
 import { noteOf, type PollResult } from './identity'
+import type { Diagnosis } from './diagnosis'
+import { updateWorkHistory, type WorkHistory } from './work-history'
 import { walEndOf } from './wal-positions'
-import { servesStandby, type WalSender, type Status } from './queries'
+import { isUnread, servesStandby, type WalSender, type Status } from './queries'
 
 /** Grace period after which an expected reply is overdue. */
 const GRACE_MS = 3_000
@@ -30,11 +32,7 @@ export interface PollHistory {
   readonly atMs: number
   /** Keyed by `senderKey`. */
   readonly replies: ReadonlyMap<string, ReplyHistory>
-  readonly waitsSinceMs: number | null
-  /**
-   * Age of the statement whose commit was waiting for a standby in the previous poll and still is. 0 if there is none.
-   */
-  readonly blockedMs: number
+  readonly work: WorkHistory
 }
 
 const senderKey = ({ application, address, slot, sinceMs }: WalSender): string =>
@@ -42,12 +40,12 @@ const senderKey = ({ application, address, slot, sinceMs }: WalSender): string =
 const lacksWal = (status: Status, { written }: WalSender): boolean =>
   (written ?? 0n) < (status.primary?.flushed ?? walEndOf(status) ?? 0n)
 
-export function updatePollHistory(previous: PollHistory | null, status: Status): PollHistory {
-  const {
-    nowMs,
-    senders,
-    sessions: { waitsSinceMs },
-  } = status
+export function updatePollHistory(
+  previous: PollHistory | null,
+  status: Status,
+  diagnosis: Diagnosis = {},
+): PollHistory {
+  const { nowMs, senders } = status
   const repliesOf = (sender: WalSender): ReplyHistory => {
     const last = previous?.replies.get(senderKey(sender))
     const replies =
@@ -64,8 +62,7 @@ export function updatePollHistory(previous: PollHistory | null, status: Status):
   return {
     atMs: nowMs,
     replies: new Map(senders.map((sender) => [senderKey(sender), repliesOf(sender)])),
-    waitsSinceMs,
-    blockedMs: waitsSinceMs !== null && waitsSinceMs === previous?.waitsSinceMs ? nowMs - waitsSinceMs : 0,
+    work: updateWorkHistory(previous?.work, status, diagnosis),
   }
 }
 
@@ -79,10 +76,7 @@ export function standbyLiveness(
   sender: WalSender,
   member: KnownMember | undefined,
 ): Liveness {
-  const {
-    nowMs,
-    sessions: { waitsSinceMs },
-  } = status
+  const { nowMs, sessions } = status
   const replies = history.replies.get(senderKey(sender))
   const intervalMs = Number(noteOf(member, 'statusIntervalMs') || status.statusIntervalMs)
   if (replies === undefined || sender.repliedAtMs === null || sender.state === 'startup') return 'unknown'
@@ -90,21 +84,25 @@ export function standbyLiveness(
   const clockSkewMs = Math.max(0, sender.sinceMs - Number(noteOf(member, 'receivesSinceMs') || sender.sinceMs))
   const [byClockMs, unchangedMs] = [nowMs - sender.repliedAtMs - clockSkewMs, nowMs - replies.seenAtMs]
   const sinceReplyMs = Math.max(unchangedMs, Math.min(byClockMs, nowMs - replies.earlierAtMs))
-  const isAwaited = sender.sync !== 'async' && nowMs - (waitsSinceMs ?? nowMs) >= GRACE_MS
+  const isAwaited = sender.sync !== 'async' && nowMs - (sessions?.waitsSinceMs ?? nowMs) >= GRACE_MS
   if (isAwaited && replies.lacksSinceMs !== null && sinceReplyMs >= GRACE_MS) return 'down'
   // Archivers and subscribers reply at their own intervals.
   if (!servesStandby(sender) || intervalMs === 0) return 'unknown'
   if (nowMs - (replies.lacksSinceMs ?? nowMs) >= GRACE_MS) return 'down'
-  if (sinceReplyMs <= intervalMs + GRACE_MS) return sinceReplyMs <= LIVENESS_MAX_AGE_MS.ofStandby ? 'up' : 'unknown'
-  return member !== undefined && unchangedMs > intervalMs + GRACE_MS ? 'down' : 'overdue'
+  // In current versions, each reload of the standby's configuration starts the interval again.
+  const dueMs = intervalMs + GRACE_MS + Math.max(0, Number(noteOf(member, 'reloadedAtMs')) - sender.repliedAtMs)
+  if (sinceReplyMs <= dueMs) return sinceReplyMs <= LIVENESS_MAX_AGE_MS.ofStandby ? 'up' : 'unknown'
+  return member !== undefined && unchangedMs > dueMs ? 'down' : 'overdue'
 }
 
 /** Returns the liveness of the configured upstream as the standby `id` sees it. */
 export function upstreamLiveness(
-  { status: { receiver }, known }: PollResult,
+  { status, known }: PollResult,
   id: string,
   upstream: KnownMember | undefined,
 ): Liveness {
+  const { receiver } = status
+  if (isUnread(status, 'pg_stat_wal_receiver')) return 'unknown'
   // While another standby is connected there, the fault may be this one's own.
   const isConnected = (member: KnownMember): boolean => member.id !== id && noteOf(member, 'upstream') !== ''
   if (receiver === null)

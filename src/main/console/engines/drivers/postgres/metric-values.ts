@@ -3,7 +3,7 @@ import { knownOr } from '../../../../../core/observation'
 import { createRates } from '../../polling/rates'
 import type { METRICS } from './metrics'
 import { walBytesAfter, walEndOf } from './wal-positions'
-import type { Status } from './queries'
+import { isUnread, type Status } from './queries'
 import { toSlotObservation } from './slots'
 
 type Values = Partial<Record<(typeof METRICS)[number]['name'], number>>
@@ -11,7 +11,7 @@ type Values = Partial<Record<(typeof METRICS)[number]['name'], number>>
 /** Three significant digits keep the history small. */
 const rounded = (value: bigint | number): number => Number(Number(value).toPrecision(3))
 
-export const connectionUsage = ({ sessions: { open, allowed } }: Status): number =>
+export const connectionUsage = ({ open, allowed }: NonNullable<Status['sessions']>): number =>
   Math.round((100 * open) / Math.max(1, allowed)) / 100
 
 /** Create one per session. */
@@ -22,20 +22,24 @@ export function createMetricsCollector(): (status: Status) => Values {
     const backlog = standby === null ? null : knownOr(walBytesAfter(status, standby.replayed), null)
     return {
       ...ratesOf({
-        'postgres.transactions': counters.transactions,
-        'postgres.block-reads': counters.blockReads,
+        'postgres.transactions': counters?.transactions ?? NaN,
+        'postgres.block-reads': counters?.blockReads ?? NaN,
         'postgres.wal-rate': Number(walEndOf(status) ?? NaN),
       }),
-      'postgres.connections': connectionUsage(status),
-      'postgres.lock-waits': sessions.lockWaits,
-      'postgres.longest-transaction': rounded(Math.max(0, nowMs - (sessions.transactionSinceMs ?? nowMs))),
-      'postgres.retained-wal': Math.max(
-        0,
-        ...slots.map((slot) => rounded(knownOr(toSlotObservation(status, slot).keptBytes, 0n))),
-      ),
+      ...(sessions && {
+        'postgres.connections': connectionUsage(sessions),
+        'postgres.lock-waits': sessions.lockWaits,
+        'postgres.longest-transaction': rounded(Math.max(0, nowMs - (sessions.transactionSinceMs ?? nowMs))),
+      }),
+      ...(!isUnread(status, 'pg_replication_slots') && {
+        'postgres.retained-wal': Math.max(
+          0,
+          ...slots.map((slot) => rounded(knownOr(toSlotObservation(status, slot).keptBytes, 0n))),
+        ),
+      }),
       ...(primary && {
         'postgres.xid-age': rounded(Math.max(primary.xidAge, primary.multixactAge)),
-        'postgres.commit-waits': sessions.commitWaits,
+        ...(sessions && { 'postgres.commit-waits': sessions.commitWaits }),
       }),
       ...(backlog !== null && { 'postgres.replay-backlog': rounded(backlog) }),
     }

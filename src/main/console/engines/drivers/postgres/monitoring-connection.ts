@@ -3,7 +3,13 @@ import * as v from 'valibot'
 import { parseWithSchema, parseBoundedJson } from '../../polling/bounded-json'
 import type { MemberConnection } from '../../connection/member-connection'
 import { versionTooOldError, DriverError } from '../../connection/errors'
-import { openPgConnection, missingPgMonitorError, isCannotConnectNow, type PgConnection } from './connection'
+import {
+  openPgConnection,
+  missingPgMonitorError,
+  isCannotConnectNow,
+  isQueryError,
+  type PgConnection,
+} from './connection'
 import { ENGINE } from './constants'
 import { SERVER_INFO_QUERY, serverInfoSchema } from './queries'
 import { STUCK_SECONDS, succeedSession } from '../../polling/abandoned-query'
@@ -28,6 +34,15 @@ export async function queryJson<Schema extends v.GenericSchema>(
   return parseWithSchema(schema, parseBoundedJson(json))
 }
 
+/** Returns a cache that reuses its value until it is `ttlMs` old. */
+export function cachedFor<Value>(ttlMs: number): (load: () => Promise<Value>) => Promise<Value> {
+  let cached: { readonly atMs: number; readonly value: Promise<Value> } | null = null
+  return (load) =>
+    (cached =
+      cached !== null && performance.now() - cached.atMs < ttlMs ? cached : { atMs: performance.now(), value: load() })
+      .value
+}
+
 /** `statement_timeout` does not end a query that waits for a hung disk. */
 async function asPolledSession(transport: MemberConnection, client: PgConnection): Promise<PgConnection> {
   const session = {
@@ -35,9 +50,14 @@ async function asPolledSession(transport: MemberConnection, client: PgConnection
     unansweredSinceMs: null as number | null,
     async query(text: string) {
       session.unansweredSinceMs = performance.now()
-      const rows = await client.query(text)
-      session.unansweredSinceMs = null
-      return rows
+      try {
+        const rows = await client.query(text)
+        session.unansweredSinceMs = null
+        return rows
+      } catch (error) {
+        if (isQueryError(error)) session.unansweredSinceMs = null
+        throw error
+      }
     },
   }
   await succeedSession(transport, session, (pid) =>
@@ -51,20 +71,25 @@ async function asPolledSession(transport: MemberConnection, client: PgConnection
   return session
 }
 
-interface Login {
+export interface Login {
   readonly client: PgConnection
   readonly version: string
   readonly isPooled: boolean
+  readonly isAurora: boolean
 }
 
 async function logIn(transport: MemberConnection): Promise<Login> {
   const client = await openPgConnection(transport)
   try {
-    const { version, versionNumber, isMonitor, pid } = await queryJson(client, SERVER_INFO_QUERY, serverInfoSchema)
+    const { version, versionNumber, isMonitor, isAurora, pid } = await queryJson(
+      client,
+      SERVER_INFO_QUERY,
+      serverInfoSchema,
+    )
     if (versionNumber < MIN_VERSION.number)
       throw new DriverError(versionTooOldError(transport.endpoint, ENGINE, version, MIN_VERSION.name))
     if (!isMonitor) throw new DriverError(missingPgMonitorError(transport))
-    return { client, version, isPooled: client.pid !== pid }
+    return { client, version, isAurora, isPooled: client.pid !== pid }
   } catch (error) {
     client.close()
     throw error

@@ -29,9 +29,16 @@ import { upstreamLiveness, type Liveness, type PollHistory } from './liveness'
 import { connectionUsage } from './metric-values'
 import { peerReadings, promotionRiskOf, buildDownstream, type Downstream } from './peers'
 import { walEndOf, positionOnCurrentTimeline, positionOnTimeline, timelineOf } from './wal-positions'
-import { isTableCopy, servesStandby, type WalSender, type Status } from './queries'
+import { CAPACITY_SETTINGS, isTableCopy, isUnread, servesStandby, type WalSender, type Status } from './queries'
+import { progressOf } from './progress'
 import { toSlotObservation, slotReadings } from './slots'
-import { synchronousCommitLevels, commitsWait, requiredAcksOf, hasSynchronousStandbyNames } from './synchronous-commit'
+import {
+  canCommit,
+  synchronousCommitLevels,
+  commitsWait,
+  requiredAcksOf,
+  hasSynchronousStandbyNames,
+} from './synchronous-commit'
 import { writeAvailabilityOf } from './write-availability'
 
 const when = (condition: boolean, reading: Reading): Reading[] => (condition ? [reading] : [])
@@ -49,15 +56,31 @@ function syncReadings({ status, known }: PollResult, self: KnownMember): Reading
   })
 }
 
-function ownReadings({ status, isPooled = false }: PollResult): Reading[] {
-  const { primary, standby, senders, notArchived } = status
+/** A standby pauses by itself when its primary raises one of these beyond its own. Resuming then shuts it down. */
+function pauseReading({ capacities }: Status, upstream: KnownMember | undefined): Reading {
+  const needed = noteOf(upstream, 'capacities').split(' ').map(Number)
+  const low = CAPACITY_SETTINGS.flatMap((name, at) => {
+    const [own = NaN, theirs = NaN] = [capacities[at], needed[at]]
+    return own < theirs ? [`${name} ${own} < ${theirs}`] : []
+  })
+  return low.length > 0
+    ? { rule: 'postgres.setting-too-low', detail: low.join(', ') }
+    : { rule: 'postgres.replay-paused' }
+}
+
+function ownReadings({ status, isPooled = false }: PollResult, upstream: KnownMember | undefined): Reading[] {
+  const { primary, standby, senders, sessions, notArchived, unread } = status
   return [
-    { rule: 'postgres.connections', value: connectionUsage(status) },
+    ...(sessions ? [{ rule: 'postgres.connections', value: connectionUsage(sessions) } as const] : []),
+    ...when(unread.length > 0, {
+      rule: 'postgres.unread',
+      detail: [...new Set(unread.map(({ error }) => error))].join('; '),
+    }),
     ...when(primary !== null, {
       rule: 'postgres.wraparound',
       value: Math.max(primary?.xidAge ?? 0, primary?.multixactAge ?? 0),
     }),
-    ...when(standby?.isPaused === true, { rule: 'postgres.replay-paused' }),
+    ...when(standby?.isPaused === true, pauseReading(status, upstream)),
     ...when(notArchived !== null, { rule: 'postgres.archiver', detail: notArchived ?? '' }),
     ...when(senders.some(isTableCopy), { rule: 'postgres.table-copy' }),
     ...when(isPooled, { rule: 'postgres.pooler' }),
@@ -111,8 +134,10 @@ function groupOf(
         : { last, persisted: positionOnCurrentTimeline(status, primary.flushed), committed: last, applied: last },
     ),
     peers: downstreams.flatMap(({ sender, peer }) => (isTableCopy(sender) ? [] : [peer])),
-    slots: status.slots.map((slot) => toSlotObservation(status, slot)),
-    ...(waits && { waitsFor: requiredAcksOf(status, downstreams) }),
+    ...(!isUnread(status, 'pg_replication_slots') && {
+      slots: status.slots.map((slot) => toSlotObservation(status, slot)),
+    }),
+    ...(waits && !isUnread(status, 'pg_stat_replication') && { waitsFor: requiredAcksOf(status, downstreams) }),
     ...(ineligible.length > 0 && { ineligible }),
     ...(isArchiveOnly(status) && { isFedFromArchive: true }),
     ...(promotedAt !== null && {
@@ -150,7 +175,7 @@ export function buildMemberResponse(
   history: PollHistory,
   { usedBytes, ...measured }: Measurements,
 ): PostgresMemberResponse {
-  const { status } = poll
+  const { status, diagnosis = {} } = poll
   const id = memberIdOf(poll)
   const members = matchSendersToMembers(poll, id)
   const [self, upstream, clusterName, waits] = [
@@ -166,19 +191,22 @@ export function buildMemberResponse(
   const leaderId =
     status.primary !== null
       ? id
-      : status.receiver?.isStreaming !== true
-        ? null
-        : (upstream?.id ?? unknown('unreachable'))
+      : isUnread(status, 'pg_stat_wal_receiver')
+        ? NOT_REPORTED
+        : status.receiver?.isStreaming !== true
+          ? null
+          : (upstream?.id ?? unknown('unreachable'))
   const upstreams = typeof leaderId === 'string' ? [] : upstreamEndpoints(poll)
   const awaited =
     leaderId === null && upstreams.every((each) => findMemberByAddress(poll.known, each) === undefined) ? upstreams : []
-  const writes = writeAvailabilityOf(status, history, downstreams)
+  const writes = writeAvailabilityOf(history.work, diagnosis, downstreams)
   return {
     clusterId: status.systemId,
     memberId: id,
     members: [self],
     hints: trustedUpstreams(poll, upstreams),
     ...(clusterName && { clusterName }),
+    progress: progressOf(history.work, diagnosis, canCommit(requiredAcksOf(status, downstreams))),
     strangers: unknownSenders,
     hasNeighbour:
       unknownSenders.some((sender) => isOnSameHost(poll, sender)) ||
@@ -193,11 +221,14 @@ export function buildMemberResponse(
       readings: [
         ...writes.readings,
         ...syncReadings(poll, self),
-        ...when(isUnknown(leaderId), { rule: 'postgres.upstream-unknown', subject: upstreams[0] ?? '' }),
+        ...when(isUnknown(leaderId) && status.receiver !== null, {
+          rule: 'postgres.upstream-unknown',
+          subject: upstreams[0] ?? '',
+        }),
         ...when(awaited.length > 0, { rule: 'postgres.upstream-away', subject: awaited.join(', ') }),
         ...status.slots.flatMap((slot) => slotReadings(status, slot)),
         ...downstreams.flatMap((each) => peerReadings(status, each)),
-        ...ownReadings(poll),
+        ...ownReadings(poll, upstream),
       ],
       extras: {
         system_identifier: status.systemId,

@@ -14,11 +14,11 @@ const text = v.pipe(
   v.transform((raw) => raw.slice(0, TEXT_CHARACTERS_MAX)),
 )
 /** Names have at most 63 bytes, unless the server was built otherwise. */
-const name = v.pipe(
+export const name = v.pipe(
   v.string(),
   v.transform((raw) => raw.slice(0, 63)),
 )
-const number = v.pipe(v.number(), v.finite())
+export const number = v.pipe(v.number(), v.finite())
 const int64 = v.pipe(
   v.string(),
   v.regex(/^-?\d{1,20}$/),
@@ -37,9 +37,11 @@ export const lsn = v.pipe(
   ),
 )
 const port = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(65_535))
-const rows = <Row extends v.GenericSchema>(row: Row) => v.nullish(v.pipe(v.array(row), v.maxLength(ROWS_MAX)), [])
+export const rows = <Row extends v.GenericSchema>(row: Row) =>
+  v.nullish(v.pipe(v.array(row), v.maxLength(ROWS_MAX)), [])
 
-const ms = (time: string): string => `round(extract(epoch from ${time}) * 1000)`
+export const ms = (time: string): string => `round(extract(epoch from ${time}) * 1000)`
+const hex = (value: string): string => `lpad(upper(to_hex(${value})), 8, '0')`
 const settingMs = (setting: string): string => ms(`current_setting('${setting}')::interval`)
 export const json = (select: string): string => `select to_json(answer)::text from (${select}) answer`
 const rowAsJson = (select: string): string => `(select to_json(one) from (${select}) one)`
@@ -48,8 +50,15 @@ export const rowsAsJson = (select: string): string => `(select json_agg(each) fr
 /** Works for every user, in every version that has JSON. */
 export const SERVER_INFO_QUERY =
   json(`select split_part(current_setting('server_version'), ' ', 1) as version, current_setting('server_version_num')::int as "versionNumber",
-  exists(select 1 from pg_roles where rolname = 'pg_monitor' and pg_has_role(oid, 'USAGE')) as "isMonitor", pg_backend_pid() as pid`)
-export const serverInfoSchema = v.object({ version: name, versionNumber: number, isMonitor: v.boolean(), pid: number })
+  exists(select 1 from pg_roles where rolname = 'pg_monitor' and pg_has_role(oid, 'USAGE')) as "isMonitor", pg_backend_pid() as pid,
+  exists(select 1 from pg_proc where proname = 'aurora_version') as "isAurora"`)
+export const serverInfoSchema = v.object({
+  version: name,
+  versionNumber: number,
+  isMonitor: v.boolean(),
+  pid: number,
+  isAurora: v.optional(v.boolean(), false),
+})
 
 /** The cheapest query: its duration is the RTT. */
 export const CLOCK_QUERY = `select ${ms('clock_timestamp()')}::text`
@@ -101,56 +110,109 @@ const SENDERS = `select application_name as application, host(client_addr) as ad
   where state <> 'backup' and application_name <> 'pg_basebackup' and not (coalesce(temporary, false) and slot_name ~ '^pg_basebackup_')
   order by backend_start`
 
-/** Version 16 has only `conflicting` in place of `invalidation_reason`. */
+/** Columns of version 13 and later are read through `to_jsonb`. 16 has `conflicting` for `invalidation_reason`. */
 const SLOTS = `select slot_name as name, slot_type as kind, database, active as "isActive", restart_lsn as restart,
   columns ->> 'wal_status' as status, columns ->> 'safe_wal_size' as "safeBytes",
   coalesce(columns ->> 'invalidation_reason', case when columns ->> 'conflicting' = 'true' then 'conflicting' end) as invalidation
   from pg_replication_slots slot, to_jsonb(slot) columns where not temporary
   order by columns ->> 'wal_status' = 'lost' desc, restart_lsn, slot_name`
 
+/** A standby needs each of these to be at least as high as on its primary. */
+export const CAPACITY_SETTINGS = [
+  'max_connections',
+  'max_worker_processes',
+  'max_wal_senders',
+  'max_prepared_transactions',
+  'max_locks_per_transaction',
+] as const
+
+const IS_APPLICATION = `(backend_type = 'client backend' or backend_type like 'logical replication%worker')
+  and application_name <> 'quorate' and application_name not like 'Patroni%'`
+/** Waits for the disk, or for a process that uses it. Their spelling differs between versions. */
+const WAITS_FOR_DISK = `backend_type = 'client backend' and backend_xid is not null and (wait_event_type = 'LWLock'
+  or wait_event ~* '^(wal|extend|datafile(extend|write))')`
+
 const SESSIONS = `select count(*) filter (where backend_type = 'client backend') as open,
   current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
     - coalesce(current_setting('reserved_connections', true)::int, 0) as allowed,
+  count(*) filter (where wait_event_type = 'Lock' and wait_event <> 'advisory') > 0 as "hasLockQueue",
   count(*) filter (where wait_event_type = 'Lock') as "lockWaits", count(*) filter (where wait_event = 'SyncRep') as "commitWaits",
   ${ms(`min(coalesce(query_start, xact_start)) filter (where wait_event = 'SyncRep')`)} as "waitsSinceMs",
+  count(*) filter (where ${WAITS_FOR_DISK}) as "diskWaits", ${ms(`min(query_start) filter (where ${WAITS_FOR_DISK})`)} as "diskWaitsSinceMs",
+  count(*) filter (where backend_xid is not null and state = 'active' and wait_event is null) as "workingWrites",
+  string_agg(distinct wait_event_type || ':' || wait_event, ', ') filter (where ${WAITS_FOR_DISK}) as "diskEvents",
+  min(wait_event_type || ':' || wait_event) filter (where backend_type = 'startup') as "replayEvent",
+  min(wait_event_type || ':' || wait_event) filter (where backend_type = 'walreceiver') as "receiverEvent",
+  concat(count(*) filter (where ${IS_APPLICATION}), ' ', max(case when state in ('active', 'disabled')
+    and wait_event_type is distinct from 'Lock' then now() else state_change end) filter (where ${IS_APPLICATION})) as activity,
   ${ms(`min(xact_start) filter (where backend_type = 'client backend' and pid <> pg_backend_pid())`)} as "transactionSinceMs"
   from pg_stat_activity`
 
 /**
- * The last checkpoint has an old timeline until the next one completes, so it is used only for a standby that has no
- * later WAL segment. Slot columns added in version 13 are read through `to_jsonb`.
+ * Only a transaction that writes has an ID. It becomes visible when its commit returns, after any wait for a standby.
+ * xact_commit counts reads and polls too, and WAL also grows by aborts, vacuum and checkpoints.
  */
-export const STATUS_QUERY = json(`select
-  (select system_identifier::text from pg_control_system()) as "systemId", (extract(epoch from pg_postmaster_start_time()) * 1000000)::bigint::text as "startedAt",
+const TRANSACTIONS = `select max(id) filter (where outcome = 'committed')::text as committed,
+  max(id) filter (where outcome = 'aborted')::text as aborted
+  from (select id, txid_status(id) as outcome from txid_current_snapshot() snapshot, generate_series(1, 64) back,
+    lateral (select txid_snapshot_xmax(snapshot) - back as id) ids
+    where not pg_is_in_recovery() and id > 2 and txid_visible_in_snapshot(id, snapshot) offset 0) latest`
+
+/** Without these, a server has no identity, role or position. */
+const ESSENTIALS = `(select system_identifier::text from pg_control_system()) as "systemId",
+  (extract(epoch from pg_postmaster_start_time()) * 1000000)::bigint::text as "startedAt", ${ms('pg_conf_load_time()')} as "reloadedAtMs",
   current_setting('cluster_name') as "clusterName", current_setting('port')::int as port, host(inet_server_addr()) as address,
   current_setting('unix_socket_directories') as "socketFolders", ${CONNINFO} as conninfo, ${ms('clock_timestamp()')} as "nowMs",
   current_setting('synchronous_standby_names') as "syncNames", current_setting('server_version_num')::int as "versionNumber",
-  ${settingMs('wal_receiver_status_interval')} as "statusIntervalMs", ${MANAGER} as manager,
-  (select setting from pg_settings where name = 'data_directory') as "dataDirectory",
-  ${rowsAsJson(`select name, setting as value, source from pg_settings where name in ${OVERRIDABLE_LIST}`)} as settings,
-  ${rowsAsJson(OVERRIDES)} as overrides, ${rowsAsJson(DATABASES)} as databases,
+  ${settingMs('wal_receiver_status_interval')} as "statusIntervalMs",
+  array[${CAPACITY_SETTINGS.map((each) => `current_setting('${each}')::int`).join(', ')}] as capacities,
   ${rowAsJson(`select substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8) as timeline, pg_current_wal_lsn() as written, pg_current_wal_flush_lsn() as flushed,
     case when pg_last_wal_receive_lsn() is not null then pg_last_wal_replay_lsn() end as "promotedAt", ages.*
     from (select max(age(datfrozenxid)) as "xidAge", max(mxid_age(datminmxid)) as "multixactAge" from pg_database where datconnlimit <> -2) ages
     where not pg_is_in_recovery()`)} as primary,
   ${rowAsJson(`select pg_last_wal_receive_lsn() as received, pg_last_wal_replay_lsn() as replayed, pg_is_wal_replay_paused() as "isPaused",
     ${settingMs('recovery_min_apply_delay')} as "delayMs", current_setting('restore_command') <> '' as "hasRestoreCommand",
-    coalesce((select lpad(upper(to_hex(received_tli)), 8, '0') from pg_stat_wal_receiver where status = 'streaming' and received_tli > 0), greatest(
-      (select max(substr(name, 1, 8) collate "C") from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$'),
-      (select lpad(upper(to_hex(greatest(timeline_id, min_recovery_end_timeline))), 8, '0') from pg_control_checkpoint(), pg_control_recovery()))) as timeline
-    where pg_is_in_recovery()`)} as standby,
-  ${rowAsJson(`select sender_host as host, sender_port as port, slot_name as slot, (select ${ms('backend_start')} from pg_stat_get_activity(receiver.pid)) as "sinceMs",
+    (select ${hex('greatest(timeline_id, min_recovery_end_timeline)')} from pg_control_checkpoint(), pg_control_recovery()) as timeline
+    where pg_is_in_recovery()`)} as standby`
+
+/** A standby that streams has its timeline from the WAL receiver. */
+const UNLESS_STREAMING = `pg_is_in_recovery() and not exists(select from pg_stat_wal_receiver where status = 'streaming' and received_tli > 0)`
+
+/** The columns that may fail on their own, by their source. */
+const PARTS = {
+  pg_settings: `(select setting from pg_settings where name = 'data_directory') as "dataDirectory",
+    ${rowsAsJson(`select name, setting as value, source from pg_settings where name in ${OVERRIDABLE_LIST}`)} as settings`,
+  pg_db_role_setting: `${rowsAsJson(OVERRIDES)} as overrides, ${rowsAsJson(DATABASES)} as databases`,
+  manager: `${MANAGER} as manager`,
+  pg_ls_waldir: `(select max(substr(name, 1, 8) collate "C") from pg_ls_waldir()
+    where name ~ '^[0-9A-F]{24}$' and ${UNLESS_STREAMING}) as "segmentTimeline"`,
+  pg_stat_wal_receiver: `${rowAsJson(`select sender_host as host, sender_port as port, slot_name as slot,
+    (select ${ms('backend_start')} from pg_stat_get_activity(receiver.pid)) as "sinceMs",
     ${ms('clock_timestamp() - last_msg_receipt_time')} as "silentMs", ${settingMs('wal_receiver_timeout')} as "timeoutMs",
-    status = 'streaming' as "isStreaming" from pg_stat_wal_receiver receiver`)} as receiver,
-  ${rowsAsJson(SENDERS)} as senders, ${rowsAsJson(SLOTS)} as slots, ${rowAsJson(SESSIONS)} as sessions,
-  ${rowAsJson(`select sum(xact_commit + xact_rollback)::float8 as transactions, sum(blks_read)::float8 as "blockReads" from pg_stat_database`)} as counters,
-  (select last_failed_wal from pg_stat_archiver where last_failed_time > coalesce(last_archived_time, '-infinity')
-    and (current_setting('archive_mode') = 'always' or (current_setting('archive_mode') = 'on' and not pg_is_in_recovery()))) as "notArchived"`)
+    case when status = 'streaming' and received_tli > 0 then ${hex('received_tli')} end as timeline,
+    status = 'streaming' as "isStreaming" from pg_stat_wal_receiver receiver`)} as receiver`,
+  pg_stat_replication: `${rowsAsJson(SENDERS)} as senders`,
+  pg_replication_slots: `${rowsAsJson(SLOTS)} as slots`,
+  pg_stat_activity: `${rowAsJson(SESSIONS)} as sessions`,
+  // Before version 14 the view has no `sessions`, and the name refers to the outer null.
+  pg_stat_database: `(select ${rowAsJson(`select sum(xact_commit + xact_rollback)::float8 as transactions, sum(blks_read)::float8 as "blockReads",
+    sum(sessions + 0 * xact_commit)::float8 as logins from pg_stat_database`)} from (select null::bigint as sessions) fallback) as counters`,
+  pg_stat_archiver: `(select last_failed_wal from pg_stat_archiver where last_failed_time > coalesce(last_archived_time, '-infinity')
+    and (current_setting('archive_mode') = 'always' or (current_setting('archive_mode') = 'on' and not pg_is_in_recovery()))) as "notArchived"`,
+  txid_status: `${rowAsJson(TRANSACTIONS)} as transactions`,
+} as const
+
+export type StatusPart = keyof typeof PARTS
+export const STATUS_PARTS = Object.keys(PARTS) as StatusPart[]
+export const partQuery = (part: StatusPart): string => json(`select ${PARTS[part]}`)
+export const statusQuery = (parts: readonly StatusPart[]): string =>
+  json(`select ${[ESSENTIALS, ...parts.map((part) => PARTS[part])].join(',\n')}`)
+export const STATUS_QUERY = statusQuery(STATUS_PARTS)
 
 const timeline = v.pipe(
   v.string(),
   v.regex(/^[0-9A-F]{8}$/),
-  v.transform((hex) => BigInt(`0x${hex}`)),
+  v.transform((digits) => BigInt(`0x${digits}`)),
 )
 
 const sender = v.object({
@@ -185,9 +247,17 @@ export const statusSchema = v.pipe(
     socketFolders: text,
     conninfo: text,
     nowMs: number,
+    reloadedAtMs: v.nullish(number),
     syncNames: text,
     versionNumber: number,
     statusIntervalMs: number,
+    /** In the order of `CAPACITY_SETTINGS`. */
+    capacities: rows(number),
+    /** The parts that failed. Their values are null or empty, and mean nothing. */
+    unread: rows(v.object({ part: v.picklist(STATUS_PARTS), error: text })),
+    segmentTimeline: v.nullish(timeline),
+    /** The highest IDs among the latest transactions that wrote. */
+    transactions: v.nullish(v.object({ committed: v.nullable(int64), aborted: v.nullable(int64) })),
     dataDirectory: v.nullish(text),
     manager: v.fallback(v.nullish(v.picklist(MANAGER_NAMES), null), null),
     /** The values in effect in the monitoring session. */
@@ -226,7 +296,7 @@ export const statusSchema = v.pipe(
       }),
     ),
     /** Null unless a WAL receiver is connected. */
-    receiver: v.nullable(
+    receiver: v.nullish(
       v.object({
         host: v.nullable(text),
         port: v.nullable(port),
@@ -235,7 +305,9 @@ export const statusSchema = v.pipe(
         isStreaming: v.boolean(),
         silentMs: v.nullable(number),
         timeoutMs: number,
+        timeline: v.nullish(timeline),
       }),
+      null,
     ),
     senders: rows(sender),
     slots: rows(
@@ -251,22 +323,42 @@ export const statusSchema = v.pipe(
       }),
     ),
     /** `waitsSinceMs`: the start of the oldest statement whose commit waits for a standby. */
-    sessions: v.object({
-      open: number,
-      allowed: number,
-      lockWaits: number,
-      commitWaits: number,
-      waitsSinceMs: v.nullable(number),
-      transactionSinceMs: v.nullable(number),
-    }),
-    counters: v.object({ transactions: number, blockReads: number }),
-    notArchived: v.nullable(name),
+    sessions: v.optional(
+      v.object({
+        open: number,
+        allowed: number,
+        lockWaits: number,
+        commitWaits: number,
+        waitsSinceMs: v.nullable(number),
+        transactionSinceMs: v.nullable(number),
+        hasLockQueue: v.optional(v.boolean(), false),
+        workingWrites: v.optional(number, 0),
+        diskWaits: v.optional(number, 0),
+        diskWaitsSinceMs: v.nullish(number),
+        diskEvents: v.nullish(text),
+        replayEvent: v.nullish(name),
+        receiverEvent: v.nullish(name),
+        /** Changes while any session of an application does something. */
+        activity: v.optional(name),
+      }),
+    ),
+    counters: v.optional(v.object({ transactions: number, blockReads: number, logins: v.nullish(number) })),
+    notArchived: v.nullish(name, null),
   }),
   v.check(({ primary, standby }) => (primary === null) !== (standby === null), 'its role changed while it responded'),
+  // The last checkpoint has an old timeline until the next one completes.
+  v.transform(({ segmentTimeline, ...status }) => {
+    const { standby, receiver } = status
+    if (standby === null) return status
+    const stored = (segmentTimeline ?? 0n) > standby.timeline ? segmentTimeline : null
+    return { ...status, standby: { ...standby, timeline: receiver?.timeline ?? stored ?? standby.timeline } }
+  }),
 )
 
 export type Status = v.InferOutput<typeof statusSchema>
 export type WalSender = Status['senders'][number]
+
+export const isUnread = ({ unread }: Status, part: StatusPart): boolean => unread.some((each) => each.part === part)
 
 /** True for a client such as pg_receivewal, which acknowledges WAL and replays none. */
 export const isArchiver = ({ isLogical, written, flushed, replayed }: WalSender): boolean =>

@@ -2,7 +2,8 @@ import { isSqlRead, type SqlReads } from '../../connection/sql-reads'
 
 const READS: SqlReads = {
   quoted: /(?<![\w$])\$\$[^]*?\$\$|\be'(?:[^'\\]|\\.|'')*'|'[^']*'|"[^"]*"|--.*|\/\*[^*]*\*\//g,
-  session: /^set (transaction read only$|local (search_path|\w+_timeout) )/,
+  session:
+    /^(set (transaction read only$|local (search_path|\w+_timeout|jit|work_mem|temp_tablespaces) )|prepare quorate_\d+ as select |execute quorate_\d+$)/,
   changingFunctions: new RegExp(
     '^(set_config|setval|nextval|lo_|dblink|query_to_|txid_current\\b|pg_(promote|reload|rotate|terminate|cancel|create|' +
       'drop|copy|switch|sync|log|notify|import|file_|backup_|st(art|op)_backup|wal_replay|replication_|(try_)?advisory|' +

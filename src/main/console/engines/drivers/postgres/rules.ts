@@ -152,17 +152,18 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'No connection is left',
-        message: '{name} refuses new clients: all {detail} connections are in use.',
+        message: '{name} refuses new clients: all connections are in use ({detail}).',
         cause:
           'Clients leave connections open, or queries pile up behind a lock. Sessions that are connected can still write.',
         advice:
-          'Log in as a superuser and end idle sessions with pg_terminate_backend(). Use a pooler, or raise max_connections.',
+          'Check the client that holds the most. If its sessions are idle outside a transaction, a superuser can end them with pg_terminate_backend(). Use a pooler, or raise max_connections, on the standbys first.',
       },
       'zh-CN': {
         title: '连接已耗尽',
-        message: '{name} 拒绝新的客户端：{detail} 个连接已全部占用。',
+        message: '{name} 拒绝新的客户端：连接已全部占用（{detail}）。',
         cause: '客户端未关闭连接，或查询因锁而堆积。已连接的会话仍可写入。',
-        advice: '以超级用户登录，用 pg_terminate_backend() 结束空闲会话。使用连接池，或调高 max_connections。',
+        advice:
+          '检查占用最多的客户端。若其会话空闲且不在事务中，超级用户可用 pg_terminate_backend() 结束它们。使用连接池，或调高 max_connections（先调备库）。',
       },
     },
   },
@@ -179,13 +180,14 @@ export const RULES: readonly EngineRule[] = [
         cause:
           'Its disk or its network is too slow, or synchronous_commit is remote_apply and its replay is delayed or held up by a query.',
         advice:
-          'Check that standby, or remove it from synchronous_standby_names. A commit whose wait is cancelled stays committed on the primary.',
+          'Check that standby. Removing it from synchronous_standby_names releases the commits, which a failover may then lose. A commit whose wait is cancelled stays committed on the primary.',
       },
       'zh-CN': {
         title: '提交被阻塞',
         message: '{name} 上的提交在等待一个已连接却不作确认的同步备库。',
         cause: '其磁盘或网络太慢，或 synchronous_commit 为 remote_apply 而其重放被延迟或被查询阻碍。',
-        advice: '检查该备库，或将它移出 synchronous_standby_names。等待被取消的提交在主库上仍然有效。',
+        advice:
+          '检查该备库。将它移出 synchronous_standby_names 可放行提交，但故障转移时这些提交可能丢失。等待被取消的提交在主库上仍然有效。',
       },
     },
   },
@@ -223,13 +225,14 @@ export const RULES: readonly EngineRule[] = [
         message: 'Commits of {name} wait for no standby, although synchronous standbys were set (on {detail}).',
         cause: 'synchronous_standby_names is empty on the primary. A promotion does not carry it over.',
         advice:
-          'Set synchronous_standby_names on the primary. If it is intended, clear it on all members; the issue ends a day later.',
+          'Check that the standbys stream, or commits would block. Then set synchronous_standby_names on the primary. If it is intended, clear it on all members; the issue ends a day later.',
       },
       'zh-CN': {
         title: '复制已变为异步',
         message: '{name} 的提交不再等待任何备库，而集群原本配置为同步复制（{detail}）。',
         cause: '主库的 synchronous_standby_names 为空。提升备库时不会带上该设置。',
-        advice: '在主库上设置 synchronous_standby_names。若是有意为之，请在所有成员上清除它；该问题将在一天后结束。',
+        advice:
+          '先确认备库在流复制，否则提交会被阻塞。然后在主库上设置 synchronous_standby_names。若是有意为之，请在所有成员上清除它；该问题将在一天后结束。',
       },
     },
   },
@@ -244,13 +247,15 @@ export const RULES: readonly EngineRule[] = [
         title: 'Synchronous standbys are not waited for',
         message: '{name} names synchronous standbys, but its commits do not wait: synchronous_commit is {detail}.',
         cause: 'synchronous_commit was lowered for the whole server, or for every database.',
-        advice: 'Set synchronous_commit to on. Disable this rule if sessions raise it themselves.',
+        advice:
+          'Check that the named standbys stream, or commits would block. Then set synchronous_commit to on. Disable this rule if sessions raise it themselves.',
       },
       'zh-CN': {
         title: '未等待同步备库',
         message: '{name} 指定了同步备库，但提交并不等待：synchronous_commit 为 {detail}。',
         cause: '整个服务器或所有数据库的 synchronous_commit 被调低了。',
-        advice: '将 synchronous_commit 设为 on。若会话会自行调高它，请关闭此规则。',
+        advice:
+          '先确认所列备库在流复制，否则提交会被阻塞。然后将 synchronous_commit 设为 on。若会话会自行调高它，请关闭此规则。',
       },
     },
   },
@@ -333,14 +338,16 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'A standby cannot follow',
         message: '{subject} has been connected to {name} for {valueMs} and receives no WAL.',
-        cause: 'It holds WAL of an abandoned timeline, as an old primary does that was not rewound.',
-        advice: 'Run CHECKPOINT on the primary, then pg_rewind on the standby, or rebuild it.',
+        cause: 'It may hold WAL of an abandoned timeline, as an old primary does that was not rewound.',
+        advice:
+          'Read its log. If its timeline has forked, save the writes that only it has. Then run CHECKPOINT on the primary and pg_rewind on the standby, which discards them.',
       },
       'zh-CN': {
         title: '备库无法跟随',
         message: '{subject} 已连接 {name} {valueMs}，却未接收任何 WAL。',
-        cause: '它持有已废弃时间线的 WAL，例如未经回退的旧主库。',
-        advice: '先在主库上执行 CHECKPOINT，再在该备库上运行 pg_rewind，或重建。',
+        cause: '它可能持有已废弃时间线的 WAL，例如未经回退的旧主库。',
+        advice:
+          '查看其日志。若时间线已分叉，先保存仅它持有的写入。然后在主库上执行 CHECKPOINT，再在该备库上运行 pg_rewind，这会丢弃那些写入。',
       },
     },
   },
@@ -354,14 +361,110 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Replay is paused',
         message: '{name} has paused its replay of WAL.',
-        cause: 'Somebody called pg_wal_replay_pause(), or a recovery target was reached.',
-        advice: 'Run SELECT pg_wal_replay_resume() there. At a recovery target, that promotes the standby.',
+        cause:
+          'Somebody called pg_wal_replay_pause(), a recovery target was reached, or a setting such as max_connections is lower than on the primary.',
+        advice:
+          'Read its log first. After “insufficient parameter settings”, raise them and restart it: resuming would shut it down. At a recovery target, resuming promotes it. Resume only a pause that somebody requested and no longer needs.',
       },
       'zh-CN': {
         title: '重放已暂停',
         message: '{name} 已暂停 WAL 重放。',
-        cause: '有人调用了 pg_wal_replay_pause()，或已到达恢复目标。',
-        advice: '在该成员上执行 SELECT pg_wal_replay_resume()。若已到达恢复目标，这会提升该备库。',
+        cause: '有人调用了 pg_wal_replay_pause()，已到达恢复目标，或 max_connections 等设置低于主库。',
+        advice:
+          '先查看其日志。若有“insufficient parameter settings”，请调高设置并重启：恢复重放会使其关闭。若已到达恢复目标，恢复重放会提升它。仅当暂停是人为发起且不再需要时才恢复。',
+      },
+    },
+  },
+  {
+    code: 'postgres.setting-too-low',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 5_000,
+    source: QUORATE_SOURCE,
+    translations: {
+      en: {
+        title: 'A standby needs higher settings',
+        message: '{name} has paused its replay, and has lower settings than its primary: {detail}.',
+        cause: 'A standby pauses when it replays the start of a primary with higher limits than its own.',
+        advice:
+          'Raise these settings on the standby, and restart it. Continuing its replay instead would shut it down.',
+      },
+      'zh-CN': {
+        title: '备库需要更高的设置',
+        message: '{name} 已暂停重放，且其设置低于主库：{detail}。',
+        cause: '主库以高于备库的上限启动后，备库重放到该处便会暂停。',
+        advice: '在备库上调高这些设置并重启。若直接恢复重放，备库会关闭。',
+      },
+    },
+  },
+  {
+    code: 'postgres.replay-conflict',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 0,
+    source: QUORATE_SOURCE,
+    translations: {
+      en: {
+        title: 'A query holds up replay',
+        message: '{name} has replayed nothing for {valueMs}: it waits for a query ({detail}).',
+        cause:
+          'A transaction on the standby uses a table or rows that the WAL changes, and max_standby_streaming_delay lets replay wait.',
+        advice:
+          'Find out whose transaction it is; it may be a backup. Replay continues when it ends. A lower max_standby_streaming_delay cancels such queries.',
+      },
+      'zh-CN': {
+        title: '查询阻碍了重放',
+        message: '{name} 已有 {valueMs} 未重放任何内容：它在等待一个查询（{detail}）。',
+        cause: '备库上的事务正在使用 WAL 要修改的表或数据行，而 max_standby_streaming_delay 允许重放等待。',
+        advice:
+          '先查明该事务属于谁，它可能是备份。事务结束后重放即会继续。调低 max_standby_streaming_delay 会取消此类查询。',
+      },
+    },
+  },
+  {
+    code: 'postgres.disk-full',
+    severity: 'critical',
+    limit: null,
+    pendingForMs: 0,
+    stopsSomeWrites: true,
+    source: QUORATE_SOURCE,
+    translations: {
+      en: {
+        title: 'The data disk is full',
+        message: 'The data disk of {name} is full: writes that need space fail.',
+        cause:
+          'Transactions aborted, and the server then failed to write a small temporary file with the error disk_full.',
+        advice:
+          'Enlarge the volume, or delete files that are not PostgreSQL’s. Never delete from pg_wal. Check whether a slot or the archiver retains WAL.',
+      },
+      'zh-CN': {
+        title: '数据盘已满',
+        message: '{name} 的数据盘已满：需要空间的写入会失败。',
+        cause: '事务接连中止，随后服务器写入一个小的临时文件时报错 disk_full。',
+        advice:
+          '扩容该卷，或删除不属于 PostgreSQL 的文件。切勿删除 pg_wal 中的文件。检查是否有复制槽或归档进程保留着 WAL。',
+      },
+    },
+  },
+  {
+    code: 'postgres.unread',
+    severity: 'info',
+    limit: null,
+    pendingForMs: 0,
+    isLayout: true,
+    source: QUORATE_SOURCE,
+    translations: {
+      en: {
+        title: 'A part of the status cannot be read',
+        message: 'Some values of {name} are unknown: {detail}.',
+        cause: 'The server rejects a part of the status query, or does not finish it in time.',
+        advice: 'If a privilege on that function or view was revoked, grant it to the monitoring role.',
+      },
+      'zh-CN': {
+        title: '部分状态无法读取',
+        message: '{name} 的部分数值未知：{detail}。',
+        cause: '服务器拒绝了状态查询的一部分，或未能及时完成。',
+        advice: '若该函数或视图的权限已被收回，请将其授予监控角色。',
       },
     },
   },
@@ -419,13 +522,15 @@ export const RULES: readonly EngineRule[] = [
         title: 'A slot is inactive',
         message: 'The slot {subject} is inactive and retains {detail} of WAL on {name}.',
         cause: 'Its standby or subscriber is offline, or was removed without its slot.',
-        advice: 'Start its consumer again, or drop the slot with pg_drop_replication_slot() before the disk is full.',
+        advice:
+          'Start its consumer again before the disk is full. Only if it is gone for good, drop the slot with pg_drop_replication_slot(): it cannot continue afterwards.',
       },
       'zh-CN': {
         title: '复制槽不活跃',
         message: '复制槽 {subject} 不活跃，在 {name} 上保留着 {detail} 的 WAL。',
         cause: '其备库或订阅者已离线，或被移除时未删除复制槽。',
-        advice: '重新启动其消费者，或在磁盘写满前用 pg_drop_replication_slot() 删除该槽。',
+        advice:
+          '在磁盘写满前重新启动其消费者。仅当它已永久移除时，才用 pg_drop_replication_slot() 删除该槽：此后它无法继续。',
       },
     },
   },
@@ -461,13 +566,13 @@ export const RULES: readonly EngineRule[] = [
         title: 'A slot is about to lose WAL',
         message: 'The slot {subject} retains {detail} of WAL, and {name} will soon remove it.',
         cause: 'The slot is close to max_slot_wal_keep_size, or beyond it.',
-        advice: 'Bring its consumer back now, or raise max_slot_wal_keep_size.',
+        advice: 'Bring its consumer back now, or raise max_slot_wal_keep_size if the disk has room.',
       },
       'zh-CN': {
         title: '复制槽即将丢失 WAL',
         message: '复制槽 {subject} 保留着 {detail} 的 WAL，{name} 即将放弃这些 WAL。',
         cause: '该槽已接近或超过 max_slot_wal_keep_size。',
-        advice: '立即恢复其消费者，或调高 max_slot_wal_keep_size。',
+        advice: '立即恢复其消费者，或在磁盘空间充足时调高 max_slot_wal_keep_size。',
       },
     },
   },
@@ -551,13 +656,13 @@ export const RULES: readonly EngineRule[] = [
         title: 'Connections are running out',
         message: '{value} of the connections of {name} are in use; the limit is {limit}.',
         cause: 'Clients leave connections open, or queries pile up behind a lock.',
-        advice: 'Check pg_stat_activity. Use a pooler, or raise max_connections.',
+        advice: 'Check pg_stat_activity. Use a pooler, or raise max_connections, on the standbys first.',
       },
       'zh-CN': {
         title: '连接即将耗尽',
         message: '{name} 的连接已使用 {value}；上限为 {limit}。',
         cause: '客户端未关闭连接，或查询因锁而堆积。',
-        advice: '查看 pg_stat_activity。使用连接池，或调高 max_connections。',
+        advice: '查看 pg_stat_activity。使用连接池，或调高 max_connections（先调备库）。',
       },
     },
   },

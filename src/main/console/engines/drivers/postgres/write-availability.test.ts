@@ -111,6 +111,15 @@ describe('synchronous standbys', () => {
     ).toMatchObject({ writes: 'accepted', margin: { canLose: 0 } })
   })
 
+  test('a reload on an idle standby postpones its reply', () => {
+    const reloaded = { ...P2, reloadedAtMs: P1.nowMs + 12_000 }
+    expect(deriveFrom(HEALTHY, onLoopback(idleFor(14_000), reloaded, P3))).toMatchObject({
+      writes: 'accepted',
+      codes: [],
+    })
+    expect(deriveFrom(HEALTHY, onLoopback(idleFor(27_000), reloaded, P3)).writes).toBe('refused')
+  })
+
   test('a single look, which has only the clock of the standby to go by, makes no promise', () => {
     expect(deriveFrom(onLoopback(idleFor(14_000), P3))).toMatchObject({
       writes: 'unknown',
@@ -142,9 +151,11 @@ describe('synchronous standbys', () => {
 
   test('a commit that goes on waiting is blocked, whatever the standbys say', () => {
     const waiting = (ms: number) => ({ sessions: { ...P1.sessions, commitWaits: 1, waitsSinceMs: P1.nowMs - ms } })
-    expect(withPrimary(waiting(1_000)).writes).toBe('accepted')
-    expect(withPrimary(waiting(6_000))).toMatchObject({ writes: 'refused', codes: ['postgres.commits-blocked'] })
-    expect(withPrimary({ ...waiting(6_000), settings: settingsWith({ synchronous_commit: 'off' }) }).writes).toBe(
+    const seenTwice = (more: object) =>
+      deriveFrom(...[0, 1_000].map((ms) => onLoopback(later({ ...P1, ...more }, ms), P2, P3)))
+    expect(seenTwice(waiting(1_000)).writes).toBe('accepted')
+    expect(seenTwice(waiting(6_000))).toMatchObject({ writes: 'refused', codes: ['postgres.commits-blocked'] })
+    expect(seenTwice({ ...waiting(6_000), settings: settingsWith({ synchronous_commit: 'off' }) }).writes).toBe(
       'partial',
     )
   })

@@ -1,6 +1,8 @@
 /** Determines why a primary rejects or blocks writes. Pure. */
 import type { EngineRuleCode, GroupObservation, Reading } from '../../../../../core/observation'
-import type { PollHistory } from './liveness'
+import { PATIENCE_MS } from '../../../../../core/progress'
+import { syncWaitMs, type WorkHistory } from './work-history'
+import { keepsAborting, type Diagnosis } from './diagnosis'
 import type { Downstream } from './peers'
 import type { Status } from './queries'
 import { applicationDatabases, isOff, serverSetting, effectiveSetting } from './settings'
@@ -13,7 +15,6 @@ const RESERVED_IDS = {
   since14: { xids: 3_000_000, multixacts: 3_000_000 },
   before14: { xids: 1_000_000, multixacts: 100 },
 } as const
-const BLOCKED_AFTER_MS = 5_000
 const NAMES_MAX = 5
 
 /** Without an `effect` on all writes, the finding's rule defines whether it stops some. */
@@ -63,26 +64,35 @@ function readOnlyFindings(status: Status): Finding[] {
   ]
 }
 
-function exhaustionFindings({ primary, versionNumber, sessions: { open, allowed } }: Status): Finding[] {
+function exhaustionFindings({ primary, versionNumber, sessions }: Status, { topClient }: Diagnosis): Finding[] {
   const reserved = RESERVED_IDS[versionNumber >= 140_000 ? 'since14' : 'before14']
   if ((primary?.xidAge ?? 0) >= WRAPAROUND_AGE - reserved.xids)
     return [{ effect: 'writesRefused', rule: 'postgres.xids-exhausted' }]
   if ((primary?.multixactAge ?? 0) >= WRAPAROUND_AGE - reserved.multixacts)
     return [{ rule: 'postgres.multixacts-exhausted' }]
-  return open >= allowed ? [{ rule: 'postgres.connections-exhausted', detail: String(allowed) }] : []
+  return sessions && sessions.open >= sessions.allowed
+    ? [{ rule: 'postgres.connections-exhausted', detail: [sessions.allowed, topClient].filter(Boolean).join('; ') }]
+    : []
 }
 
-function blockedCommitFindings(
-  status: Status,
-  { blockedMs }: PollHistory,
-  downstreams: readonly Downstream[],
-): Finding[] {
-  const isBlocked = blockedMs >= BLOCKED_AFTER_MS
+/** Writes that fit into existing pages still succeed. */
+const diskFindings = ({ status, committedAtMs }: WorkHistory, { isDiskFull }: Diagnosis): Finding[] =>
+  isDiskFull
+    ? [
+        {
+          rule: 'postgres.disk-full',
+          ...(keepsAborting(status) &&
+            status.nowMs - committedAtMs >= PATIENCE_MS.writes && { effect: 'writesRefused' }),
+        },
+      ]
+    : []
+
+function standbyFindings(work: WorkHistory, downstreams: readonly Downstream[]): Finding[] {
+  const [{ status }, value] = [work, syncWaitMs(work)]
   // Only sessions that raise synchronous_commit themselves wait.
-  if (!commitsWait(status)) return isBlocked ? [{ rule: 'postgres.commits-wait', value: blockedMs }] : []
+  if (!commitsWait(status)) return value === undefined ? [] : [{ rule: 'postgres.commits-wait', value }]
   // With too few standbys, `waitsFor` reports the cause.
   if (!canCommit(requiredAcksOf(status, downstreams))) return []
-  if (isBlocked) return [{ effect: 'writesRefused', rule: 'postgres.commits-blocked' }]
   if (canCommit(requiredAcksOf(status, downstreams, ['down', 'overdue']))) return []
   const overdue = downstreams.filter(({ liveness, sender }) => liveness === 'overdue' && sender.sync !== 'async')
   return [
@@ -97,17 +107,19 @@ function blockedCommitFindings(
 type Verdict = Pick<GroupObservation, NonNullable<Finding['effect']>>
 
 export function writeAvailabilityOf(
-  status: Status,
-  history: PollHistory,
+  work: WorkHistory,
+  diagnosis: Diagnosis,
   downstreams: readonly Downstream[],
 ): { readonly verdict: Verdict; readonly readings: Reading[] } {
+  const { status } = work
   const findings =
     status.primary === null
       ? []
       : [
           ...readOnlyFindings(status),
-          ...exhaustionFindings(status),
-          ...blockedCommitFindings(status, history, downstreams),
+          ...exhaustionFindings(status, diagnosis),
+          ...diskFindings(work, diagnosis),
+          ...standbyFindings(work, downstreams),
         ]
   const verdict: { -readonly [Effect in keyof Verdict]: EngineRuleCode } = {}
   const readings = findings.map(({ effect, ...reading }) => {

@@ -7,9 +7,9 @@ import { shellQuote } from '../../../../../ssh/shell'
 import { withTimeoutOr } from '../../../../time/with-timeout'
 import { asOwner, hostOf, runWithPreamble } from './host'
 import { CHECK_TIMEOUT_MS, type PgCondition } from './promotion-conditions'
+import { CAPACITY_SETTINGS } from '../queries'
 import {
   allMembers,
-  CAPACITY_SETTINGS,
   observationOf,
   readResponding,
   type Member,

@@ -4,8 +4,8 @@ import { OperationError, text, type ClusterSnapshot, type Condition } from '../.
 import { formatConninfo } from '../conninfo'
 import type { PostgresControl } from './control'
 import { alterSystem, privilegesCondition, PROMOTE, RELOAD, REPLICATION, type Privilege } from './privileges'
+import { CAPACITY_SETTINGS } from '../queries'
 import {
-  CAPACITY_SETTINGS,
   readResponding,
   readServer,
   RECOVERY_TARGETS,

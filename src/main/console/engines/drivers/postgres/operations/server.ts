@@ -5,20 +5,22 @@ import { memberName, OperationError, text, type ClusterSnapshot, type Context } 
 import { waitUntil } from '../../../../time/wait'
 import { parseConninfo, secretsOf, withoutSecrets, type Conninfo } from '../conninfo'
 import { DEFAULT_APPLICATION_NAME } from '../identity'
-import { json, lsn, rowsAsJson, servesStandby, STATUS_QUERY, statusSchema, type Status } from '../queries'
+import {
+  CAPACITY_SETTINGS,
+  json,
+  lsn,
+  rowsAsJson,
+  servesStandby,
+  STATUS_PARTS,
+  statusQuery,
+  statusSchema,
+  type Status,
+} from '../queries'
 import { timelineOf, walEndOf } from '../wal-positions'
 import type { PostgresControl } from './control'
 
 export type PgContext = Context<PostgresControl>
 
-/** A standby stops replaying if one of these is lower than on its primary. */
-export const CAPACITY_SETTINGS = [
-  'max_connections',
-  'max_worker_processes',
-  'max_wal_senders',
-  'max_prepared_transactions',
-  'max_locks_per_transaction',
-] as const
 export const RECOVERY_TARGETS = [
   'recovery_target',
   'recovery_target_lsn',
@@ -93,6 +95,8 @@ export interface Named {
 export interface Member extends Named {
   readonly server: Server
 }
+
+const STATUS_QUERY = statusQuery(STATUS_PARTS.filter((part) => part !== 'txid_status'))
 
 export const readStatus = (control: PostgresControl): Promise<Status> => control.read(STATUS_QUERY, statusSchema)
 

@@ -1,0 +1,96 @@
+/** The queries that are sent only while the status shows a symptom. */
+import * as v from 'valibot'
+import type { Requests } from '../../polling/requests'
+import { isQueryError, type PgConnection } from './connection'
+import {
+  describeSession,
+  LOCKS_QUERY,
+  locksSchema,
+  OLDEST_SNAPSHOT_QUERY,
+  oldestSnapshotSchema,
+  type Locks,
+} from './lock-queues'
+import { cachedFor, queryJson } from './monitoring-connection'
+import { json, name, number, type Status } from './queries'
+
+const INTERVAL_MS = { sessions: 2_000, disk: 10_000 } as const
+const TIMEOUT_MS = 400
+/** No queue lasts unless some transaction does. */
+const TRANSACTION_MS_MIN = 1_000
+
+const TOP_CLIENT_QUERY = json(`select count(*), count(*) filter (where state like 'idle%') as idle, usename as user,
+  application_name as application, coalesce(host(client_addr), 'localhost') as host
+  from pg_stat_activity where backend_type = 'client backend' group by 3, 4, 5 order by 1 desc limit 1`)
+const topClientSchema = v.pipe(
+  v.object({ count: number, idle: number, user: v.nullable(name), application: v.nullable(name), host: name }),
+  v.transform(
+    ({ count, idle, user, application, host }) =>
+      `${user ?? ''}@${host}${application ? ` (${application})` : ''}: ${count}, ${idle} idle`,
+  ),
+)
+
+/**
+ * PostgreSQL shows neither free space nor why transactions abort. This query spills 70 kB to a temporary file in the
+ * database's tablespace, and so fails as a write would.
+ */
+const DISK_QUERY = `set local work_mem = 64; set local temp_tablespaces = ''; select count(*)::text from generate_series(1, 5000)`
+const DISK_FULL = '53100'
+
+export interface Diagnosis {
+  /** Null if sessions wait, and the locks could not be read. */
+  readonly locks?: Locks | null
+  /** The client that holds the most connections. */
+  readonly topClient?: string | undefined
+  readonly oldestSnapshot?: string | undefined
+  readonly isDiskFull?: boolean
+}
+
+/** True if the last three or more transactions that wrote have not committed. */
+export const keepsAborting = ({ transactions }: Status): boolean =>
+  (transactions?.aborted ?? 0n) >= (transactions?.committed ?? 0n) + 3n
+
+async function isDiskFull(client: PgConnection): Promise<boolean> {
+  try {
+    await queryJson(client, DISK_QUERY, number, TIMEOUT_MS)
+    return false
+  } catch (error) {
+    if (isQueryError(error) && error.code === DISK_FULL) return true
+    throw error
+  }
+}
+
+/** Create one per session. */
+export function createDiagnoser(requests: Requests): (client: PgConnection, status: Status) => Promise<Diagnosis> {
+  const optional = <Value>(request: string, intervalMs: number, send: (client: PgConnection) => Promise<Value>) => {
+    const cached = cachedFor<Value | undefined>(intervalMs)
+    return (client: PgConnection) =>
+      cached(() => requests.optional(request, () => send(client), { isFatal: (error) => !isQueryError(error) }))
+  }
+  const query = <Schema extends v.GenericSchema>(request: string, text: string, schema: Schema) =>
+    optional(request, INTERVAL_MS.sessions, (client) => queryJson(client, text, schema, TIMEOUT_MS))
+  const readLocks = query('pg_locks', LOCKS_QUERY, locksSchema)
+  const readTopClient = query('pg_stat_activity.client_addr', TOP_CLIENT_QUERY, topClientSchema)
+  const readSnapshot = query('pg_stat_activity.backend_xmin', OLDEST_SNAPSHOT_QUERY, oldestSnapshotSchema)
+  /** The last abort that was seen, and the last one before a test of the disk. */
+  const aborts = { seen: 0n, tested: 0n }
+  const testDisk = optional('temporary file', INTERVAL_MS.disk, (client) => {
+    aborts.tested = aborts.seen
+    return isDiskFull(client)
+  })
+  let isFull = false
+
+  return async (client, status) => {
+    const { sessions, nowMs, transactions } = status
+    aborts.seen = transactions?.aborted ?? aborts.seen
+    if (isFull || (keepsAborting(status) && aborts.seen !== aborts.tested)) isFull = (await testDisk(client)) ?? isFull
+    if (sessions === undefined) return { isDiskFull: isFull }
+    const mayLast = sessions.hasLockQueue && nowMs - (sessions.transactionSinceMs ?? 0) >= TRANSACTION_MS_MIN
+    const snapshot = /RecoveryConflictSnapshot/.test(sessions.replayEvent ?? '') ? await readSnapshot(client) : null
+    return {
+      isDiskFull: isFull,
+      ...(mayLast && { locks: (await readLocks(client)) ?? null }),
+      ...(snapshot && { oldestSnapshot: describeSession(snapshot, nowMs) }),
+      ...(sessions.open >= sessions.allowed && { topClient: await readTopClient(client) }),
+    }
+  }
+}

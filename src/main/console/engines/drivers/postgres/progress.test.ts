@@ -1,0 +1,96 @@
+import { expect, test } from 'vitest'
+import { deriveFrom, onLoopback } from './derivation.fixture'
+import { lockWaitsOf, type Locks } from './lock-queues'
+import { P1, P2 } from './responses.fixture'
+
+const ALONE = {
+  ...P1,
+  syncNames: '',
+  senders: null,
+  slots: null,
+  sessions: { ...P1.sessions, activity: '0' },
+  counters: { ...P1.counters, logins: 1 },
+  transactions: { committed: '700', aborted: null },
+}
+/** Polls once a second for 20 s. */
+const watch = (at: (second: number) => object) =>
+  deriveFrom(
+    ...Array.from({ length: 21 }, (_, second) =>
+      onLoopback({ ...ALONE, nowMs: P1.nowMs + 1_000 * second, ...at(second) }),
+    ),
+  )
+const active = (second: number) => ({ sessions: { ...ALONE.sessions, activity: String(second) } })
+const committing = (second: number) => ({ transactions: { committed: String(700 + second), aborted: null } })
+const aborting = (second: number) => ({ transactions: { committed: '700', aborted: String(701 + second) } })
+
+test.each<[string, string, (second: number) => object]>([
+  ['a writer', 'commits', (second) => ({ ...active(second), ...committing(second) })],
+  [
+    'a writer that logs in each time',
+    'commits',
+    (logins) => ({ ...committing(logins), counters: { ...P1.counters, logins } }),
+  ],
+  ['a reader', 'idle', active],
+  ['rollbacks', 'idle', (second) => ({ ...active(second), ...aborting(second) })],
+  ['autovacuum', 'idle', committing],
+])('the evidence with %s is %s', (_name, kind, at) => {
+  expect(watch(at)).toMatchObject({ writes: 'accepted', evidence: { kind } })
+})
+
+test('waits for WAL stop writes, unless a load gets on with it', () => {
+  const sessions = { ...ALONE.sessions, diskWaits: 2, diskWaitsSinceMs: P1.nowMs, diskEvents: 'IO:WALSync' }
+  expect(watch(() => ({ sessions }))).toMatchObject({
+    writes: 'refused',
+    text: expect.stringContaining('IO:WALSync') as string,
+  })
+  const loading = (second: number) => ({ sessions, primary: { ...P1.primary, written: `${Math.ceil(second / 3)}/0` } })
+  expect(watch(loading)).toMatchObject({ writes: 'accepted', codes: [] })
+})
+
+test('a full disk stops all writes only if none commits', () => {
+  const diagnosis = { isDiskFull: true }
+  const codes = ['postgres.disk-full']
+  expect(watch((second) => ({ diagnosis, ...aborting(second) }))).toMatchObject({ writes: 'refused', codes })
+  expect(watch((second) => ({ diagnosis, ...active(second), ...committing(second) }))).toMatchObject({
+    writes: 'partial',
+    codes,
+  })
+})
+
+test('standbys that cannot be read are not missing', () => {
+  const unread = [{ part: 'pg_stat_replication', error: 'permission denied' }]
+  expect(deriveFrom(onLoopback({ ...P1, senders: null, unread })).writes).not.toBe('refused')
+})
+
+test.each([
+  [40, 'postgres.setting-too-low'],
+  [50, 'postgres.replay-paused'],
+])('a paused standby with %i of 50 connections raises %s', (own, code) => {
+  const paused = { ...P2, capacities: [own], standby: { ...P2.standby, isPaused: true } }
+  expect(deriveFrom(onLoopback({ ...P1, capacities: [50] }, paused)).codes).toEqual([code])
+})
+
+test('waiters are counted by the head of their queue, and a deadlock has none', () => {
+  const queue = (pid: number, blocker: number): Locks['queues'][number] => ({
+    isTable: false,
+    isReplay: false,
+    pids: [pid],
+    blockers: [blocker],
+    writers: 1,
+    sinceMs: pid,
+    relation: null,
+    prepared: null,
+  })
+  const holders = [1, 2, 4, 6, 7].map((pid) => ({ pid, application: null, user: null, state: null, sinceMs: 0 }))
+  const waits = lockWaitsOf({
+    nowMs: 10,
+    holders,
+    queues: [queue(5, 4), queue(2, 1), queue(3, 2), queue(6, 7), queue(7, 6)],
+  })
+  expect(waits.map(({ count, oldestMs, blockerId }) => [count, oldestMs, blockerId])).toEqual([
+    [2, 8, '1@0'],
+    [1, 5, '4@0'],
+    [1, 4, undefined],
+    [1, 3, undefined],
+  ])
+})

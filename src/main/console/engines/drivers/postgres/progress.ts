@@ -1,0 +1,90 @@
+/** The facts of progress in a server's status. Pure. */
+import type { ProgressFacts, ReplicaFacts, WaitingWrites } from '../../../../../core/observation'
+import type { Diagnosis } from './diagnosis'
+import { headOf, lockWaitsOf } from './lock-queues'
+import type { Status } from './queries'
+import { commitsWait } from './synchronous-commit'
+import { walEndOf } from './wal-positions'
+import { syncWaitMs, type WorkHistory } from './work-history'
+
+/** A bulk load waits for the disk often. WAL must stand still this long: after a load, and at a first look. */
+const STILL_MS = { afterLoad: 6_000, atFirst: 2_500 } as const
+const SYNC_REP_PATIENCE_MS = 5_000
+
+function waitingOf(work: WorkHistory, { locks }: Diagnosis, hasStandbys: boolean): WaitingWrites[] | undefined {
+  const { sessions, nowMs } = work.status
+  if (sessions === undefined) return undefined
+  const oldestMs = syncWaitMs(work)
+  const found: readonly (WaitingWrites | false)[] = [
+    commitsWait(work.status) &&
+      sessions.commitWaits > 0 && {
+        on: 'commit',
+        count: sessions.commitWaits,
+        ...(oldestMs !== undefined && { oldestMs }),
+        reason: {
+          detail: 'SyncRep',
+          ...(hasStandbys && { rule: 'postgres.commits-blocked', afterMs: SYNC_REP_PATIENCE_MS }),
+        },
+      },
+    sessions.diskWaits > 0 &&
+      nowMs - work.workedAtMs >= STILL_MS.afterLoad && {
+        on: 'commit',
+        count: sessions.diskWaits,
+        ...(nowMs - work.firstAtMs >= STILL_MS.atFirst && {
+          oldestMs: nowMs - Math.max(sessions.diskWaitsSinceMs ?? nowMs, work.diskWaitAfterMs),
+        }),
+        reason: { detail: sessions.diskEvents ?? '' },
+      },
+  ]
+  const waiting = [...found.filter((each) => each !== false), ...(locks ? lockWaitsOf(locks) : [])]
+  return locks === null && waiting.length === 0 ? undefined : waiting
+}
+
+function replayObstacle(
+  { sessions }: Status,
+  { locks, oldestSnapshot }: Diagnosis,
+): Pick<NonNullable<ReplicaFacts['applied']>, 'reason' | 'stillForMs'> {
+  const event = sessions?.replayEvent
+  if (!event) return {}
+  if (!/^(Lock|BufferPin):|RecoveryConflict/.test(event)) return { reason: { detail: event } }
+  const queue = locks?.queues.find(({ isReplay }) => isReplay)
+  const blocker = locks && queue ? headOf(locks, queue)?.detail : oldestSnapshot && `oldest snapshot: ${oldestSnapshot}`
+  return {
+    reason: { rule: 'postgres.replay-conflict', detail: [event, queue?.relation, blocker].filter(Boolean).join(', ') },
+    ...(locks && queue?.sinceMs ? { stillForMs: locks.nowMs - queue.sinceMs } : {}),
+  }
+}
+
+/** A standby that is not connected, or has paused, is reported as such. */
+function replicaOf(status: Status, diagnosis: Diagnosis): ReplicaFacts {
+  const { standby, receiver, sessions } = status
+  const [received, replayed] = [walEndOf(status), standby?.replayed ?? null]
+  if (standby === null || received === null || replayed === null) return {}
+  const detail = sessions?.receiverEvent
+  return {
+    ...(receiver?.isStreaming && { received: { position: received, ...(detail && { reason: { detail } }) } }),
+    ...(standby.delayMs === 0 &&
+      !standby.isPaused && {
+        applied: {
+          position: replayed,
+          isBehind: replayed < received || /^Lock:|RecoveryConflict/.test(sessions?.replayEvent ?? ''),
+          ...replayObstacle(status, diagnosis),
+        },
+      }),
+  }
+}
+
+/** `hasStandbys`: enough synchronous standbys are connected and reply. */
+export function progressOf(work: WorkHistory, diagnosis: Diagnosis, hasStandbys: boolean): ProgressFacts {
+  const { status } = work
+  if (status.primary === null) return { replicas: [replicaOf(status, diagnosis)] }
+  const waiting = waitingOf(work, diagnosis, hasStandbys)
+  return {
+    logEnd: status.primary.flushed,
+    ...(waiting && { waiting }),
+    ...(status.transactions && {
+      commits: work.committedByClient,
+      failedWrites: { total: work.failed, reason: { rule: 'postgres.disk-full', detail: 'disk_full' } },
+    }),
+  }
+}
