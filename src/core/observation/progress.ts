@@ -7,6 +7,8 @@
 export interface ProgressReason {
   /** The engine's own rule, which is raised in place of the shared issue. Its `value` is the duration in ms. */
   readonly rule?: `${string}.${string}`
+  /** The rule is about the cluster, so that the findings of several members are one issue. */
+  readonly isClusterWide?: true
   /** The affected table, file or thread. */
   readonly subject?: string
   /** In the engine's words, since it is not translated: a wait event, an error, a session. No statement's text. */

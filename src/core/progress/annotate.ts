@@ -55,18 +55,20 @@ export function withProgress(
   const findings = all.filter(
     ({ kind }) => (listed.set(kind, (listed.get(kind) ?? 0) + 1).get(kind) ?? 0) <= FINDINGS_MAX,
   )
-  const readings = findings.flatMap(({ rule, sinceMs, memberId, groupId, subject = groupId, detail }): Reading[] =>
-    rule === undefined
-      ? []
-      : [
-          {
-            rule,
-            value: observation.atMs - sinceMs,
-            ...(memberId !== undefined && { about: memberId }),
-            ...(subject !== undefined && { subject }),
-            ...(detail !== undefined && { detail }),
-          },
-        ],
+  const readings = findings.flatMap(
+    ({ rule, isClusterWide, sinceMs, memberId, groupId, subject = groupId, detail }): Reading[] =>
+      rule === undefined
+        ? []
+        : [
+            {
+              rule,
+              value: observation.atMs - sinceMs,
+              ...(memberId !== undefined && { about: memberId }),
+              ...(isClusterWide && { about: null }),
+              ...(subject !== undefined && { subject }),
+              ...(detail !== undefined && { detail }),
+            },
+          ],
   )
   return {
     ...observation,

@@ -37,12 +37,13 @@ function shortened(text: string): string {
 export const findingOf = (
   kind: FindingKind,
   sinceMs: number,
-  { rule, subject, detail }: ProgressReason = {},
+  { rule, isClusterWide, subject, detail }: ProgressReason = {},
   count?: number,
 ): Finding => ({
   kind,
   sinceMs: Math.round(sinceMs),
   ...(rule && { rule }),
+  ...(rule && isClusterWide && { isClusterWide }),
   ...(subject && { subject: shortened(subject) }),
   ...(detail && { detail: shortened(detail) }),
   ...(count !== undefined && { count }),
