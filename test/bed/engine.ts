@@ -49,16 +49,18 @@ export interface Engine {
   keys(query: Query): Promise<string[]>
   /** Returns the token that Quorate polls with, where it has no user. */
   monitorToken?(db: Database): string
-  /** Settings that limit a member to 30 to 60 connections. Without them, its limit is that of open files. */
+  /** Settings that limit a member to at most 100 connections. Without them, its limit is that of open files. */
   readonly connectionLimit?: readonly string[]
   /** Writes `BULK` under a new key, as the administrator. It makes a bulk load, and uses up preallocated files. */
   writeBulk?(query: Query, key: string): Promise<unknown>
+  /** One statement that writes for 20 s before it commits. */
+  readonly longWrite?: string
   /** The statements that take and release a lock for which `write` waits. */
   readonly lock?: readonly [take: string, release: string]
   /** Takes one backup in the usual way, and discards it. */
   backUp?(db: Database): Promise<unknown>
   /** Makes n3 apply changes an hour late. */
-  delayReplica?(db: Database): Promise<unknown>
+  readonly delayReplica?: ((db: Database) => Promise<unknown>) | undefined
 }
 
 /** Returns a function that copies `folder` to a host's volume. `create` makes it, once in this process. */

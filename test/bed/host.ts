@@ -185,6 +185,34 @@ export class Host {
     this.#signal('SIGCONT', program)
   }
 
+  /** Shrinks the data volume to what it holds, and takes whatever is freed later. */
+  async fillDisk(): Promise<void> {
+    await this.run(`mount -o remount,size=$(($(df -k --output=used . | tail -1) + 4096))k ${DATA}`)
+    await this.serve('filler', ['sh', '-c', 'while :; do cat /dev/zero >>filler 2>/dev/null; sleep 0.5; done'])
+  }
+
+  /** Delays each flush to disk by a service or its descendants. */
+  async slowDisk(service: string, delayMs: number): Promise<Heal> {
+    const calls = 'fsync,fdatasync,msync,sync_file_range'
+    const flags = `-f -o /dev/null -e trace=${calls} -e inject=${calls}:delay_enter=${delayMs}ms`
+    await this.serve('strace', ['strace', ...flags.split(' '), '-p', this.#innerPids(service).join()])
+    await until(
+      'strace to attach',
+      PATIENCE_MS,
+      () => this.log('strace').includes('attached'),
+      () => this.log('strace'),
+    )
+    return () => this.stop('strace')
+  }
+
+  /** Lets each process of a service open only `spare` more files. */
+  async limitOpenFiles(service: string, spare: number): Promise<void> {
+    await this.run(`for pid in ${this.#innerPids(service).join(' ')}; do
+      owner="setpriv $(stat -c '--reuid=%u --regid=%g' /proc/$pid) --clear-groups" || continue
+      $owner prlimit --pid $pid --nofile=$(($(ls /proc/$pid/fd | wc -l) + ${spare})) || [ ! -d /proc/$pid ]
+    done`)
+  }
+
   /** Host commands wait before they act. `isDetached`: in a session of their own, as a job outlives its `systemctl`. */
   async slowCommands(delayMs: number, { isDetached = false } = {}): Promise<Heal> {
     this.write('/run/services/delay', `${delayMs / 1_000} ${isDetached ? 'setsid --fork --wait' : ''}\n`)
@@ -210,6 +238,13 @@ export class Host {
     const pids = this.#processes(program)
     for (const pid of pids) unlessEnded(() => process.kill(pid, signal))
     return pids
+  }
+
+  /** As the host numbers them. */
+  #innerPids(program: string): string[] {
+    return this.#processes(program).flatMap(
+      (pid) => unlessEnded(() => /^NSpid:.*\t(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) ?? [],
+    )
   }
 
   #processes(program: string | undefined): number[] {

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers'
 import { installed } from '../../integration/engines/support/servers'
 import type { Bed } from '../bed'
 import { Database } from '../database'
-import { MEMBERS, type Engine, type Query, type Settings } from '../engine'
+import { BULK, MEMBERS, type Engine, type Query, type Settings } from '../engine'
 
 const PEER_PORT = 2380
 const READ_ALL = `kv/range ${JSON.stringify({ key: btoa('written/'), range_end: btoa('written0'), keys_only: true })}`
@@ -71,6 +71,8 @@ export const etcd: Engine = {
     }
   },
   write: (query, key) => query(`kv/put {"key":"${btoa(`written/${key}`)}"}`),
+  writeBulk: (query, key) => query(`kv/put {"key":"${btoa(`bulk/${key}`)}","value":"${btoa(BULK)}"}`),
+  backUp: (db) => db.bed.switch.run(`etcdctl --endpoints=${db.endpoint('n1')} snapshot save snapshot.db`),
   keys: async (query) =>
     (JSON.parse(await query(READ_ALL)).kvs ?? []).map(({ key }: { key: string }) => atob(key).slice('written/'.length)),
 }

@@ -4,7 +4,7 @@ import path from 'node:path'
 import { deserialize, serialize } from 'bson'
 import { hasMongodb } from '../../integration/engines/support/mongodb'
 import { programsOf } from '../../integration/engines/support/versions'
-import { MEMBERS, type Engine } from '../engine'
+import { BULK, MEMBERS, type Engine } from '../engine'
 import { DATA } from '../host'
 
 const OP_MSG = { code: 2013, headerBytes: 21 }
@@ -60,4 +60,17 @@ export const mongodb: Engine = {
   // With the default write concern, a majority.
   write: (query, _id) => query(JSON.stringify({ insert: 'written', documents: [{ _id }], $db: 'shop' })),
   keys: async (query) => JSON.parse(await query('{"distinct":"written","key":"_id","$db":"shop"}')).values,
+  connectionLimit: ['--maxConns=60'],
+  writeBulk: (query, _id) => query(JSON.stringify({ insert: 'bulk', documents: [{ _id, body: BULK }], $db: 'shop' })),
+  lock: ['{"fsync":1,"lock":true}', '{"fsyncUnlock":1}'],
+  async backUp(db) {
+    await db.query('n3', '{"fsync":1,"lock":true}')
+    await db.bed.host('n3').run('cat *.wt | cksum; sleep 3')
+    await db.query('n3', '{"fsyncUnlock":1}')
+  },
+  async delayReplica(db) {
+    const { _id, version, members } = JSON.parse(await db.query('n1', '{"replSetGetConfig":1}')).config
+    Object.assign(members[2], { priority: 0, hidden: true, secondaryDelaySecs: 3_600 })
+    await db.query('n1', JSON.stringify({ replSetReconfig: { _id, version: version + 1, members } }))
+  },
 }

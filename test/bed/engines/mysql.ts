@@ -9,7 +9,7 @@ import { hasMariadb } from '../../integration/engines/support/mariadb'
 import { hasMysql } from '../../integration/engines/support/mysql'
 import { programsOf } from '../../integration/engines/support/versions'
 import type { Database } from '../database'
-import { MEMBERS, PASSWORD, template, type Engine, type Settings } from '../engine'
+import { BULK, MEMBERS, PASSWORD, template, type Engine, type Settings } from '../engine'
 import { DATA, type Host } from '../host'
 
 const REPLICAS = MEMBERS.slice(1)
@@ -24,6 +24,7 @@ const SCHEMA = [
   'GRANT REPLICATION SLAVE ON *.* TO copier;',
   'CREATE DATABASE shop;',
   'CREATE TABLE shop.written (id VARCHAR(32) PRIMARY KEY);',
+  'CREATE TABLE shop.bulk (id VARCHAR(36) PRIMARY KEY, body MEDIUMTEXT);',
   'GRANT ALL ON shop.* TO app;',
 ]
 
@@ -119,6 +120,19 @@ export const mariadb: Engine = {
   },
   write: (query, key) => query(`INSERT INTO shop.written VALUES ('${key}')`),
   keys: async (query) => (await query('SELECT id FROM shop.written')).split('\n'),
+  connectionLimit: ['max_connections=40'],
+  writeBulk: (query, key) => query(`INSERT INTO shop.bulk VALUES ('${key}', '${BULK}')`),
+  longWrite: `INSERT INTO shop.bulk WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 500)
+    SELECT UUID(), REPEAT(SLEEP(0.04), 1000) FROM n`,
+  lock: ['LOCK TABLES shop.written WRITE', 'UNLOCK TABLES'],
+  // The locks and the snapshot of a dump in a single transaction, with its log position.
+  backUp: (db) =>
+    db.query(
+      'n1',
+      `FLUSH TABLES WITH READ LOCK; START TRANSACTION WITH CONSISTENT SNAPSHOT; UNLOCK TABLES;
+      SELECT * FROM shop.written; DO SLEEP(18); COMMIT`,
+    ),
+  delayReplica: (db) => db.query('n3', 'STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = 3600; START SLAVE'),
 }
 
 export const mysql: Engine = {
@@ -127,6 +141,7 @@ export const mysql: Engine = {
   service: 'mysqld',
   isInstalled: hasMysql,
   address: (db) => `mysql://${db.endpoints()}?sslMode=required`,
+  delayReplica: (db) => db.query('n3', 'STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_DELAY = 3600; START REPLICA'),
   async start(db, settings) {
     await startMysql(db, settings)
     const source = `SOURCE_HOST = '${db.bed.host('n1').address}', ${COPIER}, SOURCE_SSL = 1, SOURCE_AUTO_POSITION = 1`
@@ -144,6 +159,7 @@ const GROUP_PORT = 33061
 export const mysqlGroup: Engine = {
   ...mysql,
   name: 'mysql-group',
+  delayReplica: undefined,
   async start(db, settings) {
     const group = `group-name=aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa group-seeds=${db.endpoints(GROUP_PORT)} communication-stack=XCOM recovery-use-ssl=ON start-on-boot=OFF`
     await startMysql(db, (member) => [

@@ -4,7 +4,7 @@ import pg from 'pg'
 import { grantsOf, grantsOfReference } from '../../integration/engines/support/grants'
 import { program } from '../../integration/engines/support/postgres'
 import { installed } from '../../integration/engines/support/servers'
-import { PASSWORD, template, type Engine } from '../engine'
+import { BULK, PASSWORD, template, type Engine } from '../engine'
 import { asUser, DATA } from '../host'
 
 export const FOLDERS = { pgdata: `${DATA}/pg`, binDir: path.dirname(program('postgres')) }
@@ -21,6 +21,7 @@ export const PARAMETERS = {
   wal_retrieve_retry_interval: '500ms',
 }
 export const SCHEMA = `create table written (id text); create role app login; grant insert on written to app;
+  create table bulk (body text);
   ${grantsOf('PostgreSQL', /^CREATE ROLE quorate /, PASSWORD).join('')}`
 export const STREAMING = `select count(*) from pg_stat_replication where state = 'streaming' and replay_lsn = pg_current_wal_lsn()`
 
@@ -30,7 +31,7 @@ const initdb = template('pg', (host) =>
   ),
 )
 
-export const postgresClient: Pick<Engine, 'port' | 'logIn' | 'identify' | 'write' | 'keys'> = {
+export const postgresClient: Omit<Engine, 'name' | 'service' | 'users' | 'isInstalled' | 'address' | 'start'> = {
   port: 5432,
   async logIn(socket, as) {
     const stream = () => Object.assign(socket, { connect: () => process.nextTick(() => socket.emit('connect')) })
@@ -51,6 +52,17 @@ export const postgresClient: Pick<Engine, 'port' | 'logIn' | 'identify' | 'write
   },
   write: (query, key) => query(`insert into written values ('${key}')`),
   keys: async (query) => (await query('select id from written')).split('\n'),
+  // The default of 100.
+  connectionLimit: [],
+  writeBulk: (query) => query(`insert into bulk values ('${BULK}')`),
+  longWrite: `insert into bulk select repeat('x', 1000) || pg_sleep(0.01) from generate_series(1, 1800)`,
+  lock: ['begin; lock table written', 'commit'],
+  backUp: (db) =>
+    db.bed.switch.run(`rm -rf base; ${program('pg_basebackup')} -h n1 -U postgres -D base -c fast --max-rate=600k`),
+  async delayReplica(db) {
+    await db.query('n3', `alter system set recovery_min_apply_delay = '1h'`)
+    await db.query('n3', 'select pg_reload_conf()')
+  },
 }
 
 export const postgres: Engine = {

@@ -4,7 +4,7 @@ import { Redis } from 'ioredis'
 import { grantsOf, grantsOfReference } from '../../integration/engines/support/grants'
 import { redisInstalled } from '../../integration/engines/support/redis-servers'
 import { chosenPrograms } from '../../integration/engines/support/versions'
-import { MEMBERS, PASSWORD, type Engine } from '../engine'
+import { BULK, MEMBERS, PASSWORD, type Engine } from '../engine'
 import { DATA } from '../host'
 
 const PORT = 6379
@@ -85,4 +85,8 @@ export const sentinel: Engine = {
     ),
   write: (query, key) => query(`sadd written ${key}`),
   keys: async (query) => (await query('smembers written')).split('\n'),
+  connectionLimit: ['maxclients 40'],
+  writeBulk: (query, key) => query(`set ${key} ${BULK}`),
+  lock: ['client pause 5000 write', 'client unpause'],
+  backUp: (db) => db.bed.switch.run(`REDISCLI_AUTH=${PASSWORD} redis-cli -h n1 --rdb dump.rdb`),
 }
