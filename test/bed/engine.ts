@@ -52,7 +52,7 @@ export interface Engine {
   /** Settings that limit a member to at most 100 connections. Without them, its limit is that of open files. */
   readonly connectionLimit?: readonly string[]
   /** Writes `BULK` under a new key, as the administrator. It makes a bulk load, and uses up preallocated files. */
-  writeBulk?(query: Query, key: string): Promise<unknown>
+  writeBulk(query: Query, key: string): Promise<unknown>
   /** One statement that writes for 20 s before it commits. */
   readonly longWrite?: string
   /** The statements that take and release a lock for which `write` waits. */

@@ -1,0 +1,50 @@
+/** Compares the claims about a recording with what its writer met. */
+import type { Recording } from './recording'
+import { replay, type Claim } from './replay'
+
+/** After this long without a success, writes must not be called accepted. */
+export const STOPPED_MS = 30_000
+/** Writes are steady after this long without a longer gap. */
+const STEADY = { forMs: 10_000, gapMs: 2_500 }
+
+/** By recording: the signal without which only the engine's own rules can tell. The engine's page says so too. */
+const NEEDS_OWN_RULES: Readonly<Record<string, string>> = {}
+
+/** They are true of a busy test machine. */
+const OF_THE_MACHINE = new Set(['high-latency', 'slow-disk'])
+
+export function isSteady(acknowledgedAtMs: readonly number[], atMs: number): boolean {
+  const fromMs = atMs - STEADY.forMs
+  const times = [...acknowledgedAtMs.filter((each) => each > fromMs && each <= atMs), atMs]
+  return times.every((each, at) => each - (times[at - 1] ?? fromMs) <= STEADY.gapMs)
+}
+
+export const hasStopped = ({ acknowledgedAtMs }: Recording, { atMs }: Claim): boolean =>
+  !acknowledgedAtMs.some((each) => each <= atMs && each > atMs - STOPPED_MS)
+
+function underFault(recording: Recording, claim: Claim): string[] {
+  if (claim.writes === 'accepted' && hasStopped(recording, claim)) return ['accepted, although no write succeeds']
+  // A claim may be quicker than the end of a gap.
+  const goesOn = [0, 2 * STEADY.gapMs].every((aheadMs) => isSteady(recording.acknowledgedAtMs, claim.atMs + aheadMs))
+  return claim.writes === 'refused' && goesOn ? ['refused, although writes succeed'] : []
+}
+
+const whileHarmless = ({ writes, alerts }: Claim): string[] => [
+  ...(writes === 'accepted' ? [] : [`writes are ${writes}`]),
+  ...alerts.flatMap(({ code }) => (OF_THE_MACHINE.has(code) ? [] : `${code} fires`)),
+]
+
+/** Returns each kind of wrong claim once. */
+export function disagreementsOf(recording: Recording): string[] {
+  const wrong = (claims: readonly Claim[], judge: (claim: Claim) => string[]): string[] => [
+    ...new Set(
+      claims.flatMap((claim) =>
+        claim.phase === undefined ? [] : judge(claim).map((text) => `${claim.phase}: ${text}`),
+      ),
+    ),
+  ]
+  if (recording.name.endsWith('.harmless')) return wrong(replay(recording), whileHarmless)
+  const judge = (claim: Claim): string[] => underFault(recording, claim)
+  const bare = recording.name in NEEDS_OWN_RULES ? [] : wrong(replay(recording, { hasOwnRules: false }), judge)
+  return [...wrong(replay(recording), judge), ...bare.map((text) => `${text}, without the engine's rules`)]
+}
