@@ -28,7 +28,8 @@ const enginesOf = (part) =>
 const words = process.argv.slice(2).flatMap((word) => (word.startsWith('--seed=') ? word.split('=') : word))
 /** Of the nemesis's rounds, with commas. Undefined: it draws fresh ones. */
 const seeds = words.includes('--seed') ? (words.splice(words.indexOf('--seed'), 2)[1] ?? '') : undefined
-const chosen = words.filter((word) => BY_ENGINE.some((part) => words.includes(part) && enginesOf(part).includes(word)))
+const isAsked = (part) => words.includes(part) || (part === 'agreement' && words.includes('faults'))
+const chosen = words.filter((word) => BY_ENGINE.some((part) => isAsked(part) && enginesOf(part).includes(word)))
 
 function byEngine(part) {
   const files = chosen.length > 0 ? chosen.map((engine) => `${engine}.test.ts`) : ['']
@@ -47,18 +48,26 @@ function printAgreement() {
   console.log(`In all: ${tally(rows)}`)
 }
 
-function agreement() {
+/** `tables` is the command that runs the engines' own tables, if any. The generic faults run with them. */
+function agreement(tables = vitest('--project=nightly')) {
   const before = async () => {
     await ensureCurrentEngines()
     mkdirSync(inRoot('test-results'), { recursive: true })
     writeFileSync(AGREEMENT_REPORT, '')
   }
-  return { argv: byEngine('agreement'), env: { ...CURRENT, AGREEMENT_REPORT }, before, after: printAgreement }
+  return {
+    // An engine that stores no users' data has no generic faults.
+    argv: [...tables, 'test/nightly/agreement/generic/', '--maxConcurrency=7', '--passWithNoTests'],
+    env: { ...CURRENT, AGREEMENT_REPORT, BED_DRIVERS: chosen.join() || undefined },
+    before,
+    after: printAgreement,
+  }
 }
 
 /** A new part is a line here: what Node runs, and the environment that makes it long. */
 const PARTS = {
-  agreement: agreement(),
+  agreement: agreement(byEngine('agreement')),
+  faults: { ...agreement(), isSubset: true },
   operations: { argv: byEngine('operations'), env: {} },
   verbs: { argv: byEngine('verbs'), env: {} },
   nemesis: {
@@ -155,7 +164,7 @@ await runStep(async () => {
   await wishFor(NEEDS.tests, 'Some tests cannot run')
   await ensureCurrentEngines(CI_ENGINES)
   const failed = []
-  for (const name of asked.length > 0 ? asked : Object.keys(PARTS)) {
+  for (const name of asked.length > 0 ? asked : Object.keys(PARTS).filter((each) => !PARTS[each].isSubset)) {
     const { argv, env, before, after } = PARTS[name]
     await before?.()
     const code = await runInForeground(process.execPath, argv, { cwd: inRoot(), env: { ...process.env, ...env } })

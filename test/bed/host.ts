@@ -191,11 +191,11 @@ export class Host {
     await this.serve('filler', ['sh', '-c', 'while :; do cat /dev/zero >>filler 2>/dev/null; sleep 0.5; done'])
   }
 
-  /** Delays each flush to disk by a service or its descendants. */
-  async slowDisk(service: string, delayMs: number): Promise<Heal> {
+  /** Delays each flush to disk by the host's services. */
+  async slowDisk(delayMs: number): Promise<Heal> {
     const calls = 'fsync,fdatasync,msync,sync_file_range'
     const flags = `-f -o /dev/null -e trace=${calls} -e inject=${calls}:delay_enter=${delayMs}ms`
-    await this.serve('strace', ['strace', ...flags.split(' '), '-p', this.#innerPids(service).join()])
+    await this.serve('strace', ['strace', ...flags.split(' '), '-p', this.#innerPids().join()])
     await until(
       'strace to attach',
       PATIENCE_MS,
@@ -241,7 +241,7 @@ export class Host {
   }
 
   /** As the host numbers them. */
-  #innerPids(program: string): string[] {
+  #innerPids(program?: string): string[] {
     return this.#processes(program).flatMap(
       (pid) => unlessEnded(() => /^NSpid:.*\t(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) ?? [],
     )

@@ -12,7 +12,7 @@ import type { Setup } from './setups'
 
 /** How long a fault is watched: at least, and at most if the writer neither stops nor is steady. */
 const WATCH_MS = { min: STOPPED_MS + 8_000, max: 100_000 }
-/** More than any engine preallocates. */
+/** 120 MiB, to use up the files that engines preallocate. */
 const FILLING_WRITES = 480
 const SLOW = { flushMs: 250, forMs: 20_000 }
 const HELD = { spareFiles: 30, max: 200, keepAliveMs: 10_000, retryMs: 500 }
@@ -65,7 +65,7 @@ export const FAULTS: Readonly<Record<string, (scene: Scene) => Promise<unknown>>
   'full-leader': (scene) => fillDisks([scene.leader], scene),
   'full-followers': (scene) => fillDisks(scene.followers, scene),
   async 'slow-disks'({ db, recorder }) {
-    const slow = (flushMs: number) => Promise.all(db.hosts.map((host) => host.slowDisk(db.engine.service, flushMs)))
+    const slow = (flushMs: number) => Promise.all(db.hosts.map((host) => host.slowDisk(flushMs)))
     const heals = await slow(SLOW.flushMs)
     await delay(SLOW.forMs)
     await Promise.all(heals.map((heal) => heal()))

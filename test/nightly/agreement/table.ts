@@ -2,7 +2,6 @@
  * Brings each situation of a table about on a real engine, tries a real write, and compares the outcome with what
  * Quorate claims.
  */
-import { appendFileSync } from 'node:fs'
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
 import type { Target } from '../../../src/contract/engines'
 import type { Writes } from '../../../src/core/observation'
@@ -11,6 +10,7 @@ import { watch, type Watched } from '../../integration/engines/support/watched'
 import { value } from '../../integration/support/console'
 import { temporaryFolder } from '../../integration/support/folders'
 import { until } from '../../integration/support/until'
+import { report } from './report'
 
 const PATIENCE_MS = Number(process.env['AGREEMENT_PATIENCE_MS'] ?? 60_000)
 
@@ -144,7 +144,7 @@ function shareOf<Row>(rows: readonly Row[]): Row[] {
   return rows.filter((_, at) => at % all === own - 1)
 }
 
-/** Each row is a test, and adds a line to the file that `AGREEMENT_REPORT` names. */
+/** Each row is a test. */
 export function agreement<Cluster extends { target(): Target; close(): Promise<void> }>(
   engine: string,
   table: Table<Cluster>,
@@ -160,12 +160,7 @@ export function agreement<Cluster extends { target(): Target; close(): Promise<v
     test.for(rows.map((row) => [row.name, row] as const))('%s', async ([, row]) => {
       let [agrees, isRestored] = [false, false]
       onTestFinished(async () => {
-        const report = process.env['AGREEMENT_REPORT']
-        if (report !== undefined)
-          appendFileSync(
-            report,
-            `${JSON.stringify({ engine, name: row.name, agrees, isUnknown: row.unknownBecause !== undefined })}\n`,
-          )
+        report({ engine, name: row.name, agrees, isUnknown: row.unknownBecause !== undefined })
         if (!isRestored) await discard()
       })
       cluster ??= await table.start()

@@ -9,6 +9,7 @@ import { disagreementsOf, hasStopped } from '../../../bed/progress/oracle'
 import { KEPT, saveRecording } from '../../../bed/progress/recording'
 import { replay, timelineOf } from '../../../bed/progress/replay'
 import { chosenSetups } from '../../../bed/progress/setups'
+import { report } from '../report'
 
 const RESULTS = path.join(import.meta.dirname, '../../../../test-results/progress')
 
@@ -19,7 +20,10 @@ for (const scenario of ['harmless', ...Object.keys(FAULTS)]) {
   for (const setup of setups)
     test
       .runIf(runnable.includes(setup))
-      .concurrent(`${setup.engine.name}.${scenario}`, { timeout: 600_000 }, async ({ expect }) => {
+      .concurrent(`${setup.engine.name}.${scenario}`, { timeout: 600_000 }, async ({ expect, onTestFinished }) => {
+        onTestFinished(({ task: { name, result } }) =>
+          report({ engine: 'generic', name, agrees: result?.state === 'pass', isUnknown: false }),
+        )
         const recording = await (scenario === 'harmless' ? recordHarmless(setup) : recordFault(setup, scenario))
         const [claims, bare] = [replay(recording), replay(recording, { hasOwnRules: false })]
         const file = path.join(RESULTS, `${recording.name}.txt`)
