@@ -165,6 +165,10 @@ export default defineConfig({
           sequence: { groupOrder: 6 },
         },
       },
+      {
+        extends: true,
+        test: { name: 'footprint', ...PATIENT, include: ['bench/footprint/*.test.ts'], sequence: { groupOrder: 7 } },
+      },
       // Real clusters share two cores with what they are asked.
       {
         extends: true,

@@ -23,7 +23,8 @@ const SETUPS: Readonly<Record<string, readonly Setup[]>> = {
   patroni: [{ engine: patroni }],
   mariadb: [{ engine: mariadb, settings: SEMI_SYNC.map((setting) => `rpl_semi_sync_${setting}`) }],
   mysql: [{ engine: mysql }, { engine: mysqlGroup }],
-  mongodb: [{ engine: mongodb }],
+  // A full disk shows only at the next checkpoint.
+  mongodb: [{ engine: mongodb, settings: ['--syncdelay=5'] }],
   redis: [{ engine: sentinel }],
   etcd: [{ engine: etcd }],
   zookeeper: [{ engine: zookeeper }],

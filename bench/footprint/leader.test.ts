@@ -1,0 +1,73 @@
+/** Measures the leader's host for a minute with polling, and for a minute without. */
+import { appendFileSync } from 'node:fs'
+import { setTimeout as delay } from 'node:timers/promises'
+import { test } from 'vitest'
+import { present } from '../../src/core/base'
+import { canMakeBed, deploy, type Host } from '../../test/bed'
+import { Recorder } from '../../test/bed/progress/recorder'
+import { chosenSetups } from '../../test/bed/progress/setups'
+
+const MINUTE_MS = 60_000
+/** Engines do work of their own after a start. */
+const SETTLE_MS = 10_000
+const TICK_MS = 10
+
+const countersFor = ({ address }: Host): string => `table ip footprint {
+  chain input {
+    type filter hook input priority 0
+    ip saddr ${address} tcp flags syn counter
+    ip saddr ${address} counter
+  }
+  chain output { type filter hook output priority 0; ip daddr ${address} counter; }
+}\n`
+
+/** Returns the totals of a host. Processor time includes that of children that have ended. */
+async function totalsOf(host: Host): Promise<{ cpuMs: number; logLines: number }> {
+  const ticks = await host.run(
+    `cat /proc/[0-9]*/stat | sed 's/.*) //' | awk '{ sum += $12 + $13 + $14 + $15 } END { print sum }'`,
+  )
+  const logLines = [...host.services].flatMap((service) => host.log(service).split('\n')).length
+  return { cpuMs: Number(ticks) * TICK_MS, logLines }
+}
+
+async function inOneMinute(host: Host): ReturnType<typeof totalsOf> {
+  const before = await totalsOf(host)
+  await delay(MINUTE_MS)
+  const after = await totalsOf(host)
+  return { cpuMs: after.cpuMs - before.cpuMs, logLines: after.logLines - before.logLines }
+}
+
+const rounded = (value: number): number => Number(value.toFixed(1))
+
+for (const { engine, settings = [] } of chosenSetups())
+  test.runIf(canMakeBed() && engine.isInstalled()).concurrent(engine.name, async () => {
+    await using site = await deploy(engine, { consoles: 0, settings: () => settings })
+    const recorder = new Recorder(site, 'footprint')
+    await recorder.start()
+    const [leader, poller] = [site.bed.host(await site.db.primary()), site.bed.host('console')]
+    await delay(SETTLE_MS)
+
+    const earlier = recorder.read().polls.length
+    await leader.run('cat | nft -f -', countersFor(poller))
+    const polled = await inOneMinute(leader)
+    const counters = (await leader.run('nft list table ip footprint')).matchAll(/packets (\d+) bytes (\d+)/g)
+    const [opened, received, sent] = counters
+    const polls = recorder.read().polls.slice(earlier)
+    const rounds = polls.length / new Set(polls.map(([memberId]) => memberId)).size
+    const connections = Number(await leader.run(`ss -Htn state established dst ${poller.address} | wc -l`))
+    await poller.stop('recorder')
+    const idle = await inOneMinute(leader)
+
+    const row = {
+      setup: engine.name,
+      pollsPerMinute: Math.round(rounds),
+      connections,
+      newConnectionsPerMinute: Number(opened?.[1]),
+      requestKbPerPoll: rounded(Number(received?.[2]) / rounds / 1_000),
+      responseKbPerPoll: rounded(Number(sent?.[2]) / rounds / 1_000),
+      cpuPercentIdle: rounded((100 * idle.cpuMs) / MINUTE_MS),
+      cpuPercentAboveIdle: rounded((100 * (polled.cpuMs - idle.cpuMs)) / MINUTE_MS),
+      logLinesPerMinuteAboveIdle: polled.logLines - idle.logLines,
+    }
+    appendFileSync(present(process.env['FOOTPRINT_REPORT'], 'npm run bench sets it'), `${JSON.stringify(row)}\n`)
+  })
