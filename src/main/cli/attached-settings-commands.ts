@@ -15,16 +15,15 @@ import {
   withAttachedCluster,
   type AttachedCluster,
 } from './attached-clusters'
+import { engineTokenFile, secretFileOf, tokenFileOption, type SecretFlags } from './engine-token'
 import { findCluster } from './find-cluster'
 import { dataOption, jsonOption } from './flags'
 import { failed, type Outcome, type Finish } from './outcome'
 import { readPassword } from './password-file'
 import { formatColumns } from './columns'
 
-interface Flags {
+interface Flags extends SecretFlags {
   readonly data: string
-  readonly user?: string
-  readonly passwordFile?: string
   readonly on?: string
   readonly none?: boolean
 }
@@ -56,9 +55,10 @@ async function runCanary(
 ): Promise<Outcome> {
   if (requestedState !== undefined && requestedState !== 'on' && requestedState !== 'off')
     return usageError('The canary is switched on or off.', `Write: quorate cluster canary ${name} on`)
-  if (requestedState !== 'on' && (flags.user ?? flags.passwordFile) !== undefined)
+  const file = engineTokenFile(flags) ?? flags.passwordFile
+  if (requestedState !== 'on' && (flags.user ?? file) !== undefined)
     return usageError('Credentials apply only when the canary is switched on.', 'Add the word on.')
-  const read = await readPassword(flags.passwordFile)
+  const read = await readPassword(file)
   if (!read.ok) return failed(read.error)
   // The password in the environment may belong to the monitoring user, so it is used only together with --user.
   const password = read.value ?? (flags.user === undefined ? undefined : environment['QUORATE_PASSWORD'])
@@ -66,10 +66,10 @@ async function runCanary(
     flags.data,
     name,
     async (client, cluster) => {
-      const [clusterId, user] = [
-        cluster.id,
-        flags.user ?? (password === undefined ? undefined : engineOf({ engine: cluster.kind ?? '' })?.defaultUser),
-      ]
+      const [clusterId, engine] = [cluster.id, engineOf({ engine: cluster.kind ?? '' })]
+      const fitting = secretFileOf(engine, flags)
+      if (!fitting.ok) return failed(fitting.error)
+      const user = flags.user ?? (password === undefined ? undefined : engine?.defaultUser)
       if (user === undefined && password !== undefined)
         return usageError('A password requires a user.', 'Name the user with --user NAME.')
       const auth = user === undefined ? null : { user, password: password ?? '' }
@@ -77,7 +77,7 @@ async function runCanary(
         ? client.call('canary.start', {
             clusterId,
             auth,
-            ...(flags.passwordFile !== undefined && { passwordFile: path.resolve(flags.passwordFile) }),
+            ...(file !== undefined && { passwordFile: path.resolve(file) }),
           })
         : client.call(requestedState === 'off' ? 'canary.stop' : 'canary.status', { clusterId }))
       return status.ok
@@ -142,6 +142,7 @@ export function attachedSettingCommands(
       .argument('[on|off]', 'default: show its state')
       .option('--user <name>', 'its own login, which may write the key or table below')
       .option('--password-file <file>', 'file with its password; default: QUORATE_PASSWORD')
+      .addOption(tokenFileOption('file with its token, for an engine that takes one'))
       .addHelpText(
         'after',
         `\nWhat it writes:\n${formatColumns(ENGINES.flatMap(({ name, canaryTarget }) => (canaryTarget === undefined ? [] : [[`  ${name}`, canaryTarget]])))}`,

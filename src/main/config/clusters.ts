@@ -36,21 +36,21 @@ const login = (source: Source) =>
     v.transform((keys): Login => ({ user: keys.user, password: secretOf(keys, 'password') ?? '' })),
   )
 
-function* operatorMistakes(entries: Entries): Iterable<KeyMistake> {
+function* loginMistakes(entries: Entries): Iterable<KeyMistake> {
   const token = 'tokenFile' in entries || 'tokenEnv' in entries
   const login = ['user', 'passwordFile', 'passwordEnv'].find((key) => key in entries)
   if (token && login) yield [login, 'Give a token, or a user with a password.']
   else if (!token && !('user' in entries)) yield [login ?? [], 'Give user, or tokenFile or tokenEnv.']
 }
 
-const operatorLogin = (source: Source) =>
+const loginOrToken = (source: Source) =>
   v.pipe(
     v.strictObject({
       user: optional(loginSchema.entries.user, 'The user.'),
       ...secretKeys(source, 'password', 'its password'),
       ...secretKeys(source, 'token', 'a token instead, for an engine that takes one'),
     }),
-    checkKeys(operatorMistakes),
+    checkKeys(loginMistakes),
     v.transform((keys): Login => ({
       user: keys.user ?? TOKEN_USER,
       password: secretOf(keys, 'password') ?? secretOf(keys, 'token') ?? '',
@@ -151,13 +151,13 @@ const cluster = (source: Source) =>
         managerSettingSchema,
         'The program that decides its roles: a name, none or auto. Default: auto.',
       ),
-      operator: optional(operatorLogin(source), 'The login for changes. Default: the one that polls.'),
+      operator: optional(loginOrToken(source), 'The login for changes. Default: the one that polls.'),
       replication: optional(login(source), 'The login that a demoted primary replicates as.'),
       members: optional(v.record(v.string(), member(source)), 'Settings of members, by name or id.'),
       dependsOn: optional(clusterReference(source), 'The cluster that holds its leader lock.'),
       canary: optional(
-        v.union([v.boolean(), login(source)]),
-        'Enables the periodic test write: with this login, or with none if true.',
+        v.union([v.boolean(), loginOrToken(source)]),
+        'Enables the periodic test write: with this login or token, or with none if true.',
       ),
       prometheus: optional(prometheus(source), 'A Prometheus server that fills gaps in the charts.'),
       ruleSet: optional(v.picklist(RULE_SET_NAMES), 'Preset limits for the distance between its members.'),

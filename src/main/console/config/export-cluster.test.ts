@@ -21,6 +21,7 @@ afterAll(() => rmSync(directory, { recursive: true }))
 
 it.each(ENGINES)('a cluster of $name is read back as it was stored, and no secret is written', async (engine) => {
   const login = { user: engine.tokenVariable === undefined ? '007' : TOKEN_USER, password: SECRET }
+  const canaryLogin = engine.tokenVariable === undefined ? null : login
   const ofHosts: Target = {
     engine: engine.id,
     endpoints: ['[::1]:1', 'b:2'],
@@ -65,7 +66,10 @@ it.each(ENGINES)('a cluster of $name is read back as it was stored, and no secre
         replication: null,
         services: [{ nodeId: '1f', service }],
       },
-      canary: engine.canaryTarget === undefined ? undefined : { clusterId, user: null, sealed: '' },
+      canary:
+        engine.canaryTarget === undefined
+          ? undefined
+          : { clusterId, user: canaryLogin && canaryLogin.user, sealed: canaryLogin ? null : '' },
       prometheus: engine.exported && { clusterId, source, sealed: null },
       rules: [{ clusterId, code: 'high-latency', limit: 80, resolveAfterMs: 90_000 }],
     },
@@ -84,7 +88,7 @@ it.each(ENGINES)('a cluster of $name is read back as it was stored, and no secre
       target,
       mode: 'operate',
       members: [['a', { host: 'db1', zone: 'east', service }]],
-      canary: engine.canaryTarget === undefined ? null : { login: null },
+      canary: engine.canaryTarget === undefined ? null : { login: canaryLogin },
       prometheus: engine.exported ? { source, secret: SECRET } : null,
       rules: { 'high-latency': { limit: 80, resolveAfterMs: 90_000 } },
     },

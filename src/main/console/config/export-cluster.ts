@@ -103,7 +103,12 @@ export function exportCluster(cluster: StoredCluster, variables: Variables): Map
     replication: login('replication'),
     members: exportMembers(cluster),
     dependsOn: cluster.dependsOn,
-    canary: canary && (canary.user === null || { user: canary.user, ...sealed('password', canary, 'canary') }),
+    canary:
+      canary &&
+      (canary.user === null ||
+        (engine.tokenVariable === undefined
+          ? { user: canary.user, ...sealed('password', canary, 'canary') }
+          : canary.sealed === '' || sealed('token', canary, 'canary'))),
     prometheus:
       prometheus &&
       compact({

@@ -17,7 +17,7 @@ const clusterId = props.cluster.id
 const form = reactive({ user: '', password: '' })
 const { run: read, value: status } = useRequest(() => client.call('canary.status', { clusterId }))
 void read().then(() => {
-  form.user ||= status.value?.user ?? ''
+  if (!props.engine.tokenVariable) form.user ||= status.value?.user ?? ''
 })
 
 const { run, busy, failure } = useRequest((signal, isOn: boolean) => {
@@ -43,10 +43,12 @@ async function finish(isOn: boolean): Promise<void> {
       <p v-if="status?.isOn" role="status">
         {{ t('canary.isOn') }} {{ status.isInMemory ? t('canary.inMemory') : '' }}
       </p>
-      <Field :label="t('canary.user')" :hint="t('canary.userHint')"
+      <Field v-if="!engine.tokenVariable" :label="t('canary.user')" :hint="t('canary.userHint')"
         ><TextInput v-model="form.user" autocomplete="off" :maxlength="256" @enter="finish(true)"
       /></Field>
-      <Field :label="t('canary.password')"
+      <Field
+        :label="t(engine.tokenVariable ? 'canary.token' : 'canary.password')"
+        :hint="engine.tokenVariable && t('canary.tokenHint')"
         ><TextInput v-model="form.password" type="password" autocomplete="off" @enter="finish(true)"
       /></Field>
       <FailureNotice v-if="failure" :words="formatFailure(failure)" />
