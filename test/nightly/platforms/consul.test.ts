@@ -3,6 +3,7 @@ import { testWithFirewall } from '../../integration/engines/support/firewall'
 import { isInstalled, NAMES } from '../../integration/engines/support/hashicorp'
 import {
   cutOffLeader,
+  expectCanary,
   expectFound,
   expectValuesOfApi,
   failLeader,
@@ -47,6 +48,14 @@ describe.skipIf(!isInstalled('consul'))('Consul', () => {
     await expect
       .poll(async () => (await quorate.cli('observe', 'remote')).stdout, { timeout: PATIENCE_MS })
       .toMatch(/3 of 3 voters agree/)
+  })
+
+  test('the canary commits with a token for its key', async () => {
+    const { cluster, quorate } = await operated('consul')
+    await cluster.api('n1', 'acl/policy', { Name: 'canary', Rules: 'key "quorate/canary" { policy = "write" }' })
+    const { SecretID } = await cluster.api<{ SecretID: string }>('n1', 'acl/token', { Policies: [{ Name: 'canary' }] })
+    await expectCanary(quorate, SecretID)
+    expect(await cluster.api('n1', 'kv/quorate/canary?raw')).toHaveProperty('written_at')
   })
 
   test('a rolling restart loses no write', async () => {

@@ -3,6 +3,7 @@ import { testWithFirewall } from '../../integration/engines/support/firewall'
 import { isInstalled, NAMES } from '../../integration/engines/support/hashicorp'
 import {
   cutOffLeader,
+  expectCanary,
   expectFound,
   expectValuesOfApi,
   failLeader,
@@ -33,6 +34,13 @@ describe.skipIf(!isInstalled('vault'))('Vault', () => {
       await console.untilSaid(/^Writes go on\./)
     },
   )
+
+  test('the canary commits with the default policy alone', async () => {
+    const { cluster, quorate } = await operated('vault')
+    await expectCanary(quorate, cluster.tokens.powerless)
+    const written = await cluster.request('n1', 'cubbyhole/quorate-canary', undefined, cluster.tokens.powerless)
+    expect(await written.text()).toContain('written_at')
+  })
 
   test('a switchover needs the privilege to step down, and loses no write', async () => {
     const { cluster, quorate } = await operated('vault')

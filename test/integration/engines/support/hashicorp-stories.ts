@@ -9,6 +9,7 @@ import { findCandidates, hostScanScript, parseScanOutput } from '../../../../src
 import type { Firewall } from './firewall'
 import { HashiCorpCluster, NAMES, type Product } from './hashicorp'
 import { CLUSTER, OperatedConsole } from './operations'
+import { PATIENCE_MS } from './servers'
 import { expectOneIncident, watch, type Watched } from './watched'
 
 async function start(product: Product, firewall?: Firewall): Promise<HashiCorpCluster> {
@@ -41,6 +42,15 @@ export async function operated(product: Product): Promise<{ cluster: HashiCorpCl
 
 export const setOperator = (quorate: OperatedConsole, token: string): Promise<unknown> =>
   quorate.succeed('cluster', 'operator', CLUSTER, '--token-file', quorate.file(token))
+
+/** Enables the canary on the command line: a token that may not write is refused, and `token` is confirmed. */
+export async function expectCanary(quorate: OperatedConsole, token: string): Promise<void> {
+  const enable = (...flags: string[]) => quorate.cli('cluster', 'canary', CLUSTER, 'on', ...flags)
+  const said = async (...flags: string[]) => JSON.stringify(await enable(...flags))
+  await expect.poll(() => said('--token-file', quorate.file(token)), { timeout: PATIENCE_MS }).toMatch(/confirmed/)
+  expect(await said('--token-file', quorate.file('wrong'))).toMatch(/cannot write: status 403/)
+  expect(await said('--user', 'canary')).toMatch(/takes a token, and no user/)
+}
 
 type RaftStats = { raft: Record<string, string> }
 

@@ -6,6 +6,7 @@ import { randomUUID } from 'node:crypto'
 import path from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Target } from '../../../../src/contract/engines'
+import { issueCertificate, newKeyPair } from '../../../../src/runtime/trust/certificate'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import type { Firewall } from './firewall'
@@ -26,7 +27,7 @@ export function isInstalled(product: Product): boolean {
 }
 
 /** The least privileges, as in the guide. */
-const POLICIES = {
+export const POLICIES = {
   consul: { monitor: 'agent_prefix "" { policy = "read" }\noperator = "read"' },
   nomad: { monitor: 'agent { policy = "read" }\noperator { policy = "read" }' },
   vault: {
@@ -36,6 +37,9 @@ const POLICIES = {
     operator: 'path "sys/step-down" { capabilities = ["update", "sudo"] }',
   },
 } as const
+
+/** Vault's optional further grant. */
+export const IN_FLIGHT_GRANT = 'path "sys/in-flight-req" { capabilities = ["read"] }'
 
 /** Gossip uses UDP, and `freePorts` holds the UDP ports of 127.0.0.1. */
 const hostOf = (name: string): string => `127.0.0.1${name.slice(1)}`
@@ -47,10 +51,14 @@ export class HashiCorpCluster {
   readonly tokens = { root: '', monitor: '', operator: '', powerless: '' }
   readonly #ports: Readonly<Record<'http' | 'rpc' | 'gossip' | 'unused', number>>
   readonly #firewall: Firewall | undefined
+  readonly #authority = newKeyPair()
+  #isSecure = false
   #unsealKey = ''
 
-  static async start(product: Product, firewall?: Firewall): Promise<HashiCorpCluster> {
+  /** With `isSecure`, Vault advertises a second port with TLS, at which it is observed. */
+  static async start(product: Product, firewall?: Firewall, isSecure = false): Promise<HashiCorpCluster> {
     const cluster = new HashiCorpCluster(product, await freePorts(4), firewall)
+    cluster.#isSecure = isSecure
     try {
       await {
         consul: () => cluster.#startConsul(),
@@ -82,7 +90,32 @@ export class HashiCorpCluster {
 
   target(token = this.tokens.monitor): Target {
     const auth = { user: 'token', password: token }
-    return { engine: this.product, endpoints: [this.endpointOf('n1')], tls: null, auth }
+    if (!this.#isSecure) return { engine: this.product, endpoints: [this.endpointOf('n1')], tls: null, auth }
+    const { publicKey, privateKey: issuerKey } = this.#authority
+    const ca = issueCertificate({ subject: 'CA', issuer: 'CA', publicKey, issuerKey, isAuthority: true })
+    const tls = { ca, certificate: null, key: null, serverName: 'localhost' }
+    return { engine: this.product, endpoints: [this.secureEndpointOf('n1')], tls, auth }
+  }
+
+  secureEndpointOf(name: string): string {
+    return `${hostOf(name)}:${this.#ports.unused}`
+  }
+
+  /** Returns the listener's settings. A running server reads the files on SIGHUP. */
+  writeCertificate(name: string, validForMs = 365 * 86_400_000): object {
+    const { publicKey, privateKey } = newKeyPair()
+    const certificate = issueCertificate({
+      subject: 'localhost',
+      issuer: 'CA',
+      publicKey,
+      issuerKey: this.#authority.privateKey,
+      isAuthority: false,
+      expiresAtMs: Date.now() + validForMs,
+    })
+    return {
+      tls_cert_file: this.servers.file(`${name}.pem`, certificate),
+      tls_key_file: this.servers.file(`${name}.key`, privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()),
+    }
   }
 
   request(name: string, route: string, body?: unknown, token = this.tokens.root, method = 'PUT'): Promise<Response> {
@@ -255,14 +288,19 @@ export class HashiCorpCluster {
             autopilot_reconcile_interval: '3s',
           },
         },
-        listener: {
-          tcp: {
-            address: this.endpointOf(name),
-            cluster_address: `${hostOf(name)}:${this.#ports.rpc}`,
-            tls_disable: true,
-          },
-        },
-        api_addr: `http://${this.endpointOf(name)}`,
+        listener: [
+          { address: this.endpointOf(name), cluster_address: `${hostOf(name)}:${this.#ports.rpc}`, tls_disable: true },
+          ...(this.#isSecure
+            ? [
+                {
+                  address: this.secureEndpointOf(name),
+                  cluster_address: `${hostOf(name)}:${this.#ports.gossip}`,
+                  ...this.writeCertificate(name),
+                },
+              ]
+            : []),
+        ].map((tcp) => ({ tcp })),
+        api_addr: this.#isSecure ? `https://${this.secureEndpointOf(name)}` : `http://${this.endpointOf(name)}`,
         cluster_addr: `https://${hostOf(name)}:${this.#ports.rpc}`,
         disable_mlock: true,
       })

@@ -1,0 +1,3 @@
+import { CONNECTION_LIMIT, hashiCorpAgreement } from './hashicorp'
+
+hashiCorpAgreement('nomad', [CONNECTION_LIMIT])

@@ -1,0 +1,63 @@
+import { expect } from 'vitest'
+import { present } from '../../../src/core/base'
+import { IN_FLIGHT_GRANT, POLICIES, type HashiCorpCluster } from '../../integration/engines/support/hashicorp'
+import { fillDisk, mayMount, mountSmallDisk } from '../../integration/support/disk'
+import { temporaryFolder } from '../../integration/support/folders'
+import { hashiCorpAgreement, stallDisks } from './hashicorp'
+import type { Situation } from './table'
+
+const FULL_AUDIT_DISK: Situation<HashiCorpCluster> = {
+  name: 'the disk of the audit log is full',
+  async arrange(cluster) {
+    const folder = temporaryFolder()
+    mountSmallDisk(folder, '1m')
+    await cluster.api('n1', 'sys/audit/file', { type: 'file', options: { file_path: `${folder}/audit.log` } })
+    fillDisk(folder, 0)
+  },
+  writes: 'refused',
+  says: /Authenticated requests to n\d fail \(status 500/,
+  alerts: ['vault.requests-failing'],
+}
+
+hashiCorpAgreement('vault', [
+  ...(mayMount() ? [FULL_AUDIT_DISK] : []),
+  {
+    name: 'the certificate of the active node expires',
+    async arrange(cluster) {
+      const leader = await cluster.leader()
+      cluster.writeCertificate(leader, 20_000)
+      process.kill(present(cluster.servers.pidOf(leader), 'it runs'), 'SIGHUP')
+    },
+    writes: 'partial',
+    says: /New connections to n\d.*has expired/,
+    alerts: ['certificate-expiry', 'connections-rejected'],
+  },
+  {
+    name: 'the disk of the active node hangs, and the token may list requests',
+    async arrange(cluster, watched) {
+      await cluster.api('n1', 'sys/policies/acl/monitor', { policy: `${POLICIES.vault.monitor}\n${IN_FLIGHT_GRANT}` })
+      // The former active node has refused the list, and is not asked again for a while.
+      await cluster.api('n1', 'sys/step-down', {})
+      await watched.untilSaid(/^Writes go on\. n[23] leads.* 3 of 3/)
+      await stallDisks(cluster, await cluster.leader())
+    },
+    writes: 'refused',
+    unknownBecause: 'a request in flight may wait for another system',
+    alerts: ['writes-waiting'],
+    passing: ['no-leader'],
+  },
+  {
+    name: 'a snapshot was restored',
+    async arrange(cluster, watched) {
+      const snapshot = await cluster.request('n1', 'sys/storage/raft/snapshot')
+      const [headers, body] = [{ 'x-vault-token': cluster.tokens.root }, await snapshot.arrayBuffer()]
+      expect((await fetch(snapshot.url, { method: 'POST', headers, body })).status).toBe(204)
+      // Raft appends an entry that the state machine never sees. It must not pass for a waiting write.
+      const endMs = Date.now() + 20_000
+      await watched.untilSeen('20 s without a write', ({ moment }) => moment.atMs > endMs)
+    },
+    writes: 'accepted',
+    canLose: 1,
+    alerts: [],
+  },
+])
