@@ -1,4 +1,4 @@
-import { createConnection, type Connection } from 'mysql2/promise'
+import type { Connection } from 'mysql2/promise'
 import { GaleraCluster, hasGalera } from '../../integration/engines/support/galera'
 import {
   grantOfGuide,
@@ -8,6 +8,7 @@ import {
   NUMBERS,
   type MariadbServers,
 } from '../../integration/engines/support/mariadb'
+import { Sessions } from '../../integration/engines/support/mysql-sessions'
 import { installed } from '../../integration/engines/support/servers'
 import { agreement, type Situation } from './table'
 
@@ -26,7 +27,33 @@ const holding = (numbers: readonly number[], statements: string) => ({
 
 /** The servers to which the application writes. */
 let writers = [1]
-let sessions: Connection[] = []
+const sessions = new Sessions()
+/** A session that is connected already, and writes to another table. */
+let bystander: Connection | null = null
+const INSERT = 'INSERT INTO shop.orders VALUES ()'
+
+const socketOf = ({ servers }: MariadbServers, n: number): string => `${servers.directory}/m${n}.sock`
+
+async function connectBystander(cluster: MariadbServers): Promise<void> {
+  bystander = await sessions.hold(socketOf(cluster, 1), 'CREATE TABLE IF NOT EXISTS shop.other (id SERIAL)')
+}
+
+function endSessions(): Promise<void> {
+  bystander = null
+  return sessions.end()
+}
+
+/** A global privilege reaches only new sessions. */
+const grantProcess = (cluster: MariadbServers) =>
+  cluster.sql(1, `${grantOfGuide('GRANT PROCESS')} KILL USER ${MONITOR.user}`)
+const revokeProcess = (cluster: MariadbServers) => cluster.sql(1, `REVOKE PROCESS ON *.* FROM ${MONITOR.user}`)
+
+async function queueBehindMigration(cluster: MariadbServers): Promise<void> {
+  await sessions.hold(socketOf(cluster, 1), 'BEGIN; SELECT COUNT(*) FROM shop.orders')
+  await sessions.send(socketOf(cluster, 1), 'ALTER TABLE shop.orders FORCE')
+  await cluster.untilRow(1, "SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE LIKE '%metadata lock'")
+  await sessions.send(socketOf(cluster, 1), INSERT, 10)
+}
 
 const reconfigure = async (cluster: MariadbCluster, n: number, statements: string): Promise<void> => {
   await cluster.sql(n, `STOP SLAVE; ${statements}; START SLAVE`)
@@ -99,19 +126,45 @@ const REPLICATION: readonly Situation<MariadbCluster>[] = [
   {
     name: 'a global lock waits for a long write',
     async arrange(cluster) {
-      await cluster.sql(1, grantOfGuide('GRANT PROCESS'))
-      // A global right reaches only new sessions.
-      await cluster.sql(1, `KILL USER ${MONITOR.user}`)
+      await grantProcess(cluster)
       await cluster.hold(1, 'LOCK TABLES shop.orders WRITE')
       void cluster.sql(1, 'FLUSH TABLES WITH READ LOCK').catch(() => undefined)
     },
     async restore(cluster) {
       await cluster.release(1)
-      await cluster.sql(1, `REVOKE PROCESS ON *.* FROM ${MONITOR.user}`)
+      await revokeProcess(cluster)
     },
     writes: 'refused',
-    unknownBecause: 'The process list shows that statements wait, and not that all would.',
     alerts: ['mariadb.commits-wait'],
+  },
+  {
+    name: 'writers queue behind a migration',
+    arrange: queueBehindMigration,
+    restore: endSessions,
+    writes: 'refused',
+    unknownBecause: 'Without PROCESS, counters show only that statements do not end.',
+    says: /PROCESS/,
+    alerts: ['writes-waiting'],
+  },
+  {
+    name: 'writers queue behind a migration, with PROCESS',
+    async arrange(cluster) {
+      await grantProcess(cluster)
+      await connectBystander(cluster)
+      await queueBehindMigration(cluster)
+    },
+    restore: (cluster) => endSessions().then(() => revokeProcess(cluster)),
+    writes: 'partial',
+    says: /table lock.*oldest transaction: session \d+ \(root@localhost, Sleep, \d+ s\)/,
+    alerts: ['writes-waiting'],
+  },
+  {
+    name: 'a lock holds up a replica',
+    ...holding([3], 'FLUSH TABLES WITH READ LOCK'),
+    writes: 'accepted',
+    canLose: 1,
+    alerts: ['member-stalled'],
+    passing: ['replication-lag'],
   },
   {
     name: 'no replica is semi-synchronous',
@@ -141,19 +194,15 @@ const REPLICATION: readonly Situation<MariadbCluster>[] = [
   {
     name: 'max_connections is reached',
     async arrange(cluster) {
-      sessions = await Promise.all(
-        Array.from({ length: 10 }, () =>
-          createConnection({ socketPath: `${cluster.servers.directory}/m1.sock`, user: 'root' }),
-        ),
-      )
-      await sessions[0]?.query('SET GLOBAL max_connections = 10')
+      await sessions.send(socketOf(cluster, 1), 'DO 1', 10)
+      await connectBystander(cluster)
+      await bystander?.query('SET GLOBAL max_connections = 10')
     },
     async restore() {
-      await sessions[0]?.query('SET GLOBAL max_connections = DEFAULT')
-      await Promise.all(sessions.map((each) => each.end()))
+      await bystander?.query('SET GLOBAL max_connections = DEFAULT')
+      await endSessions()
     },
-    writes: 'refused',
-    unknownBecause: 'Clients that are connected already can still write.',
+    writes: 'partial',
     says: /max_connections/,
     alerts: ['mariadb.no-connections'],
   },
@@ -294,10 +343,14 @@ agreement('MariaDB with GTID replication', {
   isInstalled: hasMariadb(),
   start() {
     writers = [1]
-    return MariadbCluster.start()
+    return endSessions().then(() => MariadbCluster.start())
   },
   tryWrite: async (cluster) =>
-    (await onEach(writers, (n) => cluster.takesWrite(n))).every(Boolean) ? 'accepted' : 'refused',
+    (await onEach(writers, (n) => cluster.takesWrite(n))).every(Boolean)
+      ? 'accepted'
+      : (await bystander?.query('INSERT INTO shop.other VALUES ()'))
+        ? 'partial'
+        : 'refused',
   situations: REPLICATION,
 })
 
@@ -393,6 +446,13 @@ const GALERA: readonly Situation<GaleraCluster>[] = [
     writes: 'accepted',
     canLose: 0,
     alerts: ['mariadb.non-primary', 'quorum-at-risk'],
+  },
+  {
+    name: 'all nodes are outside the primary component',
+    arrange: (cluster) => onEach(NUMBERS, (n) => cluster.setOption(n, 'gmcast.isolate=1')),
+    writes: 'refused',
+    says: /g\d has every committed transaction/,
+    alerts: ['mariadb.needs-bootstrap', 'quorum-lost'],
   },
   {
     name: 'the majority dies',

@@ -7,9 +7,11 @@ import { ReadOnlyError } from './connection/read-only'
 import { EtcdControl } from './drivers/etcd/operations/control'
 import { Api } from './drivers/hashicorp/api'
 import { Client as MariadbClient } from './drivers/mariadb/connection'
+import { PROCESS_QUERIES } from './drivers/mariadb/process-list'
 import { isRead as isMariadbRead } from './drivers/mariadb/read-only'
 import { commitLockTestSql, QUERIES } from './drivers/mariadb/responses'
 import { Client as MongoClient } from './drivers/mongodb/client'
+import { EVIDENCE_QUERIES, programSql } from './drivers/mysql/evidence'
 import { QUERIES as MYSQL_QUERIES } from './drivers/mysql/responses'
 import { ProtocolClient } from './drivers/nats/protocol-client'
 import { openControl } from './drivers/patroni/operations/control'
@@ -79,6 +81,9 @@ test('MariaDB and MySQL: only queries without changing functions, and settings o
   const reads = [
     ...Object.values(QUERIES),
     ...Object.values(MYSQL_QUERIES),
+    ...Object.values(PROCESS_QUERIES),
+    ...Object.values(EVIDENCE_QUERIES),
+    programSql('1'),
     commitLockTestSql('quorate-1f'),
     "SET SESSION sql_mode = ''",
   ]

@@ -1,9 +1,9 @@
 /** Three real MySQL servers on loopback, replicating or in a group, with the users that the docs describe. */
 import { createHash, randomUUID } from 'node:crypto'
-import { cpSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { createConnection, type ConnectionOptions } from 'mysql2/promise'
-import { afterAll, onTestFinished } from 'vitest'
+import { afterAll, expect, onTestFinished } from 'vitest'
 import type { Login, Target } from '../../../../src/contract/engines'
 import { present } from '../../../../src/core/base'
 import { freePorts } from '../../support/ports'
@@ -20,6 +20,9 @@ export const REPLICATION: Login = { user: 'copier', password: "copier's" }
 const APP: Login = { user: 'app', password: 'app-password' }
 const REFERENCE = path.join(import.meta.dirname, '../../../../docs/reference/engines/mysql.md')
 const CONNECT_TIMEOUT_MS = 2_000
+const WRITE_TIMEOUT_MS = 3_000
+const LOG_DISK_BYTES = 2 ** 20
+const MOUNT = `mount -t tmpfs -o size=${LOG_DISK_BYTES} tmpfs "$0" && exec "$@"`
 const SMALL = [
   ...(process.getuid?.() === 0 ? ['--user=root'] : []),
   ...'--innodb-buffer-pool-size=16M --innodb-redo-log-capacity=8M --innodb-log-buffer-size=1M'.split(' '),
@@ -68,8 +71,10 @@ async function connect(options: ConnectionOptions) {
 interface Layout {
   readonly isGroup?: boolean
   readonly firewall?: Firewall | undefined
-  /** Returns further options for the server at this index. */
-  readonly prepare?: (servers: Servers, index: number) => readonly string[]
+  readonly options?: readonly string[]
+  /** Each server has its binary log on a small disk, in a mount namespace of its own. Needs root. */
+  readonly hasLogDisks?: boolean
+  readonly outlivesTest?: boolean
 }
 
 export class MysqlCluster {
@@ -77,18 +82,20 @@ export class MysqlCluster {
   /** Each server is named by its endpoint, as Quorate names it. The first starts as the primary. */
   readonly names: readonly [string, string, string]
 
-  /** It ends with the test. */
+  /** It ends with the test, unless `outlivesTest`. */
   static async start(layout: Layout = {}): Promise<MysqlCluster> {
     const servers = template?.servers ?? new Servers('mysql-template')
     const folder = await (template ??= { servers, folder: initialise(servers) }).folder
     const cluster = new MysqlCluster(await freePorts(3), folder, layout)
-    onTestFinished(() => cluster.servers.close())
+    if (!layout.outlivesTest) onTestFinished(() => cluster.close())
     for (const name of cluster.names) await cluster.untilListening(name)
     await (layout.isGroup ? cluster.#formGroup() : cluster.#replicate())
     return cluster
   }
 
-  private constructor(ports: readonly number[], original: string, { isGroup = false, firewall, prepare }: Layout) {
+  private constructor(ports: readonly number[], original: string, layout: Layout) {
+    const { isGroup = false, firewall, hasLogDisks = false } = layout
+    const logs = this.servers.folder('logs')
     this.names = ports.map((port) => `127.0.0.1:${port}`) as [string, string, string]
     const groupName = randomUUID()
     for (const [index, name] of this.names.entries()) {
@@ -108,12 +115,14 @@ export class MysqlCluster {
         ...(isGroup
           ? ['plugin-load-add=group_replication.so', ...group]
           : ['plugin-load-add=semisync_source.so;semisync_replica.so', 'rpl-semi-sync-replica-enabled=ON']),
-        ...(prepare?.(this.servers, index) ?? []),
+        ...(hasLogDisks ? [`log-bin=${logs}/binlog`] : []),
+        ...(layout.options ?? []),
       ]
       // --no-defaults would also ignore the persisted variables.
       const defaults = `--defaults-file=${this.servers.file(`${index}.cnf`, '')}`
       const command = [mysqld(), defaults, ...SMALL, ...options.map((option) => `--${option}`)] as const
-      this.servers.start(name, firewall?.wrap(name, command) ?? command)
+      const mounted = hasLogDisks ? (['unshare', '-m', 'sh', '-c', MOUNT, logs, ...command] as const) : command
+      this.servers.start(name, firewall?.wrap(name, mounted) ?? mounted)
     }
   }
 
@@ -133,7 +142,7 @@ export class MysqlCluster {
 
   /** Runs statements as root, and returns the rows of the last. */
   async sql(name: string, ...statements: readonly string[]): Promise<Row[]> {
-    const socketPath = path.join(this.#folderOf(name), 'socket')
+    const socketPath = this.socketOf(name)
     const connection = await connect({ socketPath, user: 'root', typeCast: (field) => field.string('utf8') })
     try {
       let rows: unknown
@@ -142,6 +151,27 @@ export class MysqlCluster {
     } finally {
       connection.destroy()
     }
+  }
+
+  socketOf(name: string): string {
+    return path.join(this.#folderOf(name), 'socket')
+  }
+
+  /** Whether an application can connect and commit. */
+  async takesWrite(name: string, sql: string): Promise<boolean> {
+    const connection = await connect({ socketPath: this.socketOf(name), ...APP }).catch(() => null)
+    const result = await connection?.query({ sql, timeout: WRITE_TIMEOUT_MS }).catch(() => undefined)
+    connection?.destroy()
+    return result !== undefined
+  }
+
+  fillLogDisk(name: string): void {
+    const file = `/proc/${this.servers.pidOf(name)}/root${this.servers.directory}/logs/filler`
+    expect(() => writeFileSync(file, Buffer.alloc(LOG_DISK_BYTES))).toThrow('ENOSPC')
+  }
+
+  close(): Promise<void> {
+    return this.servers.close()
   }
 
   async untilListening(name: string): Promise<void> {
@@ -166,7 +196,7 @@ export class MysqlCluster {
   store(): Store {
     return {
       connect: async () => {
-        const socketPath = path.join(this.#folderOf(await this.#findWritable(this.names)), 'socket')
+        const socketPath = this.socketOf(await this.#findWritable(this.names))
         const connection = await connect({ socketPath, ...APP })
         const closed = new AbortController()
         return {

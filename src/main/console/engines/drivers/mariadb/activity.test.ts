@@ -14,21 +14,6 @@ function clocked(): (atMs: number) => ActivityTracker {
   }
 }
 
-test('a wait is a stall only if nothing moves, and only a first poll asks for another', () => {
-  const at = clocked()
-  expect(at(0).checkStall(true, 7)).toEqual({ isStalled: false, pendingUpdate: expect.any(Promise) as unknown })
-  const polls = [
-    [2_000, true, 8],
-    [3_000, true, 8],
-    [4_000, true, 8],
-    [5_000, false, 8],
-    [6_000, true, 8],
-  ] as const
-  expect(polls.map(([atMs, isWaiting, progress]) => at(atMs).checkStall(isWaiting, progress))).toEqual(
-    [false, false, true, false, false].map((isStalled) => ({ isStalled })),
-  )
-})
-
 test('a source is up after it has sent something, and down after a missed heartbeat or a failed connection', () => {
   const at = clocked()
   const status = (atMs: number, told: object) =>

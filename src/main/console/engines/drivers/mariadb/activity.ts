@@ -1,14 +1,9 @@
-/**
- * Derives what needs successive polls of one server: rates, lasting waits and the liveness of its replication sources.
- */
-import { setTimeout as sleep } from 'node:timers/promises'
+/** Derives what needs successive polls of one server: rates, and the liveness of its replication sources. */
 import { createRates } from '../../polling/rates'
 import type { EngineId } from './dialect'
 import type { CommonStatus, GaleraStatus, CommonSource, ServerStatus } from './responses'
 import type { Metrics } from './server'
 
-/** Commits count as blocked once they have waited this long without any progress. */
-const STALL_MS = 1_500
 /** A source counts as up for this long after data was last received from it. */
 const FRESH_MS = 5_000
 /** Client library errors for a failed or lost connection to the source. A rejected login is not among them. */
@@ -17,8 +12,6 @@ const CONNECT_ERRORS = [2002, 2003, 2006, 2013]
 export class ActivityTracker {
   readonly #rates = createRates<keyof Metrics>()
   readonly #now: () => number
-  #wait: { readonly progress: unknown; readonly sinceMs: number } | null = null
-  #isFirstPoll = true
   /** By channel. `changedAtMs` is the poll before the last change, so the source was last seen no earlier than that. */
   #received = new Map<
     string,
@@ -56,22 +49,6 @@ export class ActivityTracker {
     return {
       ...rates,
       ...(paused !== undefined && { 'mariadb.flow-control': Math.min(1, Math.round(100 * paused) / 100) }),
-    }
-  }
-
-  /** Call once per poll. The first poll cannot distinguish a stall from a busy moment, so it requests a second one. */
-  checkStall(
-    isWaiting: boolean,
-    progress: unknown,
-  ): { readonly isStalled: boolean; readonly pendingUpdate?: Promise<void> } {
-    const [nowMs, isFirst] = [this.#now(), this.#isFirstPoll]
-    this.#isFirstPoll = false
-    if (!isWaiting) this.#wait = null
-    else if (this.#wait === null || this.#wait.progress !== progress) this.#wait = { progress, sinceMs: nowMs }
-    if (this.#wait === null) return { isStalled: false }
-    return {
-      isStalled: nowMs - this.#wait.sinceMs >= STALL_MS,
-      ...(isFirst && { pendingUpdate: sleep(STALL_MS + 50, undefined, { ref: false }) }),
     }
   }
 

@@ -2,7 +2,6 @@
 import type { Socket } from 'node:net'
 import { createConnection, type Connection } from 'mysql2'
 import { addressOf } from '../../../../../contract/engines'
-import type { ConnectionConfig } from '../../engine'
 import type { MemberConnection } from '../../connection/member-connection'
 import {
   fromTlsError,
@@ -79,13 +78,16 @@ function classifyServerError(
         'Set a new one, then authenticate again.',
       )
     case 1040:
-      return connectionError(
-        'unreachable',
-        'unknown',
-        'auth',
-        `${endpoint} runs, and has no free connection.`,
-        'Log in as an administrator, and end idle sessions or raise max_connections.',
-      )
+      return {
+        rejectsClients: true,
+        ...connectionError(
+          'unreachable',
+          'unknown',
+          'auth',
+          `${endpoint} runs, and has no free connection.`,
+          'Log in as an administrator, and end idle sessions or raise max_connections.',
+        ),
+      }
     case 3032:
       return connectionError(
         'unreachable',
@@ -96,13 +98,16 @@ function classifyServerError(
       )
     case 1203:
     case 1226:
-      return connectionError(
-        'unreachable',
-        'unknown',
-        'auth',
-        `${endpoint} accepts no more connections or queries of this user.`,
-        'Raise the limits of the user, or max_user_connections.',
-      )
+      return {
+        isOwnLimit: true,
+        ...connectionError(
+          'unreachable',
+          'unknown',
+          'auth',
+          `${endpoint} accepts no more connections or queries of this user.`,
+          'Raise the limits of the user, or max_user_connections.',
+        ),
+      }
     case undefined:
     default:
       return null
@@ -275,34 +280,17 @@ export class Client {
   }
 }
 
-/** A server blocks a host after 100 consecutive failed handshakes, so each rejection doubles the backoff. */
-const LOGIN_BACKOFF_MS = { first: 500, max: 10 * 60_000 }
-
-/** By member. An entry outlives the member's sessions, and is dropped when the user provides new credentials. */
-const loginRejections = new WeakMap<
-  ConnectionConfig,
-  { readonly error: DriverError; readonly waitMs: number; readonly atMs: number }
->()
-
-/** Logs in for polling. Repeats a recent rejection without asking the server. */
-export async function openClient(connection: MemberConnection, dialect?: Dialect): Promise<Client> {
-  const { access } = connection
-  const last = loginRejections.get(access)
-  if (last !== undefined && performance.now() - last.atMs < last.waitMs) throw last.error
+/** Logs in as an application would, and leaves. */
+export async function probeLogin(connection: MemberConnection, dialect?: Dialect): Promise<void> {
   const client = new Client(connection, dialect)
-  await client.logIn().catch((error: unknown) => {
-    const isRefused =
-      error instanceof DriverError &&
-      (error.connectionError.reachability === 'auth-failed' || error.connectionError.code === 'wrong-engine')
-    if (isRefused)
-      loginRejections.set(access, {
-        error,
-        waitMs: Math.min(LOGIN_BACKOFF_MS.max, last === undefined ? LOGIN_BACKOFF_MS.first : 2 * last.waitMs),
-        atMs: performance.now(),
-      })
-    throw error
-  })
-  loginRejections.delete(access)
+  await client.logIn()
+  client.close()
+}
+
+/** Logs in for polling. */
+export async function openClient(connection: MemberConnection, dialect?: Dialect): Promise<Client> {
+  const client = new Client(connection, dialect)
+  await client.logIn()
   await succeedSession(connection, client, async (id) => {
     const stuck = `ID = ${id} AND COMMAND IN ('Query', 'Killed') AND TIME >= ${STUCK_SECONDS} AND INFO RLIKE '^(SHOW|SELECT|BEGIN|XA)'`
     const rows = await ignoreServerError(client.query(`SELECT ID FROM information_schema.PROCESSLIST WHERE ${stuck}`))

@@ -1,7 +1,7 @@
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
 import { galeraSchema } from './responses'
-import { DISCONNECTED, NON_PRIMARY, OF_TWO, pollContextAt, deriveFrom, SYNCED } from './responses.fixture'
+import { DISCONNECTED, NON_PRIMARY, OF_TWO, pollContextAt, deriveAfter, deriveFrom, SYNCED } from './responses.fixture'
 import { buildGaleraResponse } from './galera'
 import type { PollContext } from './server'
 
@@ -124,10 +124,10 @@ test('the only writable node dies', () => {
 })
 
 test('flow control without progress stops writes', () => {
-  expect(allWith({}, { isStalled: true, waitState: 'Commit' })).toMatchObject({
-    writes: 'refused',
-    codes: ['mariadb.flow-control-stall'],
-  })
+  const paused = (commits: number) =>
+    [1, 2, 3].map((n) => member(n, { wsrep_flow_control_active: 'true', wsrep_local_commits: `${commits}` }))
+  expect(deriveAfter(20, paused).writes).toBe('accepted')
+  expect(deriveAfter(2, () => paused(0))).toMatchObject({ writes: 'refused', codes: ['mariadb.flow-control-stall'] })
 })
 
 test('nodes that are desynced by a lock may block writes; those desynced on purpose do not', () => {

@@ -6,6 +6,9 @@ import { endpointId, findMemberByAddress, type KnownMember } from '../../polling
 import { buildLag, buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
 import { splitEndpoint } from '../../connection/transport'
 import { resolveReportedEndpoint, serverDisplayName, type GaleraStatus, type ReplicationSource } from './responses'
+import { bootstrapReading, type Candidate } from './bootstrap'
+import { applierStep, progressOf } from './progress'
+import { currentReports } from './topology'
 import { channelReadings, lagMetric } from './channels'
 import { buildServerObservation, versionOf, type PollContext } from './server'
 import { galeraWriteRejection, innodbReadOnlyOption, writeEvidenceOf } from './write-availability'
@@ -57,10 +60,12 @@ function membersOf(
   }
 }
 
+const seedsOf = ({ wsrep_cluster_address }: GaleraStatus): string[] =>
+  /^gcomm:\/\/([^?]*)/.exec(wsrep_cluster_address)?.[1]?.split(',', MEMBERS_MAX) ?? []
+
 /** The seed hosts, and hosts that announce no port, may accept clients on the same port as this member. */
 function candidateEndpoints(galera: GaleraStatus, { endpoint }: PollContext): string[] {
-  const seeds = /^gcomm:\/\/([^?]*)/.exec(galera.wsrep_cluster_address)?.[1]?.split(',', MEMBERS_MAX) ?? []
-  const hosts = [...seeds, ...incomingAddresses(galera).filter((each) => each.endsWith(':0'))].map(
+  const hosts = [...seedsOf(galera), ...incomingAddresses(galera).filter((each) => each.endsWith(':0'))].map(
     (each) => hostAndPort(each)[0],
   )
   return [...new Set(hosts)].flatMap(
@@ -143,15 +148,41 @@ function peerStatusOf(
   )
 }
 
-/** `sources`: the channels by which the node replicates from outside the cluster. `weight` is its `pc.weight`. */
+/** The last report of each node, by its ID. */
+export type NodeReports = Map<string, Candidate<GaleraStatus> & { readonly atMs: number }>
+
+/** A node that has not been in a view since it started does not show what it has. */
+const includes = (one: GaleraStatus, other: GaleraStatus): boolean =>
+  one.wsrep_cluster_state_uuid === other.wsrep_cluster_state_uuid &&
+  [one, other].every(({ wsrep_last_committed: value }) => value > 0n && value !== NO_VIEW) &&
+  one.wsrep_last_committed >= other.wsrep_last_committed
+
+function progressOfNode(galera: GaleraStatus, isInView: boolean, context: PollContext) {
+  const isPaused = galera.wsrep_flow_control_active === 'true'
+  const heldBy = isPaused && ({ rule: 'mariadb.flow-control-stall', isClusterWide: true } as const)
+  const isBehind = isInView && galera.wsrep_ready && !galera.wsrep_desync && galera.wsrep_local_recv_queue > 0n
+  return progressOf(galera, context, isInView ? { commits: galera.wsrep_local_commits, heldBy } : null, {
+    applied: applierStep(galera, context, { position: galera.wsrep_last_committed, isBehind }),
+  })
+}
+
+/**
+ * `sources`: the channels by which the node replicates from outside the cluster. `weight` is its `pc.weight`. Also
+ * stores the node's own report in `reports`.
+ */
 export function buildGaleraResponse(
   galera: GaleraStatus,
   { sources, weight }: { readonly sources: readonly ReplicationSource[]; readonly weight: number },
   context: PollContext,
+  reports: NodeReports = new Map(),
 ): MemberResponse {
   const { own, others } = membersOf(galera, context)
   const group = groupOf(galera, own.id)
   const { view } = group
+  const report = { name: own.name, isOutside: view === undefined, position: galera, atMs: context.clock.requestedAtMs }
+  const nodes = [report, ...currentReports(own.id, context, reports).values()]
+  const isUnchanged = reports.get(own.id)?.position.wsrep_last_committed === galera.wsrep_last_committed
+  reports.set(own.id, report)
   const { wsrep_local_state_comment: state, wsrep_cluster_weight: total, wsrep_cluster_state_uuid: uuid } = galera
   const undiscoveredCount =
     view === undefined
@@ -162,16 +193,17 @@ export function buildGaleraResponse(
   // blocks its writes; a transfer may.
   const mayBeLocked = isDonor && (galera.wsrep_desync_count ?? 1) > Number(galera.wsrep_desync)
   const pausedFraction = context.rates['mariadb.flow-control'] ?? 0
-  const writes = writeEvidenceOf(
-    galera,
-    context.isStalled ? { ...context, waitState: null } : context,
-    galeraWriteRejection(galera),
-  )
+  const writes = writeEvidenceOf(galera, context, galeraWriteRejection(galera))
   const isWeighted = total !== undefined && (weight !== 1 || total !== view?.size)
   const ineligibility = ineligibilityOf(galera)
   const readings: (Reading | false)[] =
     view === undefined
-      ? [{ rule: 'mariadb.non-primary', detail: galera.wsrep_cluster_status }]
+      ? [
+          bootstrapReading(context, nodes, seedsOf(galera).length, includes) ?? {
+            rule: 'mariadb.non-primary',
+            detail: galera.wsrep_cluster_status,
+          },
+        ]
       : [
           ...writes.readings,
           (isDonor ? mayBeLocked || !galera.wsrep_desync : state !== 'Synced' && galera.wsrep_ready) && {
@@ -183,9 +215,9 @@ export function buildGaleraResponse(
               rule: 'mariadb.donor-behind',
               value: Number(galera.wsrep_local_recv_queue),
             },
-          context.isStalled
-            ? { rule: 'mariadb.flow-control-stall', about: null }
-            : pausedFraction > 0 && { rule: 'mariadb.flow-control', value: pausedFraction, about: null },
+          // A pause without a commit is judged as a stall.
+          !(galera.wsrep_flow_control_active === 'true' && isUnchanged) &&
+            pausedFraction > 0 && { rule: 'mariadb.flow-control', value: pausedFraction, about: null },
           isWeighted && { rule: 'mariadb.weights', about: null },
           undiscoveredCount > 0 && { rule: 'mariadb.unfound-members', value: undiscoveredCount, about: null },
           galera.slaves_connected > 0 && { rule: 'mariadb.asynchronous-replicas', value: galera.slaves_connected },
@@ -199,6 +231,7 @@ export function buildGaleraResponse(
     memberId: own.id,
     members: [own, ...others],
     hints: undiscoveredCount > 0 || view === undefined ? candidateEndpoints(galera, context) : [],
+    progress: progressOfNode(galera, view !== undefined, context),
     report: buildServerObservation(galera, context, {
       groups: [
         view === undefined

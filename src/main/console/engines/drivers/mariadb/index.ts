@@ -22,27 +22,40 @@ import {
   replicasSchema,
   replicationSchema,
   sourcesSchema,
-  waitsSchema,
   type GaleraStatus,
   type ReplicationStatus,
   type ServerStatus,
   type ReplicationSource,
 } from './responses'
-import { ignoreErrnos, ignoreServerError, openClient, type Client } from './connection'
+import { ignoreErrnos, ignoreServerError, openClient, probeLogin, type Client } from './connection'
 import { MARIADB_DIALECT, otherServerError } from './dialect'
 import { MARIADB } from './description'
-import { buildGaleraResponse } from './galera'
+import { buildGaleraResponse, type NodeReports } from './galera'
 import { ManagerMarks } from './managers'
+import { OptionalReads } from './optional-reads'
+import { AGED_SECONDS, ProcessList } from './process-list'
 import { buildReplicationResponse } from './replication'
-import { versionOf, type PollContext } from './server'
+import { describeClient, isNearLimit, versionOf, type Evidence, type PollContext } from './server'
 import { sharedReportsFor, upstreamOf, type ServerReport, type ServerReports } from './topology'
+import { Waits, withHolders } from './waits'
 
 const MIN_VERSION = '10.5'
 const [ACCESS_DENIED, UNKNOWN_VARIABLE, LOCK_TIMEOUT] = [1227, 1193, 1205]
 /** Backups hold the commit lock briefly. It is reported only if it is still held after this time. */
 const LOCK_RECHECK_MS = 250
 
+const NODE_REPORTS = new WeakMap<readonly KnownMember[], Map<string, unknown>>()
+
 type BasePollContext = Pick<PollContext, 'engineId' | 'endpoint' | 'known' | 'clock' | 'certificateEndsAtMs' | 'rates'>
+
+/** `Threads_running` also counts this session, the event scheduler and every thread of replication. */
+function runningStatements(server: ServerStatus, sources: readonly ReplicationSource[]): number {
+  const receivers = sources.filter(({ Slave_IO_Running }) => Slave_IO_Running !== 'No').length
+  const appliers = sources.filter(({ Slave_SQL_Running }) => Slave_SQL_Running !== 'No').length
+  const replication =
+    server.slaves_connected + receivers + appliers + (appliers > 0 ? server.slave_parallel_threads : 0)
+  return Math.max(0, server.threads_running - 1 - Number(server.event_scheduler === 'ON') - replication)
+}
 
 class MariadbSession implements Session {
   readonly #connection: MemberConnection
@@ -50,6 +63,11 @@ class MariadbSession implements Session {
   readonly #lockTestSql = commitLockTestSql(`quorate-${randomUUID()}`)
   readonly #isWeightDue = createRefreshSchedule('rarely')
   readonly #marks = new ManagerMarks()
+  readonly #waits = new Waits('mariadb')
+  readonly #reads: OptionalReads
+  readonly #processes: ProcessList
+  #nodeReports: NodeReports = new Map()
+  #nodesSeen = ''
   #client: Client | null = null
   #reports: ServerReports = new Map()
   #position: string | null = null
@@ -59,6 +77,8 @@ class MariadbSession implements Session {
 
   constructor(connection: MemberConnection) {
     this.#connection = connection
+    this.#reads = new OptionalReads(connection.requests, async (sql) => this.#client?.query(sql))
+    this.#processes = new ProcessList(this.#reads)
   }
 
   async read(known: readonly KnownMember[]): Promise<MemberResponse> {
@@ -81,7 +101,11 @@ class MariadbSession implements Session {
     const isKnownByServerId = findMemberByAddress(known, endpoint)?.id === server.server_id
     return galera === null || isKnownByServerId
       ? this.#readReplication(client, server, galera, baseContext)
-      : this.#readGalera(client, galera, baseContext)
+      : this.#readGalera(server, galera, baseContext)
+  }
+
+  probe(fresh: MemberConnection): Promise<void> {
+    return probeLogin(fresh)
   }
 
   close(): void {
@@ -104,24 +128,15 @@ class MariadbSession implements Session {
         ),
       )
     }
-    const replicas = v.parse(
-      v.nullable(replicasSchema),
-      await ignoreErrnos([ACCESS_DENIED], client.query(QUERIES.replicas)),
-    )
-    await this.#marks.refresh((sql) => client.query(sql))
+    const replicas = await this.#reads.read(QUERIES.replicas, replicasSchema, QUERIES.replicas)
+    await this.#marks.refresh((sql) => client.query(sql), server.threads_connected)
     const isIdle = this.#isIdle(server, server.gtid_binlog_pos)
     // Galera has no XA.
     const isCommitLocked = await this.#isCommitLocked(client, isIdle && galera === null)
-    const waitState = await this.#readWaitState(client, server, isIdle)
-    const { isStalled, pendingUpdate } = this.#activity.checkStall(
-      server.rpl_semi_sync_master_wait_sessions > 0,
-      server.rpl_semi_sync_master_yes_tx,
-    )
     const context = {
       ...baseContext,
-      isStalled,
+      ...(await this.#readEvidence(server, sources ?? [], galera, baseContext)),
       isCommitLocked,
-      waitState,
       sourceStatus: this.#activity.sourceStatus(sources ?? []),
     }
     const before = this.#reports.get(server.server_id)
@@ -130,31 +145,57 @@ class MariadbSession implements Session {
       context,
       this.#reports,
     )
-    const repoll =
-      pendingUpdate ?? (this.#needsAnotherPoll(server.server_id, before, baseContext.known) && Promise.resolve())
+    const repoll = this.#needsAnotherPoll(server.server_id, before, baseContext.known) && Promise.resolve()
     return { ...this.#marks.annotate(result, sources ?? []), ...(repoll && { pendingUpdate: repoll }) }
   }
 
-  async #readGalera(client: Client, galera: GaleraStatus, baseContext: BasePollContext): Promise<MemberResponse> {
-    const sources = galera.gtid_slave_pos === '' ? null : await this.#readSources(client)
+  async #readGalera(
+    server: ReplicationStatus['server'],
+    galera: GaleraStatus,
+    baseContext: BasePollContext,
+  ): Promise<MemberResponse> {
+    const sources =
+      galera.gtid_slave_pos === ''
+        ? []
+        : ((await this.#reads.read(QUERIES.sources, sourcesSchema, QUERIES.sources)) ?? [])
     if (this.#isWeightDue(galera.wsrep_cluster_conf_id, galera.wsrep_cluster_weight)) {
-      const options =
-        v.parse(v.nullable(optionsSchema), await ignoreServerError(client.query(QUERIES.options)))?.[0].options ?? ''
-      this.#weight = Number(/\bpc\.weight = (\d{1,3})\b/.exec(options)?.[1] ?? 1)
+      const options = (await this.#reads.read('wsrep_provider_options', optionsSchema, QUERIES.options))?.[0].options
+      this.#weight = Number(/\bpc\.weight = (\d{1,3})\b/.exec(options ?? '')?.[1] ?? this.#weight)
     }
-    const waitState = await this.#readWaitState(
-      client,
-      galera,
-      this.#isIdle(galera, String(galera.wsrep_last_committed)),
-    )
-    const { isStalled, pendingUpdate } = this.#activity.checkStall(
-      galera.wsrep_flow_control_active === 'true',
-      galera.wsrep_last_committed,
-    )
-    const context = { ...baseContext, isStalled, isCommitLocked: false, waitState, sourceStatus: new Map() }
+    const evidence = await this.#readEvidence(server, sources, galera, baseContext)
+    const context = { ...baseContext, ...evidence, isCommitLocked: false, sourceStatus: new Map() }
+    this.#nodeReports = sharedReportsFor(context.known, this.#nodeReports, NODE_REPORTS)
+    const response = buildGaleraResponse(galera, { sources, weight: this.#weight }, context, this.#nodeReports)
+    // A node outside the primary component is compared with the others, which may have responded later.
+    const before = this.#nodesSeen
+    this.#nodesSeen = `${this.#nodeReports.size} of ${context.known.length}`
+    const isUnsettled = galera.wsrep_cluster_status !== 'Primary' && this.#nodesSeen !== before
+    return { ...response, ...(isUnsettled && { pendingUpdate: Promise.resolve() }) }
+  }
+
+  async #readEvidence(
+    server: ReplicationStatus['server'],
+    sources: readonly ReplicationSource[],
+    galera: GaleraStatus | null,
+    { clock }: BasePollContext,
+  ): Promise<Evidence> {
+    const running = runningStatements(server, sources)
+    const hasBacklog =
+      (galera?.wsrep_local_recv_queue ?? 0n) > 0n ||
+      sources.some((each) => each.SQL_Delay === 0 && (each.Seconds_Behind_Master ?? 0) >= AGED_SECONDS)
+    const threads = hasBacklog || (running > 0 && !server.read_only) ? await this.#processes.threads() : []
+    const rows = {
+      changed: server.handler_write + server.handler_update + server.handler_delete,
+      read: server.rows_read,
+    }
+    const commits = Number(galera?.wsrep_last_committed ?? (server.log_bin ? server.binlog_commits : rows.changed))
+    const work = { running, commits, rowsChanged: rows.changed, rowsRead: rows.read }
+    const waits = this.#waits.find({ server, atSeconds: clock.value, threads, work })
     return {
-      ...buildGaleraResponse(galera, { sources: sources ?? [], weight: this.#weight }, context),
-      ...(pendingUpdate && { pendingUpdate }),
+      threads,
+      rows,
+      waiting: await withHolders(waits, (isRowLock) => this.#processes.oldestTransaction(isRowLock)),
+      busiestClient: isNearLimit(server) ? describeClient(await this.#processes.busiestClient()) : '',
     }
   }
 
@@ -181,11 +222,6 @@ class MariadbSession implements Session {
     this.#wasCommitLocked =
       shouldCheck && (await isHeld()) && (this.#wasCommitLocked || (await sleep(LOCK_RECHECK_MS).then(isHeld)))
     return this.#wasCommitLocked
-  }
-
-  async #readWaitState(client: Client, { threads_running }: ServerStatus, isIdle: boolean): Promise<string | null> {
-    if (!isIdle || threads_running <= 1) return null
-    return v.parse(v.nullable(waitsSchema), await ignoreServerError(client.query(QUERIES.waits)))?.[0]?.state ?? null
   }
 
   /**

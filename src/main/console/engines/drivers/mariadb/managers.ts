@@ -36,6 +36,9 @@ const MARK_QUERIES = {
     WHERE USER IN ('moco-repl', 'vt_repl', 'orchestrator') OR USER LIKE 'maxscale%' LIMIT 20`,
 } as const
 
+/** Reading the accounts creates a temporary table on disk, so they stand while the number of sessions does. */
+const UNCHANGED_MS_MAX = 300_000
+
 const rowsSchema = v.fallback(v.array(v.object({ Variable_name: v.string(), Value: v.nullable(v.string()) })), [])
 
 interface Channel {
@@ -46,12 +49,15 @@ interface Channel {
 export class ManagerMarks {
   readonly #isDue = createRefreshSchedule('rarely')
   #values: (readonly [string, string])[] = []
+  #last = { sessions: NaN, atMs: 0 }
 
   /** Call it once per poll. It throws only if the connection fails. */
-  async refresh(query: (sql: string) => Promise<unknown>): Promise<void> {
+  async refresh(query: (sql: string) => Promise<unknown>, sessions = NaN): Promise<void> {
     if (!this.#isDue()) return
-    this.#values = []
-    for (const sql of Object.values(MARK_QUERIES))
+    const keepsAccounts = sessions === this.#last.sessions && performance.now() - this.#last.atMs < UNCHANGED_MS_MAX
+    if (!keepsAccounts) this.#last = { sessions, atMs: performance.now() }
+    this.#values = this.#values.filter(([key]) => keepsAccounts && key === 'account')
+    for (const sql of Object.values(MARK_QUERIES).filter((each) => !keepsAccounts || each !== MARK_QUERIES.accounts))
       for (const row of v.parse(rowsSchema, await ignoreServerError(query(sql))))
         this.#values.push([row.Variable_name, row.Value ?? ''])
   }

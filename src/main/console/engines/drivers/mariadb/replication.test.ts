@@ -8,6 +8,7 @@ import {
   REPLICA,
   REPLICAS,
   pollContextAt,
+  deriveAfter,
   deriveFrom,
   SOURCE,
   SQL_FAILED,
@@ -257,28 +258,22 @@ test.each<[Told, Partial<PollContext>, string, string]>([
   [{ transaction_read_only: 'ON' }, {}, 'refused', 'mariadb.read-only-transactions'],
   [{ innodb_read_only: 'ON' }, {}, 'refused', 'mariadb.innodb-read-only'],
   [{ innodb_force_recovery: '5' }, {}, 'refused', 'mariadb.innodb-read-only'],
-  [
-    { threads_connected: '151' },
-    { isCommitLocked: true, waitState: 'Waiting for backup lock' },
-    'refused',
-    'mariadb.commit-lock',
-  ],
+  [{ threads_connected: '151' }, { isCommitLocked: true }, 'refused', 'mariadb.commit-lock'],
   [
     { rpl_semi_sync_master_clients: '0', rpl_semi_sync_master_timeout: '60000' },
     {},
     'refused',
     'mariadb.semi-sync-wait',
   ],
-  [{}, { isStalled: true }, 'refused', 'mariadb.semi-sync-wait'],
-  [{ threads_connected: '151' }, {}, 'unknown', 'mariadb.no-connections'],
-  [{}, { waitState: 'Waiting for someone to free space' }, 'unknown', 'mariadb.disk-full'],
-  [{}, { waitState: 'Waiting for backup lock' }, 'unknown', 'mariadb.commits-wait'],
+  [{ rpl_semi_sync_master_wait_sessions: '1' }, {}, 'refused', 'mariadb.semi-sync-wait'],
+  [{ threads_connected: '151' }, {}, 'partial', 'mariadb.no-connections'],
+  [{}, { waiting: [{ on: 'commit', oldestMs: 20_000 }] }, 'refused', 'writes-stalled'],
 ])('a primary with %j and %j: writes are %s', (told, more, writes, code) => {
-  const found = deriveFrom(
+  const found = deriveAfter(2, () => [
     answer({ ...PRIMARY, ...told }, [], REPLICAS, { ...pollContextAt(1, String), ...more }),
     replica(2),
     replica(3),
-  )
+  ])
   expect(found).toMatchObject({ writes, leader: { value: '1' } })
   expect(found.codes.filter((each) => each !== 'mariadb.connections')).toEqual([code])
 })
@@ -468,4 +463,31 @@ test('a former primary that returns writable is told from its successor', () => 
   expect(formerOf(WRITABLE)).toEqual(['1'])
   expect(formerOf({})).toEqual([])
   expect(formerOf({ ...WRITABLE, gtid_binlog_pos: '5-1-9', gtid_binlog_state: '5-1-9' })).toEqual([])
+})
+
+test.each([
+  ['a lock', 'Waiting for backup lock', 0, '0', true],
+  ['an unknown cause', 'Commit', 0, '0', true],
+  ['one huge transaction', 'Update_rows_log_event::find_row()', 200, '0', false],
+  ['a schema change', 'altering table', 0, '0', false],
+  ['a delay', 'Waiting until MASTER_DELAY seconds after master executed event', 0, '3600', false],
+])('whether a replica that stands still for %s has stalled', (_name, state, rowsPerSecond, SQL_Delay, isStalled) => {
+  const source = {
+    ...SOURCE,
+    SQL_Delay,
+    Slave_SQL_Running_State: state,
+    Exec_Master_Log_Pos: '4',
+    Seconds_Behind_Master: '9',
+  }
+  const context = pollContextAt(3, String)
+  const { codes } = deriveAfter(50, (second) => [
+    answer(PRIMARY, [], REPLICAS, pollContextAt(1, String)),
+    replica(2),
+    answer({ ...REPLICA, server_id: '3' }, [source], [], {
+      ...context,
+      clock: { ...context.clock, value: context.clock.value + second - 50 },
+      rows: { changed: second * rowsPerSecond, read: second },
+    }),
+  ])
+  expect(codes).toEqual(isStalled ? ['member-stalled'] : [])
 })

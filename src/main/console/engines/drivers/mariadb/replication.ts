@@ -19,9 +19,17 @@ import {
   writerEpoch,
   type Gtids,
 } from './gtid'
+import { channelSteps, progressOf } from './progress'
 import { forkPointOf, dataGapOf, ineligibilityOf, successorOf } from './promotion'
 import { buildServerObservation, versionOf, type PollContext } from './server'
-import { multiSourceReplicaOf, upstreamOf, type ServerReport, type ServerReports } from './topology'
+import {
+  currentReports,
+  multiSourceReplicaOf,
+  REPORT_TTL_MS,
+  upstreamOf,
+  type ServerReport,
+  type ServerReports,
+} from './topology'
 import { galeraWriteRejection, writeEvidenceOf } from './write-availability'
 
 /**
@@ -32,8 +40,6 @@ export const INDEFINITE_WAIT_MS = 3_600_000
  * The default of `rpl_semi_sync_master_timeout`. A timeout up to this long is reported only while a commit is waiting.
  */
 export const SHORT_WAIT_MS = 10_000
-/** Another server's report counts as current for this long. */
-export const REPORT_TTL_MS = 10_000
 
 /** Returns the channel that determines the replication topology. */
 const mainChannel = (sources: readonly ReplicationSource[]): ReplicationSource | undefined =>
@@ -129,11 +135,9 @@ function requiredAcksOf({ server, replicas }: ReplicationStatus): Pick<GroupObse
 }
 
 /** An indefinite wait without any replica is reported through `waitsFor` instead. */
-function semiSyncBlock({ server }: ReplicationStatus, { isStalled }: PollContext): Reading | null {
+function semiSyncBlock({ server }: ReplicationStatus): Reading | null {
   const waitMs = server.rpl_semi_sync_master_clients === 0 ? waitMsOf(server) : 0
-  return waitMs < INDEFINITE_WAIT_MS && (isStalled || waitMs > SHORT_WAIT_MS)
-    ? { rule: 'mariadb.semi-sync-wait' }
-    : null
+  return waitMs < INDEFINITE_WAIT_MS && waitMs > SHORT_WAIT_MS ? { rule: 'mariadb.semi-sync-wait' } : null
 }
 
 /**
@@ -150,6 +154,33 @@ function positionCheckpointOf(server: ReplicationStatus['server']): { readonly d
   return isUnknown(held)
     ? {}
     : { dataPosition: { counts: sequencesByDomain(held), label: `GTID ${formatGtids(held) || "''"}` } }
+}
+
+/** A transaction gets its GTID before a replica has acknowledged it. Without a binary log, no counter fits. */
+function writesOf({ server }: ReplicationStatus) {
+  const hasReplica = server.rpl_semi_sync_master_clients > 0
+  const isAcknowledged = waitMsOf(server) > 0 || (server.rpl_semi_sync_master_status && hasReplica)
+  const isHeld = server.rpl_semi_sync_master_wait_sessions > 0 && (hasReplica || waitMsOf(server) < INDEFINITE_WAIT_MS)
+  return {
+    commits: isAcknowledged ? server.rpl_semi_sync_master_yes_tx : server.log_bin ? server.binlog_commits : undefined,
+    heldBy: isHeld && ({ rule: 'mariadb.semi-sync-wait' } as const),
+  }
+}
+
+/** Only what the source wrote in a domain that the channel follows is certain to be sent. */
+function hasUnreceived(channel: ReplicationSource, ownId: string, reports: ServerReports): boolean {
+  const isFiltered =
+    channel.Replicate_Do_Domain_Ids || channel.Replicate_Ignore_Domain_Ids || channel.Replicate_Ignore_Server_Ids
+  const source = reports.get(channel.Master_Server_Id)?.server
+  if (source === undefined || channel.Using_Gtid === 'No' || isFiltered) return false
+  const logged = parseGtidsOrEmpty(source.gtid_binlog_pos).filter(({ writer }) => writer !== ownId)
+  // A transaction that is still being written has its GTID already.
+  const unsent = BigInt(
+    Math.max(0, source.threads_running - source.slaves_connected - source.rpl_semi_sync_master_wait_sessions - 1),
+  )
+  return parseGtidsOrEmpty(channel.Gtid_IO_Pos).some(
+    ({ domain, sequence }) => sequence + unsent < sequenceIn(logged, domain),
+  )
 }
 
 type RoleFields = Pick<GroupObservation, 'role' | 'fence' | 'leaderId' | 'log'> & Partial<GroupObservation>
@@ -255,13 +286,10 @@ export function buildReplicationResponse(
     isPrimary: leads,
     gap: leads ? null : dataGapOf(replicationStatus, sourceIds, reports),
   }
+  const others = currentReports(server.server_id, context, reports)
   reports.set(server.server_id, report)
   const writes = leads
-    ? writeEvidenceOf(
-        server,
-        context,
-        (galera && galeraWriteRejection(galera)) ?? semiSyncBlock(replicationStatus, context),
-      )
+    ? writeEvidenceOf(server, context, (galera && galeraWriteRejection(galera)) ?? semiSyncBlock(replicationStatus))
     : null
   const peers = peersOf(replicationStatus, report, context.known, reports)
   const multiSourceReplica =
@@ -302,6 +330,12 @@ export function buildReplicationResponse(
     memberId: server.server_id,
     ...positionCheckpointOf(server),
     ...membersOf(replicationStatus, own, context),
+    progress: progressOf(
+      server,
+      context,
+      leads ? writesOf(replicationStatus) : null,
+      channelSteps(server, sources, context, (each) => hasUnreceived(each, server.server_id, others)),
+    ),
     report: buildServerObservation(server, context, {
       groups: [
         {

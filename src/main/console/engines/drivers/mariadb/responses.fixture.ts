@@ -3,6 +3,7 @@ import * as v from 'valibot'
 import { messagesOfRules } from '../../../../../contract/engines'
 import { DEFAULT_THRESHOLDS, derive, renderMessage, type LocalizedMessage } from '../../../../../core/observe'
 import { unreachableObservation, type NodeObservation } from '../../../../../core/observation'
+import { ProgressTracker } from '../../../../../core/progress'
 import type { MemberResponse } from '../../engine'
 import { RULES } from './rules'
 import type { PollContext } from './server'
@@ -99,6 +100,7 @@ export const SYNCED = {
   wsrep_cluster_address: 'gcomm://db1:4567,db2,db3?pc.wait_prim=no',
   wsrep_desync: 'OFF',
   wsrep_last_committed: '7',
+  wsrep_local_commits: '2',
   wsrep_local_send_queue: '0',
   wsrep_local_recv_queue: '0',
   wsrep_flow_control_paused_ns: '0',
@@ -151,32 +153,43 @@ export const pollContextAt = (n: number, idOf: (n: number) => string, knownCount
   clock: { value: NOW / 1_000, requestedAtMs: NOW, rttMs: 1 },
   certificateEndsAtMs: Infinity,
   rates: {},
-  isStalled: false,
   isCommitLocked: false,
-  waitState: null,
+  threads: [],
+  rows: { changed: 0, read: 0 },
+  waiting: [],
+  busiestClient: '',
   sourceStatus: new Map(),
   known: [1, 2, 3]
     .slice(0, knownCount)
     .map((each) => ({ id: idOf(each), name: `db${each}`, addresses: [`db${each}:3306`], voter: true })),
 })
 
+type Responses = readonly (MemberResponse | string)[]
+
 const inWords = (sentence: LocalizedMessage): string => renderMessage(sentence, messagesOfRules(RULES, 'en'))
 
 /**
  * Returns what the console derives from the reports of db1, db2 and so on. A string is the ID of a member that is down.
  */
-export function deriveFrom(...responses: readonly (MemberResponse | string)[]) {
-  const observations = responses.map((answer, at): NodeObservation => {
-    const about = {
-      clusterId: 'c',
-      name: `db${at + 1}`,
-      atMs: NOW,
-      source: { endpoint: `db${at + 1}:3306`, path: 'direct' },
-    } as const
-    return typeof answer === 'string'
-      ? unreachableObservation({ ...about, nodeId: answer }, 'refused', '')
-      : { ...answer.report, ...about, nodeId: v.parse(v.string(), answer.memberId) }
-  })
+export const deriveFrom = (...responses: Responses) => deriveAfter(0, () => responses)
+
+/** The same after the members were polled each second for so long. */
+export function deriveAfter(seconds: number, respond: (second: number) => Responses) {
+  const tracker = new ProgressTracker()
+  const poll = (second: number) =>
+    respond(second).map((answer, at): NodeObservation => {
+      const about = {
+        clusterId: 'c',
+        name: `db${at + 1}`,
+        atMs: NOW - 1_000 * (seconds - second),
+        source: { endpoint: `db${at + 1}:3306`, path: 'direct' },
+      } as const
+      return typeof answer === 'string'
+        ? unreachableObservation({ ...about, nodeId: answer }, 'refused', '')
+        : tracker.judge({ ...answer.report, ...about, nodeId: v.parse(v.string(), answer.memberId) }, answer.progress)
+    })
+  for (let second = 0; second < seconds; second += 1) poll(second)
+  const observations = poll(seconds)
   const expected = observations.map(({ nodeId, name, source }) => ({
     id: nodeId,
     name,

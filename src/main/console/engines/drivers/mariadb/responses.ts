@@ -18,21 +18,25 @@ const flag = v.pipe(
   v.transform((value) => value !== 'OFF'),
 )
 /**
- * The last error of a replication thread, without the statement and row that it may quote: they may contain secrets.
+ * Shortens the last error of a replication thread. It omits the statement and the row, which may contain secrets.
  */
-const error = v.pipe(
-  v.string(),
-  v.transform((message) =>
-    message
-      .slice(0, TEXT_CHARACTERS_MAX)
-      .replace(/\.? Default database: .*/s, '')
-      .replace(/entry '.*' for key/s, "entry '…' for key")
-      .slice(0, ERROR_CHARACTERS_MAX)
-      .replace(/[.\s]+$/, ''),
-  ),
-)
+function briefError(full: string): string {
+  const message = full
+    .slice(0, TEXT_CHARACTERS_MAX)
+    .replace(/^Worker \d+ failed executing transaction [^;]*; /, '')
+    .replace(/\.? Default database: .*/s, '')
+    .replace(/entry '.*' for key/s, "entry '…' for key")
+  const [, table, cause, code] = /event on table ([^;]+); (.*?), Error_code: (\d+)/s.exec(message) ?? []
+  const brief = table === undefined ? message : `error ${code} on table ${table} (${cause})`
+  return brief.length > ERROR_CHARACTERS_MAX
+    ? `${brief.slice(0, ERROR_CHARACTERS_MAX - 1).replace(/\s+\S*$/, '')}…`
+    : brief.replace(/[.\s]+$/, '')
+}
+const error = v.pipe(v.string(), v.transform(briefError))
 export const FIELDS = { text, name, digits, count, flag, error }
 export const rows = <Row extends v.GenericSchema>(row: Row) => v.pipe(v.array(row), v.maxLength(ROWS_MAX))
+
+export const WRITE_STATEMENTS = ['com_insert', 'com_update', 'com_delete', 'com_replace'] as const
 
 /** The system and status variables that MySQL has too, with names in lower case. */
 export const COMMON = {
@@ -51,6 +55,13 @@ export const COMMON = {
   questions: count,
   slow_queries: count,
   innodb_row_lock_current_waits: v.optional(count),
+  innodb_row_lock_waits: v.optional(count),
+  innodb_row_lock_time: v.optional(count),
+  innodb_buffer_pool_write_requests: v.optional(count),
+  connection_errors_max_connections: v.optional(count),
+  event_scheduler: v.optional(name, ''),
+  handler_prepare: v.optional(count),
+  ...v.entriesFromList(WRITE_STATEMENTS, v.optional(count)),
 }
 export type CommonStatus = v.InferOutput<v.ObjectSchema<typeof COMMON, undefined>>
 
@@ -62,6 +73,9 @@ const SERVER = {
   handler_write: count,
   handler_update: count,
   handler_delete: count,
+  rows_read: v.optional(count, '0'),
+  binlog_commits: v.optional(count, '0'),
+  slave_parallel_threads: v.optional(count, '0'),
 }
 export const serverSchema = v.object(SERVER)
 export type ServerStatus = v.InferOutput<typeof serverSchema>
@@ -102,6 +116,7 @@ export const galeraSchema = v.object({
   wsrep_cluster_weight: v.optional(count),
   wsrep_local_state_comment: name,
   wsrep_last_committed: int64,
+  wsrep_local_commits: v.optional(count),
   wsrep_local_recv_queue: int64,
   wsrep_local_send_queue: count,
   wsrep_flow_control_paused_ns: int64,
@@ -145,6 +160,9 @@ export const sourceSchema = v.object({
   SQL_Delay: count,
   Last_IO_Errno: count,
   Read_Master_Log_Pos: digits,
+  Exec_Master_Log_Pos: v.optional(digits, '0'),
+  Slave_IO_State: v.nullish(text, ''),
+  Slave_SQL_Running_State: v.nullish(text, ''),
   Slave_received_heartbeats: digits,
   Slave_heartbeat_period: v.pipe(name, v.toNumber()),
   ...v.entriesFromList(
@@ -159,7 +177,6 @@ export const sourcesSchema = rows(sourceSchema)
 export type ReplicationSource = v.InferOutput<typeof sourcesSchema>[number]
 /** The part of a channel that MySQL has too. */
 export type CommonSource = Omit<ReplicationSource, 'Using_Gtid' | 'Gtid_IO_Pos'>
-export const waitsSchema = rows(v.object({ state: name }))
 export const optionsSchema = v.strictTuple([v.object({ options: v.nullable(v.string()) })])
 export const replicasSchema = rows(v.object({ Server_id: digits, Host: name, Port: count }))
 export const variableRowsSchema = rows(v.object({ Variable_name: name, Value: v.nullable(v.string()) }))
@@ -175,8 +192,6 @@ export interface ReplicationStatus {
   readonly galera: GaleraStatus | null
 }
 
-export const DISK_FULL_STATE = 'Waiting for someone to free space'
-
 const NAMES = Object.keys({ ...replicationSchema.entries, ...galeraSchema.entries })
   .map((each) => `'${each}'`)
   .join(', ')
@@ -189,9 +204,6 @@ export const QUERIES = {
   sources: 'SHOW ALL SLAVES STATUS',
   replicas: 'SHOW SLAVE HOSTS',
   options: 'SELECT @@wsrep_provider_options AS options',
-  // Without the PROCESS privilege, a user sees only its own threads.
-  waits: `SELECT DISTINCT STATE AS state FROM information_schema.PROCESSLIST
-    WHERE TIME >= 3 AND STATE IN ('${DISK_FULL_STATE}', 'Waiting for backup lock', 'Commit') ORDER BY state DESC`,
 } as const
 
 /**

@@ -22,13 +22,15 @@ export const RULES: readonly EngineRule[] = [
         title: 'Replication is stopped',
         message: 'Replication is stopped at {subject}.',
         cause: 'Somebody ran STOP SLAVE, or the server started with skip-slave-start.',
-        advice: 'Run START SLAVE once the reason is gone. If the server is the new primary, run RESET SLAVE ALL.',
+        advice:
+          'Run START SLAVE once the reason is gone. If the server is the new primary, check that it has applied its relay log before RESET SLAVE ALL, which deletes that.',
       },
       'zh-CN': {
         title: '复制已停止',
         message: '{subject} 的复制已停止。',
         cause: '有人执行了 STOP SLAVE，或服务器以 skip-slave-start 启动。',
-        advice: '原因消除后执行 START SLAVE。若该服务器是新的主节点，执行 RESET SLAVE ALL。',
+        advice:
+          '原因消除后执行 START SLAVE。若该服务器是新的主节点，请先确认中继日志已全部应用，再执行会删除它的 RESET SLAVE ALL。',
       },
     },
   },
@@ -44,13 +46,14 @@ export const RULES: readonly EngineRule[] = [
         message: 'The IO thread of {subject} has stopped: {detail}.',
         cause:
           'The source no longer has the binary log that is needed, the two have diverged, or somebody stopped the thread.',
-        advice: 'Read Last_IO_Error in SHOW ALL SLAVES STATUS. If the log is gone, rebuild the replica.',
+        advice:
+          'If the source has purged the log, rebuild the replica. If the replica is ahead of its source, save its data first: it may hold writes that the source has lost.',
       },
       'zh-CN': {
         title: '副本不再接收',
         message: '{subject} 的 IO 线程已停止：{detail}。',
         cause: '源已没有所需的二进制日志、两者已分叉，或有人停止了该线程。',
-        advice: '查看 SHOW ALL SLAVES STATUS 中的 Last_IO_Error。若日志已不存在，重建该副本。',
+        advice: '若源已清除所需日志，重建该副本。若副本超前于源，请先保存其数据：其中可能有源已丢失的写入。',
       },
     },
   },
@@ -66,14 +69,13 @@ export const RULES: readonly EngineRule[] = [
         message: 'The SQL thread of {subject} has stopped: {detail}.',
         cause: 'A write of the source does not fit the data of the replica, or somebody stopped the thread.',
         advice:
-          'Read Last_SQL_Error in SHOW ALL SLAVES STATUS. Repair the data before START SLAVE: a skipped write leaves the two different.',
+          'After an error, its error log has the details. Repair the data before START SLAVE: a skipped write leaves the two different.',
       },
       'zh-CN': {
         title: '副本不再应用',
         message: '{subject} 的 SQL 线程已停止：{detail}。',
         cause: '源的某次写入与副本的数据不符，或有人停止了该线程。',
-        advice:
-          '查看 SHOW ALL SLAVES STATUS 中的 Last_SQL_Error。先修复数据再执行 START SLAVE：跳过写入会使两者不一致。',
+        advice: '若因错误停止，详情见其错误日志。先修复数据再执行 START SLAVE：跳过写入会使两者不一致。',
       },
     },
   },
@@ -435,13 +437,13 @@ export const RULES: readonly EngineRule[] = [
         message: '{name} rejects the writes of new sessions: {detail} is on.',
         cause: 'Somebody ran SET GLOBAL TRANSACTION READ ONLY, or the configuration has transaction-read-only.',
         advice:
-          'Run SET GLOBAL TRANSACTION READ WRITE. Sessions that began meanwhile stay read-only until they reconnect.',
+          'Unless it was fenced on purpose, run SET GLOBAL TRANSACTION READ WRITE. Sessions that began meanwhile stay read-only until they reconnect.',
       },
       'zh-CN': {
         title: '事务为只读',
         message: '{name} 拒绝新会话的写入：{detail} 已开启。',
         cause: '有人执行了 SET GLOBAL TRANSACTION READ ONLY，或配置中有 transaction-read-only。',
-        advice: '执行 SET GLOBAL TRANSACTION READ WRITE。期间建立的会话在重新连接之前仍为只读。',
+        advice: '若并非有意隔离，执行 SET GLOBAL TRANSACTION READ WRITE。期间建立的会话在重新连接之前仍为只读。',
       },
     },
   },
@@ -454,13 +456,13 @@ export const RULES: readonly EngineRule[] = [
         message: '{name} rejects writes to InnoDB tables: it runs with {detail}.',
         cause: 'The server was started for read-only media, or to rescue damaged data.',
         advice:
-          'Remove the option and restart. If the data is damaged, dump it first, and let another member accept the writes.',
+          'If the data is damaged, dump it, and let another member accept the writes. Only otherwise remove the option and restart.',
       },
       'zh-CN': {
         title: 'InnoDB 为只读',
         message: '{name} 拒绝写入 InnoDB 表：它以 {detail} 运行。',
         cause: '服务器是为只读介质或抢救损坏的数据而启动的。',
-        advice: '去掉该选项并重启。若数据已损坏，请先导出，并让其他成员接受写入。',
+        advice: '若数据已损坏，请先导出，并让其他成员接受写入。否则才可去掉该选项并重启。',
       },
     },
   },
@@ -506,6 +508,8 @@ export const RULES: readonly EngineRule[] = [
   {
     ...WRITE_REJECTION,
     code: 'mariadb.no-connections',
+    stopsSomeWrites: true,
+    appendsDetail: true,
     translations: {
       en: {
         title: 'No connection is free',
@@ -525,38 +529,39 @@ export const RULES: readonly EngineRule[] = [
   {
     ...WRITE_REJECTION,
     code: 'mariadb.disk-full',
+    appendsDetail: true,
     translations: {
       en: {
         title: 'A disk is full',
         message: 'A statement at {name} waits for disk space, and no commit is seen.',
         cause: 'The disk of the binary log, the data or tmpdir is full. The error log names the file.',
         advice:
-          'Free space; the server resumes automatically. Remove binary logs only with PURGE BINARY LOGS, and only those that all replicas have read.',
+          'Free or add space; the server tries again each minute. Remove binary logs only with PURGE BINARY LOGS, and only those that all replicas have read.',
       },
       'zh-CN': {
         title: '磁盘已满',
         message: '{name} 上有语句在等待磁盘空间，且未见任何提交。',
         cause: '二进制日志、数据或 tmpdir 所在的磁盘已满。错误日志会指出具体文件。',
-        advice: '释放空间后服务器会自行继续。只用 PURGE BINARY LOGS 删除二进制日志，且只删除所有副本都已读取的部分。',
+        advice:
+          '释放或增加空间；服务器每分钟重试一次。只用 PURGE BINARY LOGS 删除二进制日志，且只删除所有副本都已读取的部分。',
       },
     },
   },
   {
     ...WRITE_REJECTION,
     code: 'mariadb.commits-wait',
-    severity: 'warning',
     translations: {
       en: {
         title: 'Statements wait, and no commit is seen',
         message: 'Statements at {name} are in the state "{detail}", and no commit is seen.',
-        cause: 'A global lock waits for a long write and holds up all others, or the disk stalls.',
-        advice: 'Look for the oldest statement in SHOW PROCESSLIST, and check the disk.',
+        cause: 'A session, usually that of a backup, holds a global lock, or waits for one behind a long write.',
+        advice: 'Find that session in SHOW PROCESSLIST. Ending it frees the writes, and spoils its backup.',
       },
       'zh-CN': {
         title: '语句在等待，未见提交',
         message: '{name} 上有语句处于“{detail}”状态，且未见任何提交。',
-        cause: '全局锁在等待一个耗时的写入并挡住了其他写入，或磁盘停滞。',
-        advice: '在 SHOW PROCESSLIST 中查找最早的语句，并检查磁盘。',
+        cause: '某个会话（通常是备份）持有全局锁，或正排在一个耗时的写入之后等待该锁。',
+        advice: '在 SHOW PROCESSLIST 中找到该会话。结束它可恢复写入，但其备份将作废。',
       },
     },
   },
@@ -608,13 +613,59 @@ export const RULES: readonly EngineRule[] = [
         cause:
           'One node applies nothing, because of a table lock, a large transaction or its disk, and its receive queue is full.',
         advice:
-          'Find the node with the longest receive queue on the Replication page. End what blocks it, or set wsrep_desync = ON there.',
+          'Find the node with the longest receive queue on the Replication page. End what blocks it, or send its clients elsewhere and set wsrep_desync = ON there.',
       },
       'zh-CN': {
         title: '流量控制阻塞所有写入',
         message: '流量控制阻塞了所有节点的写入。',
         cause: '某个节点因表锁、大事务或磁盘问题而不再应用写入，其接收队列已满。',
-        advice: '在“复制”页面找出接收队列最长的节点，消除阻塞原因，或在该节点上设置 wsrep_desync = ON。',
+        advice:
+          '在“复制”页面找出接收队列最长的节点，消除阻塞原因，或先将其客户端移走，再在该节点上设置 wsrep_desync = ON。',
+      },
+    },
+  },
+  {
+    ...WRITE_REJECTION,
+    code: 'mariadb.needs-bootstrap',
+    pendingForMs: 3_000,
+    explains: ['quorum-lost', 'no-leader'],
+    translations: {
+      en: {
+        title: 'No primary component exists',
+        message: 'No node is in a primary component. {detail} has every committed transaction.',
+        cause:
+          'The nodes lost their majority. They form it again only if all nodes of the last component reach each other.',
+        advice:
+          'Restore the network between the nodes. If they stay outside, set pc.bootstrap=YES in wsrep_provider_options on the node with the highest wsrep_last_committed, and on no other.',
+      },
+      'zh-CN': {
+        title: '不存在主组件',
+        message: '没有节点处于主组件中。{detail} 拥有全部已提交的事务。',
+        cause: '节点失去了多数派。只有上一个主组件的所有节点彼此连通，才会重新形成。',
+        advice:
+          '恢复节点之间的网络。若仍不在主组件中，仅在 wsrep_last_committed 最高的一个节点上，于 wsrep_provider_options 中设置 pc.bootstrap=YES。',
+      },
+    },
+  },
+  {
+    ...WRITE_REJECTION,
+    code: 'mariadb.no-group',
+    pendingForMs: 3_000,
+    explains: ['quorum-lost', 'no-leader'],
+    translations: {
+      en: {
+        title: 'No primary component is seen',
+        message: 'No node that responds is in a primary component, and none is known to have every transaction.',
+        cause: 'The nodes lost their majority. One that is not seen, or has restarted, may have later transactions.',
+        advice:
+          'Bring all nodes back, and restore the network. Before a bootstrap, make sure that no primary component runs elsewhere, and compare wsrep_last_committed; on a stopped node, mariadbd --wsrep-recover shows it.',
+      },
+      'zh-CN': {
+        title: '未发现主组件',
+        message: '有响应的节点都不在主组件中，且无法确定哪个节点拥有全部事务。',
+        cause: '节点失去了多数派。未被观察到或已重启的节点可能有更新的事务。',
+        advice:
+          '恢复所有节点和网络。引导之前，请确认别处没有主组件在运行，并比较 wsrep_last_committed；已停止的节点可用 mariadbd --wsrep-recover 查看。',
       },
     },
   },

@@ -1,15 +1,34 @@
 /** The part of the observation that is common to replication and Galera. Pure. */
-import type { EngineMetricName, Reading, MemberMetrics } from '../../../../../core/observation'
+import type {
+  EngineMetricName,
+  FailureCount,
+  Reading,
+  MemberMetrics,
+  WaitingWrites,
+} from '../../../../../core/observation'
 import type { MemberResponse } from '../../engine'
 import type { KnownMember } from '../../polling/membership'
 import { clockOffsetMs, buildObservation, type Timed } from '../../polling/observation-builders'
 import type { EngineId } from './dialect'
+import type { Threads } from './process-list'
 import type { CommonStatus } from './responses'
 
 export type Metrics = Readonly<Record<EngineMetricName, number>>
 
+/** What the threads and counters of a server show of its work. */
+export interface Evidence {
+  /** Those that serve a replica or have been busy for seconds; null if they are not visible. */
+  readonly threads: readonly Threads[] | null
+  /** Counts since the server started. */
+  readonly rows: { readonly changed: number; readonly read: number }
+  readonly waiting: readonly WaitingWrites[]
+  readonly failedWrites?: FailureCount
+  /** Who holds most connections. Empty if that is not visible, or enough are free. */
+  readonly busiestClient: string
+}
+
 /** The context of one poll of one server. */
-export interface PollContext {
+export interface PollContext extends Evidence {
   /** The prefix of rules and metrics. */
   readonly engineId: EngineId
   /** The endpoint that is polled. */
@@ -20,20 +39,21 @@ export interface PollContext {
   /** Certificate expiry; Infinity without TLS. */
   readonly certificateEndsAtMs: number
   readonly rates: Metrics
-  /** True if commits have waited without progress: for a semi-synchronous replica, or for Galera's flow control. */
-  readonly isStalled: boolean
   /** A global read lock or a backup stage blocks commits. */
   readonly isCommitLocked: boolean
-  /**
-   * The state of statements that have waited for seconds while nothing was committed; null if there are none or they
-   * are not visible.
-   */
-  readonly waitState: string | null
   /** The status of each source, by channel name. */
   readonly sourceStatus: ReadonlyMap<string, 'up' | 'down'>
 }
 
 export const versionOf = (version: string): string => /^\d+\.\d+\.\d+/.exec(version)?.[0] ?? version
+
+const NEAR_LIMIT = 0.95
+
+export const isNearLimit = (server: CommonStatus): boolean =>
+  server.threads_connected >= NEAR_LIMIT * server.max_connections
+
+export const describeClient = (clients: readonly { client: string; sessions: number }[] | null): string =>
+  clients?.[0] === undefined ? '' : `${clients[0].sessions} × ${clients[0].client}`
 
 type ModeSpecificFields = Pick<
   MemberResponse['report'],

@@ -5,6 +5,7 @@
 import type { Ineligibility } from '../../../../../core/observation'
 import type { KnownMember } from '../../polling/membership'
 import type { ReplicationStatus } from './responses'
+import type { PollContext } from './server'
 
 export interface ServerReport {
   readonly name: string
@@ -23,17 +24,36 @@ export type ServerReports = Map<string, ServerReport>
 /** All sessions of a cluster receive the same member list instance until it changes. */
 const shared = new WeakMap<readonly KnownMember[], Map<string, unknown>>()
 
+/** Another server's report counts as current for this long. */
+export const REPORT_TTL_MS = 10_000
+
+/**
+ * Returns the reports of the other members that still respond, whatever the polling interval. Call it before the report
+ * of `ownId` is replaced.
+ */
+export function currentReports<Report extends { readonly atMs: number }>(
+  ownId: string,
+  { known, clock }: Pick<PollContext, 'known' | 'clock'>,
+  reports: ReadonlyMap<string, Report>,
+): Map<string, Report> {
+  const sinceMs = (reports.get(ownId)?.atMs ?? clock.requestedAtMs) - REPORT_TTL_MS
+  return new Map(
+    [...reports].filter(([id, { atMs }]) => id !== ownId && atMs > sinceMs && known.some((each) => each.id === id)),
+  )
+}
+
 /** The part of a report that describes the topology. */
 type Placement = Pick<ServerReport, 'sourceIds' | 'isPrimary'>
 
-/** `previous` is what the last call returned to this session. */
+/** `previous` is what the last call returned to this session. Another kind of report needs its own `store`. */
 export function sharedReportsFor<Report>(
   known: readonly KnownMember[],
   previous: Map<string, Report>,
+  store = shared,
 ): Map<string, Report> {
   // The sessions of one cluster are all of one engine, so they store the same type.
-  const reports = (shared.get(known) ?? new Map()) as Map<string, Report>
-  shared.set(known, reports)
+  const reports = (store.get(known) ?? new Map()) as Map<string, Report>
+  store.set(known, reports)
   for (const { id } of reports === previous ? [] : known) {
     const report = reports.get(id) ?? previous.get(id)
     if (report !== undefined) reports.set(id, report)

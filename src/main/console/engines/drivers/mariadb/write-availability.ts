@@ -1,13 +1,13 @@
 /** Determines why a primary or a Galera node rejects or blocks writes. Pure. */
 import type { GroupObservation, Reading } from '../../../../../core/observation'
-import { DISK_FULL_STATE, type GaleraStatus, type CommonStatus } from './responses'
+import type { GaleraStatus, CommonStatus } from './responses'
 import type { PollContext } from './server'
 
 /** InnoDB accepts writes up to this level of `innodb_force_recovery`. */
 const RECOVERY_WRITABLE_MAX = 4
 
 export interface WriteEvidence {
-  readonly group: Pick<GroupObservation, 'writesRefused' | 'writesInDoubt'>
+  readonly group: Pick<GroupObservation, 'writesRefused'>
   readonly readings: readonly Reading[]
 }
 
@@ -38,12 +38,6 @@ function writeRejectionOf(server: CommonStatus, { engineId, isCommitLocked }: Po
   return isCommitLocked ? { rule: 'mariadb.commit-lock' } : null
 }
 
-function suspectedBlockOf(server: CommonStatus, { engineId, waitState }: PollContext): Reading | null {
-  if (waitState === DISK_FULL_STATE) return { rule: 'mariadb.disk-full' }
-  if (waitState !== null) return { rule: `${engineId}.commits-wait`, detail: waitState }
-  return server.threads_connected >= server.max_connections ? { rule: `${engineId}.no-connections` } : null
-}
-
 /**
  * Reports only the first cause: exhausted connections and waiting statements follow from it. `modeRejection` is a
  * rejection by replication or by Galera.
@@ -55,8 +49,7 @@ export function writeEvidenceOf(
 ): WriteEvidence {
   const rejection = writeRejectionOf(server, context) ?? modeRejection
   if (rejection !== null) return { group: { writesRefused: rejection.rule }, readings: [rejection] }
-  const suspected = suspectedBlockOf(server, context)
-  return suspected === null
-    ? { group: {}, readings: [] }
-    : { group: { writesInDoubt: suspected.rule }, readings: [suspected] }
+  const { engineId, busiestClient: detail } = context
+  const isFull = server.threads_connected >= server.max_connections
+  return { group: {}, readings: isFull ? [{ rule: `${engineId}.no-connections`, detail }] : [] }
 }

@@ -92,3 +92,34 @@ test('the grant for the tables of the group is named', async () => {
   const { moment } = await attachAt(1)({ ...member(1, 'Pss'), group: null })
   expect(moment.observations[0]?.reason).toContain('GRANT SELECT ON performance_schema.replication_group_members')
 })
+
+test('after a complete outage, a member is named for the bootstrap only if it has what all others have', async () => {
+  const outside = (...sets: string[]) =>
+    ['o--', '-o-', '--o'].map((list, at) =>
+      sets[at] ? { ...member(at + 1, list), executed: `${GROUP}:${sets[at]}` } : null,
+    )
+  const seen = await (await healthyGroup())(...outside('1-10', '1-12', '1-11'))
+  expect(seen.text).toMatch(/^Writes have stopped.*db2 has the most transactions/)
+  expect(new Set(seen.issues.map(({ advice }) => advice))).toEqual(new Set(['advice.mysql.needs-bootstrap']))
+  expect((await (await healthyGroup())(...outside('1-10:13', '1-12', '1-11'))).codes).toContain('mysql.no-group')
+  expect((await (await healthyGroup())(...outside('1-10', '1-12'))).codes).not.toContain('mysql.needs-bootstrap')
+  expect((await attachAt(1)(...outside('1-10'))).codes).toContain('mysql.outside-group')
+})
+
+test('a new primary with a backlog is not told to clear read_only', async () => {
+  const elected = member(2, '-Ps', 4)
+  const seen = await (
+    await healthyGroup()
+  )(
+    null,
+    {
+      ...elected,
+      variables: { ...elected.variables, read_only: 'ON' },
+      group: (elected.group ?? []).map((row) => ({ ...row, queued: '500' })),
+      threads: [{ host: null, state: 'Waiting for global read lock' }],
+    },
+    member(3, '-Ps', 4),
+  )
+  expect(seen.text).toMatch(/^Writes have stopped.*applied 500 transactions \(Waiting for global read lock\)/)
+  expect(seen.codes).not.toContain('mysql.read-only')
+})

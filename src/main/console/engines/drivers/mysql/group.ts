@@ -6,11 +6,14 @@ import type { GroupObservation, Ineligibility, Reading } from '../../../../../co
 import type { MemberResponse } from '../../engine'
 import type { KnownMember } from '../../polling/membership'
 import { buildLag, buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
+import { bootstrapReading } from '../mariadb/bootstrap'
+import { applierStep, progressOf } from '../mariadb/progress'
+import { currentReports } from '../mariadb/topology'
 import { channelReadings, lagMetric } from '../mariadb/channels'
 import { buildServerObservation, versionOf, type PollContext } from '../mariadb/server'
 import { writeEvidenceOf } from '../mariadb/write-availability'
-import { positionOf } from './gtid'
-import type { GroupRow, Status } from './responses'
+import { countOf, positionOf, subtract, type GtidSet } from './gtid'
+import type { GroupRow, ServerStatus, Status } from './responses'
 import { commonExtras, identityOf, nameOf, offlineRejection, reportedMember } from './server'
 import type { ServerReport, ServerReports } from './server'
 
@@ -80,6 +83,37 @@ function multiPrimaryFields(own: GroupRow | undefined, view: ServerReport['view'
   }
 }
 
+const includes = (set: GtidSet, other: GtidSet): boolean => subtract(other, set).size === 0
+
+/** The group elects the lowest version, then the highest weight, then the lowest UUID, whatever each has applied. */
+function successorAmong(rows: readonly GroupRow[], reports: ServerReports): Pick<GroupObservation, 'successorId'> {
+  const online = rows.filter((row) => row.MEMBER_STATE === 'ONLINE' && !isOnlinePrimary(row))
+  const servers = online.flatMap(({ MEMBER_ID }) => reports.get(MEMBER_ID)?.server ?? [])
+  const [first] = servers.sort(
+    (one, other) =>
+      versionOf(one.version).localeCompare(versionOf(other.version), 'en', { numeric: true }) ||
+      other.group_replication_member_weight - one.group_replication_member_weight ||
+      (one.server_uuid < other.server_uuid ? -1 : 1),
+  )
+  const prefersLatest = servers.every((each) => each['group_replication_elect_prefers_most_updated.enabled'])
+  return first === undefined || servers.length < online.length || prefersLatest
+    ? {}
+    : { successorId: first.server_uuid }
+}
+
+const throttles = (server: ServerStatus, queued: number): boolean =>
+  server.group_replication_flow_control_mode === 'QUOTA' &&
+  queued > (server.group_replication_flow_control_applier_threshold || Infinity)
+
+function bootstrapOf(own: ServerReport, others: readonly ServerReport[], context: PollContext): Reading | null {
+  const members = [own, ...others].map(({ name, isOutside = false, executed }) => ({
+    name,
+    isOutside,
+    position: executed,
+  }))
+  return bootstrapReading(context, members, own.server.group_replication_group_seeds.split(',').length, includes)
+}
+
 /** Also stores the member's own report in `reports`. */
 export function buildGroupResponse(
   status: Status,
@@ -96,20 +130,51 @@ export function buildGroupResponse(
   const isCurrent = own !== undefined && hasMajority(rows) && !isExpelled(id, view, reports)
   const isPrimary = own !== undefined && isOnlinePrimary(own)
   const atMs = context.clock.requestedAtMs
-  reports.set(id, { name, atMs, server, executed, sourceIds: [], isPrimary, gap: null, ...(view && { view }) })
+  const others = [...currentReports(id, context, reports).values()]
+  const report = {
+    name,
+    atMs,
+    server,
+    executed,
+    sourceIds: [],
+    isPrimary,
+    gap: null,
+    isOutside: own === undefined,
+    ...(view && { view }),
+  }
+  reports.set(id, report)
 
   const listed =
     own === undefined
       ? [{ id, name, addresses: [], voter: true }]
       : rows.map((row) => reportedMember(row.MEMBER_ID, row.MEMBER_HOST, row.MEMBER_PORT ?? 0, context))
-  const writes = isPrimary && isCurrent ? writeEvidenceOf(server, context, offlineRejection(server)) : null
   const isCutOff = own !== undefined && !isCurrent
   const [position, ineligibility, queued] = [positionOf(executed), ineligibilityOf(state), own?.queued ?? null]
+  // What a member wrote to itself outside the group never arrives.
+  const ofGroup = (set: GtidSet): GtidSet =>
+    new Map([...set].filter(([source]) => source.startsWith(server.group_replication_group_name)))
+  const peers = others.filter((each) => each.view?.origin === view?.origin)
+  const isBehind =
+    isCurrent &&
+    !(isPrimary && server.group_replication_single_primary_mode) &&
+    state === 'ONLINE' &&
+    (peers.some((each) => !includes(executed, ofGroup(each.executed))) ||
+      ((queued ?? 0) > 0 && peers.every((each) => !each.isPrimary)))
+  const applied = applierStep(server, context, { position: countOf(executed), isBehind })
+  const backlog = { value: queued ?? 0, detail: applied.reason?.detail ?? '' }
+  const rule = 'mysql.primary-backlog'
+  const writes =
+    !isPrimary || !isCurrent
+      ? null
+      : server.read_only && server.group_replication_single_primary_mode && backlog.value > 0
+        ? ({ group: { writesRefused: rule }, readings: [{ rule, ...backlog }] } as const)
+        : writeEvidenceOf(server, context, offlineRejection(server))
   const readings: (Reading | false)[] = [
-    own === undefined && { rule: 'mysql.outside-group', detail: state },
+    own === undefined && (bootstrapOf(report, others, context) ?? { rule: 'mysql.outside-group', detail: state }),
     isCutOff && { rule: 'mysql.no-majority', detail: own.MEMBER_ROLE },
     state === 'RECOVERING' && { rule: 'mysql.recovering' },
     queued !== null && queued > 0 && { rule: 'mysql.applier-queue', value: queued },
+    isBehind && throttles(server, backlog.value) && { rule: 'mysql.flow-control', ...backlog },
     ...(writes?.readings ?? []),
     // Only the primary runs the channels that lead into the group.
     ...(isPrimary ? channels.flatMap((channel) => channelReadings(channel, name, context)) : []),
@@ -120,6 +185,7 @@ export function buildGroupResponse(
     clusterId: server.group_replication_group_name,
     ...identityOf(status, context),
     members: listed,
+    progress: progressOf(server, context, writes && { commits: countOf(executed), heldBy: false }, { applied }),
     report: buildServerObservation(server, context, {
       groups: [
         {
@@ -131,6 +197,7 @@ export function buildGroupResponse(
             ? singlePrimaryFields(own, rows, listed, isCurrent)
             : multiPrimaryFields(own, isCurrent ? view : undefined)),
           ...writes?.group,
+          ...(writes && successorAmong(rows, reports)),
           ...(isCutOff && { writesRefused: 'mysql.no-majority' }),
           ...(ineligibility && { ineligible: [{ memberId: id, ...ineligibility }] }),
         },

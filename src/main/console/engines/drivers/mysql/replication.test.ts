@@ -126,3 +126,43 @@ test('the dump threads that a switchover leaves on the former primary are no unk
   await observe(...after)
   expect((await observe(...after)).codes).toEqual([])
 })
+
+test.each([
+  [{ wsrep_provider: '/usr/lib64/galera4/libgalera_smm.so' }, 'Percona XtraDB Cluster'],
+  [{ aurora_version: '3.05.2', innodb_read_only: 'ON' }, 'a reader of Amazon Aurora'],
+])('a server with %j is refused as %s', async (variables, name) => {
+  expect((await attachAt(1)({ variables })).moment.observations[0]?.reason).toContain(name)
+})
+
+test('without the Performance Schema, the process list shows the replicas, or the summary names the grant', async () => {
+  const primary = { variables: { performance_schema: 'OFF', Threads_running: '3' }, replicas: null }
+  expect((await attachAt(1)(primary)).text).toContain('without the privilege PROCESS')
+  const seen = await attachAt(1)(
+    { ...primary, processes: [{ host: host(2), state: null }] },
+    { channels: [channelFrom(1)] },
+  )
+  expect(seen.moment.expected).toHaveLength(2)
+  expect(seen.text).not.toContain('PROCESS')
+})
+
+test('an odd response to an optional query fails no poll', async () => {
+  expect(
+    (await attachAt(1)({ threads: [{ host: null, state: null, seconds: 'x' }], variables: { Threads_running: '1' } }))
+      .writes,
+  ).toBe('accepted')
+})
+
+test('the error of a worker is one short sentence, without the row', async () => {
+  const stopped = {
+    Replica_SQL_Running: 'No',
+    Last_SQL_Errno: '1062',
+    Last_SQL_Error: 'Coordinator stopped because there were error(s) in the worker(s).',
+  }
+  const message = `Worker 1 failed executing transaction '${uuid(1)}:858' at source log b.000001, end_log_pos 239435; Could not execute Write_rows event on table shop.t; Duplicate entry '99999' for key 't.PRIMARY', Error_code: 1062; handler error HA_ERR_FOUND_DUPP_KEY`
+  const told = async (workers: Answers['workers'] = null) =>
+    (await attachAt(2)({}, { channels: [channelFrom(1, stopped)], workers })).told
+  expect(await told()).toContain('The SQL thread of db2 has stopped: error 1062.')
+  expect(await told([{ channel: '', message }])).toContain(
+    "The SQL thread of db2 has stopped: error 1062 on table shop.t (Duplicate entry '…' for key 't.PRIMARY').",
+  )
+})

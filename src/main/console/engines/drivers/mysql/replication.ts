@@ -7,14 +7,15 @@ import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { buildLag, buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
 import { channelReadings, isIoRunning, isReplicating, lagMetric } from '../mariadb/channels'
 import { sourceAddressOf, sourceIdOf } from '../mariadb/channels'
-import { INDEFINITE_WAIT_MS, REPORT_TTL_MS, SHORT_WAIT_MS } from '../mariadb/replication'
+import { channelSteps, progressOf } from '../mariadb/progress'
+import { INDEFINITE_WAIT_MS, SHORT_WAIT_MS } from '../mariadb/replication'
 import { REPLICATION_FILTERS } from '../mariadb/responses'
 import { buildServerObservation, versionOf, type PollContext } from '../mariadb/server'
-import { multiSourceReplicaOf, upstreamOf } from '../mariadb/topology'
+import { currentReports, multiSourceReplicaOf, REPORT_TTL_MS, upstreamOf } from '../mariadb/topology'
 import { innodbReadOnlyOption, writeEvidenceOf } from '../mariadb/write-availability'
 import { describeSet, parseGtidSet, positionOf, subtract, UUID, withoutWriters, type GtidSet } from './gtid'
 import type { replicasSchema, ServerStatus, Status } from './responses'
-import { commonExtras, identityOf, nameOf, offlineRejection, reportedMember } from './server'
+import { commitsOf, commonExtras, identityOf, nameOf, offlineRejection, reportedMember } from './server'
 import type { ServerReport, ServerReports } from './server'
 
 export interface ReplicationStatus extends Status {
@@ -145,11 +146,30 @@ function requiredAcksOf({ server, replicas }: ReplicationStatus): Pick<GroupObse
   return { waitsFor: { count: server.rpl_semi_sync_source_wait_for_replica_count, among } }
 }
 
-/** An indefinite wait for replicas that are gone is reported through `waitsFor` instead. */
-function semiSyncBlock(server: ServerStatus, { isStalled }: PollContext): Reading | null {
-  const lacksReplicas = server.rpl_semi_sync_source_clients < server.rpl_semi_sync_source_wait_for_replica_count
-  const waitMs = lacksReplicas ? waitMsOf(server) : 0
-  return waitMs < INDEFINITE_WAIT_MS && (isStalled || waitMs > SHORT_WAIT_MS) ? { rule: 'mysql.semi-sync-wait' } : null
+/** Returns how long a commit waits for replicas that are gone. An indefinite wait is reported through `waitsFor`. */
+const futileWaitMsOf = (server: ServerStatus): number =>
+  server.rpl_semi_sync_source_clients < server.rpl_semi_sync_source_wait_for_replica_count ? waitMsOf(server) : 0
+
+const SEMI_SYNC_WAIT = { rule: 'mysql.semi-sync-wait' } as const
+
+const semiSyncBlock = (server: ServerStatus): Reading | null =>
+  futileWaitMsOf(server) < INDEFINITE_WAIT_MS && futileWaitMsOf(server) > SHORT_WAIT_MS ? SEMI_SYNC_WAIT : null
+
+function progressOfServer(status: Status, leads: boolean, context: PollContext, others: ServerReports) {
+  const { server, executed, channels } = status
+  const isHeld = server.rpl_semi_sync_source_wait_sessions > 0 && futileWaitMsOf(server) < INDEFINITE_WAIT_MS
+  const steps = channelSteps(server, channels, context, ({ Master_Server_Id, Retrieved_Gtid_Set, Auto_Position }) => {
+    const source = others.get(Master_Server_Id)
+    // By file and offset, a replica may have begun after transactions that it never gets.
+    if (source === undefined || Auto_Position === '0' || !source.server.log_replica_updates) return false
+    return subtract(source.executed, executed, parseGtidSet(Retrieved_Gtid_Set)).size > 0
+  })
+  return progressOf(
+    server,
+    context,
+    leads ? { commits: commitsOf(status), heldBy: isHeld && SEMI_SYNC_WAIT } : null,
+    steps,
+  )
 }
 
 type RoleFields = Pick<GroupObservation, 'role' | 'leaderId' | 'log'> & Partial<GroupObservation>
@@ -232,13 +252,12 @@ export function buildReplicationResponse(
     ...sourceIds.map((sourceId) => [sourceId, atMs] as const),
   ])
   const report: ServerReport = { name, atMs, server, executed, sourceIds, followedAtMs, isPrimary: leads, gap }
+  const progress = progressOfServer(status, leads, context, currentReports(id, context, reports))
   reports.set(id, report)
 
   const { named, hints } = neighboursOf(status, context)
   const peers = unpolledReplicas(status, report, [...context.known, ...named], reports)
-  const writes = leads
-    ? writeEvidenceOf(server, context, offlineRejection(server) ?? semiSyncBlock(server, context))
-    : null
+  const writes = leads ? writeEvidenceOf(server, context, offlineRejection(server) ?? semiSyncBlock(server)) : null
   const multiSourceReplica =
     leads && channels.length === 0 ? multiSourceReplicaOf(id, context.known, reports) : undefined
   const notes = { ...(!isInGroup && { [OUTSIDE_GROUPS]: 'yes' }), ...(multiSourceReplica && { multiSourceReplica }) }
@@ -254,6 +273,8 @@ export function buildReplicationResponse(
       !server.rpl_semi_sync_source_status && { rule: 'mysql.asynchronous' },
     peers.length > 0 && { rule: 'mysql.unlisted-replicas', value: peers.length },
     server.gtid_mode !== 'ON' && { rule: 'mysql.no-gtids', about: null },
+    leads && context.threads === null && !server.performance_schema && { rule: 'mysql.threads-hidden' },
+    server.aurora_version !== undefined && { rule: 'mysql.aurora' },
     isInGroup && { rule: 'mysql.group-member' },
   ]
   return {
@@ -261,6 +282,7 @@ export function buildReplicationResponse(
     ...identityOf(status, context),
     members: [{ id, name, addresses: [], voter: true, notes }, ...named],
     hints,
+    progress,
     report: buildServerObservation(server, context, {
       groups: [
         {

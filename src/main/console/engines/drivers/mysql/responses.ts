@@ -17,7 +17,11 @@ export const serverSchema = v.object({
   super_read_only: flag,
   offline_mode: flag,
   gtid_mode: name,
-  event_scheduler: v.optional(name, ''),
+  performance_schema: v.optional(flag, 'ON'),
+  wsrep_provider: v.nullish(text, 'none'),
+  aurora_version: v.optional(name),
+  binlog_cache_use: v.optional(count),
+  innodb_rows_read: v.optional(count),
   log_bin: flag,
   log_replica_updates: flag,
   sync_binlog: count,
@@ -39,6 +43,11 @@ export const serverSchema = v.object({
   group_replication_group_name: v.nullish(name, ''),
   group_replication_single_primary_mode: off,
   group_replication_start_on_boot: off,
+  group_replication_group_seeds: v.nullish(text, ''),
+  group_replication_member_weight: v.optional(count, '50'),
+  group_replication_flow_control_mode: v.optional(name),
+  group_replication_flow_control_applier_threshold: v.optional(count),
+  'group_replication_elect_prefers_most_updated.enabled': off,
 })
 export type ServerStatus = v.InferOutput<typeof serverSchema>
 
@@ -86,7 +95,7 @@ const channelSchema = v.pipe(
     Slave_heartbeat_period: v.optional(v.pipe(name, v.toNumber()), '0'),
     Retrieved_Gtid_Set: v.string(),
     Auto_Position: digits,
-    Slave_SQL_Running_State: v.nullish(text, ''),
+    Last_SQL_Errno: v.optional(digits, '0'),
     Master_User: name,
     Master_Log_File: text,
     Master_Retry_Count: digits,
@@ -108,7 +117,6 @@ export const clockSchema = v.strictTuple([v.object({ seconds: v.pipe(name, v.toN
 export const executedSchema = v.strictTuple([v.object({ executed: gtidSet })])
 export const heartbeatsSchema = rows(v.object({ channel: name, count: digits, seconds: v.pipe(name, v.toNumber()) }))
 export const replicasSchema = rows(v.object({ Replica_UUID: name, Host: name, Port: count }))
-export const threadsSchema = rows(v.object({ host: v.nullable(name), state: v.nullable(name) }))
 export const groupSchema = rows(
   v.object({
     /** Empty, like the rest, until the plugin has started once. */
@@ -145,16 +153,6 @@ export const QUERIES = {
   heartbeats: `SELECT CHANNEL_NAME AS channel, COUNT_RECEIVED_HEARTBEATS AS count, HEARTBEAT_INTERVAL AS seconds
     FROM performance_schema.replication_connection_status
     JOIN performance_schema.replication_connection_configuration USING (CHANNEL_NAME)`,
-  /**
-   * A row with the host of each replica, and one for each state in which statements have waited for seconds. An idle
-   * applier retains its last state.
-   */
-  threads: `SELECT PROCESSLIST_HOST AS host, NULL AS state FROM performance_schema.threads
-      WHERE PROCESSLIST_COMMAND LIKE 'Binlog Dump%'
-    UNION ALL SELECT DISTINCT NULL, PROCESSLIST_STATE FROM performance_schema.threads WHERE PROCESSLIST_TIME >= 3
-      AND PROCESSLIST_COMMAND IN ('Query', 'Execute') AND PROCESSLIST_HOST IS NOT NULL
-      AND PROCESSLIST_STATE IN ('Waiting for global read lock', 'Waiting for commit lock', 'waiting for handler commit')
-    LIMIT 200`,
   group: `SELECT MEMBER_ID, MEMBER_HOST, MEMBER_PORT, MEMBER_STATE, MEMBER_ROLE, VIEW_ID,
       COUNT_TRANSACTIONS_REMOTE_IN_APPLIER_QUEUE AS queued, COUNT_CONFLICTS_DETECTED AS conflicts
     FROM performance_schema.replication_group_members

@@ -6,6 +6,7 @@ import { inOwnTerms, ownName } from './terms'
 const SHARED = [
   ...['replication-stopped', 'io-stopped', 'sql-stopped', 'time-lag', 'asynchronous', 'connections', 'went-back'],
   ...['read-only', 'read-only-transactions', 'innodb-read-only', 'semi-sync-wait', 'no-connections', 'commits-wait'],
+  'disk-full',
 ].map((name) => `mariadb.${name}`)
 
 const WARNING = { severity: 'warning', limit: null, source: 'Quorate' } as const
@@ -131,14 +132,14 @@ export const RULES: readonly EngineRule[] = [
         cause:
           'It was expelled, failed to apply a transaction, has transactions that the group lacks, or Group Replication was not started.',
         advice:
-          'Read its error log, then run STOP GROUP_REPLICATION and START GROUP_REPLICATION. If all members are outside, bootstrap the one with the most transactions.',
+          'Read its error log. If other members are ONLINE and it has no transactions that they lack, run STOP GROUP_REPLICATION and START GROUP_REPLICATION there. If none is, attach the addresses of all members to see which to bootstrap.',
       },
       'zh-CN': {
         title: '成员不在组内',
         message: '{name} 不在组内：其状态为 {detail}。',
         cause: '它已被驱逐、应用事务失败、存在组内没有的事务，或组复制未启动。',
         advice:
-          '查看其错误日志，然后执行 STOP GROUP_REPLICATION 和 START GROUP_REPLICATION。若所有成员都不在组内，请用事务最多的成员引导该组。',
+          '查看其错误日志。若其他成员为 ONLINE 且它没有多出的事务，在其上执行 STOP GROUP_REPLICATION 和 START GROUP_REPLICATION。若没有成员为 ONLINE，请接入所有成员的地址，以确定应从哪个成员引导。',
       },
     },
   },
@@ -179,6 +180,134 @@ export const RULES: readonly EngineRule[] = [
         message: '{name} 有 {value} 个事务待应用；上限为 {limit}。',
         cause: '它应用事务的速度慢于组提交的速度，流量控制随后会减慢所有写入。',
         advice: '检查其磁盘、锁和 replica_parallel_workers。',
+      },
+    },
+  },
+  {
+    ...WARNING,
+    code: 'mysql.flow-control',
+    pendingForMs: 30_000,
+    appendsDetail: true,
+    explains: ['replication-lag'],
+    translations: {
+      en: {
+        title: 'A member throttles its group',
+        message: 'Flow control slows the writes of the group, because {name} has {value} transactions to apply.',
+        cause: 'Its queue exceeds group_replication_flow_control_applier_threshold.',
+        advice:
+          'If its workers wait for a lock, have that released: a backup often holds it. Otherwise check its disk and replica_parallel_workers.',
+      },
+      'zh-CN': {
+        title: '成员拖慢了整个组',
+        message: '{name} 有 {value} 个事务待应用，流量控制因此减慢了组的写入。',
+        cause: '其队列超过了 group_replication_flow_control_applier_threshold。',
+        advice: '若其工作线程在等待锁，请释放该锁：持有者通常是备份。否则请检查其磁盘和 replica_parallel_workers。',
+      },
+    },
+  },
+  {
+    ...WARNING,
+    code: 'mysql.primary-backlog',
+    severity: 'critical',
+    pendingForMs: 2_000,
+    appendsDetail: true,
+    translations: {
+      en: {
+        title: 'The new primary has a backlog',
+        message: '{name} is the new primary, and accepts writes only after it has applied {value} transactions.',
+        cause: 'It was elected while it was behind the group.',
+        advice:
+          'If its workers wait for a lock, find the holder in SHOW PROCESSLIST, and have the lock released. The group then makes it writable; doing that by hand lets clients write to stale data.',
+      },
+      'zh-CN': {
+        title: '新主节点有积压',
+        message: '{name} 是新的主节点，需先应用 {value} 个事务才接受写入。',
+        cause: '它在落后于组时当选。',
+        advice:
+          '若其工作线程在等待锁，请在 SHOW PROCESSLIST 中找到持有者并释放该锁。之后组会使其可写；手动使其可写会让客户端基于过期数据写入。',
+      },
+    },
+  },
+  {
+    ...WARNING,
+    code: 'mysql.needs-bootstrap',
+    severity: 'critical',
+    pendingForMs: 5_000,
+    stopsWrites: true,
+    explains: ['quorum-lost', 'no-leader'],
+    translations: {
+      en: {
+        title: 'The group needs a bootstrap',
+        message: 'No group exists, and none forms without a bootstrap. {detail} has the most transactions.',
+        cause: 'All members have left the group, as after a complete outage.',
+        advice:
+          'Check in replication_connection_status that no member has received transactions beyond those. Then, only on the member with the most: set group_replication_bootstrap_group = ON, START GROUP_REPLICATION, and set it OFF again. Then start Group Replication on the others.',
+      },
+      'zh-CN': {
+        title: '组需要引导',
+        message: '组已不存在，不引导就不会形成。{detail} 的事务最多。',
+        cause: '所有成员都已离开组，例如在全部停机之后。',
+        advice:
+          '先在 replication_connection_status 中确认没有成员接收过更多事务。然后仅在事务最多的成员上：设置 group_replication_bootstrap_group = ON，执行 START GROUP_REPLICATION，再将其设回 OFF。最后在其余成员上启动组复制。',
+      },
+    },
+  },
+  {
+    ...WARNING,
+    code: 'mysql.no-group',
+    severity: 'critical',
+    pendingForMs: 5_000,
+    explains: ['quorum-lost', 'no-leader'],
+    translations: {
+      en: {
+        title: 'No group is seen',
+        message: 'No member that responds is in a group, and none is known to have every transaction.',
+        cause: 'They have left the group. A member is not seen, or each has transactions that another lacks.',
+        advice:
+          'Bring all members back, and compare their gtid_executed. A bootstrap before that can lose transactions, or form a second group.',
+      },
+      'zh-CN': {
+        title: '未发现组',
+        message: '有响应的成员都不在组内，且无法确定哪个成员拥有全部事务。',
+        cause: '它们已离开组。有成员未被观察到，或各成员都有别的成员所没有的事务。',
+        advice: '恢复所有成员并比较其 gtid_executed。在此之前引导可能丢失事务，或形成第二个组。',
+      },
+    },
+  },
+  {
+    ...LAYOUT,
+    code: 'mysql.threads-hidden',
+    translations: {
+      en: {
+        title: 'Threads are not visible',
+        message:
+          '{name} has performance_schema off, so replicas and blocked writes may go unseen without the privilege PROCESS.',
+        cause: 'Without the Performance Schema, only the process list shows the threads of other users.',
+        advice: 'Grant PROCESS to the monitoring user.',
+      },
+      'zh-CN': {
+        title: '线程不可见',
+        message: '{name} 关闭了 performance_schema，没有 PROCESS 权限可能看不到副本和被阻塞的写入。',
+        cause: '没有 Performance Schema 时，只有进程列表能显示其他用户的线程。',
+        advice: '授予监控用户 PROCESS 权限。',
+      },
+    },
+  },
+  {
+    ...LAYOUT,
+    code: 'mysql.aurora',
+    translations: {
+      en: {
+        title: 'Aurora’s readers are not observed',
+        message: '{name} is the writer of Amazon Aurora, whose readers are not observed and not counted.',
+        cause: 'They share its storage, and do not read its binary log.',
+        advice: 'Check them in the console of Amazon RDS.',
+      },
+      'zh-CN': {
+        title: '未观察 Aurora 的读取器',
+        message: '{name} 是 Amazon Aurora 的写入器，其读取器未被观察，也不计入。',
+        cause: '它们共享其存储，不读取其二进制日志。',
+        advice: '请在 Amazon RDS 控制台中查看。',
       },
     },
   },

@@ -5,7 +5,7 @@ import { splitEndpoint } from '../../connection/transport'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { resolveReportedEndpoint, serverDisplayName } from '../mariadb/responses'
 import type { PollContext } from '../mariadb/server'
-import { countsBySource, describeSet, labelOf, type GtidSet } from './gtid'
+import { countOf, countsBySource, describeSet, labelOf, type GtidSet } from './gtid'
 import type { ServerStatus, Status } from './responses'
 
 /** The last report of a server, shared by the sessions of its cluster. */
@@ -21,6 +21,8 @@ export interface ServerReport {
   readonly isPrimary: boolean
   /** Why its data differs from its primary's. */
   readonly gap: Omit<Ineligibility, 'memberId'> | null
+  /** It is configured for a group, and in none. */
+  readonly isOutside?: boolean
   /** The group's view that it is in. Its `number` counts changes of membership since the bootstrap `origin`. */
   readonly view?: { readonly origin: string; readonly number: bigint; readonly memberIds: readonly string[] }
 }
@@ -38,6 +40,14 @@ export function reportedMember(id: string, host: string, port: number, { endpoin
 
 export const offlineRejection = ({ offline_mode }: ServerStatus): Reading | null =>
   offline_mode ? { rule: 'mysql.offline-mode' } : null
+
+/** With AFTER_COMMIT, a transaction is executed before a replica has acknowledged it. */
+export function commitsOf({ server, executed }: Pick<Status, 'server' | 'executed'>): bigint | number | undefined {
+  if (server.rpl_semi_sync_source_status && server.rpl_semi_sync_source_wait_point === 'AFTER_COMMIT')
+    return server.rpl_semi_sync_source_yes_tx
+  if (!server.log_bin) return undefined
+  return server.gtid_mode === 'ON' ? countOf(executed) : server.binlog_cache_use
+}
 
 export const commonExtras = ({ server, executed }: Status) => ({
   server_uuid: server.server_uuid,

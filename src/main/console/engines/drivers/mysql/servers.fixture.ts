@@ -4,15 +4,21 @@ import { DEFAULT_THRESHOLDS, derive, renderMessage } from '../../../../../core/o
 import { connectionRefusedError, DriverError } from '../../connection/errors'
 import { ObservedCluster } from '../../polling/observed-cluster'
 import { createSessionDriver } from '../../polling/session'
+import { PROCESS_QUERIES } from '../mariadb/process-list'
 import { MYSQL } from './description'
+import { EVIDENCE_QUERIES } from './evidence'
 import { CHANNEL, COUNTERS, VARIABLES } from './recorded.fixture'
 import { QUERIES } from './responses'
 import { MysqlSession } from './session'
 
 type Row = Readonly<Record<string, string | null>>
 
+const ALL_QUERIES = { ...PROCESS_QUERIES, processes: PROCESS_QUERIES.threads, ...EVIDENCE_QUERIES, ...QUERIES }
+
 /** A query whose rows are null is denied. */
-export interface Answers extends Partial<Record<'channels' | 'replicas' | 'threads' | 'group', readonly Row[] | null>> {
+export interface Answers extends Partial<
+  Record<Exclude<keyof typeof ALL_QUERIES, 'variables' | 'executed'>, readonly Row[] | null>
+> {
   readonly variables?: Row
   readonly executed?: string
 }
@@ -31,18 +37,19 @@ export const channelFrom = (n: number, changes: Row = {}): Row => ({
 
 function respond(n: number, { variables, executed = `${uuid(1)}:1-10`, ...tables }: Answers, sql: string): unknown {
   const own = { server_uuid: uuid(n), report_host: host(n), port: '3306', report_port: '3306' }
-  const query = Object.entries(QUERIES).find(([, each]) => each === sql)?.[0] ?? ''
+  const query = Object.entries(ALL_QUERIES).find(([, each]) => each === sql)?.[0] ?? ''
   const rows = {
     clock: [{ seconds: String(Date.now() / 1_000) }],
     executed: [{ executed }],
     variables: [],
+    privilege: tables.processes ?? null,
     counters: Object.entries({ ...VARIABLES, ...COUNTERS, ...own, ...variables }).map(([Variable_name, Value]) => ({
       Variable_name,
       Value,
     })),
     ...tables,
   }[query]
-  if (rows === null) throw Object.assign(new Error('Access denied'), { errno: 1227 })
+  if (rows === null) throw Object.assign(new Error('Access denied'), { errno: 1227, sqlState: '42000' })
   return rows ?? []
 }
 

@@ -1,25 +1,35 @@
 /** Polls a server, and detects whether it is a member of a group. */
 import * as v from 'valibot'
-import { DriverError, missingPrivilegeError, versionTooOldError } from '../../connection/errors'
+import { connectionError, DriverError, missingPrivilegeError, versionTooOldError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
 import type { MemberResponse } from '../../engine'
+import { MEMBERS_MAX } from '../../limits'
 import type { KnownMember } from '../../polling/membership'
 import { timed } from '../../polling/observation-builders'
 import { createRates } from '../../polling/rates'
 import type { Session } from '../../polling/session'
 import { ActivityTracker } from '../mariadb/activity'
-import { openClient, type Client as OpenClient } from '../mariadb/connection'
+import { openClient, probeLogin, type Client as OpenClient } from '../mariadb/connection'
 import { otherServerError } from '../mariadb/dialect'
 import { ManagerMarks } from '../mariadb/managers'
+import { OptionalReads, type Query } from '../mariadb/optional-reads'
 import { versionOf, type PollContext } from '../mariadb/server'
 import { sharedReportsFor } from '../mariadb/topology'
 import { isVersionAtLeast } from '../../versions'
 import { DIALECT } from './dialect'
+import { EvidenceReader } from './evidence'
 import { buildGroupResponse, isInView } from './group'
-import { countOf } from './gtid'
 import { buildReplicationResponse, OUTSIDE_GROUPS } from './replication'
-import { readChannels, readExecuted, readOptional, type Query } from './reads'
-import { clockSchema, groupSchema, QUERIES, replicasSchema, serverSchema, threadsSchema, valuesOf } from './responses'
+import { readChannels, readExecuted, readOptional } from './reads'
+import {
+  clockSchema,
+  groupSchema,
+  heartbeatsSchema,
+  QUERIES,
+  replicasSchema,
+  serverSchema,
+  valuesOf,
+} from './responses'
 import type { ServerStatus, Status } from './responses'
 import type { ServerReports } from './server'
 import { SPEC } from './spec'
@@ -35,15 +45,18 @@ export class MysqlSession implements Session {
   readonly #activity = new ActivityTracker()
   readonly #rates = createRates<'mysql.rows-changed' | 'mysql.conflicts'>()
   readonly #marks = new ManagerMarks()
+  readonly #reads: OptionalReads
+  readonly #evidence: EvidenceReader
   #client: Client | null = null
   #reports: ServerReports = new Map()
-  #transactions: bigint | null = null
   /** What the last response was derived from, of the other servers' reports. */
   #basis = ''
 
   constructor(connection: MemberConnection, open = (): Promise<Client> => openClient(connection, DIALECT)) {
     this.#open = open
     this.#connection = connection
+    this.#reads = new OptionalReads(connection.requests, async (sql) => this.#client?.query(sql))
+    this.#evidence = new EvidenceReader(this.#reads)
   }
 
   async read(known: readonly KnownMember[]): Promise<MemberResponse> {
@@ -53,19 +66,19 @@ export class MysqlSession implements Session {
     const server = await this.#readServer(client)
     const query: Query = (sql) => client.query(sql)
     const executed = await readExecuted(query)
-    const channels =
-      (await readChannels(query)) ?? this.#lacks('the privilege REPLICATION CLIENT', 'REPLICATION CLIENT ON *.*')
+    const readHeartbeats = () =>
+      this.#reads.read('performance_schema.replication_connection_status', heartbeatsSchema, QUERIES.heartbeats)
+    const channels = await this.#evidence.withWorkerErrors(
+      (await readChannels(query, readHeartbeats)) ??
+        this.#lacks('the privilege REPLICATION CLIENT', 'REPLICATION CLIENT ON *.*'),
+    )
     const status: Status = { server, executed, channels }
     const group = server.group_replication_group_name === '' ? null : await this.#readGroup(query)
-    const threads = await readOptional(query, threadsSchema, QUERIES.threads)
-    const isIdle = (this.#transactions ?? countOf(executed)) === countOf(executed)
-    this.#transactions = countOf(executed)
-    const { isStalled, pendingUpdate } = this.#activity.checkStall(
-      server.rpl_semi_sync_source_wait_sessions > 0,
-      server.rpl_semi_sync_source_yes_tx,
-    )
+    const followers = [...this.#reports.values()].filter(({ sourceIds }) => sourceIds.includes(server.server_uuid))
+    const evidence = await this.#evidence.read(status, clock.value, followers.length)
     const own = group?.find(({ MEMBER_ID }) => MEMBER_ID === server.server_uuid)
     const context: PollContext = {
+      ...evidence,
       engineId: 'mysql',
       endpoint: this.#connection.endpoint,
       known,
@@ -81,28 +94,34 @@ export class MysqlSession implements Session {
           'mysql.conflicts': own?.conflicts ?? NaN,
         }),
       },
-      isStalled,
       isCommitLocked: false,
-      waitState: (isIdle && threads?.find(({ state }) => state !== null)?.state) || null,
       sourceStatus: this.#activity.sourceStatus(channels),
     }
-    const replicaHosts = threads?.flatMap(({ host }) => host ?? []) ?? []
+    const replicaHosts =
+      evidence.threads?.flatMap(({ host, sessions }) =>
+        host === null ? [] : Array<string>(Math.min(sessions, MEMBERS_MAX)).fill(host),
+      ) ?? []
     const isInGroup = own !== undefined && isInView(own)
     // A server may be configured for a group that it never joins.
     const isReplication =
       group === null ||
       known.some(({ notes }) => notes?.[OUTSIDE_GROUPS] !== undefined) ||
       (known.length === 0 && !isInGroup && channels.length + replicaHosts.length > 0)
-    const replicas = isReplication ? await readOptional(query, replicasSchema, QUERIES.replicas) : null
+    const replicas = isReplication ? await this.#reads.read(QUERIES.replicas, replicasSchema, QUERIES.replicas) : null
     // A primary would pass for a single server.
-    if (isReplication && threads === null && replicas === null && channels.length === 0)
+    const isBlind = evidence.threads === null && this.#reads.isDenied('performance_schema.threads')
+    if (isReplication && isBlind && replicas === null && channels.length === 0 && known.length <= 1)
       this.#lacks('a privilege to see replicas', `SELECT (${THREAD_COLUMNS}) ON performance_schema.threads`)
-    if (isReplication) await this.#marks.refresh(query)
+    if (isReplication) await this.#marks.refresh(query, server.threads_connected)
     const response = isReplication
       ? buildReplicationResponse({ ...status, replicas, replicaHosts, isInGroup }, context, this.#reports)
       : buildGroupResponse(status, group, context, this.#reports)
-    const repoll = pendingUpdate ?? (this.#hasNewBasis(known) && Promise.resolve())
+    const repoll = this.#hasNewBasis(known) && Promise.resolve()
     return { ...this.#marks.annotate(response, channels), ...(repoll && { pendingUpdate: repoll }) }
+  }
+
+  probe(fresh: MemberConnection): Promise<void> {
+    return probeLogin(fresh, DIALECT)
   }
 
   close(): void {
@@ -128,7 +147,18 @@ export class MysqlSession implements Session {
     if (values['version']?.includes('MariaDB')) throw otherServerError(this.#connection, { id: 'mariadb', version })
     if (!isVersionAtLeast(version, MIN_VERSION))
       throw new DriverError(versionTooOldError(this.#connection.endpoint, SPEC, version, MIN_VERSION))
-    return v.parse(serverSchema, values)
+    const server = v.parse(serverSchema, values)
+    // Each of these would pass for a primary of its own.
+    if (!/^(none)?$/i.test(server.wsrep_provider))
+      this.#unsupported('a Galera node of MySQL, as in Percona XtraDB Cluster', 'Quorate reads Galera only on MariaDB.')
+    if (server.aurora_version !== undefined && server.innodb_read_only === true)
+      this.#unsupported('a reader of Amazon Aurora', 'Attach only the cluster endpoint, which leads to the writer.')
+    return server
+  }
+
+  #unsupported(what: string, hint: string): never {
+    const message = `${this.#connection.endpoint} is ${what}, which is not supported.`
+    throw new DriverError(connectionError('bad-answer', 'unknown', 'status', message, hint))
   }
 
   async #readGroup(query: Query) {

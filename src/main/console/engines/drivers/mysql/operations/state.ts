@@ -5,7 +5,8 @@ import { wrongServerError, type Member } from '../../mariadb/operations/state'
 import { setGlobal, type Settings } from '../../mariadb/operations/dialect'
 import { variableRowsSchema } from '../../mariadb/responses'
 import { formatSet, type GtidSet } from '../gtid'
-import { readChannels, readExecuted, type Query } from '../reads'
+import type { Query } from '../../mariadb/optional-reads'
+import { readChannels, readExecuted } from '../reads'
 import { legacyName, QUERIES, settingsSchema, valuesOf, type Channel } from '../responses'
 
 export interface MysqlState {

@@ -1,0 +1,151 @@
+/** Reads what threads wait for and why, as far as the user's privileges reach. */
+import * as v from 'valibot'
+import type { WaitingWrites } from '../../../../../core/observation'
+import type { OptionalReads } from '../mariadb/optional-reads'
+import { AGED_SECONDS, clientsSchema, describeSession, holderSchema, ProcessList } from '../mariadb/process-list'
+import { threadsSchema, threadsSql, type Threads } from '../mariadb/process-list'
+import { FIELDS, rows } from '../mariadb/responses'
+import { describeClient, isNearLimit, type Evidence } from '../mariadb/server'
+import { diskFullReason, Waits, withHolders } from '../mariadb/waits'
+import type { Channel, Status } from './responses'
+import { commitsOf } from './server'
+
+const { count, error, name, text } = FIELDS
+
+export const EVIDENCE_QUERIES = {
+  threads: threadsSql(`SELECT PROCESSLIST_COMMAND AS c, PROCESSLIST_HOST AS h, PROCESSLIST_STATE AS s,
+    PROCESSLIST_TIME AS t FROM performance_schema.threads`),
+  busiestHost: `SELECT PROCESSLIST_HOST AS client, COUNT(PROCESSLIST_HOST) AS sessions FROM performance_schema.threads
+    WHERE PROCESSLIST_HOST IS NOT NULL GROUP BY 1 ORDER BY 2 DESC LIMIT 1`,
+  // The session that holds a lock on a table with a queue, and does not wait itself.
+  holder: `SELECT PROCESSLIST_ID AS id, CONCAT_WS('@', PROCESSLIST_USER, PROCESSLIST_HOST) AS client,
+      PROCESSLIST_COMMAND AS command, GREATEST(PROCESSLIST_TIME, 0) AS seconds,
+      CONCAT(OBJECT_SCHEMA, '.', OBJECT_NAME) AS object
+    FROM performance_schema.metadata_locks JOIN performance_schema.threads ON THREAD_ID = OWNER_THREAD_ID
+    WHERE OBJECT_TYPE = 'TABLE' AND LOCK_STATUS = 'GRANTED' AND PROCESSLIST_ID IS NOT NULL
+      AND (PROCESSLIST_STATE LIKE 'Waiting for table%') IS NOT TRUE AND (OBJECT_SCHEMA, OBJECT_NAME) IN
+        (SELECT OBJECT_SCHEMA, OBJECT_NAME FROM performance_schema.metadata_locks WHERE LOCK_STATUS = 'PENDING')
+    ORDER BY PROCESSLIST_TIME DESC LIMIT 1`,
+  // The server repeats the message every ten minutes.
+  diskFull: `SELECT LEFT(DATA, 600) AS message, GREATEST(TIMESTAMPDIFF(SECOND, LOGGED, NOW()), 0) AS seconds
+    FROM performance_schema.error_log WHERE ERROR_CODE = 'MY-000035' ORDER BY LOGGED DESC LIMIT 1`,
+  // A full disk or table, a failed write or commit, no free undo slot.
+  failures: `SELECT ERROR_NAME AS name, SUM_ERROR_RAISED AS total
+    FROM performance_schema.events_errors_summary_global_by_error
+    WHERE ERROR_NUMBER IN (1021, 1026, 1030, 1114, 1180, 1598, 1637) ORDER BY LAST_SEEN DESC`,
+  workers: `SELECT CHANNEL_NAME AS channel, LAST_ERROR_MESSAGE AS message
+    FROM performance_schema.replication_applier_status_by_worker WHERE LAST_ERROR_NUMBER <> 0
+    ORDER BY LAST_ERROR_TIMESTAMP LIMIT 50`,
+} as const
+
+export const programSql = (id: string): string => `SELECT ATTR_VALUE AS name
+  FROM performance_schema.session_connect_attrs WHERE PROCESSLIST_ID = ${id} AND ATTR_NAME = 'program_name'`
+
+const holdersSchema = rows(v.object({ ...holderSchema.entries, object: name }))
+const programSchema = rows(v.object({ name: v.nullable(text) }))
+const logSchema = rows(v.object({ message: text, seconds: count }))
+const failuresSchema = rows(v.object({ name, total: count }))
+const workersSchema = rows(v.object({ channel: name, message: error }))
+
+export class EvidenceReader {
+  readonly #reads: OptionalReads
+  readonly #processes: ProcessList
+  readonly #waits = new Waits('mysql')
+
+  constructor(reads: OptionalReads) {
+    this.#reads = reads
+    this.#processes = new ProcessList(reads)
+  }
+
+  /** `replicaCount` is that of its known replicas, each of which has a running thread. */
+  async read({ server, executed, channels }: Status, atSeconds: number, replicaCount: number): Promise<Evidence> {
+    // Without the Performance Schema, its tables are readable and empty.
+    const isOn = server.performance_schema
+    const threads =
+      (isOn ? await this.#read('threads', threadsSchema, EVIDENCE_QUERIES.threads) : null) ??
+      (await this.#processes.threads())
+    const changed =
+      (server.innodb_rows_inserted ?? 0) + (server.innodb_rows_updated ?? 0) + (server.innodb_rows_deleted ?? 0)
+    const read = server.innodb_rows_read ?? 0
+    // Appliers look like clients, and their age is their lag.
+    const applies =
+      channels.length > 0 ||
+      (server.group_replication_group_name !== '' && !server.group_replication_single_primary_mode)
+    const waits = this.#waits.find({
+      server,
+      atSeconds,
+      threads: applies ? (threads?.map((each) => ({ ...each, seconds: AGED_SECONDS })) ?? null) : threads,
+      work: {
+        running: Math.max(0, server.threads_running - 1 - replicaCount - Number(server.event_scheduler === 'ON')),
+        commits: Number(commitsOf({ server, executed }) ?? changed),
+        rowsChanged: changed,
+        rowsRead: read,
+      },
+    })
+    const failures =
+      isOn && !server.read_only
+        ? await this.#read('events_errors_summary_global_by_error', failuresSchema, EVIDENCE_QUERIES.failures)
+        : null
+    return {
+      threads,
+      rows: { changed, read },
+      waiting: server.read_only ? [] : await this.#explain(waits, threads ?? []),
+      busiestClient: isNearLimit(server)
+        ? describeClient(
+            (await this.#processes.busiestClient()) ??
+              (await this.#read('threads', clientsSchema, EVIDENCE_QUERIES.busiestHost)),
+          )
+        : '',
+      ...(failures?.[0] && {
+        failedWrites: {
+          total: failures.reduce((sum, { total }) => sum + total, 0),
+          reason: { detail: failures[0].name },
+        },
+      }),
+    }
+  }
+
+  /** The coordinator's message names neither the error nor the table. */
+  async withWorkerErrors(channels: readonly Channel[]): Promise<readonly Channel[]> {
+    const isOfWorker = ({ Last_SQL_Error }: Channel): boolean => Last_SQL_Error.startsWith('Coordinator stopped')
+    if (!channels.some(isOfWorker)) return channels
+    const workers = await this.#read('replication_applier_status_by_worker', workersSchema, EVIDENCE_QUERIES.workers)
+    return channels.map((each) => {
+      const message = workers?.find(({ channel }) => channel === each.Connection_name)?.message
+      return isOfWorker(each) ? { ...each, Last_SQL_Error: message ?? `error ${each.Last_SQL_Errno}` } : each
+    })
+  }
+
+  async #explain(waits: readonly WaitingWrites[], threads: readonly Threads[]): Promise<WaitingWrites[]> {
+    const isCommitting = ({ on, reason }: WaitingWrites): boolean => on === 'commit' && reason?.rule === undefined
+    const logged = waits.some(isCommitting)
+      ? (await this.#read('error_log', logSchema, EVIDENCE_QUERIES.diskFull))?.[0]
+      : undefined
+    // A message from before the oldest commit began is about an earlier shortage.
+    const isFull =
+      logged !== undefined &&
+      threads.some(
+        ({ state, seconds }) => state === 'waiting for handler commit' && seconds + AGED_SECONDS >= logged.seconds,
+      )
+    const reason = isFull && diskFullReason('mysql', `MY-000035: ${/'(.*)'/.exec(logged.message)?.[1] ?? ''}`)
+    return withHolders(
+      waits.map((wait) => (reason && isCommitting(wait) ? { ...wait, reason } : wait)),
+      async (isRowLock) =>
+        (isRowLock ? null : await this.#tableHolder()) ??
+        (await this.#processes.oldestTransaction(isRowLock)) ??
+        (this.#processes.isDenied ? 'GRANT PROCESS shows the oldest transaction' : null),
+    )
+  }
+
+  async #tableHolder(): Promise<string | null> {
+    const holder = (await this.#read('metadata_locks', holdersSchema, EVIDENCE_QUERIES.holder))?.[0]
+    if (holder === undefined) return null
+    const program = (await this.#read('session_connect_attrs', programSchema, programSql(holder.id)))?.[0]?.name
+    const client = [program, holder.client].filter(Boolean).join(', ')
+    return `${holder.object} is held by ${describeSession({ ...holder, client })}`
+  }
+
+  #read<Output>(table: string, schema: v.GenericSchema<unknown, Output>, sql: string): Promise<Output | null> {
+    return this.#reads.read(`performance_schema.${table}`, schema, sql)
+  }
+}
