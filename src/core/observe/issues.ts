@@ -10,7 +10,7 @@ import { lacksMajority } from './margin'
 import { notObservedIssues } from './not-observed'
 import { deferringToManager } from './managers'
 import { failoverModeOf, primaryIssues, primaryOutageDiagnosis } from './primary'
-import { ineligibilityIssues, ineligibleMembers, STALL_DIAGNOSIS } from './promotion'
+import { hasFaultyMember, ineligibilityIssues, ineligibleMembers, STALL_DIAGNOSIS } from './promotion'
 import { CONSOLE, dataLossMessage, message, unreachableParameters } from './message-builders'
 import { quorumShortfallMessage } from './leaderless'
 import type { GroupState, MemberState } from './group-state'
@@ -286,7 +286,10 @@ function quorumIssues({ groupState, state, margin, disagreements }: IssueInput):
     margin.faulty > 0 ||
     groupState.lost.size > 0 ||
     disagreements.some(({ about }) => about !== 'members')
-  if (unreachable + Number(others) === 1 || (unreachable === 0 && !others && ineligibleMembers(groupState).size > 0))
+  if (
+    unreachable + Number(others) === 1 ||
+    (unreachable === 0 && !others && (ineligibleMembers(groupState).size > 0 || hasFaultyMember(groupState)))
+  )
     return []
   return [
     {

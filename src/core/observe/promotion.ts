@@ -52,13 +52,17 @@ export function ineligibleMembers(groupState: GroupState): ReadonlyMap<string, I
 export const storesNothing = ({ isStalled, reason }: Ineligibility): boolean =>
   isStalled === true && reason !== 'replay-stopped'
 
-/** Returns the followers that count neither for a quorum nor as synchronous standbys. */
+/** Returns the members that count neither for a quorum nor as synchronous standbys. */
 export function unreliableIds(groupState: GroupState): string[] {
   const { rule } = groupState
   // In a voting group, a member with a fault that the engine reports cannot be relied on to acknowledge either.
   const isUnreliable = (why: Ineligibility): boolean =>
     why.isStalled ? storesNothing(why) && rule !== 'last-view' : rule === 'majority' && isFault(why)
-  return [...ineligibleMembers(groupState).values()].filter(isUnreliable).map(({ memberId }) => memberId)
+  // A leader whose own log hangs may stay in office, while a majority stores without it.
+  const ofLeader = reportsIn(groupState).filter(
+    (why) => rule === 'majority' && why.memberId === groupState.leaderTerm?.leaderId && storesNothing(why),
+  )
+  return [...ineligibleMembers(groupState).values(), ...ofLeader].filter(isUnreliable).map(({ memberId }) => memberId)
 }
 
 /** True if the engine would replace its leader by a stalled member, which then accepts no writes. */
@@ -68,7 +72,7 @@ export function wouldElectStalled(groupState: GroupState, gone: ReadonlySet<stri
 }
 
 export const hasFaultyMember = (groupState: GroupState): boolean =>
-  [...ineligibleMembers(groupState).values()].some(isFault)
+  [...ineligibleMembers(groupState).values()].some(isFault) || unreliableIds(groupState).length > 0
 
 /** Returns the key of the clause that gives the reason. */
 export const reasonKeyOf = ({ reason, isStalled }: Ineligibility): string =>
