@@ -20,14 +20,14 @@ const READS = [
   'replSetGetStatus',
   'replSetGetConfig',
 ]
-const READING_STAGES = ['$currentOp', '$match', '$sort', '$limit', '$project']
+const READING_STAGES = ['$currentOp', '$match', '$sort', '$limit', '$project', '$group']
 
 const isRead = (name: string, { pipeline }: Document): boolean =>
   name === 'aggregate' && Array.isArray(pipeline)
     ? pipeline.flatMap((stage: Document) => Object.keys(stage)).every((stage) => READING_STAGES.includes(stage))
     : READS.includes(name)
 
-export const CODES = { unauthorized: 13, commandNotFound: 59 } as const
+export const CODES = { unauthorized: 13, maxTimeExpired: 50, commandNotFound: 59 } as const
 
 /** The server has rejected a command. */
 export class CommandError extends Error {

@@ -8,6 +8,8 @@ const IS_MASTER =
   '\x37\0\0\0\x01\0\0\0\0\0\0\0\xdd\x07\0\0\0\0\0\0\0' +
   '\x22\0\0\0\x10isMaster\0\x01\0\0\0\x02$db\0\x06\0\0\0admin\0\0'
 
+export const CANARY = { database: 'quorate', collection: 'canary' } as const
+
 export const MONGODB: EngineSpec = {
   id: 'mongodb',
   name: 'MongoDB',
@@ -29,11 +31,13 @@ export const MONGODB: EngineSpec = {
   greeting: { send: IS_MASTER, pattern: /^.{12}\xdd\cG\0\0.*maxWireVersion\0/s },
   rules: RULES,
   metrics: METRICS,
+  canaryTarget: `${CANARY.database}.${CANARY.collection}`,
   sharedRules: [
     'quorum-lost',
     'no-leader',
     'members-disagree',
     'cannot-take-over',
+    'member-diverged',
     'quorum-at-risk',
     'low-availability',
     'leader-changes',

@@ -4,6 +4,7 @@ import type { MemberConnection } from '../../connection/member-connection'
 import type { MemberResponse } from '../../engine'
 import { createSessionDriver, type Session } from '../../polling/session'
 import { isSeedName } from './address'
+import { Client } from './client'
 import { MONGODB } from './description'
 import { MemberSession } from './session'
 import { lookUpSeeds } from './srv'
@@ -26,7 +27,12 @@ async function readSeeds(connection: MemberConnection): Promise<MemberResponse> 
 function openSession(connection: MemberConnection): Session {
   if (isSeedName(connection.endpoint, connection.access.options)) return { read: () => readSeeds(connection) }
   let session: MemberSession | undefined
-  return { read: (known) => (session ??= new MemberSession(connection)).read(known) }
+  return {
+    read: (known) => (session ??= new MemberSession(connection)).read(known),
+    // A limit or a failed handshake ends a connection before its first reply. A login would only add to the log.
+    probe: (fresh) => new Client(fresh).command({ hello: 1 }),
+  }
 }
 
 export const { connect, testConnection } = createSessionDriver(MONGODB, openSession)
+export { openCanary } from './canary'

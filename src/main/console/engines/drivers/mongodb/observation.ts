@@ -3,6 +3,7 @@
  * reported as extras and not as log positions.
  */
 import type { GroupObservation, Ineligibility, NodeObservation, Reading, Role } from '../../../../../core/observation'
+import { PATIENCE_MS } from '../../../../../core/progress'
 import type { MemberResponse } from '../../engine'
 import { memberIdFromName, type KnownMember } from '../../polling/membership'
 import {
@@ -14,45 +15,34 @@ import {
   type Timed,
 } from '../../polling/observation-builders'
 import { compactMetricValues } from '../../polling/broker-metrics'
+import { initialSyncOf, progressOf } from './progress'
 import { delaySecondsOf, fullOplogWindowMsOf, oplogWindowMsOf, replicationOf, type Replication } from './replication'
-import {
-  STATE,
-  type Config,
-  type Hello,
-  type MemberConfig,
-  type Optime,
-  type ServerStatus,
-  type Status,
-} from './responses'
+import { STATE, type Config, type Hello, type MemberConfig, type Optime, type Status } from './responses'
+import type { Sampled } from './sampler'
 
 /** What a member tells without a login. */
 export interface Identity {
   readonly hello: Timed<Hello>
   readonly setName: string
-  /** Its host:port in the configuration. */
+  /** Its host:port in the horizon through which it was reached. */
   readonly me: string
   readonly version: string | null
   /** Infinity without TLS. */
   readonly certificateEndsAtMs: number
 }
 
-export interface Details {
+export interface Details extends Sampled {
   readonly status: Status
   readonly config: Config
-  /** The latest `serverStatus`; null if there is none. */
-  readonly server: ServerStatus | null
-  readonly isServerStatusDenied: boolean
-  readonly rates: { readonly reads?: number; readonly writes?: number }
-  readonly hasRolledBack: boolean
 }
 
 const GROUP_ID = 'replica-set'
 const MEBIBYTE = 1024 ** 2
 
-const knownMember = (host: string, voter: boolean): KnownMember => ({
+const knownMember = (host: string, voter: boolean, address = host): KnownMember => ({
   id: memberIdFromName(host),
   name: host,
-  addresses: [host],
+  addresses: [address],
   voter,
 })
 
@@ -69,12 +59,16 @@ const commonFields = ({ hello, version, me, certificateEndsAtMs }: Identity) => 
 /** For a member that holds no users, so that nobody can log in: an arbiter, or one in its initial sync. */
 export function responseFromHello(identity: Identity, known: readonly KnownMember[]): MemberResponse {
   const { arbiterOnly = false, primary, hosts, passives, arbiters } = identity.hello.value
-  const memberId = memberIdFromName(identity.me)
+  const idOf = (address: string): string =>
+    memberIdFromName(
+      known.find(({ name, addresses }) => name !== address && addresses.at(-1) === address)?.name ?? address,
+    )
+  const memberId = idOf(identity.me)
   const group: GroupObservation = {
     groupId: GROUP_ID,
     role: arbiterOnly ? 'witness' : 'candidate',
     fence: NOT_REPORTED,
-    leaderId: primary === undefined ? null : memberIdFromName(primary),
+    leaderId: primary === undefined ? null : idOf(primary),
     members: NOT_REPORTED,
     log: buildLogObservation({}),
     peers: [],
@@ -91,6 +85,7 @@ export function responseFromHello(identity: Identity, known: readonly KnownMembe
     // This list lacks votes and hidden members, so it serves only to find the others.
     members: known.length > 0 ? null : [...hosts, ...passives, ...arbiters].map((host) => knownMember(host, true)),
     ...(known.length === 0 && { namesSome: true }),
+    ...(!arbiterOnly && { progress: { replicas: [initialSyncOf(identity.hello.value)] } }),
     report: buildObservation({
       ...commonFields(identity),
       groups: [group],
@@ -136,14 +131,24 @@ const peerStatusOf = ({ members, date = NaN, heartbeatIntervalMillis }: Status):
     ),
   )
 
-function ownReadings({ server, hasRolledBack, isServerStatusDenied }: Details): Reading[] {
+function ownReadings({
+  status,
+  server,
+  hasRolledBack,
+  isServerStatusDenied,
+  writes,
+  topClient = '',
+}: Details): Reading[] {
   const { current = NaN, available = NaN } = server?.connections ?? {}
   const [share, windowMs] = [current / (current + available), fullOplogWindowMsOf(server)]
+  const isFull = available <= 0 && status.myState === STATE.primary
   return [
+    ...((writes?.optionalMajorityMs ?? 0) >= PATIENCE_MS.writes ? [{ rule: 'mongodb.majority-writes' } as const] : []),
+    ...(isFull ? [{ rule: 'mongodb.max-connections', detail: topClient } as const] : []),
     ...(hasRolledBack ? [{ rule: 'mongodb.rollback' } as const] : []),
     ...(isServerStatusDenied ? [{ rule: 'mongodb.no-server-status', about: null } as const] : []),
     ...(windowMs === undefined ? [] : [{ rule: 'mongodb.oplog-window', value: windowMs } as const]),
-    ...(share > 0 ? [{ rule: 'mongodb.connections', value: Number(share.toPrecision(2)) } as const] : []),
+    ...(share > 0 && !isFull ? [{ rule: 'mongodb.connections', value: Number(share.toPrecision(2)) } as const] : []),
   ]
 }
 
@@ -182,9 +187,17 @@ const NO_REPLICATION: Replication = { peers: [], ineligible: [], readings: [] }
 
 export function buildMemberResponse(identity: Identity, details: Details): MemberResponse {
   const { status, config, server } = details
-  const [memberId, primary] = [memberIdFromName(identity.me), primaryOf(status)]
-  const own = config.members.find(({ host }) => host === identity.me)
-  const stateStr = status.members.find(({ self }) => self)?.stateStr ?? String(status.myState)
+  const { name = identity.me, stateStr = String(status.myState) } = status.members.find(({ self }) => self) ?? {}
+  const [memberId, primary] = [memberIdFromName(name), primaryOf(status)]
+  const own = config.members.find(({ host }) => host === name)
+  const horizon = Object.entries(own?.horizons ?? {}).find(([, address]) => address === identity.me)?.[0]
+  const members = config.members.map(({ host, votes, horizons }) =>
+    knownMember(host, votes > 0, horizons?.[horizon ?? '']),
+  )
+  // A member without users lists the others by their names in the horizon.
+  const aliases = members
+    .flatMap(({ addresses }) => addresses.map(memberIdFromName))
+    .filter((alias) => !members.some(({ id }) => id === alias))
   const why = own && whyIneligible(status.myState, stateStr, own)
   const { readings, ineligible, ...replication } =
     status.myState === STATE.primary ? replicationOf(status, config, server) : NO_REPLICATION
@@ -210,7 +223,9 @@ export function buildMemberResponse(identity: Identity, details: Details): Membe
     clusterId: config.settings.replicaSetId?.toHexString() ?? identity.setName,
     clusterName: identity.setName,
     memberId,
-    members: config.members.map(({ host, votes }) => knownMember(host, votes > 0)),
+    members,
+    ...(aliases.length > 0 && { replaces: aliases }),
+    progress: progressOf(identity.hello.value, status, own, details),
     report: buildObservation({
       ...common,
       ...locationFromTags(own?.tags ?? {}),

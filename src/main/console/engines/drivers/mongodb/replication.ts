@@ -2,10 +2,23 @@
 import type { GroupObservation, Ineligibility, PeerObservation, Reading } from '../../../../../core/observation'
 import { memberIdFromName } from '../../polling/membership'
 import { buildLag, NOT_REPORTED } from '../../polling/observation-builders'
-import { STATE, type Config, type MemberConfig, type MemberStatus, type ServerStatus, type Status } from './responses'
+import {
+  STATE,
+  type Config,
+  type MemberConfig,
+  type MemberStatus,
+  type Optime,
+  type ServerStatus,
+  type Status,
+} from './responses'
 
 /** An idle primary writes every 10 s, so a healthy secondary seems that far behind for an instant. */
 const TOO_FAR_BEHIND_MS = 30_000
+const USER_WRITES_BLOCKED = 2
+
+/** Orders optimes. The difference of two counts no entries. */
+export const positionOf = (optime: Optime | undefined): bigint | undefined =>
+  optime && (BigInt(optime.ts.seconds) << 32n) + BigInt(optime.ts.counter)
 
 export const delaySecondsOf = (member: MemberConfig): number => member.secondaryDelaySecs ?? member.slaveDelay ?? 0
 
@@ -48,6 +61,8 @@ function majorityWrites(
   const spare = acknowledging.length - (status.writeMajorityCount ?? 0)
   const isDefault = server?.defaultRWConcern?.defaultWriteConcern.w === 'majority'
   if (spareVotes < 0) return { writesRefused: 'mongodb.cut-off', readings: [{ rule: 'mongodb.cut-off' }] }
+  if (server?.repl?.userWriteBlockMode === USER_WRITES_BLOCKED)
+    return { writesRefused: 'mongodb.write-block', readings: [{ rule: 'mongodb.write-block' }] }
   if (spare >= spareVotes) return { readings: [] }
   if (!isDefault)
     return { readings: spare > 0 ? [] : [{ rule: spare < 0 ? 'mongodb.majority-writes' : 'mongodb.no-spare-copy' }] }

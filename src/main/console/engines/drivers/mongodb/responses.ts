@@ -5,12 +5,12 @@ import * as v from 'valibot'
 export const STATE = { primary: 1, secondary: 2, initialSync: 5, arbiter: 7 } as const
 
 const SET_SIZE_MAX = 50
-const name = v.pipe(v.string(), v.maxLength(300))
+export const name = v.pipe(v.string(), v.maxLength(300))
 const integer = v.pipe(v.number(), v.safeInteger())
 const listOf = <Schema extends v.GenericSchema>(schema: Schema) => v.pipe(v.array(schema), v.maxLength(SET_SIZE_MAX))
 /** A value that a version may lack, or report in another form. */
-const lenient = <Schema extends v.GenericSchema>(schema: Schema) => v.fallback(v.optional(schema), undefined)
-const count = lenient(v.pipe(v.number(), v.finite()))
+export const lenient = <Schema extends v.GenericSchema>(schema: Schema) => v.fallback(v.optional(schema), undefined)
+export const count = lenient(v.pipe(v.number(), v.finite()))
 /** In Unix milliseconds. MongoDB reports an unknown time as 1970. */
 const time = lenient(
   v.pipe(
@@ -42,6 +42,7 @@ export const helloSchema = v.object({
   passives: v.optional(listOf(name), []),
   arbiters: v.optional(listOf(name), []),
   localTime: time,
+  topologyVersion: lenient(v.object({ processId: v.instance(ObjectId) })),
 })
 export type Hello = v.InferOutput<typeof helloSchema>
 
@@ -52,11 +53,18 @@ export const statusSchema = v.object({
   heartbeatIntervalMillis: v.optional(integer, 2_000),
   writeMajorityCount: count,
   syncSourceHost: lenient(name),
+  initialSyncStatus: lenient(
+    v.object({
+      failedInitialSyncAttempts: count,
+      initialSyncAttempts: lenient(v.array(v.object({ status: v.string() }))),
+    }),
+  ),
   optimes: v.object({
     appliedOpTime: optime,
     durableOpTime: optime,
     lastCommittedOpTime: optime,
     lastAppliedWallTime: time,
+    lastDurableWallTime: time,
     lastCommittedWallTime: time,
   }),
   members: listOf(
@@ -92,6 +100,8 @@ export const configSchema = v.object({
         secondaryDelaySecs: count,
         /** Its name before 5.0. */
         slaveDelay: count,
+        /** By horizon: its host:port for the clients of that network. */
+        horizons: lenient(v.record(v.string(), name)),
         tags: v.optional(v.record(v.string(), v.unknown()), {}),
       }),
     ),
@@ -100,17 +110,48 @@ export const configSchema = v.object({
 export type Config = v.InferOutput<typeof configSchema>['config']
 export type MemberConfig = Config['members'][number]
 
+/** `w` is the mode that writes request, and `W` the exclusive one. */
+const byMode = lenient(v.object({ w: count, W: count }))
+const lock = lenient(v.object({ acquireWaitCount: byMode, timeAcquiringMicros: byMode }))
+const tickets = v.object({ write: v.object({ available: count }) })
+
 export const serverStatusSchema = v.object({
   pid: count,
-  connections: lenient(v.object({ current: count, available: count })),
+  connections: lenient(v.object({ current: count, available: count, rejected: count })),
   mem: lenient(v.object({ resident: count })),
   opcounters: lenient(v.object({ insert: count, update: count, delete: count, query: count, getmore: count })),
-  globalLock: lenient(v.object({ currentQueue: v.object({ total: count }) })),
+  globalLock: lenient(
+    v.object({
+      currentQueue: v.object({ total: count, writers: count }),
+      activeClients: lenient(v.object({ writers: count })),
+    }),
+  ),
+  locks: lenient(v.object({ Global: lock, Database: lock, Collection: lock })),
+  queues: lenient(v.object({ execution: tickets })),
+  wiredTiger: lenient(
+    v.object({ concurrentTransactions: lenient(tickets), transaction: v.object({ 'update conflicts': count }) }),
+  ),
+  flowControl: lenient(v.object({ isLagged: v.boolean() })),
+  opLatencies: lenient(v.object({ writes: v.object({ ops: count }) })),
+  transactions: lenient(
+    v.object({ currentInactive: count, totalStarted: count, totalCommitted: count, totalAborted: count }),
+  ),
+  catalogStats: lenient(v.object({ collections: count })),
   oplog: lenient(v.object({ earliestOptime: timestamp, latestOptime: timestamp })),
   oplogTruncation: lenient(v.object({ truncateCount: count })),
-  repl: lenient(v.object({ rbid: count })),
+  repl: lenient(v.object({ rbid: count, userWriteBlockMode: count, lastWrite: lenient(v.object({ opTime: optime })) })),
   defaultRWConcern: lenient(v.object({ defaultWriteConcern: v.object({ w: v.unknown() }) })),
-  metrics: lenient(v.object({ repl: v.object({ stateTransition: v.object({ lastStateTransition: v.string() }) }) })),
+  metrics: lenient(
+    v.object({
+      repl: v.object({
+        stateTransition: v.object({ lastStateTransition: v.string() }),
+        waiters: lenient(v.object({ replication: count })),
+      }),
+      document: lenient(v.object({ inserted: count, updated: count, deleted: count })),
+      getLastError: lenient(v.object({ wtime: v.object({ num: count }), wtimeouts: count })),
+      operation: lenient(v.object({ killedDueToMaxTimeMSExpired: count, killedDueToClientDisconnect: count })),
+    }),
+  ),
 })
 export type ServerStatus = v.InferOutput<typeof serverStatusSchema>
 

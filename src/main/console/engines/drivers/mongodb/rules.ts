@@ -40,13 +40,15 @@ export const RULES: readonly EngineRule[] = [
         message: 'Too few members can acknowledge the writes of {name}, and the default write concern is majority.',
         cause:
           'Arbiters, delayed members and members that are still syncing vote, but do not acknowledge writes in time.',
-        advice: 'Bring a data-bearing member back, or take the vote from the missing one with rs.reconfig().',
+        advice:
+          'Find the data-bearing voter that is down or behind in rs.status(), and bring it back. Only if it cannot return soon, take its vote with rs.reconfig(): a majority then means fewer copies.',
       },
       'zh-CN': {
         title: '写入在等待多数确认',
         message: '能确认 {name} 写入的成员太少，而默认写关注为 majority。',
         cause: '仲裁节点、延迟成员和仍在同步的成员参与投票，但不能及时确认写入。',
-        advice: '请恢复一个承载数据的成员，或用 rs.reconfig() 取消缺失成员的投票权。',
+        advice:
+          '请在 rs.status() 中找出宕机或落后的承载数据的投票成员并恢复它。仅当它无法很快恢复时，才用 rs.reconfig() 取消其投票权：此后多数确认对应的副本会更少。',
       },
     },
   },
@@ -62,14 +64,61 @@ export const RULES: readonly EngineRule[] = [
         title: 'Majority writes are blocked',
         message: 'Writes to {name} with w: majority wait, because too few members can acknowledge them.',
         cause:
-          'Arbiters, delayed members and members that are still syncing vote, but do not acknowledge writes in time.',
-        advice: 'Bring a data-bearing member back, or take the vote from the missing one with rs.reconfig().',
+          'Arbiters, and members that are delayed, stalled or syncing, vote, but do not acknowledge writes in time.',
+        advice:
+          'Find the data-bearing voter that is down or behind in rs.status(), and bring it back. Only if it cannot return soon, take its vote with rs.reconfig(): a majority then means fewer copies.',
       },
       'zh-CN': {
         title: '多数写入被阻塞',
         message: '能确认写入的成员太少，发往 {name} 的 w: majority 写入在等待。',
-        cause: '仲裁节点、延迟成员和仍在同步的成员参与投票，但不能及时确认写入。',
-        advice: '请恢复一个承载数据的成员，或用 rs.reconfig() 取消缺失成员的投票权。',
+        cause: '仲裁节点以及延迟、停滞或仍在同步的成员参与投票，但不能及时确认写入。',
+        advice:
+          '请在 rs.status() 中找出宕机或落后的承载数据的投票成员并恢复它。仅当它无法很快恢复时，才用 rs.reconfig() 取消其投票权：此后多数确认对应的副本会更少。',
+      },
+    },
+  },
+  {
+    code: 'mongodb.write-block',
+    severity: 'critical',
+    limit: null,
+    pendingForMs: 5_000,
+    source: 'Quorate',
+    translations: {
+      en: {
+        title: 'User writes are blocked',
+        message: '{name} rejects the writes of users: userWriteBlockMode is on.',
+        cause: 'An administrator, a migration or a guard against a full disk has run setUserWriteBlockMode.',
+        advice:
+          'Find out who set it, and check the free disk space. Lift it only once its reason is gone: during a migration, writes here may be lost.',
+      },
+      'zh-CN': {
+        title: '用户写入被阻止',
+        message: '{name} 拒绝用户写入：userWriteBlockMode 已开启。',
+        cause: '管理员、迁移工具或磁盘写满保护执行了 setUserWriteBlockMode。',
+        advice: '请查明是谁设置的，并检查磁盘剩余空间。原因消除后再解除：迁移期间写到这里的数据可能丢失。',
+      },
+    },
+  },
+  {
+    code: 'mongodb.max-connections',
+    severity: 'critical',
+    limit: null,
+    pendingForMs: 2_000,
+    stopsSomeWrites: true,
+    appendsDetail: true,
+    source: 'Quorate',
+    translations: {
+      en: {
+        title: 'The primary accepts no new connections',
+        message: '{name} has no connection left: only clients that are connected can write.',
+        cause: 'Clients hold as many connections as maxIncomingConnections or the limit of open files allows.',
+        advice: 'Lower maxPoolSize of the client that holds most. With the action inprog, Quorate names it.',
+      },
+      'zh-CN': {
+        title: '主节点不再接受新连接',
+        message: '{name} 的连接已用尽：只有已连接的客户端可以写入。',
+        cause: '客户端持有的连接已达到 maxIncomingConnections 或打开文件数的上限。',
+        advice: '请调低持有连接最多的客户端的 maxPoolSize。授予 inprog 操作权限后，Quorate 会指出该客户端。',
       },
     },
   },
@@ -128,13 +177,13 @@ export const RULES: readonly EngineRule[] = [
         title: 'Short oplog window',
         message: 'The oplog of {name} covers only {valueMs}; the minimum is {limitMs}.',
         cause: 'The oplog is small for the rate of writes. A member that is down for longer needs an initial sync.',
-        advice: 'Enlarge it with replSetResizeOplog, or set its minRetentionHours.',
+        advice: 'If its disk has room, enlarge it with replSetResizeOplog, or set its minRetentionHours.',
       },
       'zh-CN': {
         title: 'oplog 窗口过短',
         message: '{name} 的 oplog 仅覆盖 {valueMs}；下限为 {limitMs}。',
         cause: '相对于写入速率，oplog 过小。宕机超过该时长的成员需要重新初始同步。',
-        advice: '请用 replSetResizeOplog 扩大它，或设置其 minRetentionHours。',
+        advice: '如果磁盘空间充足，请用 replSetResizeOplog 扩大它，或设置其 minRetentionHours。',
       },
     },
   },
@@ -149,13 +198,13 @@ export const RULES: readonly EngineRule[] = [
         title: 'A member is falling off the oplog',
         message: "{subject} is behind by {value} of the primary's oplog window; the limit is {limit}.",
         cause: 'It is down, slow or delayed, and the primary removes its oldest oplog entries.',
-        advice: 'Bring it back or enlarge the oplog now. Beyond 100 % it needs an initial sync.',
+        advice: 'Bring it back now, or enlarge the oplog if the disk has room. Beyond 100 % it needs an initial sync.',
       },
       'zh-CN': {
         title: '成员即将脱离 oplog',
         message: '{subject} 的落后量已达主节点 oplog 窗口的 {value}；上限为 {limit}。',
         cause: '它已宕机、过慢或被设为延迟，而主节点在删除最旧的 oplog 记录。',
-        advice: '请立即恢复它或扩大 oplog。超过 100 % 后它需要重新初始同步。',
+        advice: '请立即恢复它，或在磁盘空间充足时扩大 oplog。超过 100 % 后它需要重新初始同步。',
       },
     },
   },
@@ -204,13 +253,14 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'serverStatus is not allowed',
-        message: 'The user lacks the action serverStatus, so the oplog window and rollbacks are unknown.',
+        message:
+          'The user lacks the action serverStatus, so commits, lock queues, the oplog window and rollbacks are unknown.',
         cause: 'Its roles allow only the replica set commands.',
         advice: 'Grant the action serverStatus on the cluster resource.',
       },
       'zh-CN': {
         title: '无权执行 serverStatus',
-        message: '用户缺少 serverStatus 操作权限，因此 oplog 窗口和回滚情况未知。',
+        message: '用户缺少 serverStatus 操作权限，因此提交、锁队列、oplog 窗口和回滚情况未知。',
         cause: '其角色只允许副本集命令。',
         advice: '请授予 cluster 资源上的 serverStatus 操作权限。',
       },

@@ -12,37 +12,16 @@ import type { ConnectionConfig, MemberResponse } from '../../engine'
 import { createRefreshSchedule } from '../../polling/background-fetch'
 import type { KnownMember } from '../../polling/membership'
 import { timed } from '../../polling/observation-builders'
-import { createRates } from '../../polling/rates'
 import type { Session } from '../../polling/session'
 import { Client, CODES, CommandError, hasCode } from './client'
 import { MONGODB } from './description'
 import { logIn } from './login'
 import { buildMemberResponse, responseFromHello, type Details, type Identity } from './observation'
-import {
-  buildInfoSchema,
-  configSchema,
-  helloSchema,
-  serverStatusSchema,
-  statusSchema,
-  type Config,
-  type Hello,
-} from './responses'
-import { RollbackDetector } from './rollbacks'
-import { backoffOf } from '../../polling/backoff'
+import { buildInfoSchema, configSchema, helloSchema, statusSchema, type Config, type Hello } from './responses'
+import { Sampler } from './sampler'
 
-/** Without its largest sections. The oplog section waits for a lock, which must not make the member appear hung. */
-const SERVER_STATUS = {
-  serverStatus: 1,
-  oplog: 1,
-  wiredTiger: 0,
-  tcmalloc: 0,
-  locks: 0,
-  metrics: { commands: false, operatorCounters: false, aggStageCounters: false, query: false },
-  maxTimeMS: 500,
-}
-
-/** By the settings of a member's client, which outlive its sessions: a rollback may follow a broken connection. */
-const ROLLBACKS = new WeakMap<ConnectionConfig, RollbackDetector>()
+/** By the settings of a member's client, which outlive its sessions: a stall or a rollback may break a connection. */
+const SAMPLERS = new WeakMap<ConnectionConfig, Sampler>()
 
 const notAMember = (message: string, hint: string): DriverError =>
   new DriverError(connectionError('wrong-engine', 'unknown', 'status', message, hint))
@@ -75,24 +54,17 @@ function membershipOf({ endpoint, access }: MemberConnection, hello: Hello): Pic
 
 export class MemberSession implements Session {
   readonly #client: Client
-  readonly #rollbacks: RollbackDetector
+  readonly #sampler: Sampler
   readonly #isConfigDue = createRefreshSchedule('rarely')
-  readonly #isServerStatusDue = createRefreshSchedule()
-  readonly #ratesOf = createRates<'reads' | 'writes'>()
   #isLoggedIn = false
   /** Undefined until it was requested, and null if the member declined. */
   #version: string | null | undefined
   #config: Config | null = null
-  #sample: Pick<Details, 'server' | 'isServerStatusDenied' | 'rates'> = {
-    server: null,
-    isServerStatusDenied: false,
-    rates: {},
-  }
 
   constructor(connection: MemberConnection) {
     this.#client = new Client(connection)
-    this.#rollbacks = ROLLBACKS.get(connection.access) ?? new RollbackDetector()
-    ROLLBACKS.set(connection.access, this.#rollbacks)
+    this.#sampler = SAMPLERS.get(connection.access) ?? new Sampler()
+    SAMPLERS.set(connection.access, this.#sampler)
   }
 
   async read(known: readonly KnownMember[]): Promise<MemberResponse> {
@@ -150,8 +122,7 @@ export class MemberSession implements Session {
     const { configVersion, configTerm } = status.members.find(({ self }) => self) ?? {}
     if (this.#isConfigDue(configVersion, configTerm) || this.#config === null)
       this.#config = v.parse(configSchema, await this.#privileged('replSetGetConfig')).config
-    if (this.#isServerStatusDue(status.myState, status.term)) await this.#refreshSample(status.myState)
-    return { ...this.#sample, status, config: this.#config, hasRolledBack: this.#rollbacks.isRecent(performance.now()) }
+    return { ...(await this.#sampler.read(this.#client, status)), status, config: this.#config }
   }
 
   /** Runs a command that needs the action of the same name. */
@@ -167,21 +138,6 @@ export class MemberSession implements Session {
           ? authFailedError(endpoint, access.auth)
           : missingPrivilegeError(endpoint, `the action ${action}`, grant),
       )
-    }
-  }
-
-  async #refreshSample(state: number): Promise<void> {
-    const backoff = backoffOf(this.#client.connection.access, 'serverStatus')
-    if (backoff.isWaiting) return
-    try {
-      const server = v.parse(serverStatusSchema, await backoff.track(() => this.#client.command(SERVER_STATUS)))
-      const { insert = NaN, update = NaN, delete: deleted = NaN, query = NaN } = server.opcounters ?? {}
-      const rates = this.#ratesOf({ writes: insert + update + deleted, reads: query })
-      this.#sample = { server, isServerStatusDenied: false, rates }
-      this.#rollbacks.record(server, state, performance.now())
-    } catch (error) {
-      if (!(error instanceof CommandError)) throw error
-      this.#sample = { server: null, isServerStatusDenied: hasCode(error, CODES.unauthorized), rates: {} }
     }
   }
 }

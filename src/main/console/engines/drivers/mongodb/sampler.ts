@@ -1,0 +1,106 @@
+/** Reads the optional and costlier parts of a poll: `serverStatus`, and `$currentOp` while something waits. */
+import * as v from 'valibot'
+import { createRefreshSchedule } from '../../polling/background-fetch'
+import { createRates } from '../../polling/rates'
+import { CODES, CommandError, hasCode, type Client } from './client'
+import { readBlocking, readTopClient, type Blocking } from './current-operations'
+import { serverStatusSchema, STATE, type ServerStatus, type Status } from './responses'
+import { RollbackDetector } from './rollbacks'
+import { mayConflict, queuedWriters, WriteSampler, type WriteFacts } from './writes'
+
+/** Without its largest sections. The oplog section waits for a lock, which must not make the member appear hung. */
+const SERVER_STATUS = {
+  serverStatus: 1,
+  tcmalloc: 0,
+  metrics: { commands: false, operatorCounters: false, aggStageCounters: false, query: false },
+  maxTimeMS: 500,
+}
+const PRIMARY_INTERVAL_MS = 1_900
+const RETRY_MS = {
+  oplog: 60_000,
+  topClient: 15_000,
+  /** Each denial is a line in the server's log. */
+  denied: 600_000,
+} as const
+
+export interface Sampled {
+  /** The latest `serverStatus`; null if there is none. */
+  readonly server: ServerStatus | null
+  readonly isServerStatusDenied: boolean
+  readonly rates: { readonly reads?: number; readonly writes?: number }
+  readonly hasRolledBack: boolean
+  readonly writes?: WriteFacts | undefined
+  readonly blocking?: Blocking | undefined
+  readonly topClient?: string | undefined
+}
+
+/** Any other error has broken the connection. */
+const isFatal = (error: unknown): boolean => !(error instanceof CommandError) && !v.isValiError(error)
+const hasWaiters = (server: ServerStatus | null): boolean => queuedWriters(server) > 0 || mayConflict(server)
+
+export class Sampler {
+  readonly #isDue = createRefreshSchedule()
+  readonly #ratesOf = createRates<'reads' | 'writes'>()
+  readonly #rollbacks = new RollbackDetector()
+  readonly #writes = new WriteSampler()
+  readonly #dueAtMs = { primary: 0, oplog: 0, topClient: 0, currentOp: 0 }
+  #isDenied = false
+  #last: Sampled | null = null
+
+  async read(client: Client, status: Status): Promise<Sampled> {
+    const [last, atMs, isPrimary] = [this.#last, performance.now(), status.myState === STATE.primary]
+    const isUndecided = this.#writes.isNew && Boolean(last?.writes?.waiting?.length)
+    const isDue = this.#isDue(status.myState, status.term, client)
+    if (last !== null && !isDue && !(isPrimary && (isUndecided || atMs >= this.#dueAtMs.primary))) return last
+    this.#dueAtMs.primary = atMs + PRIMARY_INTERVAL_MS
+    const { requests } = client.connection
+    const server = (await requests.optional('serverStatus', () => this.#serverStatus(client), { isFatal })) ?? null
+    const { insert = NaN, update = NaN, delete: deleted = NaN, query = NaN } = server?.opcounters ?? {}
+    if (server !== null) this.#rollbacks.record(server, status.myState, atMs)
+    const isLasting = hasWaiters(server) && (last === null || hasWaiters(last.server))
+    const blocking = isLasting ? await this.#currentOp(client, readBlocking) : undefined
+    return (this.#last = {
+      server,
+      blocking,
+      isServerStatusDenied: this.#isDenied,
+      rates: server === null ? {} : this.#ratesOf({ writes: insert + update + deleted, reads: query }),
+      hasRolledBack: this.#rollbacks.isRecent(atMs),
+      writes: isPrimary ? this.#writes.record({ atMs, status, server, blocking }) : undefined,
+      topClient: await this.#topClient(client, server),
+    })
+  }
+
+  async #serverStatus(client: Client): Promise<ServerStatus> {
+    const last = this.#last?.server ?? null
+    const oplog = performance.now() >= this.#dueAtMs.oplog
+    // The largest section has the conflicts and, in versions without `queues`, the tickets.
+    const wiredTiger = mayConflict(last) || (queuedWriters(last) > 0 && last?.queues === undefined)
+    this.#isDenied = false
+    try {
+      return v.parse(serverStatusSchema, await client.command({ ...SERVER_STATUS, oplog, wiredTiger }))
+    } catch (error) {
+      this.#isDenied = hasCode(error, CODES.unauthorized)
+      if (!oplog || !hasCode(error, CODES.maxTimeExpired)) throw error
+      this.#dueAtMs.oplog = performance.now() + RETRY_MS.oplog
+      return this.#serverStatus(client)
+    }
+  }
+
+  async #topClient(client: Client, server: ServerStatus | null): Promise<string | undefined> {
+    const { current = 0, available = Infinity } = server?.connections ?? {}
+    if (available > current / 10) return undefined
+    if (performance.now() < this.#dueAtMs.topClient) return this.#last?.topClient
+    this.#dueAtMs.topClient = performance.now() + RETRY_MS.topClient
+    return this.#currentOp(client, readTopClient)
+  }
+
+  async #currentOp<Value>(client: Client, read: (client: Client) => Promise<Value>): Promise<Value | undefined> {
+    if (performance.now() < this.#dueAtMs.currentOp) return undefined
+    const request = (): Promise<Value> =>
+      read(client).catch((error: unknown) => {
+        if (hasCode(error, CODES.unauthorized)) this.#dueAtMs.currentOp = performance.now() + RETRY_MS.denied
+        throw error
+      })
+    return client.connection.requests.optional('$currentOp', request, { isFatal })
+  }
+}
