@@ -1,11 +1,10 @@
-/** Derives what needs successive INFO replies of one server: rates, and the outcome of its latest writes. */
+/** Derives what needs successive INFO replies of one server: rates, full syncs, and the outcome of its latest writes. */
 import { createRates } from '../../polling/rates'
 import { parseFields, numericField, type Fields } from './fields'
+import { fullSyncsOf, type FullSyncs } from './full-syncs'
 
 /** Without another error, a rejection expires after this long: its setting may have changed since. */
 const REJECTION_TTL_MS = 30_000
-/** Clients that are blocked for this long while no key changes indicate a pause. */
-export const STALL_MS = 1_000
 
 /** Null if no write was attempted recently. */
 type WriteOutcome = 'accepted' | 'refused' | null
@@ -14,7 +13,7 @@ export interface Activity {
   readonly rates: Partial<Record<'errors' | 'evictions' | 'hits' | 'misses' | 'offset', number>>
   /** By error code: whether the latest writes failed with that error. */
   readonly outcomes: Readonly<Record<'OOM' | 'MISCONF' | 'NOREPLICAS', WriteOutcome>>
-  readonly isStalled: boolean
+  readonly fullSyncs: FullSyncs
 }
 
 /** Redis lists only the errors that it has returned. */
@@ -22,14 +21,6 @@ export const errorCount = (info: Fields, code: string): number =>
   numericField(parseFields(info.get(`errorstat_${code}`) ?? 'count=0', ',', '='), 'count')
 
 const changesOf = (info: Fields): number => numericField(info, 'rdb_changes_since_last_save')
-
-/**
- * True if some clients are blocked without a timeout and on no key. Before 7.2 they are indistinguishable from clients
- * in BLPOP.
- */
-export const hasPostponedClients = (info: Fields): boolean =>
-  info.get('total_blocking_keys') === '0' &&
-  numericField(info, 'blocked_clients') > numericField(info, 'clients_in_timeout_table')
 
 /** An outcome is reset when the role or `cause`, the INFO field that determines the error, changes. */
 function createOutcomeTracker(
@@ -54,12 +45,11 @@ export function createActivityTracker(): (info: Fields, atMs?: number) => Activi
   const disk = createOutcomeTracker('MISCONF', 'rdb_last_bgsave_status')
   const replicas = createOutcomeTracker('NOREPLICAS', 'min_slaves_good_slaves')
   let last: Fields = new Map()
-  let progressedAtMs = 0
+  let fullSyncs: FullSyncs = new Map()
   return (info, atMs = performance.now()) => {
     const before = last
     last = info
-    if (!hasPostponedClients(before) || !hasPostponedClients(info) || changesOf(info) !== changesOf(before))
-      progressedAtMs = atMs
+    fullSyncs = fullSyncsOf(fullSyncs, before, info)
     return {
       rates: ratesOf(
         {
@@ -76,7 +66,7 @@ export function createActivityTracker(): (info: Fields, atMs?: number) => Activi
         MISCONF: disk(before, info, atMs),
         NOREPLICAS: replicas(before, info, atMs),
       },
-      isStalled: atMs - progressedAtMs >= STALL_MS,
+      fullSyncs,
     }
   }
 }

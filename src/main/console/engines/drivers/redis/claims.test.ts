@@ -96,7 +96,7 @@ describe('writes', () => {
     ['clients wait in BLPOP', [{ ...BLOCKED, total_blocking_keys: '1' }, {}], 'accepted'],
     ['FAILOVER waits', [{ master_failover_state: 'waiting-for-sync' }], 'refused', 'redis.paused'],
     ['loading', [{ loading: '1' }], 'refused', 'redis.primary-loading'],
-    ['maxclients, with the replicas', [{ maxclients: '9', connected_slaves: '2' }], 'unknown', 'redis.maxclients'],
+    ['maxclients, with the replicas', [{ maxclients: '9', connected_slaves: '2' }], 'partial', 'redis.maxclients'],
   ])('%s', async (_story, polls, writes, code?: string) => {
     expect(await after(...polls)).toMatchObject({ derivation: { writes }, codes: code === undefined ? [] : [code] })
   })

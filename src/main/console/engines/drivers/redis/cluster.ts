@@ -253,7 +253,7 @@ export function buildClusterNodeResponse(
   const primaryId = myself.primaryId ?? myself.id
   const replicas = nodes.filter((node) => node.primaryId === primaryId).slice(0, MEMBERS_MAX)
   const clusterReadings = readingsOf(state, nodes, myself, groupId !== undefined)
-  const { group, readings, peerStatus } = replicationOf(context, {
+  const { group, readings, peerStatus, progress } = replicationOf(context, {
     members: [...members, ...known],
     memberId: myself.id,
     sourceId: myself.primaryId !== null && ID.test(myself.primaryId) ? myself.primaryId : NOT_REPORTED,
@@ -279,6 +279,7 @@ export function buildClusterNodeResponse(
     allowedEndpoints: nodes.flatMap(({ addresses }) => addresses),
     label: `${productOf(info)} Cluster ${versionOf(info)}`,
     ...(canaryGroupId !== undefined && { canaryGroupId }),
+    ...(groupId !== undefined && { progress }),
     ...(replaces.length > 0 && { replaces }),
     report: buildServerObservation(context, {
       groups:

@@ -38,6 +38,7 @@ export const REDIS: EngineSpec = {
     'two-primaries',
     'standby-astray',
     'cannot-take-over',
+    'member-diverged',
     'quorum-at-risk',
     'low-availability',
     'link-failed',

@@ -3,12 +3,15 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Measured, Reading } from '../../../../../core/observation'
 import type { MemberResponse } from '../../engine'
 import type { MemberConnection } from '../../connection/member-connection'
+import { POLL_RESPONSE_BYTES_MAX } from '../../limits'
+import { createRefreshSchedule } from '../../polling/background-fetch'
 import type { KnownMember } from '../../polling/membership'
 import { NOT_REPORTED, timed } from '../../polling/observation-builders'
 import { createSessionDriver, type Session } from '../../polling/session'
 import { versionTooOldError, DriverError } from '../../connection/errors'
-import { createActivityTracker, hasPostponedClients, STALL_MS } from './activity'
+import { createActivityTracker } from './activity'
 import { buildBusyResponse } from './busy'
+import { postponedClients, topClientOf } from './clients'
 import { buildClusterNodeResponse } from './cluster'
 import { ErrorReply, errorReplyOf, type RedisConnection } from './connection'
 import { REDIS } from './description'
@@ -16,13 +19,14 @@ import {
   parseAmount,
   parseFields,
   ID,
+  numericField,
   parsePairs,
   parseRecords,
   requiredField,
   parseString,
   type Fields,
 } from './fields'
-import { modeOf, versionOf, type PollContext } from './info'
+import { connectionUsage, modeOf, versionOf, type PollContext } from './info'
 import { HELLO_CHANNEL, HelloListener } from './hello-listener'
 import { aclGrantCommand, logIn, aclRuleFor, classifyErrorReply, redactedMessage } from './login'
 import { buildSentinelResponse, buildServerResponse, selectPrimary } from './sentinel'
@@ -32,7 +36,12 @@ const MIN_MAJOR_VERSION = 5
 /** Each denial adds to the server's ACL log, so an optional command is retried only after this time. */
 const DENIED_RETRY_MS = 30_000
 /** A one-shot check waits this long for a second INFO if counters may resolve an uncertainty about writes. */
-const SECOND_SAMPLE_MS = STALL_MS + 200
+const SECOND_SAMPLE_MS = 1_200
+/** CLIENT LIST holds the server up for a time that grows with its clients. */
+const CLIENT_LIST = { usageMin: 0.9, everyMs: 30_000, clientsMax: 20_000, bytesEach: 1_024 } as const
+
+/** Any other error has broken the connection, or concerns all commands. */
+const isFatal = (error: unknown): boolean => !(error instanceof ErrorReply) || error.code === 'BUSY'
 
 class RedisSession implements Session {
   readonly #transport: MemberConnection
@@ -49,6 +58,9 @@ class RedisSession implements Session {
   #hasResampled = false
   /** The role and the state of FAILOVER when the command statistics were last read. */
   #lastRoleState = ''
+  readonly #areCommandStatsDue = createRefreshSchedule('rarely')
+  #commandStats: Fields | undefined
+  #topClient: { readonly name: string | undefined; readonly atMs: number } | null = null
 
   constructor(transport: MemberConnection) {
     const master = transport.access.options?.['master']
@@ -83,6 +95,14 @@ class RedisSession implements Session {
     }
   }
 
+  async probe(fresh: MemberConnection): Promise<void> {
+    // Without a login, only a command shows that the server has kept the connection.
+    const rejection = await errorReplyOf(
+      logIn(fresh).then((connection) => fresh.access.auth ?? connection.call('info', 'cluster')),
+    )
+    if (rejection !== null && rejection.code !== 'BUSY') throw new DriverError(classifyErrorReply(fresh, rejection))
+  }
+
   close(): void {
     this.#listener.stopWaiting()
   }
@@ -101,16 +121,14 @@ class RedisSession implements Session {
       certificateEndsAtMs: certificateExpiresAtMs,
       replicasToWrite: await this.#replicasToWrite(connection, info),
       isPingRefused: await this.#isPingRejected(connection, info),
+      commandStats: await this.#statsIfPostponed(connection, info),
+      topClient: await this.#readTopClient(connection, info),
     }
     if (modeOf(info) === 'sentinel') return this.#pollSentinel(connection, context)
     const response = await (modeOf(info) === 'cluster'
       ? this.#pollClusterNode(connection, context)
       : this.#pollServer(connection, context))
-    if (
-      this.#hasResampled ||
-      !(hasPostponedClients(info) || response.report.groups.some(({ writesInDoubt }) => writesInDoubt))
-    )
-      return response
+    if (this.#hasResampled || !response.report.groups.some(({ writesInDoubt }) => writesInDoubt)) return response
     this.#hasResampled = true
     return {
       ...response,
@@ -144,6 +162,33 @@ class RedisSession implements Session {
     return reply instanceof ErrorReply && reply.code === 'MISCONF' ? true : NOT_REPORTED
   }
 
+  #readCommandStats(connection: RedisConnection): Promise<Fields | undefined> {
+    const read = async (): Promise<Fields> => parseFields(parseString(await connection.call('info', 'commandstats')))
+    return this.#transport.requests.optional('INFO commandstats', read, { isFatal })
+  }
+
+  async #statsIfPostponed(connection: RedisConnection, info: Fields): Promise<Fields | undefined> {
+    const isNeeded = info.get('role') === 'master' && postponedClients(info) > 0
+    if (this.#areCommandStatsDue(isNeeded) && isNeeded) {
+      const stats = await this.#readCommandStats(connection)
+      // A client may stay blocked beyond CONFIG RESETSTAT, which Redis 6 counts as CONFIG.
+      this.#commandStats = stats?.has('cmdstat_config|resetstat') || stats?.has('cmdstat_config') ? undefined : stats
+    }
+    return this.#commandStats
+  }
+
+  async #readTopClient(connection: RedisConnection, info: Fields): Promise<string | undefined> {
+    const [clients, atMs] = [numericField(info, 'connected_clients'), performance.now()]
+    if (!(connectionUsage(info) >= CLIENT_LIST.usageMin && clients <= CLIENT_LIST.clientsMax)) return undefined
+    if (atMs - (this.#topClient?.atMs ?? -Infinity) >= CLIENT_LIST.everyMs) {
+      this.#transport.responseBytesMax = POLL_RESPONSE_BYTES_MAX + clients * CLIENT_LIST.bytesEach
+      const read = async (): Promise<string | undefined> =>
+        topClientOf(parseString(await connection.call('client', 'list')))
+      this.#topClient = { atMs, name: await this.#transport.requests.optional('CLIENT LIST', read, { isFatal }) }
+    }
+    return this.#topClient?.name
+  }
+
   async #pollClusterNode(connection: RedisConnection, context: PollContext): Promise<MemberResponse> {
     const [stateText, nodes] = await Promise.all([
       connection.call('cluster', 'info'),
@@ -158,9 +203,8 @@ class RedisSession implements Session {
     const info = context.info.value
     const roleState = `${info.get('role') ?? ''} ${info.get('master_failover_state') ?? ''}`
     if (info.has('master_failover_state') && roleState !== this.#lastRoleState) {
-      this.#switchovers.observeCount(
-        failoverCount(parseFields(parseString(await connection.call('info', 'commandstats')))),
-      )
+      const stats = await this.#readCommandStats(connection)
+      if (stats !== undefined) this.#switchovers.observeCount(failoverCount(stats))
       this.#lastRoleState = roleState
     }
     // Sentinels subscribe to the channel. Quorate subscribes to it as a pattern, which NUMSUB does not count.
@@ -210,6 +254,9 @@ class RedisSession implements Session {
     if (performance.now() - (this.#deniedAtMs.get(permission) ?? -Infinity) >= DENIED_RETRY_MS) {
       const reply = connection.call(...command)
       const errorReply = await errorReplyOf(reply)
+      // MISCONF is an answer, and a missing permission has its own rule.
+      const error = errorReply === null || ['NOPERM', 'MISCONF'].includes(errorReply.code) ? null : errorReply.message
+      this.#transport.requests.record({ name: command.slice(0, 2).join(' '), error })
       if (errorReply?.code !== 'NOPERM') return errorReply ?? reply
       this.#deniedAtMs.set(permission, performance.now())
     }

@@ -18,6 +18,10 @@ export interface PollContext {
    * permission.
    */
   readonly isPingRefused: Measured<boolean>
+  /** INFO commandstats, while clients are postponed. */
+  readonly commandStats?: Fields | undefined
+  /** Who holds most connections, near maxclients. */
+  readonly topClient?: string | undefined
 }
 
 export const VERSION = /^\d{1,3}\.\d{1,3}\.\d{1,4}$/
@@ -30,6 +34,8 @@ export const modeOf = (info: Fields): string | undefined => info.get('redis_mode
 
 export const isPrimary = (info: Fields): boolean => requiredField(info, 'role', /^(master|slave)$/) === 'master'
 export const isMasterLinkUp = (info: Fields): boolean => info.get('master_link_status') === 'up'
+export const isLoading = (info: Fields): boolean =>
+  ['loading', 'async_loading', 'master_sync_in_progress'].some((name) => info.get(name) === '1')
 
 /** Returns the key counts summed over all databases. */
 export function keyCounts(info: Fields): { readonly all: bigint; readonly expiring: bigint } {
@@ -47,7 +53,9 @@ export const maxmemoryUsedBytes = (info: Fields): number =>
   numericField(info, 'used_memory') - numericField(info, 'mem_not_counted_for_evict', 0)
 
 /** The connections that count against maxclients. NaN if they are not reported. */
-export const connectionCount = (info: Fields): number =>
+const connectionCount = (info: Fields): number =>
   numericField(info, 'connected_clients') +
   numericField(info, 'connected_slaves', 0) +
   numericField(info, 'cluster_connections', 0)
+
+export const connectionUsage = (info: Fields): number => connectionCount(info) / numericField(info, 'maxclients')

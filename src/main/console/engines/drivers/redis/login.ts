@@ -74,13 +74,13 @@ export function classifyErrorReply({ endpoint, access }: MemberConnection, error
       'Set a password there, or reach it through its own host.',
     )
   }
-  return connectionError(
+  const isFull = MAX_CLIENTS_ERROR.test(errorReply.message)
+  const error = connectionError(
     'bad-answer',
     'unknown',
     'status',
     `${endpoint} responds with an error: ${redactedMessage(access, errorReply)}.`,
-    MAX_CLIENTS_ERROR.test(errorReply.message)
-      ? 'Close idle connections, or raise maxclients.'
-      : 'Wait if it is loading or busy; else read its log.',
+    isFull ? 'Close idle connections, or raise maxclients.' : 'Wait if it is loading or busy; else read its log.',
   )
+  return isFull ? { ...error, rejectsClients: true } : error
 }

@@ -151,14 +151,14 @@ export function attached(endpoint: string, mocks: ReadonlyMap<string, MockMember
     tls: null,
     tunnels: null,
     withheld: null,
-    nowMs: () => NOW_MS,
+    nowMs: () => NOW_MS + elapsedMs,
     timeoutMs: 60_000,
   })
   return async (afterMs = 2_000) => {
     elapsedMs += afterMs
     await cluster.discover()
     const moment = cluster.moment()
-    const derivation = derive(moment, NOW_MS, {
+    const derivation = derive(moment, NOW_MS + elapsedMs, {
       ...DEFAULT_THRESHOLDS,
       engineRules: Object.fromEntries(REDIS.rules.map((rule) => [rule.code, rule])),
     })

@@ -21,13 +21,15 @@ export const RULES: readonly EngineRule[] = [
         title: 'Redis is full',
         message: '{name} has reached maxmemory, and has no key that it may evict (maxmemory-policy {detail}).',
         cause: 'The data has filled maxmemory. Commands that need memory get OOM; reads and deletions still work.',
-        advice: 'Raise maxmemory, delete keys, or choose a maxmemory-policy that may evict them.',
+        advice:
+          'Raise maxmemory if the host has memory to spare, or delete keys. Choose a maxmemory-policy that evicts only if this data may be lost.',
       },
       'zh-CN': {
         title: 'Redis 内存已满',
         message: '{name} 已达到 maxmemory，且没有可淘汰的键（maxmemory-policy {detail}）。',
         cause: '数据已占满 maxmemory。需要内存的命令会收到 OOM；读取和删除仍可执行。',
-        advice: '调大 maxmemory、删除键，或改用允许淘汰这些键的 maxmemory-policy。',
+        advice:
+          '如果主机还有空闲内存，请提高 maxmemory，或删除键。仅当这些数据允许丢失时，才改用会淘汰键的 maxmemory-policy。',
       },
     },
   },
@@ -42,13 +44,15 @@ export const RULES: readonly EngineRule[] = [
         title: 'Writes are paused',
         message: '{name} has paused writes ({detail}).',
         cause: 'CLIENT PAUSE was run, or a failover or a shutdown waits for a replica to catch up.',
-        advice: 'Wait for it to end. CLIENT UNPAUSE, FAILOVER ABORT or SHUTDOWN ABORT ends it sooner.',
+        advice:
+          'Wait for it to end. CLIENT UNPAUSE, FAILOVER ABORT or SHUTDOWN ABORT ends it sooner: check first that no replica is being promoted, or the writes that follow may be lost.',
       },
       'zh-CN': {
         title: '写入已暂停',
         message: '{name} 已暂停写入（{detail}）。',
         cause: '有人执行了 CLIENT PAUSE，或故障转移、关机正在等待副本追上。',
-        advice: '等待其结束，或用 CLIENT UNPAUSE、FAILOVER ABORT 或 SHUTDOWN ABORT 提前结束。',
+        advice:
+          '请等待其结束。CLIENT UNPAUSE、FAILOVER ABORT 或 SHUTDOWN ABORT 可提前结束：请先确认没有副本正在被提升，否则之后的写入可能丢失。',
       },
     },
   },
@@ -64,13 +68,14 @@ export const RULES: readonly EngineRule[] = [
         message: 'Clients of {name} wait, and no key changes.',
         cause:
           'CLIENT PAUSE holds writes back, which Redis does not report. Or the clients wait in WAIT, or for a module.',
-        advice: 'Look for the flag b in CLIENT LIST. CLIENT UNPAUSE ends a pause.',
+        advice:
+          'Look for the flag b in CLIENT LIST. CLIENT UNPAUSE ends a pause: check first that no switchover relies on it.',
       },
       'zh-CN': {
         title: '写入可能已暂停',
         message: '{name} 的客户端在等待，且没有键发生变化。',
         cause: 'CLIENT PAUSE 挡住了写入，而 Redis 不报告这一点；也可能是客户端在 WAIT 中或在等待某个模块。',
-        advice: '在 CLIENT LIST 中查找标志 b。CLIENT UNPAUSE 可结束暂停。',
+        advice: '请在 CLIENT LIST 中查找标志 b。CLIENT UNPAUSE 可结束暂停：请先确认没有切换操作依赖它。',
       },
     },
   },
@@ -86,14 +91,14 @@ export const RULES: readonly EngineRule[] = [
         message: '{name} runs a long script, and rejects other commands with BUSY.',
         cause: 'A script, a function or a module command has run for longer than busy-reply-threshold.',
         advice:
-          'Run SCRIPT KILL or FUNCTION KILL. If the script has written already, wait, or run SHUTDOWN NOSAVE, which loses what is not saved.',
+          'Run SCRIPT KILL or FUNCTION KILL, which refuse if the script has written. Then wait, or fail over. SHUTDOWN NOSAVE loses what is not saved, also on the replicas if it restarts as their primary.',
       },
       'zh-CN': {
         title: '脚本阻塞了主节点',
         message: '{name} 正在运行耗时脚本，对其他命令返回 BUSY。',
         cause: '某个脚本、函数或模块命令的运行时间超过了 busy-reply-threshold。',
         advice:
-          '运行 SCRIPT KILL 或 FUNCTION KILL。若脚本已写入数据，只能等待，或运行 SHUTDOWN NOSAVE（会丢失未保存的数据）。',
+          '请执行 SCRIPT KILL 或 FUNCTION KILL；脚本已写入时它们会拒绝执行，此时请等待或进行故障转移。SHUTDOWN NOSAVE 会丢失未保存的数据；如果它重启后仍是主节点，副本上的这些数据也会丢失。',
       },
     },
   },
@@ -123,19 +128,23 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     limit: null,
     pendingForMs: 2_000,
+    stopsSomeWrites: true,
+    appendsDetail: true,
     source: QUORATE_SOURCE,
     translations: {
       en: {
         title: 'The primary accepts no new connections',
         message: '{name} has reached maxclients: only clients that are connected can write.',
         cause: 'Clients leave connections open, or maxclients is low.',
-        advice: 'Close idle connections, or raise maxclients from a connection that is open.',
+        advice:
+          'Shrink the pool of the client that holds most, which Quorate names if it may run CLIENT LIST. Or raise maxclients from a connection that is open.',
       },
       'zh-CN': {
         title: '主节点不再接受新连接',
         message: '{name} 已达到 maxclients：只有已连接的客户端才能写入。',
         cause: '客户端未关闭连接，或 maxclients 太小。',
-        advice: '关闭空闲连接，或通过已有连接调大 maxclients。',
+        advice:
+          '请缩小持有连接最多的客户端的连接池（有权执行 CLIENT LIST 时，Quorate 会指出该客户端），或通过已打开的连接提高 maxclients。',
       },
     },
   },
@@ -225,13 +234,15 @@ export const RULES: readonly EngineRule[] = [
         title: 'Slots without a primary',
         message: 'No primary serves {value} of the 16,384 slots.',
         cause: 'A primary was removed with its slots, or the cluster is not set up yet.',
-        advice: 'Run redis-cli --cluster check, then redis-cli --cluster fix.',
+        advice:
+          'Run redis-cli --cluster check. Bring back the node that held their keys, if it exists. Otherwise redis-cli --cluster fix assigns the slots without those keys.',
       },
       'zh-CN': {
         title: '槽位没有主节点',
         message: '16,384 个槽位中有 {value} 个没有主节点。',
         cause: '某个主节点连同其槽位被移除，或集群尚未建好。',
-        advice: '先运行 redis-cli --cluster check，再运行 redis-cli --cluster fix。',
+        advice:
+          '请执行 redis-cli --cluster check。如果持有这些键的节点仍在，请恢复它；否则可用 redis-cli --cluster fix 重新分配槽，但不含这些键。',
       },
     },
   },
@@ -487,14 +498,41 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'A replica confirms nothing',
         message: '{name} has confirmed nothing to its primary for {valueMs}; the limit is {limitMs}.',
-        cause: 'The network between them is cut. The primary lists the replica as online until repl-timeout.',
+        cause:
+          'The network between them is cut, or the replica is loading or held up. The primary lists it as online until repl-timeout.',
         advice: 'Check the route between the replica and its primary.',
       },
       'zh-CN': {
         title: '副本没有确认',
         message: '{name} 已有 {valueMs} 未向其主节点确认；上限为 {limitMs}。',
-        cause: '两者之间的网络中断。在 repl-timeout 之前，主节点仍把该副本列为 online。',
+        cause: '两者之间的网络中断，或副本正在加载数据或被阻塞。在 repl-timeout 之前，主节点仍将其列为在线。',
         advice: '检查副本与其主节点之间的路由。',
+      },
+    },
+  },
+  {
+    code: 'redis.sync-loop',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 0,
+    appendsDetail: true,
+    explains: ['standby-astray'],
+    source: QUORATE_SOURCE,
+    translations: {
+      en: {
+        title: 'A replica keeps restarting its full sync',
+        message: '{name} keeps starting its full sync again.',
+        cause:
+          'The snapshot cannot be made, stored or loaded, or the primary drops the replica before it has caught up.',
+        advice:
+          'Read in the logs of both why the last attempt ended. If it is the output buffer, and the primary has memory to spare, raise client-output-buffer-limit for replicas. If it is a timeout, raise repl-timeout. Otherwise check their disks.',
+      },
+      'zh-CN': {
+        title: '副本反复重新开始全量同步',
+        message: '{name} 反复重新开始全量同步。',
+        cause: '快照无法生成、保存或加载，或主节点在副本追上之前断开了它。',
+        advice:
+          '请在双方的日志中查看上一次尝试结束的原因。如果是输出缓冲区且主节点还有空闲内存，请提高副本的 client-output-buffer-limit；如果是超时，请提高 repl-timeout；否则请检查双方的磁盘。',
       },
     },
   },
@@ -531,13 +569,15 @@ export const RULES: readonly EngineRule[] = [
         title: 'Redis fills the memory of its host',
         message: '{name} uses {value} of the memory of its host; the limit is {limit}.',
         cause: 'The data grows, and maxmemory is not set or too high.',
-        advice: 'Set maxmemory, delete keys, or add memory.',
+        advice:
+          'Add memory, or delete keys. Before you set maxmemory, check maxmemory-policy: at the limit, Redis evicts keys or rejects writes.',
       },
       'zh-CN': {
         title: 'Redis 即将占满主机内存',
         message: '{name} 使用了其主机内存的 {value}；上限为 {limit}。',
         cause: '数据在增长，而 maxmemory 未设置或过高。',
-        advice: '设置 maxmemory、删除键或增加内存。',
+        advice:
+          '请增加内存或删除键。设置 maxmemory 前请先检查 maxmemory-policy：达到上限时，Redis 会淘汰键或拒绝写入。',
       },
     },
   },
@@ -552,13 +592,15 @@ export const RULES: readonly EngineRule[] = [
         title: 'Redis is near maxmemory',
         message: '{name} uses {value} of maxmemory; the limit is {limit}.',
         cause: 'The data grows. At maxmemory Redis rejects writes, unless it finds keys that it may evict.',
-        advice: 'Raise maxmemory, delete keys, or choose another maxmemory-policy.',
+        advice:
+          'Raise maxmemory if the host has memory to spare, or delete keys. Choose a maxmemory-policy that evicts only if this data may be lost.',
       },
       'zh-CN': {
         title: 'Redis 接近 maxmemory',
         message: '{name} 使用了 maxmemory 的 {value}；上限为 {limit}。',
         cause: '数据在增长。达到 maxmemory 后，若没有可淘汰的键，Redis 会拒绝写入。',
-        advice: '调大 maxmemory、删除键或改用其他 maxmemory-policy。',
+        advice:
+          '如果主机还有空闲内存，请提高 maxmemory，或删除键。仅当这些数据允许丢失时，才改用会淘汰键的 maxmemory-policy。',
       },
     },
   },

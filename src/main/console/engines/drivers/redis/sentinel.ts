@@ -12,6 +12,7 @@ import { MEMBERS_MAX } from '../../limits'
 import { canonicalEndpoint, endpointId, findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
 import { connectionError, DriverError } from '../../connection/errors'
+import { replicaNotes } from './announced'
 import {
   addressOf,
   parseAmount,
@@ -24,14 +25,8 @@ import {
 } from './fields'
 import { isMasterLinkUp, isPrimary, productOf, versionOf, type PollContext } from './info'
 import { HEARTBEAT_MS, peerStatusOf, livenessAfter, type PeerLiveness } from './liveness'
-import {
-  toMemberClaim,
-  epochOf,
-  replicasOf,
-  replicationOf,
-  buildServerObservation,
-  positionCheckpointOf,
-} from './server'
+import { replicasOf } from './replica-list'
+import { toMemberClaim, epochOf, replicationOf, buildServerObservation, positionCheckpointOf } from './server'
 
 export const DATA_GROUP_ID = 'data'
 const SENTINEL_GROUP_ID = 'sentinels'
@@ -131,7 +126,9 @@ export function buildServerResponse(
   // A connected primary may be a known member under another address; polling that address will show it.
   const disconnectedSource = source === null || isMasterLinkUp(info) ? [] : [identifyMember(known, source)]
   const members = distinct([
-    self,
+    source === null
+      ? self
+      : { ...self, notes: { ...self.notes, ...replicaNotes(info, findMemberByAddress(known, source)?.id) } },
     ...disconnectedSource,
     ...newHellos.map((hello) => identifyMember(known, hello.address, hello.run, hello.master)),
   ])
@@ -143,7 +140,7 @@ export function buildServerResponse(
   )
   const isMonitored = hasSentinels || all.some(isSentinel)
   const servers = all.filter((each) => !isSentinel(each))
-  const { group, ...replication } = replicationOf(context, {
+  const { group, progress, ...replication } = replicationOf(context, {
     members: all,
     memberId: self.id,
     sourceId,
@@ -165,6 +162,7 @@ export function buildServerResponse(
     label: labelOf(info, isMonitored),
     ...(clusterName !== undefined && { clusterName }),
     ...positionCheckpointOf(info),
+    progress,
     allowedEndpoints: allowedAddresses,
     hints: [...allowedAddresses, ...hellos.map(({ primary }) => primary)],
     report: buildServerObservation(context, {

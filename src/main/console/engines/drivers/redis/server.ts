@@ -12,7 +12,6 @@ import {
   type Reading,
 } from '../../../../../core/observation'
 import type { MemberResponse } from '../../engine'
-import { MEMBERS_MAX } from '../../limits'
 import { findMemberByAddress, type KnownMember } from '../../polling/membership'
 import {
   clockOffsetMs,
@@ -23,20 +22,11 @@ import {
   locationFromTags,
 } from '../../polling/observation-builders'
 import type { DataPosition } from '../../polling/position-regression'
+import { aliasesOf } from './announced'
+import { parseAmount, parseCounter, ID, numericField, pickFields, requiredField, type Fields } from './fields'
 import {
-  addressOf,
-  parseAmount,
-  parseCounter,
-  parseFields,
-  ID,
-  numberedFields,
-  numericField,
-  pickFields,
-  requiredField,
-  type Fields,
-} from './fields'
-import {
-  connectionCount,
+  connectionUsage,
+  isLoading,
   maxmemoryUsedBytes,
   isMasterLinkUp,
   isPrimary,
@@ -46,6 +36,8 @@ import {
 } from './info'
 import { HEARTBEAT_MS, peerStatusOf, livenessAfter } from './liveness'
 import { managerIn } from './managers'
+import { progressOf } from './progress'
+import { replicasOf } from './replica-list'
 import { isFailingOver } from './switchover'
 import { diskBlockers, writeBlockersOf, memoryBlockers, blockerReading, writeVerdictOf } from './write-availability'
 
@@ -95,7 +87,6 @@ function usageReading(reading: Reading, value: number): Reading[] {
 }
 
 const memoryUsage = (info: Fields): number => maxmemoryUsedBytes(info) / numericField(info, 'maxmemory')
-const connectionUsage = (info: Fields): number => connectionCount(info) / numericField(info, 'maxclients')
 
 /** Omits the readings that `others` duplicate or supersede. */
 function readingsOf(info: Fields, others: readonly Reading[]): Reading[] {
@@ -190,17 +181,6 @@ function positionOf(info: Fields, offset: string | undefined): Measured<Position
   return isUnknown(value) ? value : { unit: 'bytes', lineage: requiredField(info, 'master_replid', ID), value }
 }
 
-/** Returns the replicas connected to a server. Tools that only copy its data report no port, and are omitted. */
-export function replicasOf(info: Fields): { readonly address: string; readonly fields: Fields }[] {
-  return numberedFields(info, 'slave')
-    .slice(0, MEMBERS_MAX)
-    .flatMap((text) => {
-      const fields = parseFields(text, ',', '=')
-      const address = addressOf(fields.get('ip'), fields.get('port'))
-      return address === null ? [] : [{ address, fields }]
-    })
-}
-
 function peersOf(info: Fields, members: readonly KnownMember[]): PeerObservation[] {
   const own = parseCounter(info.get('master_repl_offset'))
   return replicasOf(info).map(({ address, fields }) => {
@@ -255,7 +235,7 @@ function requiredAcksOf(
  * so a new ID counts as a regression only if more than half of the non-expiring keys are gone too.
  */
 export function positionCheckpointOf(info: Fields): { readonly dataPosition?: DataPosition } {
-  if (['loading', 'async_loading', 'master_sync_in_progress'].some((name) => info.get(name) === '1')) return {}
+  if (isLoading(info)) return {}
   const { all, expiring } = keyCounts(info)
   const keys = all - expiring
   const id = requiredField(info, 'master_replid', ID)
@@ -315,7 +295,10 @@ export function replicationOf(
   { members, memberId, sourceId, replicaCount, ineligible: modeIneligible }: GroupContext,
 ) {
   const info = context.info.value
-  const peers = peersOf(info, members)
+  const aliases = aliasesOf(info, memberId, members)
+  const aliased = [...aliases].flatMap(([address, member]) => (member ? [{ ...member, addresses: [address] }] : []))
+  const listed = peersOf(info, [...members, ...aliased])
+  const peers = listed.filter(({ id }) => aliases.get(id) !== null)
   const knownPeers = peers.filter(({ name }) => name === undefined)
   const at = (name: string): Measured<Position> => positionOf(info, info.get(name))
   const firstAvailable = info.get('repl_backlog_active') === '1' ? at('repl_backlog_first_byte_offset') : NOT_REPORTED
@@ -326,7 +309,7 @@ export function replicationOf(
         role: 'primary',
         leaderId: memberId,
         log: buildLogObservation({ firstAvailable, last: own, committed: own, applied: own }),
-        ...requiredAcksOf(context, peers),
+        ...requiredAcksOf(context, listed),
         ...writeVerdictOf(blockers),
         ...forkPointOf(info),
       }
@@ -353,15 +336,24 @@ export function replicationOf(
       ? [{ rule: 'redis.replica-silent', about, value: silentForMs } as const]
       : []),
   ])
+  const isFull = isPrimary(info) && connectionUsage(info) >= 1
   const sourceStatus = livenessAfter(1_000 * numericField(info, 'master_last_io_seconds_ago'), HEARTBEAT_MS.primary)
   return {
     group: { rule: 'primary', peers, ...roleFields, ...(ineligible.length > 0 && { ineligible }) } as const,
-    readings: [...blockers.map(blockerReading), ...readings],
+    readings: [
+      ...blockers.map(blockerReading),
+      ...(isFull ? [{ rule: 'redis.maxclients', detail: context.topClient ?? '' } as const] : []),
+      ...readings,
+    ],
+    progress: progressOf(context, [...members, ...aliased]),
     peerStatus: peerStatusOf([
-      ...knownPeers.map(
-        ({ id, lag }) =>
-          [id, livenessAfter(knownOr(lag.silentForMs, Number.NaN), HEARTBEAT_MS.acknowledgement)] as const,
-      ),
+      // An alias may belong to a successor, so it does not prove that the member is up.
+      ...knownPeers
+        .filter(({ id }) => !aliased.some((each) => each.id === id))
+        .map(
+          ({ id, lag }) =>
+            [id, livenessAfter(knownOr(lag.silentForMs, Number.NaN), HEARTBEAT_MS.acknowledgement)] as const,
+        ),
       ...(isUnknown(sourceId) ? [] : [[sourceId, sourceStatus] as const]),
     ]),
   }

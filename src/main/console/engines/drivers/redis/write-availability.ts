@@ -2,7 +2,7 @@
 import { isUnknown, knownOr, type GroupObservation, type Reading } from '../../../../../core/observation'
 import { errorCount } from './activity'
 import { numericField, type Fields } from './fields'
-import { connectionCount, maxmemoryUsedBytes, keyCounts, type PollContext } from './info'
+import { maxmemoryUsedBytes, keyCounts, type PollContext } from './info'
 
 /** Roughly the memory of one connection and a small write. With less headroom, a write may fail or succeed. */
 const HEADROOM_BYTES_MIN = 64 * 1024
@@ -48,11 +48,10 @@ export function diskBlockers({
 }
 
 /** Only Valkey reports CLIENT PAUSE. */
-function pauseBlockers({ info: { value: info }, activity }: PollContext): WriteBlocker[] {
+function pauseBlockers({ info: { value: info } }: PollContext): WriteBlocker[] {
   if (info.get('master_failover_state') === 'waiting-for-sync')
     return [{ rule: 'redis.paused', detail: 'FAILOVER', isCertain: true }]
-  const actions = info.get('paused_actions')
-  if (actions === undefined) return activity.isStalled ? [{ rule: 'redis.writes-stalled', isCertain: false }] : []
+  const actions = info.get('paused_actions') ?? 'none'
   return actions === 'none'
     ? []
     : [{ rule: 'redis.paused', detail: info.get('paused_reason') ?? actions, isCertain: true }]
@@ -76,13 +75,11 @@ function minReplicasBlockers(
 export function writeBlockersOf(context: PollContext, replicaCount: number): WriteBlocker[] {
   const info = context.info.value
   if (info.get('loading') === '1') return [{ rule: 'redis.primary-loading', isCertain: true }]
-  const isFull = connectionCount(info) >= numericField(info, 'maxclients')
   return [
     ...memoryBlockers(context),
     ...diskBlockers(context),
     ...pauseBlockers(context),
     ...minReplicasBlockers(context, replicaCount),
-    ...(isFull ? [{ rule: 'redis.maxclients', isCertain: false } as const] : []),
   ]
 }
 
