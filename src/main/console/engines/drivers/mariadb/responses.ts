@@ -60,6 +60,8 @@ export const COMMON = {
   innodb_buffer_pool_write_requests: v.optional(count),
   connection_errors_max_connections: v.optional(count),
   event_scheduler: v.optional(name, ''),
+  handler_rollback: v.optional(count),
+  com_rollback: v.optional(count),
   handler_prepare: v.optional(count),
   ...v.entriesFromList(WRITE_STATEMENTS, v.optional(count)),
 }

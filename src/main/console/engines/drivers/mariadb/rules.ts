@@ -567,6 +567,25 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     ...WRITE_REJECTION,
+    code: 'mariadb.writes-rolled-back',
+    severity: 'warning',
+    translations: {
+      en: {
+        title: 'Writes are rolled back, and no commit is seen',
+        message: '{name} keeps rolling writes back, and no commit is seen.',
+        cause: 'The counters do not show whether the server is at fault, as with a full disk, or the writes are.',
+        advice: 'Read the error that clients get. If a table is full, check the free space of datadir and tmpdir.',
+      },
+      'zh-CN': {
+        title: '写入被回滚，未见提交',
+        message: '{name} 持续回滚写入，且未见任何提交。',
+        cause: '计数器无法区分是服务器的问题（如磁盘已满）还是写入本身的问题。',
+        advice: '查看客户端收到的错误。若提示表已满，请检查 datadir 和 tmpdir 的剩余空间。',
+      },
+    },
+  },
+  {
+    ...WRITE_REJECTION,
     code: 'mariadb.rejects-queries',
     translations: {
       en: {

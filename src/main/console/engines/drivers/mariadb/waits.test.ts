@@ -75,3 +75,10 @@ test('a queue for a row stays the same while its waiters time out, and not while
     })[0]?.blockerId
   expect([queueAt(3, 0), queueAt(3, 0), queueAt(5, 100_000), queueAt(45, 103_000)]).toEqual(['0', '0', '0', '42'])
 })
+
+test('writes that fail are in doubt, unlike those that the client rolls back', () => {
+  const poll = polled()
+  const after = (second: number, handler_rollback: string, com_rollback: string) =>
+    poll([], { com_insert: `${second}`, handler_rollback, com_rollback }, second).length
+  expect([after(0, '0', '0'), after(1, '2', '1'), after(2, '3', '1'), after(9, '3', '1')]).toEqual([0, 0, 1, 0])
+})

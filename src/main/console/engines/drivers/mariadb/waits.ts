@@ -12,6 +12,9 @@ const ROW_TIMEOUT_MS_MIN = 5_000
 /** The start of a statement is known only roughly. */
 const START_PRECISION_SECONDS = 4
 
+/** A client whose write has failed tries again within this time. */
+const RETRY_SECONDS = 4
+
 export interface WaitSample {
   readonly server: CommonStatus
   /** By the server's clock. */
@@ -20,6 +23,8 @@ export interface WaitSample {
   readonly threads: readonly Threads[] | null
   /** `running` includes those that wait for a row lock. */
   readonly work: Omit<Work, 'begun' | 'prepares'>
+  /** The server's own failures are counted elsewhere, so a rollback says nothing more. */
+  readonly countsFailures?: boolean
 }
 
 export const diskFullReason = (engineId: EngineId, detail?: string): ProgressReason => ({
@@ -27,6 +32,8 @@ export const diskFullReason = (engineId: EngineId, detail?: string): ProgressRea
   afterMs: BLOCKED_MS,
   ...(detail !== undefined && { detail }),
 })
+
+const begunOf = (server: CommonStatus): number => WRITE_STATEMENTS.reduce((sum, each) => sum + (server[each] ?? 0), 0)
 
 const countOf = (threads: readonly Threads[]): number => threads.reduce((sum, { sessions }) => sum + sessions, 0)
 
@@ -38,6 +45,8 @@ export class Waits {
   readonly #engineId: EngineId
   readonly #hidden = new HiddenWaits()
   #first: WaitSample | null = null
+  #last: WaitSample | null = null
+  #failedAtSeconds = -Infinity
   #rowWaits: { readonly ended: number; readonly totalMs: number; readonly queueId: number } | null = null
 
   constructor(engineId: EngineId) {
@@ -50,17 +59,33 @@ export class Waits {
     const hidden = this.#hidden.infer({
       ...work,
       running: Math.max(0, work.running - (server.innodb_row_lock_current_waits ?? 0)),
-      begun: WRITE_STATEMENTS.reduce((sum, each) => sum + (server[each] ?? 0), 0),
+      begun: begunOf(server),
       prepares: server.handler_prepare ?? 0,
     })
     const clients = threads?.filter(({ isClient }) => isClient).sort((one, other) => other.seconds - one.seconds)
     const rowQueue = this.#rowQueue(sample, clients)
-    if (clients === undefined) return [...hidden, ...rowQueue]
-    return [
-      ...this.#commitQueue(clients, first.work.commits !== work.commits),
-      ...tableQueue(clients, sample.atSeconds, first.atSeconds),
+    const failing = this.#failing(sample)
+    const queues = [
+      ...(clients === undefined ? hidden : this.#commitQueue(clients, first.work.commits !== work.commits)),
+      ...tableQueue(clients ?? [], sample.atSeconds, first.atSeconds),
       ...rowQueue,
     ]
+    return queues.length > 0 ? queues : failing
+  }
+
+  /** On a full data disk, InnoDB fails writes at once. No status counter tells that from a duplicate key. */
+  #failing(sample: WaitSample): WaitingWrites[] {
+    const [{ server, work, atSeconds, countsFailures }, before] = [sample, this.#last ?? sample]
+    this.#last = sample
+    const rise = (counter: 'handler_rollback' | 'com_rollback' | 'innodb_row_lock_time'): number =>
+      (server[counter] ?? 0) - (before.server[counter] ?? 0)
+    // A client's own rollback counts for InnoDB and for the log.
+    const hasFailed = rise('handler_rollback') > 2 * rise('com_rollback') && rise('innodb_row_lock_time') === 0
+    if (countsFailures || work.commits !== before.work.commits) this.#failedAtSeconds = -Infinity
+    else if (hasFailed && begunOf(server) > begunOf(before.server)) this.#failedAtSeconds = atSeconds
+    return atSeconds - this.#failedAtSeconds < RETRY_SECONDS
+      ? [{ on: 'commit', isUncertain: true, reason: { rule: `${this.#engineId}.writes-rolled-back` } }]
+      : []
   }
 
   #commitQueue(clients: readonly Threads[], hasCommitted: boolean): WaitingWrites[] {

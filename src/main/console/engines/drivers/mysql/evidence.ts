@@ -71,9 +71,14 @@ export class EvidenceReader {
     const applies =
       channels.length > 0 ||
       (server.group_replication_group_name !== '' && !server.group_replication_single_primary_mode)
+    const failures =
+      isOn && !server.read_only
+        ? await this.#read('events_errors_summary_global_by_error', failuresSchema, EVIDENCE_QUERIES.failures)
+        : null
     const waits = this.#waits.find({
       server,
       atSeconds,
+      countsFailures: failures !== null,
       threads: applies ? (threads?.map((each) => ({ ...each, seconds: AGED_SECONDS })) ?? null) : threads,
       work: {
         running: Math.max(0, server.threads_running - 1 - replicaCount - Number(server.event_scheduler === 'ON')),
@@ -82,10 +87,6 @@ export class EvidenceReader {
         rowsRead: read,
       },
     })
-    const failures =
-      isOn && !server.read_only
-        ? await this.#read('events_errors_summary_global_by_error', failuresSchema, EVIDENCE_QUERIES.failures)
-        : null
     return {
       threads,
       rows: { changed, read },

@@ -6,7 +6,7 @@ import { inOwnTerms, ownName } from './terms'
 const SHARED = [
   ...['replication-stopped', 'io-stopped', 'sql-stopped', 'time-lag', 'asynchronous', 'connections', 'went-back'],
   ...['read-only', 'read-only-transactions', 'innodb-read-only', 'semi-sync-wait', 'no-connections', 'commits-wait'],
-  'disk-full',
+  ...['disk-full', 'writes-rolled-back'],
 ].map((name) => `mariadb.${name}`)
 
 const WARNING = { severity: 'warning', limit: null, source: 'Quorate' } as const
