@@ -8,6 +8,7 @@ const CAUSES = [
   { kind: 'no-secret', cause: 'cause.no-secret', advice: 'advice.check-credentials' },
   { kind: 'host', cause: 'cause.route', advice: 'advice.check-route' },
   { kind: 'tunnel-down', cause: 'cause.tunnel', advice: 'advice.check-tunnel' },
+  { kind: 'login', cause: 'cause.login', advice: 'advice.fix-login' },
   { kind: 'auth-failed', cause: 'cause.credentials', advice: 'advice.check-credentials' },
   { kind: 'unidentified', cause: 'cause.unidentified', advice: 'advice.other-address' },
   { kind: 'unread', cause: 'cause.unread', advice: 'advice.check-route' },
@@ -26,7 +27,8 @@ function kindOf({ observation }: MemberState): (typeof CAUSES)[number]['kind'] {
   if (observation?.reachability === 'tunnel-down' && observation.source.path === 'port-forward') return 'unread'
   if (observation?.reachability === 'tunnel-down')
     return observation.unreachedHost === undefined ? 'tunnel-down' : 'host'
-  if (observation?.reachability === 'auth-failed') return 'auth-failed'
+  // Only the reason tells a wrong password from a locked user or a missing TLS setting.
+  if (observation?.reachability === 'auth-failed') return observation.reason ? 'login' : 'auth-failed'
   if (observation?.reachability === 'unknown') return 'unread'
   return observation?.isUnidentified ? 'unidentified' : 'unreachable'
 }
@@ -56,7 +58,11 @@ export function notObservedIssues({
       sentence: membersMessage(
         `issue.not-observed.${kind}`,
         named,
-        kind === 'host' ? { hosts } : kind === 'unread' ? { reason: named[0]?.observation?.reason ?? '' } : {},
+        kind === 'host'
+          ? { hosts }
+          : kind === 'unread' || kind === 'login'
+            ? { reason: named[0]?.observation?.reason ?? '' }
+            : {},
       ),
       cause,
       advice,

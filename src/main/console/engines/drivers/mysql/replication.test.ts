@@ -21,7 +21,8 @@ test.each([1, 3])('with the least privileges, the address of server %i shows all
 
 test('replicas that cannot be found are counted, and a primary that cannot see them names the grant', async () => {
   expect((await attachAt(1)(PRIMARY, REPLICA, null)).told).toEqual([expect.stringMatching(/^The address of 1 of/)])
-  const { moment } = await attachAt(1)({ replicas: null, threads: null })
+  const { moment, told } = await attachAt(1)({ replicas: null, threads: null })
+  expect(told.join()).toMatch(/^Quorate cannot log in .* GRANT SELECT/)
   expect(moment.observations[0]?.reason).toMatch(/GRANT SELECT \(.*\) ON performance_schema.threads TO 'quorate'/)
 })
 
