@@ -1,4 +1,4 @@
-/** Derives what needs successive INFO replies of one server: rates, full syncs, and the outcome of its latest writes. */
+/** Derives what needs successive INFO replies of one server: rates, full syncs, and how its last writes ended. */
 import { createRates } from '../../polling/rates'
 import { parseFields, numericField, type Fields } from './fields'
 import { fullSyncsOf, type FullSyncs } from './full-syncs'
