@@ -182,6 +182,8 @@ export const CONSOLE_MESSAGES = {
   'incident.loss.idle': 'No client was seen to write in that part of the log.',
   'incident.loss.unacknowledged': 'A failover lost writes, and nobody has acknowledged that.',
   'cause.failover-loss': 'The new primary was promoted before it had received all writes of the former one.',
+  'advice.loss-running':
+    'The former primary is running, and has not rejoined. Keep clients away from it, and copy its data now: a rewind or rebuild discards the writes that only it holds.',
   'advice.loss-rejoined':
     'The former primary has rejoined, and may have discarded the lost writes. Look for them in its old log, a backup or the records of the applications.',
   'advice.recovering':

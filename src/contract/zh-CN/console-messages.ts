@@ -164,6 +164,8 @@ export default {
   'incident.loss.idle': '未发现客户端在这段日志中写入。',
   'incident.loss.unacknowledged': '一次故障转移丢失了写入，尚无人确认。',
   'cause.failover-loss': '新主节点在收到原主节点的全部写入之前就被提升。',
+  'advice.loss-running':
+    '原主节点正在运行，但尚未重新加入。不要让客户端连接它，并立即复制其数据：回退或重建会丢弃仅它持有的写入。',
   'advice.loss-rejoined': '原主节点已重新加入，可能已丢弃丢失的写入。请在其旧日志、备份或应用的记录中查找。',
   'advice.recovering': '故障成员已恢复。在它们追上之前不要做其他变更；若迟迟未追上，请查看其日志。',
   'incident.cost.none': '没有写入等待，也没有失败。',

@@ -27,7 +27,9 @@ describe('lost writes', () => {
     ])
     expect(cluster.notified.at(-1)?.body).toMatch(/lost at least 2 KiB.* Copy the data/)
     cluster.restart(1_000)
-    cluster.pass(5).pass(90, { down: {} }).restart(1_000)
+    cluster.pass(5).pass(5, { down: {}, groups: { n1: { leaderId: null } } })
+    expect(losses(cluster)).toMatchObject([{ advice: 'advice.loss-running' }])
+    cluster.pass(90, { groups: {} }).restart(1_000)
     const [alertId = ''] = losses(cluster.pass(10)).map(({ id }) => id)
     expect(losses(cluster)).toMatchObject([{ advice: 'advice.loss-rejoined' }])
     expect(cluster.incidents().map(({ untilMs, alertIds }) => [untilMs !== null, alertIds.includes(alertId)])).toEqual([
@@ -129,4 +131,17 @@ test('the texts of a firing alert and its incident follow the condition, without
     { sentence: { parameters: { rttMs: 900 } } },
   ])
   expect(onAlert).not.toHaveBeenCalled()
+})
+
+test('stopped writes and the stalled members that are found later are one incident', () => {
+  const cluster = new Standbys()
+  const sinceMs = Date.now()
+  const n1 = { progress: { findings: [{ kind: 'stalled', sinceMs, stops: 'all' }] } } as const
+  const still = { progress: { findings: [{ kind: 'received', sinceMs }] } } as const
+  cluster.pass(20, { says: { n1 }, groups: { n1: { writesRefused: 'writes-stalled', stalledSinceMs: sinceMs } } })
+  cluster.pass(20, { says: { n1, n2: still, n3: still } })
+  expect(cluster.incidents()).toMatchObject([{ cause: 'member-stalled', nodeIds: ['n2', 'n3'] }])
+  expect(titles(cluster.pass(30, { says: {}, groups: {} }))).toEqual([
+    expect.stringMatching(/^Writes stopped for 40 s\. n2 /),
+  ])
 })

@@ -183,8 +183,8 @@ export function assessLostWrites(
 export const hasLostWrites = ({ finding, isIdle }: Pick<RecordedLoss, 'finding' | 'isIdle'>): boolean =>
   finding.verdict === 'lost' && isIdle !== true
 
-export const adviceOnLoss = ({ hasRejoined }: Pick<RecordedLoss, 'hasRejoined'>): string =>
-  hasRejoined ? 'advice.loss-rejoined' : 'advice.save-former-primary'
+export const adviceOnLoss = ({ formerPrimary }: RecordedLoss): string =>
+  formerPrimary === undefined ? 'advice.save-former-primary' : `advice.loss-${formerPrimary}`
 
 /** It is about the cluster, so a silence of the failed member does not cover it. All servers derive the same key. */
 export const issueOfLoss = (clusterId: string, loss: RecordedLoss): HealthIssue => ({
@@ -199,6 +199,7 @@ export const issueOfLoss = (clusterId: string, loss: RecordedLoss): HealthIssue 
 })
 
 export function noteRejoin(loss: RecordedLoss, { moment }: IncidentSnapshot): void {
+  if (loss.formerPrimary === 'rejoined') return
   const { groupId, formerPrimaryId, newPrimaryId } = loss.finding
   const groupAt = (id: string | null): GroupObservation | undefined =>
     moment.observations.find(({ nodeId }) => nodeId === id)?.groups.find((each) => each.groupId === groupId)
@@ -206,5 +207,7 @@ export function noteRejoin(loss: RecordedLoss, { moment }: IncidentSnapshot): vo
     groupAt(formerPrimaryId)?.leaderId === newPrimaryId ||
     groupAt(newPrimaryId)?.peers.some(({ id }) => id === formerPrimaryId)
   )
-    loss.hasRejoined = true
+    loss.formerPrimary = 'rejoined'
+  else if (groupAt(formerPrimaryId) !== undefined) loss.formerPrimary = 'running'
+  else delete loss.formerPrimary
 }

@@ -45,8 +45,8 @@ const loss = v.object({
   sentence,
   /** The missing log holds only the engine's own records, such as heartbeats. */
   isIdle: v.exactOptional(v.boolean()),
-  /** The former primary has become a standby. */
-  hasRejoined: flag,
+  /** What has become of the former primary. Omitted while it is down. */
+  formerPrimary: v.exactOptional(v.picklist(['running', 'rejoined'])),
   /** Set once the loss is reported; null if the rule was disabled. */
   alertId: v.exactOptional(v.nullable(v.string())),
 })

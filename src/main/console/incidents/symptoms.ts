@@ -2,7 +2,7 @@
 import type { AlertState } from '../../../contract/health'
 import type { IncidentChange } from '../../../contract/incidents'
 import type { ActiveFault, ManagedClusterState } from '../../../contract/managed'
-import type { ClusterMoment } from '../../../core/observation'
+import { FINDING_CODES, type ClusterMoment } from '../../../core/observation'
 import type { ClusterDerivation, ClusterEvent, LocalizedMessage } from '../../../core/observe'
 import { FAMILIES, incidentMessage, type Family, type IncidentDiagnosis } from './incident-record'
 import { INCIDENT_LIMITS } from './limits'
@@ -36,6 +36,8 @@ export interface Symptom extends Omit<IncidentDiagnosis, 'rank'> {
   readonly isPresent: boolean
   readonly alert?: AlertState
   readonly faultId?: string
+  /** A member makes no progress, which says more than the lag or the waiting writes that follow. */
+  readonly isStall?: boolean
   /** The keys of the issue that explains it, and of those that it explains. */
   readonly relatedKeys?: readonly string[]
 }
@@ -229,14 +231,20 @@ function alertSymptom(snapshot: IncidentSnapshot, alert: AlertState): Symptom {
   const isFull =
     (code === 'engine-alarm' && NO_SPACE.test(String(sentence.parameters['alarm']))) ||
     (code === 'quota' && issue?.severity === 'critical')
+  const isStall =
+    code === 'member-stalled' ||
+    snapshot.moment.observations.some(({ progress }) =>
+      progress?.findings?.some(({ kind, rule }) => rule === code && FINDING_CODES[kind] === 'member-stalled'),
+    )
   const symptom: Symptom = {
+    isStall,
     key,
     alert,
     sentence: issue?.sentence ?? sentence,
     sinceMs,
     advice,
     likelyCause: alert.cause,
-    family: isFull ? 'space' : issue?.isEffect ? 'effect' : (FAMILY_OF[code] ?? 'other'),
+    family: isFull ? 'space' : issue?.isEffect || isStall ? 'effect' : (FAMILY_OF[code] ?? 'other'),
     cause: isFull ? 'disk-full' : key.startsWith(PARTITION_KEY_PREFIX) ? 'partition' : code,
     nodeIds: [...(onHost ?? issue?.nodeIds ?? [nodeId, peerId].filter((id) => id !== null))],
     isConfirmed: alert.phase === 'firing',
@@ -284,10 +292,13 @@ const SPECIFIC_CAUSES = [
   'dependency-down',
 ]
 
-export function rankOf({ faultId, family, cause, isConfirmed }: Symptom): number {
+export function rankOf({ faultId, family, cause, isConfirmed, isStall = false }: Symptom): number {
   if (faultId !== undefined) return 0
   const isWeak = !isConfirmed || family === 'effect'
-  return 2 * (1 + FAMILIES.indexOf(family) + (isWeak ? FAMILIES.length : 0)) - Number(SPECIFIC_CAUSES.includes(cause))
+  return (
+    2 * (1 + FAMILIES.indexOf(family) + (isWeak ? FAMILIES.length : 0)) -
+    Number(isStall || SPECIFIC_CAUSES.includes(cause))
+  )
 }
 
 export function toDiagnosis(symptom: Symptom): IncidentDiagnosis {
