@@ -1,4 +1,5 @@
 import { isUnknown, knownOr, type ClusterMoment, type GroupObservation, type Position } from '../observation'
+import { applyTargetOf } from './lag-readings'
 import { isFault } from './promotion'
 import type { ClusterDerivation } from './types'
 
@@ -26,7 +27,7 @@ export class CatchUp {
     const own = moment.observations.find(({ nodeId }) => nodeId === memberId)
     const reports = moment.observations.flatMap(({ nodeId, groups }) => (nodeId === memberId ? [] : groups))
     for (const { groupId, role, log } of reports) {
-      const position = knownOr(log.committed, knownOr(log.applied, knownOr(log.last, null)))
+      const position = knownOr(applyTargetOf(log), knownOr(log.applied, knownOr(log.last, null)))
       if (position === null || (role !== 'leader' && role !== 'primary')) continue
       if (this.#targets.get(groupId)?.lineage !== position.lineage) this.#targets.set(groupId, position)
     }

@@ -52,10 +52,17 @@ export function distanceBetween(ahead: Measured<Position>, behind: Measured<Posi
   }
 }
 
+/**
+ * Returns what followers have to apply: the leader's commit position, or its applied one if that counts something else,
+ * such as the messages of a stream.
+ */
+export const applyTargetOf = ({ committed, applied }: LogObservation): Measured<Position> =>
+  isUnknown(committed) || isUnknown(applied) || committed.lineage === applied.lineage ? committed : applied
+
 /** Returns a follower's lag from the log positions that it and its leader each report. */
 export const distanceBehind = (leader: LogObservation, follower: LogObservation): Measured<Position> =>
   distanceBetween(
-    leader.committedEarlier ?? leader.committed,
+    leader.committedEarlier ?? applyTargetOf(leader),
     isUnknown(follower.applied) ? follower.last : follower.applied,
   )
 

@@ -1,6 +1,6 @@
-import type { ReportedValue, Epoch, GroupObservation, Measured, Position } from '../observation'
+import type { ReportedValue, Epoch, GroupObservation, LogObservation, Measured, Position } from '../observation'
 import { isUnknown, knownOr, positionLabel, unknown } from '../observation'
-import { distanceBetween, leadingMember } from './lag-readings'
+import { applyTargetOf, distanceBetween, leadingMember } from './lag-readings'
 import type { GroupState, MemberState } from './group-state'
 import { compareEpochs, epochLabel, dataMembers, mainGroup, nameOf } from './group-state'
 import type { DisagreementMatrix, MatrixCell, MatrixColumn } from './types'
@@ -82,6 +82,7 @@ interface Reference {
   readonly fence: Epoch | null
   readonly reporters: number
   readonly committed: Measured<Position>
+  readonly log: LogObservation | undefined
   readonly lagEntries: bigint
 }
 
@@ -104,6 +105,7 @@ function referenceOf(groupState: GroupState): Reference {
     members: majorityValue(reports.map((group) => membersText(groupState, group))),
     fence: agreed ?? highest,
     reporters: reports.length,
+    log: leadingMember(groupState)?.group.log,
     committed: leadingMember(groupState)?.group.log.committed ?? unknown('not-measured'),
     lagEntries: BigInt(Math.max(0, Math.floor(groupState.thresholds.lagEntries))),
   }
@@ -187,7 +189,10 @@ function cellsOf(groupState: GroupState, member: MemberState, reference: Referen
     {
       column: 'applied',
       claim: reportedValueOf(member, positionText(applied)),
-      verdict: positionVerdict(applied, reference),
+      verdict: positionVerdict(
+        applied,
+        reference.log ? { ...reference, committed: applyTargetOf(reference.log) } : reference,
+      ),
     },
   ]
   // Such a follower stays in the epoch of its last entry until the leader writes. After that it is behind, but still

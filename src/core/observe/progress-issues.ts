@@ -38,9 +38,10 @@ function issueOf(groupState: GroupState, reporter: MemberState, finding: Finding
 
 /** Nothing tells since when a member that cannot be polled has turned clients away. */
 function rejectionIssue(groupState: GroupState, member: MemberState, error: string): HealthIssue {
-  const isLeader = groupState.leaderTerm?.leaderId === member.id
+  // It may not have told its name, or which of many groups it leads.
+  const mayLead = groupState.byId.get(groupState.leaderTerm?.leaderId ?? member.id)?.answering !== true
   return {
-    ...issueOf(groupState, member, { kind: 'connect', sinceMs: groupState.nowMs, ...(isLeader && { stops: 'some' }) }),
+    ...issueOf(groupState, member, { kind: 'connect', sinceMs: groupState.nowMs, ...(mayLead && { stops: 'some' }) }),
     sentence: message('progress.rejects-clients', { name: member.name, evidence: error.replace(/\.$/, '') }),
   }
 }
