@@ -1,7 +1,22 @@
-import { APP, hasNats, NAMES, Nats, SMALL } from '../../integration/engines/support/nats'
+import { rmSync } from 'node:fs'
+import path from 'node:path'
+import { expect } from 'vitest'
+import {
+  ADMIN,
+  APP,
+  CONNECTIONS_MAX,
+  hasNats,
+  isCurrentNats,
+  LEAST,
+  NAMES,
+  Nats,
+  SMALL,
+  SPARES,
+} from '../../integration/engines/support/nats'
 import { PATIENCE_MS } from '../../integration/engines/support/servers'
+import { watch } from '../../integration/engines/support/watched'
 import { until } from '../../integration/support/until'
-import { agreement } from './table'
+import { agreement, type Situation } from './table'
 
 const PAYLOAD = 'x'.repeat(20_000)
 const LARGE = 'x'.repeat(500_000)
@@ -10,6 +25,8 @@ const LARGE = 'x'.repeat(500_000)
 let streams = new Map<string, string>()
 /** Where applications connect. */
 let entrance: string = NAMES[0]
+/** A server that further applications try. */
+let crowded: string | null = null
 
 const publish = async (cluster: Nats, stream: string, payload = PAYLOAD): Promise<boolean> => {
   const reply = await cluster.tryOnce(stream.toLowerCase(), payload, { at: entrance, user: streams.get(stream) ?? APP })
@@ -46,16 +63,89 @@ function leaving(name: string): string {
 
 const ELECTION = ['no-leader', 'members-disagree']
 
+/** A small limit gives a stream blocks of 32 kB. */
+const SMALL_BLOCKS = { max_bytes: 120_000 }
+
+const OF_CURRENT: Situation<Nats>[] = [
+  {
+    name: 'the files of a stream with one replica are deleted',
+    writes: 'partial',
+    says: /APP\/FROZEN/,
+    alerts: ['nats.write-error'],
+    async arrange(cluster) {
+      await create(cluster, 'FROZEN', { ...SMALL_BLOCKS, num_replicas: 1 })
+      rmSync(cluster.blocksOf(await leaderOf(cluster, 'FROZEN'), 'FROZEN'), { recursive: true })
+      await fill(cluster, 'FROZEN')
+      // A login that is denied HEALTHZ finds it at the monitoring port.
+      await (await watch({ ...cluster.target(), auth: LEAST })).untilFiring('nats.write-error')
+    },
+  },
+  {
+    name: 'the files of the leading replica are deleted',
+    writes: 'accepted',
+    canLose: 0,
+    alerts: ['nats.write-error', 'quorum-at-risk'],
+    passing: ELECTION,
+    async arrange(cluster) {
+      await create(cluster, 'MOVED', SMALL_BLOCKS)
+      rmSync(cluster.blocksOf(await leaderOf(cluster, 'MOVED'), 'MOVED'), { recursive: true })
+      await fill(cluster, 'MOVED')
+    },
+  },
+  {
+    name: 'a replica returns without some of its messages',
+    writes: 'accepted',
+    canLose: 0,
+    alerts: ['member-diverged'],
+    passing: ['node-failed', ...ELECTION],
+    async arrange(cluster) {
+      await create(cluster, 'HOLED', SMALL_BLOCKS)
+      for (let count = 0; count < 3; count += 1) await publish(cluster, 'HOLED')
+      streams.delete('HOLED')
+      const follower = (await leaderOf(cluster, 'HOLED')) === 'n3' ? 'n2' : 'n3'
+      process.kill(cluster.servers.pidOf(follower) ?? Number.NaN, 'SIGINT')
+      await until('a clean shutdown', PATIENCE_MS, () => cluster.servers.pidOf(follower) === null)
+      rmSync(path.join(cluster.blocksOf(follower, 'HOLED'), '2.blk'))
+      cluster.servers.restart(follower)
+    },
+  },
+  {
+    name: 'two of five servers are retired, and then removed as advised',
+    writes: 'accepted',
+    canLose: 1,
+    alerts: [],
+    passing: ['node-failed', 'quorum-lost', 'quorum-at-risk', 'cannot-take-over', ...ELECTION],
+    async arrange(cluster, { untilSeen, untilFiring }) {
+      for (const name of SPARES) cluster.run(name)
+      await create(cluster, 'OUTER', { placement: { tags: ['outer'] } })
+      await cluster.request('$JS.API.STREAM.UPDATE.OUTER', { name: 'OUTER', subjects: ['outer'], num_replicas: 3 })
+      await untilSeen('five servers', ({ moment }) => moment.observations.length === 5)
+      for (const name of SPARES) await cluster.servers.kill(name)
+      await untilFiring('quorum-lost')
+      const { derivation } = await untilSeen('no quorum', (seen) => seen.derivation.writes === 'partial')
+      expect(derivation.issues.map(({ advice }) => advice)).toContain('advice.nats.lost-servers')
+      for (const peer of SPARES) await cluster.request('$JS.API.SERVER.REMOVE', { peer }, { user: ADMIN })
+    },
+  },
+  {
+    name: 'a mirror has no origin',
+    writes: 'accepted',
+    alerts: ['nats.source-failing'],
+    arrange: (cluster) => cluster.request('$JS.API.STREAM.CREATE.ORPHAN', { name: 'ORPHAN', mirror: { name: 'GONE' } }),
+  },
+]
+
 agreement<Nats>('NATS', {
   isInstalled: hasNats(),
   async start() {
-    ;[streams, entrance] = [new Map([['ORDERS', APP]]), NAMES[0]]
+    ;[streams, entrance, crowded] = [new Map([['ORDERS', APP]]), NAMES[0], null]
     return Nats.start()
   },
   async tryWrite(cluster) {
     const confirmed = await Promise.all(
       [...streams.keys()].map((stream) => publish(cluster, stream, stream === 'ORDERS' ? 'x' : PAYLOAD)),
     )
+    if (crowded !== null) confirmed.push((await cluster.tryOnce('orders', 'x', { at: crowded })) !== null)
     return confirmed.every(Boolean) ? 'accepted' : confirmed.some(Boolean) ? 'partial' : 'refused'
   },
   situations: [
@@ -145,7 +235,7 @@ agreement<Nats>('NATS', {
       name: 'the file store of every server is full',
       writes: 'refused',
       says: /file store/,
-      alerts: ['nats.file-store-full'],
+      alerts: ['nats.file-store-full', ...(isCurrentNats() ? ['no-leader'] : [])],
       passing: ELECTION,
       arrange: (cluster) => fill(cluster, 'ORDERS', LARGE),
     },
@@ -168,6 +258,31 @@ agreement<Nats>('NATS', {
       async arrange(cluster) {
         await cluster.servers.kill('n3')
         cluster.run('n3', { hasJetStream: false })
+      },
+    },
+    ...(isCurrentNats() ? OF_CURRENT : []),
+    {
+      name: 'a connected consumer acknowledges nothing',
+      writes: 'accepted',
+      canLose: 1,
+      alerts: ['delivery-stalled'],
+      async arrange(cluster) {
+        await cluster.request('$JS.API.CONSUMER.DURABLE.CREATE.ORDERS.stuck', {
+          stream_name: 'ORDERS',
+          config: { durable_name: 'stuck', ack_policy: 'explicit', max_ack_pending: 1, deliver_subject: 'stuck' },
+        })
+        cluster.hold('n1', 'SUB stuck 1\r\n')
+        await cluster.request('orders')
+      },
+    },
+    {
+      name: 'the leader is at max_connections',
+      writes: 'partial',
+      says: /holder/,
+      alerts: ['connections-rejected'],
+      async arrange(cluster) {
+        crowded = leaving(await leaderOf(cluster, 'ORDERS'))
+        for (let count = 0; count < CONNECTIONS_MAX; count += 1) cluster.hold(crowded)
       },
     },
     {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { Target } from '../../../src/contract/engines'
-import { ADMIN, APP, hasNats, MONITOR, NAMES, Nats } from '../../integration/engines/support/nats'
+import { ADMIN, APP, hasNats, isCurrentNats, MONITOR, NAMES, Nats } from '../../integration/engines/support/nats'
 import { PATIENCE_MS, Servers } from '../../integration/engines/support/servers'
 import { watch, type Seen } from '../../integration/engines/support/watched'
 import { runHere } from '../../integration/support/command-here'
@@ -96,6 +96,23 @@ describe.skipIf(!hasNats())('NATS', () => {
 
     await Promise.all([cluster.servers.kill('n2'), cluster.servers.kill('n3')])
     await untilSeen('no quorum', ({ derivation }) => derivation.state === 'no-quorum')
+  })
+
+  test.skipIf(!isCurrentNats())('a client port with handshake_first', async () => {
+    const [servers, probe, files] = [new Servers('nats'), await prober(), makeCertificates(temporaryFolder())]
+    onTestFinished(() => servers.close())
+    const endpoints = (await freePorts(1)).map((port) => `127.0.0.1:${port}`)
+    const lines = [
+      `listen: ${endpoints.join()}`,
+      `jetstream { store_dir: "${servers.folder('first')}" }`,
+      `tls { cert_file: "${files.serverCertificate}", key_file: "${files.serverKey}", handshake_first: true }`,
+      `accounts { $SYS { users: [{ user: ${MONITOR.user}, password: "${MONITOR.password}" }] } }`,
+    ]
+    servers.start('first', ['nats-server', '-c', servers.file('first.conf', lines.join('\n'))])
+    await until('the server', PATIENCE_MS, () => servers.logOf('first').includes('Server is ready'))
+    const tls = { ca: readFileSync(files.ca, 'utf8'), certificate: null, key: null, serverName: null }
+    expect(await probe({ engine: 'nats', endpoints, tls, auth: MONITOR })).toBe('')
+    expect(await probe({ engine: 'nats', endpoints, tls: null, auth: MONITOR })).toContain('expects TLS')
   })
 
   test('TLS at both ports, against plain ports and the reverse; a client port finds the usual monitoring port', async () => {

@@ -1,7 +1,7 @@
 /** The verbs of NATS under a writer, and their refusals. */
 import { describe, expect, test } from 'vitest'
 import type { Login } from '../../../src/contract/engines'
-import { hasNats, NAMES, OPERATORS, SMALL } from '../../integration/engines/support/nats'
+import { hasNats, isCurrentNats, NAMES, OPERATORS, SMALL } from '../../integration/engines/support/nats'
 import { operatedNats, STREAM } from '../../integration/engines/support/nats-operated'
 import { blockersOf, CLUSTER, outputOf, type OperatedConsole } from '../../integration/engines/support/operations'
 import { restartAll, sameNames, setHostCommands } from '../../integration/engines/support/operations-restart'
@@ -69,6 +69,21 @@ describe.skipIf(!hasNats())('NATS', () => {
     await quorate.perform('switchover', '--group', GROUP, '--waive', 'bystanders-respond')
     expect([leader, hung]).not.toContain(await leaderOf())
     nats.servers.resume(hung)
+    expect(await writer.finish()).toMatchObject({ lost: 0 })
+  })
+
+  test('--to chooses the successor of a stream and of a consumer, or is refused by an older version', async () => {
+    const { quorate, store, leaderOf } = await operatedNats(OPERATORS.stream)
+    const writer = await Writer.start(store)
+    for (const [group = '', info] of [[GROUP], [GROUP], ['APP/ORDERS > billing', 'CONSUMER.INFO.ORDERS.billing']]) {
+      const before = await leaderOf(info)
+      const to = NAMES.findLast((name) => name !== before) ?? ''
+      const refused = await quorate.plan('switchover', '--group', group, '--to', before)
+      expect(outputOf(refused)).toContain(isCurrentNats() ? 'already leads' : 'Leave out --to')
+      if (!isCurrentNats()) break
+      await quorate.perform('switchover', '--group', group, '--to', to)
+      expect(await leaderOf(info)).toBe(to)
+    }
     expect(await writer.finish()).toMatchObject({ lost: 0 })
   })
 

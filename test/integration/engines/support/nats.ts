@@ -1,9 +1,10 @@
 /**
  * Three servers of NATS with the stream ORDERS and its consumer billing, each of three replicas, in the account APP.
  */
+import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { connect } from 'node:net'
+import { connect, type Socket } from 'node:net'
 import path from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Login, Target } from '../../../../src/contract/engines'
@@ -12,11 +13,15 @@ import { until } from '../../support/until'
 import { installed, PATIENCE_MS, Servers } from './servers'
 
 export const NAMES = ['n1', 'n2', 'n3'] as const
+/** Servers that only a test starts. */
+export const SPARES = ['n4', 'n5'] as const
+const ALL_NAMES: readonly string[] = [...NAMES, ...SPARES]
 export const MONITOR = { user: 'quorate', password: 'watch-4711' }
 /** They have their names as passwords. */
 export const [APP, SMALL, ADMIN] = ['app', 'small', 'admin']
 /** Without a leader, nobody answers a request. */
 const REQUEST_MS = 3_000
+export const CONNECTIONS_MAX = 100
 export const OPERATORS = {
   meta: { user: 'meta-operator', password: 'meta-sesame' },
   stream: { user: 'stream-operator', password: 'stream-sesame' },
@@ -47,6 +52,12 @@ const ACCOUNTS = `accounts {
 
 export const hasNats = (): boolean => installed('nats-server', 'nats-server')
 
+export const isCurrentNats = (): boolean =>
+  hasNats() &&
+  !/v2\.(9|10)\./.test(
+    String(execFileSync('nats-server', ['-v'], { env: { PATH: `${process.env['PATH']}:/usr/sbin` } })),
+  )
+
 export interface Reply {
   readonly error?: unknown
   readonly cluster?: {
@@ -70,7 +81,7 @@ export class Nats {
   }
 
   static async start(): Promise<Nats> {
-    const cluster = new Nats(await freePorts(3 * NAMES.length))
+    const cluster = new Nats(await freePorts(3 * ALL_NAMES.length))
     try {
       for (const name of NAMES) cluster.run(name)
       await cluster.request('$JS.API.STREAM.CREATE.ORDERS', { name: 'ORDERS', subjects: ['orders'], num_replicas: 3 })
@@ -86,7 +97,7 @@ export class Nats {
   }
 
   endpointOf(name: string, kind: 'client' | 'monitoring' | 'routes' = 'client'): string {
-    return `127.0.0.1:${this.#ports[3 * NAMES.findIndex((each) => each === name) + ['client', 'monitoring', 'routes'].indexOf(kind)] ?? 0}`
+    return `127.0.0.1:${this.#ports[3 * ALL_NAMES.indexOf(name) + ['client', 'monitoring', 'routes'].indexOf(kind)] ?? 0}`
   }
 
   /** Starts a server. One that is `alone` has no route to the others, and they have none to it. */
@@ -101,6 +112,8 @@ export class Nats {
         `${name}.conf`,
         [
           `server_name: ${name}`,
+          `server_tags: [${NAMES.slice(0, 2).some((each) => each === name) ? '' : 'outer'}]`,
+          `max_connections: ${CONNECTIONS_MAX}`,
           `listen: ${this.endpointOf(name)}`,
           `http: ${this.endpointOf(name, 'monitoring')}`,
           `pid_file: "${name}.pid"`,
@@ -148,6 +161,18 @@ export class Nats {
         this.request('$JS.API.CONSUMER.LEADER.STEPDOWN.ORDERS.billing').then(() => false as const)
       )
     })
+  }
+
+  /** Opens a connection that sends `commands`, and then acknowledges nothing. */
+  hold(name: string, commands = ''): Socket {
+    const socket = connect(Number(this.endpointOf(name).split(':')[1]), '127.0.0.1').on('error', () => undefined)
+    socket.write(`CONNECT ${JSON.stringify({ name: 'holder', user: APP, pass: APP })}\r\n${commands}`)
+    return socket.resume()
+  }
+
+  /** The folder with the message blocks of a stream of the account APP. */
+  blocksOf(name: string, stream: string): string {
+    return path.join(this.servers.folder(name), 'jetstream/APP/streams', stream, 'msgs')
   }
 
   enterLameDuckMode(name: string): void {

@@ -8,6 +8,14 @@ const LISTED_NAMES_MAX = 3
 export const listFirstNames = (names: readonly string[]): string =>
   [...names.slice(0, LISTED_NAMES_MAX), ...(names.length > LISTED_NAMES_MAX ? ['…'] : [])].join(', ')
 
+/** Returns the client with the most connections as `38 × billing 10.0.0.5`; undefined if there is none. */
+export function mostFrequent(clients: readonly string[]): string | undefined {
+  const counts = new Map<string, number>()
+  for (const client of clients) counts.set(client, (counts.get(client) ?? 0) + 1)
+  const [most] = [...counts].sort(([, one], [, other]) => other - one)
+  return most && `${most[1]} × ${most[0]}`
+}
+
 type MetricTexts = readonly [title: string, help: string]
 type MetricRow = readonly [
   EngineMetricName,

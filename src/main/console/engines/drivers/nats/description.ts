@@ -23,6 +23,8 @@ export const NATS: EngineSpec = {
     'low-availability',
     'replication-lag',
     'clock-offset',
+    'member-diverged',
+    'delivery-stalled',
   ],
   metrics: METRICS,
   loadDiscovery: () => import('./discovery'),

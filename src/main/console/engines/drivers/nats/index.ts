@@ -2,7 +2,13 @@
  * The NATS driver. VARZ is the liveness check of a server. JSZ grows with the streams and consumers, so it is read in
  * the background.
  */
-import { unknown, type GroupObservation, type Reading } from '../../../../../core/observation'
+import {
+  unknown,
+  type GroupObservation,
+  type ProgressFacts,
+  type Reading,
+  type RequestOutcome,
+} from '../../../../../core/observation'
 import { withTimeoutOr } from '../../../time/with-timeout'
 import type { MemberResponse, Driver } from '../../engine'
 import { parseWithSchema } from '../../polling/bounded-json'
@@ -24,11 +30,15 @@ import { createSessionDriver, type Session } from '../../polling/session'
 import { splitEndpoint } from '../../connection/transport'
 import { versionTooOldError, connectionError, DriverError } from '../../connection/errors'
 import { isVersionAtLeast } from '../../versions'
-import { jszSchema, varzSchema, type Jsz, type Varz } from './responses'
+import { jszSchema, varzSchema, type Jsz, type RaftNode, type Varz } from './responses'
 import { NATS } from './description'
 import { jetStreamStateOf, disabledGroups, type ServerContext, type JetStreamState } from './raft-groups'
 import { storeUsage } from './limits'
 import { openMonitoringSource, type MonitoringSource } from './monitoring-source'
+import type { Health } from './health'
+import { OptionalPages } from './optional-pages'
+import { StreamProgress } from './progress'
+import { ProtocolClient } from './protocol-client'
 
 /** The first version with JetStream. */
 const MIN_VERSION = '2.2'
@@ -40,6 +50,11 @@ const PEER_STATUS_MAX_AGE_MS = 5_000
 /** How long after the session starts a one-shot check still waits for JSZ. */
 const FIRST_JSZ_TIMEOUT_MS = 20_000
 const SLOW_CONSUMERS_WINDOW_MS = 5 * 60_000
+/** With fewer groups, a slow JSZ has waited for the disk and cost little, so it is not spaced out. */
+const FEW_GROUPS = 100
+/** The monitoring port logs each failed check. A new failure is confirmed sooner. */
+const HEALTH_IDLE_MS = { usual: 10_000, forEachGroup: 2, confirming: 1_000 } as const
+const CONNZ_IDLE_MS = 15_000
 
 /**
  * Returns the advertised client endpoints. No server reports the monitoring ports of the others, so these are guessed,
@@ -79,7 +94,16 @@ interface RetainedState {
   groups: readonly GroupObservation[]
   /** The same groups while JetStream is disabled. */
   stopped?: readonly GroupObservation[]
+  /** By name: when this server, as the meta leader, last listed a peer. */
+  readonly listedAtMs: Map<string, number>
 }
+
+interface Streams {
+  readonly jsz: Jsz
+  readonly raftNodes: ReadonlyMap<string, RaftNode>
+}
+
+type DerivedState = JetStreamState & { readonly facts: ProgressFacts; readonly removed: readonly string[] }
 
 class ServerSession implements Session {
   readonly #connection: MemberConnection
@@ -87,15 +111,37 @@ class ServerSession implements Session {
   readonly #rates = createRates<`nats.${string}`>()
   readonly #groupCache = new GroupCache()
   readonly #startedAtMs = performance.now()
-  readonly #jsz = new BackgroundFetch(async () => parseWithSchema(jszSchema, await this.#source?.request('JSZ')))
+  readonly #progress = new StreamProgress()
+  readonly #jsz = new BackgroundFetch(() => this.#readStreams())
+  readonly #healthz = new BackgroundFetch(
+    () => this.#readHealth(),
+    () => this.#healthIdleMs,
+  )
+  readonly #largestClient = new BackgroundFetch(
+    async () => this.#pages?.largestClient(),
+    () => CONNZ_IDLE_MS,
+  )
   #source: MonitoringSource | null = null
-  #derived: { readonly jsz: Jsz; readonly names: string; readonly streaming: JetStreamState } | null = null
+  #pages: OptionalPages | null = null
+  /** The last that could be read. A write error lasts until a restart. */
+  #health: Health | undefined
+  #healthIdleMs = 0
+  #derived: { readonly of: readonly unknown[]; readonly state: DerivedState } | null = null
   /** The slow consumer count before and after its latest increases. */
   #slowConsumerWindow: { readonly from: number; readonly to: number; readonly atMs: number } | null = null
 
   constructor(connection: MemberConnection, retained: RetainedState) {
     this.#connection = connection
     this.#retained = retained
+    this.#jsz.reportTo(connection.requests, 'JSZ')
+  }
+
+  /** The monitoring port is not the one that applications use. */
+  async probe(fresh: MemberConnection): Promise<void> {
+    if (this.#source?.monitoringPort !== null) return
+    const client = new ProtocolClient(fresh, this.#source.isTlsFirst)
+    await client.upgradeToTls(await client.info)
+    await client.logIn()
   }
 
   async read(known: readonly KnownMember[]): Promise<MemberResponse> {
@@ -105,25 +151,33 @@ class ServerSession implements Session {
     const varz = this.#checkVersion(parseWithSchema(varzSchema, response.value))
     const [self, isLameDuck] = [varz.server_name ?? varz.server_id, source.isLameDuck === true]
     const hasJetStream = varz.jetstream?.config !== undefined
-    if (hasJetStream) await withTimeoutOr(this.#jsz.refresh(), endMs - performance.now(), undefined)
-    // A new session would repeat the request at once.
-    if (this.#jsz.failure !== null && !this.#jsz.hasTimedOut) throw this.#jsz.failure
-    const isOff = !hasJetStream || this.#jsz.latest?.value.disabled === true
+    const isFull = varz.max_connections !== 0 && (varz.connections ?? 0) >= varz.max_connections
+    this.#pages ??= new OptionalPages(connection, source, varz)
+    if (this.#jsz.failure === null && this.#retained.groups.length < FEW_GROUPS && this.#derived !== null)
+      this.#jsz.forceRefresh()
+    const fetches = [...(hasJetStream ? [this.#jsz, this.#healthz] : []), ...(isFull ? [this.#largestClient] : [])]
+    await withTimeoutOr(Promise.all(fetches.map((each) => each.refresh())), endMs - performance.now(), undefined)
+    if (this.#jsz.latest === null && this.#jsz.failure instanceof DriverError) throw this.#jsz.failure
+    const isOff = !hasJetStream || this.#jsz.latest?.value.jsz.disabled === true
     // A cluster may have servers that never had JetStream.
     if (isOff && !known.some(({ name }) => name === self))
       throw new DriverError(jetStreamDisabledError(connection.endpoint))
     // JetStream can hang, for example on a dead disk, while VARZ still responds.
-    const jsz =
-      isOff || this.#jsz.isHung || this.#jsz.hasTimedOut ? undefined : this.#jsz.latestWithin(JSZ_MAX_AGE_MS)?.value
+    const ageMsMax = this.#jsz.failure === null ? JSZ_MAX_AGE_MS : PEER_STATUS_MAX_AGE_MS
+    const streams = isOff || this.#jsz.isHung ? null : this.#jsz.latestWithin(ageMsMax)
+    const jsz = streams?.value.jsz
     const {
       groups = [],
       readings = [],
       isAway: isOffline = new Map<string, boolean>(),
       peerStatus,
-    } = jsz === undefined ? {} : this.#jetStreamState(jsz, { self, known, isLameDuck })
+      facts,
+      removed = [],
+    } = streams === null ? {} : this.#jetStreamState(streams.value, { self, known, isLameDuck })
     const found = new Set(known.flatMap(({ name, addresses }) => (addresses.length > 0 ? [name] : [])))
     const hasUndiscoveredServer = found.size <= varz.remotes || [...isOffline.keys()].some((name) => !found.has(name))
-    const remainingMs = this.#jsz.isNew ? this.#startedAtMs + FIRST_JSZ_TIMEOUT_MS - performance.now() : 0
+    const awaited = fetches.flatMap(({ isNew, inFlight }) => (isNew && inFlight !== null ? [inFlight] : []))
+    const remainingMs = awaited.length > 0 ? this.#startedAtMs + FIRST_JSZ_TIMEOUT_MS - performance.now() : 0
     return {
       // Clusters connected by gateways share one meta group.
       clusterId: varz.gateway?.name === undefined ? (varz.cluster?.name ?? self) : 'supercluster',
@@ -139,8 +193,18 @@ class ServerSession implements Session {
           addresses: name === self ? [...new Set([connection.endpoint, joinHostPort(connection.host, varz.port)])] : [],
         })),
       ...(varz.cluster?.name !== undefined && { clusterName: varz.cluster.name }),
-      ...(remainingMs > 0 &&
-        this.#jsz.inFlight !== null && { pendingUpdate: withTimeoutOr(this.#jsz.inFlight, remainingMs, undefined) }),
+      ...(remainingMs > 0 && {
+        pendingUpdate: withTimeoutOr(
+          Promise.all(awaited).then(() => undefined),
+          remainingMs,
+          undefined,
+        ),
+      }),
+      ...(removed.length > 0 && { replaces: removed }),
+      progress: {
+        ...(streams && { ...facts, ageMs: performance.now() - streams.requestedAtMs }),
+        requests: [this.#connectionLimit(varz, isFull)],
+      },
       report: buildObservation({
         rttMs: response.rttMs,
         version: varz.version,
@@ -176,6 +240,34 @@ class ServerSession implements Session {
     }
   }
 
+  async #readStreams(): Promise<Streams> {
+    const jsz = parseWithSchema(jszSchema, await this.#source?.request('JSZ'))
+    return { jsz, raftNodes: (await this.#pages?.raftNodes(jsz)) ?? new Map() }
+  }
+
+  async #readHealth(): Promise<void> {
+    const health = await this.#pages?.health()
+    const { usual, forEachGroup, confirming } = HEALTH_IDLE_MS
+    this.#healthIdleMs =
+      health?.error && !this.#health?.error ? confirming : usual + forEachGroup * this.#retained.groups.length
+    this.#health = health ?? this.#health
+  }
+
+  #connectionLimit({ max_connections: limit }: Varz, isFull: boolean): RequestOutcome {
+    const error = [`max_connections ${limit}`, this.#largestClient.latest?.value].filter(Boolean).join('; ')
+    return { name: 'max_connections', kind: 'connect', error: isFull ? error : null }
+  }
+
+  /** Returns the servers that have left the meta group, for as long as the JSZ of another may still list them. */
+  #removedServers({ reported: [meta] }: JetStreamState, self: string): string[] {
+    if (meta?.leader !== self) return []
+    const [{ listedAtMs }, nowMs] = [this.#retained, performance.now()]
+    for (const { name } of meta.replicas) listedAtMs.set(name, nowMs)
+    for (const [name, atMs] of listedAtMs) if (nowMs - atMs > JSZ_MAX_AGE_MS) listedAtMs.delete(name)
+    if (meta.replicas.length + 1 !== meta.size) return []
+    return [...listedAtMs].flatMap(([name, atMs]) => (atMs < nowMs ? memberIdFromName(name) : []))
+  }
+
   #checkVersion(varz: Varz): Varz {
     const { endpoint } = this.#connection
     if (!isVersionAtLeast(varz.version, MIN_VERSION))
@@ -199,16 +291,21 @@ class ServerSession implements Session {
     })
   }
 
-  #jetStreamState(jsz: Jsz, server: ServerContext): JetStreamState {
+  #jetStreamState({ jsz, raftNodes }: Streams, server: ServerContext): DerivedState {
     const names = [
       server.isLameDuck,
       ...server.known.map(({ name, addresses }) => `${name} ${addresses.length}`),
     ].join()
-    if (this.#derived?.jsz !== jsz || this.#derived.names !== names)
-      this.#derived = { jsz, names, streaming: jetStreamStateOf(jsz, server, this.#groupCache) }
-    this.#retained.groups = this.#derived.streaming.groups
+    const writeErrors = this.#health?.writeErrors.size ? this.#health.writeErrors : undefined
+    const of = [jsz, names, writeErrors]
+    if (this.#derived === null || of.some((each, at) => each !== this.#derived?.of[at])) {
+      const state = jetStreamStateOf(jsz, { ...server, raftNodes, writeErrors }, this.#groupCache)
+      const facts = this.#progress.factsOf(state.reported, server.self, Date.parse(jsz.now) || Date.now())
+      this.#derived = { of, state: { ...state, facts, removed: this.#removedServers(state, server.self) } }
+    }
+    this.#retained.groups = this.#derived.state.groups
     delete this.#retained.stopped
-    return this.#derived.streaming
+    return this.#derived.state
   }
 
   /** The server's counter is cumulative since its start. */
@@ -222,7 +319,7 @@ class ServerSession implements Session {
 }
 
 function createServerDriver(): Driver {
-  const retained: RetainedState = { groups: [] }
+  const retained: RetainedState = { groups: [], listedAtMs: new Map() }
   return createSessionDriver(NATS, (connection) => new ServerSession(connection, retained))
 }
 

@@ -171,6 +171,21 @@ test('a server that announces lame duck mode cannot take over', async () => {
   )
 })
 
+test('denied pages cost no group, and are requested once', async () => {
+  const heard: string[] = []
+  const reply = (page: string, inbox: string): string =>
+    ['VARZ', 'JSZ'].includes(page)
+      ? telling()(page, inbox)
+      : `-ERR 'Permissions Violation for Publish to "$SYS.REQ.SERVER.${ID}.${page}"'\r\n`
+  const { ask } = await askerOf(clientPort(reply, {}, heard), USER)
+  await vi.waitFor(
+    async () => expect(await ask()).toMatchObject({ response: { report: { groups: GROUPS } } }),
+    PATIENCE_MS,
+  )
+  await ask()
+  expect(heard.filter((line) => /HEALTHZ|RAFTZ/.test(line))).toHaveLength(2)
+})
+
 test('a port that asks for TLS gets no password in plain text', async () => {
   const heard: string[] = []
   expect(await (await askerOf(clientPort(telling(), { tls_required: true }, heard), USER)).ask()).toMatchObject({

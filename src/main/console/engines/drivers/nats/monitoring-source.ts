@@ -1,6 +1,6 @@
 /**
- * The source of a server's VARZ and JSZ: the client port for a user of the system account, or the monitoring port for
- * anyone.
+ * The source of a server's monitoring pages: the client port for a user of the system account, or the monitoring port
+ * for anyone.
  */
 import * as v from 'valibot'
 import { withTimeoutOr } from '../../../time/with-timeout'
@@ -14,7 +14,7 @@ import {
   wrongEngineError,
   type ConnectionError,
 } from '../../connection/errors'
-import { GROUPS_MAX, infoSchema, type ServerInfo } from './responses'
+import { GROUPS_MAX, infoSchema, type ServerInfo, type Varz } from './responses'
 import { IDENTITY } from './identity'
 import { ProtocolClient } from './protocol-client'
 
@@ -25,8 +25,12 @@ export interface MonitoringSource {
   readonly certificateEndsAtMs: number
   /** Reported only at the client port. */
   readonly isLameDuck?: boolean
+  readonly isTlsFirst?: boolean
   request(name: keyof typeof ENDPOINTS, query?: Query): Promise<unknown>
 }
+
+/** The server lacks the page, or the login may not request it. */
+export class PageUnavailableError extends DriverError {}
 
 /** The same request for the monitoring port and for the client port. */
 interface Query {
@@ -40,7 +44,15 @@ const ENDPOINTS = {
     path: `/jsz?consumers=true&config=true&limit=${GROUPS_MAX}`,
     body: JSON.stringify({ accounts: true, streams: true, consumer: true, config: true, limit: GROUPS_MAX }),
   },
+  HEALTHZ: { path: '/healthz?details=true', body: '{"details":true}' },
+  RAFTZ: { path: '/raftz', body: '' },
+  CONNZ: { path: '/connz', body: '' },
 } as const
+
+export const raftzQuery = (account: string): Query => ({
+  path: `/raftz?acc=${encodeURIComponent(account)}`,
+  body: JSON.stringify({ account }),
+})
 
 /** Asks only for the meta group and, if one is given, the groups of an account. */
 export const jszQuery = (account: string | null): Query =>
@@ -64,20 +76,23 @@ const replySchema = v.object({
   error: v.optional(v.object({ description: v.string() })),
 })
 
-function httpSource(connection: MemberConnection, port: number): MonitoringSource {
+function httpSource(connection: MemberConnection, port: number, isPlain = false): MonitoringSource {
   const httpClients = {
-    VARZ: connection.httpClient({ port }),
-    JSZ: connection.httpClient({ port, bytesMax: RESPONSE_BYTES_MAX }),
+    liveness: connection.httpClient({ port, isPlain }),
+    others: connection.httpClient({ port, isPlain, bytesMax: RESPONSE_BYTES_MAX }),
   }
   const source = {
     monitoringPort: port,
     certificateEndsAtMs: Infinity,
     async request(name: keyof typeof ENDPOINTS, { path }: Query = ENDPOINTS[name]) {
-      const { status, text, certificateEndsAtMs } = await httpClients[name].get(path, 4 * ABANDON_AFTER_MS)
+      const http = name === 'VARZ' ? httpClients.liveness : httpClients.others
+      const { status, text, certificateEndsAtMs } = await http.get(path, 4 * ABANDON_AFTER_MS)
       if (status === 400 && text.includes('HTTP request to an HTTPS server'))
         throw new DriverError(tlsRequiredError(connection.endpoint, IDENTITY))
-      if (status !== 200)
-        throw new DriverError(
+      // A failed health check has its reason in the body.
+      if (status >= 500 && name !== 'VARZ' && name !== 'HEALTHZ') throw new Error(`status ${status}`)
+      if (status !== 200 && (status < 500 || name === 'VARZ'))
+        throw new PageUnavailableError(
           wrongEngineError(
             connection.endpoint,
             IDENTITY,
@@ -115,16 +130,12 @@ function systemAccountError(
   )
 }
 
-/** No password is sent to a guessed port, and the port is used only if the same server responds there. */
-async function guessMonitoringPort(connection: MemberConnection, info: ServerInfo): Promise<MonitoringSource> {
-  const ports = [...new Set([connection.port + MONITORING_PORT_OFFSET, DEFAULT_MONITORING_PORT])].filter(
-    (port) => port <= PORT_MAX,
-  )
-  const found = await withTimeoutOr(
+/** No password is sent to these ports, and one is used only if the same server responds there. */
+const firstOfServer = (sources: readonly MonitoringSource[], serverId: string): Promise<MonitoringSource | null> =>
+  withTimeoutOr(
     Promise.any(
-      ports.map(async (port) => {
-        const source = httpSource(connection, port)
-        if (v.parse(infoSchema, await source.request('VARZ')).server_id !== info.server_id)
+      sources.map(async (source) => {
+        if (v.parse(infoSchema, await source.request('VARZ')).server_id !== serverId)
           throw new Error('another server responds')
         return source
       }),
@@ -132,6 +143,20 @@ async function guessMonitoringPort(connection: MemberConnection, info: ServerInf
     NO_RESPONSE_TIMEOUT_MS,
     null,
   )
+
+/** Returns null if the server has no monitoring port within reach. */
+export async function openAdvertisedPort(connection: MemberConnection, varz: Varz): Promise<MonitoringSource | null> {
+  const port = varz.http_port || (connection.tlsOptions === null ? 0 : varz.https_port)
+  return port > 0 && port <= PORT_MAX
+    ? firstOfServer([httpSource(connection, port, port === varz.http_port)], varz.server_id)
+    : null
+}
+
+async function guessMonitoringPort(connection: MemberConnection, info: ServerInfo): Promise<MonitoringSource> {
+  const sources = [...new Set([connection.port + MONITORING_PORT_OFFSET, DEFAULT_MONITORING_PORT])]
+    .filter((port) => port <= PORT_MAX)
+    .map((port) => httpSource(connection, port))
+  const found = await firstOfServer(sources, info.server_id)
   if (found === null) throw new DriverError(systemAccountError(connection, info))
   return found
 }
@@ -161,12 +186,13 @@ async function systemAccountSource(
   return {
     monitoringPort: null,
     certificateEndsAtMs: connection.certificateExpiresAtMs,
+    isTlsFirst: client.isTlsFirst,
     get isLameDuck() {
       return client.isLameDuck
     },
     async request(name, query) {
       const text = await request(name, query)
-      if (text === null) throw new DriverError(systemAccountError(connection, info))
+      if (text === null) throw new PageUnavailableError(systemAccountError(connection, info))
       const { data, error } = v.parse(replySchema, parseBoundedJson(text))
       if (error !== undefined) throw new Error(error.description)
       return data
@@ -175,19 +201,30 @@ async function systemAccountSource(
 }
 
 export async function openMonitoringSource(connection: MemberConnection): Promise<MonitoringSource> {
-  const client = new ProtocolClient(connection)
-  const tryMonitoringPort = async (): Promise<ServerInfo | MonitoringSource> => {
+  let client = new ProtocolClient(connection)
+  const tryMonitoringPort = async (): Promise<ServerInfo | MonitoringSource | 'tls-first'> => {
     const source = httpSource(connection, connection.port)
-    // A client port that was merely slow has sent its INFO by the time it rejects the HTTP request.
-    return source.request('VARZ').then(
-      () => source,
-      async (error: unknown) =>
-        (await withTimeoutOr(client.info, INFO_TIMEOUT_MS, null)) ?? Promise.reject(error as Error),
-    )
+    try {
+      await source.request('VARZ')
+      return source
+    } catch (error) {
+      // With handshake_first, the handshake succeeds, and INFO comes in place of an HTTP response.
+      if (connection.tlsOptions !== null && (error as NodeJS.ErrnoException).code === 'HPE_INVALID_CONSTANT')
+        return 'tls-first'
+      // A client port that was merely slow has sent its INFO by the time it rejects the HTTP request.
+      const info = await withTimeoutOr(client.info, INFO_TIMEOUT_MS, null)
+      if (info === null) throw error
+      return info
+    }
   }
-  const first =
+  let first =
     (await withTimeoutOr(client.info, INFO_TIMEOUT_MS, null)) ??
     (await Promise.race([client.info, tryMonitoringPort()]))
+  if (first === 'tls-first') {
+    client.close()
+    client = new ProtocolClient(connection, true)
+    first = await client.info
+  }
   const source = 'request' in first ? first : await systemAccountSource(connection, client, first)
   if (source?.monitoringPort !== null) client.close()
   return source ?? guessMonitoringPort(connection, await client.info)

@@ -10,6 +10,7 @@ import {
   tlsRequiredError,
   tlsNotSupportedError,
   responseTooLargeError,
+  connectionError,
   DriverError,
   authFailedError,
 } from '../../connection/errors'
@@ -20,19 +21,39 @@ import { assertMaySend } from '../../connection/read-only'
 const CONTROL_LINE_BYTES_MAX = 64 * 1024
 const CRLF = '\r\n'
 const MESSAGE = /^(H?)MSG +(\S+)(?: +\S+){1,3} +(\d{1,12})$/
-const READS = /^\$SYS\.REQ\.(SERVER\.[^.\s]+\.(VARZ|JSZ)|ACCOUNT\.PING\.STATZ|USER\.INFO)$/
+const READS = /^\$SYS\.REQ\.(SERVER\.[^.\s]+\.(VARZ|JSZ|HEALTHZ|RAFTZ|CONNZ)|ACCOUNT\.PING\.STATZ|USER\.INFO)$/
+
+const connectionLimitError = (endpoint: string, isOfAccount: boolean): DriverError =>
+  new DriverError({
+    ...connectionError(
+      'bad-answer',
+      'unknown',
+      'status',
+      `${endpoint} rejects new connections: max_connections is reached.`,
+      'Specify its monitoring port, where /connz lists the clients, or raise max_connections.',
+    ),
+    // Either it is the system account's limit, or VARZ shows it.
+    isOwnLimit: true,
+    ...(!isOfAccount && { rejectsClients: true }),
+  })
 
 export class ProtocolClient {
   /** The server's initial INFO message. */
   readonly info: Promise<ServerInfo>
   /** True once the server has announced its shutdown. It notifies only clients that were already connected. */
   isLameDuck = false
+  /** The port has `handshake_first`: TLS precedes INFO. */
+  readonly isTlsFirst: boolean
   readonly #connection: MemberConnection
   readonly #inbox = `_INBOX.${randomUUID()}`
   /** Keyed by the awaited event: `INFO`, `TLS`, `PONG`, or a reply subject. */
   readonly #pending = new Map<
     string,
-    { readonly resolve: (text: string | null) => void; readonly reject: (error: Error) => void }
+    {
+      readonly subject: string
+      readonly resolve: (text: string | null) => void
+      readonly reject: (error: Error) => void
+    }
   >()
   #socket: Socket
   #failure: Error | null = null
@@ -47,9 +68,10 @@ export class ProtocolClient {
    */
   #isPongPending = false
 
-  constructor(connection: MemberConnection) {
+  constructor(connection: MemberConnection, isTlsFirst = false) {
+    this.isTlsFirst = isTlsFirst
     this.#connection = connection
-    this.#socket = this.#attachListeners(connection.openPlainSocket())
+    this.#socket = this.#attachListeners(isTlsFirst ? connection.openSocket() : connection.openPlainSocket())
     this.info = this.#waitFor('INFO').then((text) => v.parse(infoSchema, JSON.parse(text ?? '')))
   }
 
@@ -60,7 +82,7 @@ export class ProtocolClient {
   }: ServerInfo): Promise<void> {
     const { endpoint, tlsOptions } = this.#connection
     if (tlsOptions === null && isRequired) throw new DriverError(tlsRequiredError(endpoint, IDENTITY))
-    if (tlsOptions === null) return
+    if (tlsOptions === null || this.isTlsFirst) return
     if (!isRequired && !isOffered) throw new DriverError(tlsNotSupportedError(endpoint, IDENTITY))
     this.#socket = this.#attachListeners(this.#connection.upgradeToTls(this.#socket)).once('secureConnect', () => {
       this.#resolvePending('TLS', '')
@@ -92,17 +114,17 @@ export class ProtocolClient {
     assertMaySend(this.#connection.access, READS.test(subject), subject)
     const reply = `${this.#inbox}.${(this.#requests += 1)}`
     this.#socket.write(`PUB ${subject} ${reply} ${Buffer.byteLength(body)}${CRLF}${body}${CRLF}`)
-    return this.#waitFor(reply)
+    return this.#waitFor(reply, subject)
   }
 
   close(): void {
     this.#fail(new Error('the connection is closed'))
   }
 
-  #waitFor(key: string): Promise<string | null> {
+  #waitFor(key: string, subject = ''): Promise<string | null> {
     return this.#failure === null
       ? new Promise((resolve, reject) => {
-          this.#pending.set(key, { resolve, reject })
+          this.#pending.set(key, { subject, resolve, reject })
         })
       : Promise.reject(this.#failure)
   }
@@ -160,6 +182,12 @@ export class ProtocolClient {
     this.#resolvePending('INFO', text)
   }
 
+  /** The server denies requests in order. If it names none of them, the inbox is denied, and none gets a reply. */
+  #handleDenial(control: string): void {
+    const [denied] = [...this.#pending].find(([, { subject }]) => control.includes(`"${subject}"`)) ?? []
+    for (const key of denied === undefined ? this.#pending.keys() : [denied]) this.#resolvePending(key, null)
+  }
+
   #handleControlLine(control: string): void {
     const { endpoint, access, responseBytesMax } = this.#connection
     const [, headers, subject, bytes] = MESSAGE.exec(control) ?? []
@@ -168,8 +196,9 @@ export class ProtocolClient {
     else if (control.startsWith('INFO ')) this.#handleInfo(control.slice('INFO '.length))
     else if (control === 'PING') this.#isPongPending = true
     else if (control === 'PONG') this.#resolvePending('PONG', '')
-    else if (control.startsWith("-ERR 'Permissions Violation"))
-      for (const key of this.#pending.keys()) this.#resolvePending(key, null)
+    else if (control.startsWith("-ERR 'Permissions Violation")) this.#handleDenial(control)
+    else if (/^-ERR 'maximum .*connections exceeded/i.test(control))
+      this.#fail(connectionLimitError(endpoint, /account/i.test(control)))
     else if (/^-ERR '(Authorization Violation|.*Authentication (Expired|Revoked))/.test(control))
       this.#fail(new DriverError(authFailedError(endpoint, access.auth)))
     else if (control !== '+OK')

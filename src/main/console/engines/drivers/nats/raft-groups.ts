@@ -9,6 +9,7 @@ import type {
   Ineligibility,
   NodeObservation,
   PeerObservation,
+  Position,
   Reading,
 } from '../../../../../core/observation'
 import type { GroupDraft, GroupCache } from '../../polling/group-cache'
@@ -16,7 +17,16 @@ import { MEMBERS_MAX } from '../../limits'
 import { memberIdFromName, type KnownMember } from '../../polling/membership'
 import { listFirstNames } from '../../polling/broker-metrics'
 import { buildLag, buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
-import { GROUPS_MAX, type Cluster, type Jsz, type Replica } from './responses'
+import { healthKey, type Health } from './health'
+import {
+  GROUPS_MAX,
+  type Cluster,
+  type Consumer,
+  type Jsz,
+  type RaftNode,
+  type Replica,
+  type Stream,
+} from './responses'
 import {
   isStoreFull,
   publishRejectionOf,
@@ -29,6 +39,7 @@ import {
 } from './limits'
 
 export const META = 'meta'
+const META_RAFT_GROUP = '_meta_'
 /** The default account of servers that define none. */
 export const GLOBAL_ACCOUNT = '$G'
 /**
@@ -38,6 +49,8 @@ export const GLOBAL_ACCOUNT = '$G'
 const UNRESPONSIVE_AFTER_MS = 5_000
 /** In Raft operations. Under load a healthy replica is often briefly not `current`. */
 const CATCH_UP_LAG_MIN = 1_000n
+/** The origin of a mirror or source sends a heartbeat every second. */
+const ORIGIN_SILENT_NS = 20e9
 const UNKNOWN_NAME = /^Server name unknown/
 const BASE_62 = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'
 
@@ -51,6 +64,8 @@ export interface ServerContext {
   readonly self: string
   readonly known: readonly KnownMember[]
   readonly isLameDuck: boolean
+  readonly raftNodes?: ReadonlyMap<string, RaftNode>
+  readonly writeErrors?: Health['writeErrors'] | undefined
 }
 
 export interface ReportedGroup extends Cluster {
@@ -65,10 +80,16 @@ export interface ReportedGroup extends Cluster {
   readonly account?: string
   /** The size of the meta group, whose followers list no replicas. */
   readonly size?: number
+  /** Also the stream of a consumer. */
+  readonly stream?: Stream
+  readonly consumer?: Consumer
+  readonly raft?: RaftNode | undefined
+  /** It has stopped this server's replica until a restart. */
+  readonly writeError?: string | undefined
 }
 
 /** Returns the meta group first and consumers last, because a list that is too long is truncated. */
-export function reportedGroups(jsz: Jsz, self: string): ReportedGroup[] {
+export function reportedGroups(jsz: Jsz, self: string, writeErrors?: Health['writeErrors']): ReportedGroup[] {
   const { meta_cluster: meta, account_details: accounts } = jsz
   const standalone = { leader: self, replicas: [] }
   const streams = accounts.flatMap((account) =>
@@ -79,11 +100,19 @@ export function reportedGroups(jsz: Jsz, self: string): ReportedGroup[] {
     })),
   )
   return [
-    { ...(meta ?? standalone), groupId: META, kind: 'meta', size: meta?.cluster_size ?? 1 },
+    {
+      ...(meta ?? standalone),
+      raft_group: META_RAFT_GROUP,
+      groupId: META,
+      kind: 'meta',
+      size: meta?.cluster_size ?? 1,
+    },
     ...streams.map(({ account, stream, groupId }): ReportedGroup => ({
       ...(stream.cluster ?? standalone),
       groupId,
       kind: 'stream',
+      stream,
+      writeError: writeErrors?.get(healthKey(account.id, stream.name)),
       lastSequence: stream.state.last_seq,
       account: account.name,
       refusal: publishRejectionOf(jsz, account, stream),
@@ -91,12 +120,23 @@ export function reportedGroups(jsz: Jsz, self: string): ReportedGroup[] {
       isReadOnly: stream.config?.sealed === true || Boolean(stream.config?.mirror),
     })),
     // Skip an ephemeral consumer on a single server: nothing is lost with it, because its client creates a new one.
-    ...streams.flatMap(({ stream, groupId }) =>
-      stream.consumer_detail.flatMap(({ name, cluster, config }): ReportedGroup[] =>
-        config && !config.durable_name && !cluster?.replicas.length
+    ...streams.flatMap(({ account, stream, groupId }) =>
+      stream.consumer_detail.flatMap((consumer): ReportedGroup[] => {
+        const { name, cluster, config } = consumer
+        const writeError = writeErrors?.get(healthKey(account.id, stream.name, name))
+        return config && !config.durable_name && !cluster?.replicas.length
           ? []
-          : [{ ...(cluster ?? standalone), groupId: `${groupId} > ${name}`, kind: 'consumer' }],
-      ),
+          : [
+              {
+                ...(cluster ?? standalone),
+                groupId: `${groupId} > ${name}`,
+                kind: 'consumer',
+                stream,
+                consumer,
+                writeError,
+              },
+            ]
+      }),
     ),
   ]
 }
@@ -132,11 +172,13 @@ function metaGroupMemberNames(
 
 /** A server knows why it cannot become leader itself. Only a leader knows which replicas lack messages. */
 function ineligibleMembers(
-  { leader, replicas, fullStore }: ReportedGroup,
+  { leader, replicas, fullStore, writeError }: ReportedGroup,
   { self, isLameDuck }: ServerContext,
 ): Ineligibility[] {
   if (leader !== self) {
     if (isLameDuck) return [{ memberId: memberIdFromName(self), reason: 'unhealthy', setting: 'lame duck mode' }]
+    if (writeError !== undefined)
+      return [{ memberId: memberIdFromName(self), reason: 'unhealthy', setting: 'write error' }]
     return fullStore === undefined
       ? []
       : [{ memberId: memberIdFromName(self), reason: 'unhealthy', setting: STORE_LIMIT_SETTING[fullStore] }]
@@ -155,7 +197,7 @@ function ineligibleMembers(
 }
 
 function draftOf(reported: ReportedGroup, server: ServerContext, cache: GroupCache): GroupDraft {
-  const [{ groupId, kind, leader, replicas, lastSequence }, { self, known }] = [reported, server]
+  const [{ groupId, kind, leader, replicas, lastSequence, raft }, { self, known }] = [reported, server]
   const isLeader = leader === self
   const listed = [...new Set([self, ...replicas.map(({ name }) => name)])]
   const size = reported.size ?? listed.length
@@ -164,7 +206,10 @@ function draftOf(reported: ReportedGroup, server: ServerContext, cache: GroupCac
     leader === '' ? null : kind === 'meta' && !isLeader ? metaGroupMemberNames(reported, self, known) : listed
   const peers = isLeader ? replicas.filter(({ name }) => name !== self) : []
   // A leader whose store is full steps down, so the group may have none.
-  const rejection = isLeader || (leader === '' && reported.fullStore !== undefined) ? reported.refusal : undefined
+  const limit = isLeader || (leader === '' && reported.fullStore !== undefined) ? reported.refusal : undefined
+  const rejection: WriteRejection | undefined =
+    reported.writeError === undefined ? limit : { writesRefused: 'nats.write-error' }
+  const inLog = (value: bigint): Position => ({ unit: 'entries', lineage: reported.raft_group ?? '', value })
   const ineligible = ineligibleMembers(reported, server)
   return {
     groupId,
@@ -174,7 +219,7 @@ function draftOf(reported: ReportedGroup, server: ServerContext, cache: GroupCac
       size,
       rejection,
       ineligible,
-      String(lastSequence),
+      [lastSequence, raft?.term, raft?.pindex, raft?.committed].join(),
       peers.map((each) => [replicaStateOf(each), String(each.lag), each.active > 0n]),
     ]),
     make: () => ({
@@ -182,15 +227,16 @@ function draftOf(reported: ReportedGroup, server: ServerContext, cache: GroupCac
       kind,
       role: isLeader ? 'leader' : leader === '' ? NOT_REPORTED : 'follower',
       leaderId: leader === '' ? null : memberIdFromName(leader),
-      fence: NOT_REPORTED,
+      fence: raft === undefined ? NOT_REPORTED : { kind: 'raft-term', value: raft.term },
       members: names === null ? NOT_REPORTED : cache.voters(names, memberIdFromName),
       ...(leader === '' && { needed: Math.floor(size / 2) + 1 }),
       peers: peers.map(toPeerObservation),
       ...rejection,
       ...cache.ineligible(ineligible),
-      log: buildLogObservation(
-        lastSequence === undefined ? {} : { applied: { unit: 'entries', lineage: groupId, value: lastSequence } },
-      ),
+      log: buildLogObservation({
+        ...(raft && { last: inLog(raft.pindex), committed: inLog(raft.committed) }),
+        ...(lastSequence !== undefined && { applied: { unit: 'entries', lineage: groupId, value: lastSequence } }),
+      }),
     }),
   }
 }
@@ -216,7 +262,7 @@ function peerStatusOf(all: readonly ReportedGroup[], self: string): JetStreamSta
 }
 
 /** Returns one reading per rule, however many streams violate it. */
-function limitReadings(jsz: Jsz, all: readonly ReportedGroup[], self: string): Reading[] {
+function streamReadings(jsz: Jsz, all: readonly ReportedGroup[], self: string): Reading[] {
   const groupsRejectingBy = (rule: Reading['rule']): ReportedGroup[] =>
     all.filter(
       ({ leader, refusal: rejection }) =>
@@ -239,6 +285,21 @@ function limitReadings(jsz: Jsz, all: readonly ReportedGroup[], self: string): R
     ...withNames(
       { rule: 'nats.stream-full' },
       groupsRejectingBy('nats.stream-full').map(({ groupId }) => groupId),
+    ),
+    ...withNames(
+      { rule: 'nats.write-error' },
+      all.flatMap(({ groupId, writeError }) => (writeError === undefined ? [] : `${groupId} (${writeError})`)),
+    ),
+    ...withNames(
+      { rule: 'nats.source-failing' },
+      all.flatMap(({ groupId, kind, leader, stream }) => {
+        const failing =
+          kind === 'stream' &&
+          leader === self &&
+          stream &&
+          [stream.mirror, ...stream.sources].find((each) => each && (each.active < 0 || each.active > ORIGIN_SILENT_NS))
+        return failing ? `${groupId} (${failing.name})` : []
+      }),
     ),
     ...withNames(
       { rule: 'nats.read-only-streams', about: null },
@@ -265,6 +326,7 @@ export const disabledGroups = (groups: readonly GroupObservation[]): GroupObserv
   }))
 
 export interface JetStreamState {
+  readonly reported: readonly ReportedGroup[]
   readonly groups: readonly GroupObservation[]
   readonly readings: readonly Reading[]
   /** For each server in any group, by name: whether it is known to be offline or unresponsive. */
@@ -276,8 +338,8 @@ export function jetStreamStateOf(jsz: Jsz, server: ServerContext, cache: GroupCa
   const { self, known } = server
   const nameOf = new Map([self, ...known.map(({ name }) => name)].map((name) => [raftPeerId(name), name]))
   const [isOffline, inactiveMs] = [new Map<string, boolean>(), new Map<string, number>()]
-  const all = reportedGroups(jsz, self)
-  const drafts = all.slice(0, GROUPS_MAX).map((reported) => {
+  const all = reportedGroups(jsz, self, server.writeErrors)
+  const kept = all.slice(0, GROUPS_MAX).map((reported): ReportedGroup => {
     const replicas = reported.replicas.map((each) => {
       const { name, peer = '' } = each
       if (UNKNOWN_NAME.test(name)) return { ...each, name: nameOf.get(peer) ?? `peer ${peer}` }
@@ -286,18 +348,21 @@ export function jetStreamStateOf(jsz: Jsz, server: ServerContext, cache: GroupCa
       if (name !== self) isOffline.set(name, isOffline.get(name) === true || each.offline === true || isUnresponsive)
       return each
     })
-    // The order of the replicas varies between responses.
-    return draftOf(
-      { ...reported, replicas: replicas.sort((one, other) => (one.name < other.name ? -1 : 1)) },
-      server,
-      cache,
-    )
+    const raft = server.raftNodes?.get(reported.raft_group ?? '')
+    return {
+      ...reported,
+      // The order of the replicas varies between responses.
+      replicas: replicas.sort((one, other) => (one.name < other.name ? -1 : 1)),
+      // RAFTZ is read later. After an election in between, the former leader would be paired with the new term.
+      raft: raft && (nameOf.get(raft.leader) ?? raft.leader) === reported.leader ? raft : undefined,
+    }
   })
   const unseen = (jsz.meta_cluster?.cluster_size ?? 1) - Math.max(1, known.length)
   // A stream with a single replica is listed only by the server that hosts it.
   const neverPolled = known.filter(({ name, addresses }) => addresses.length === 0 && isOffline.get(name) === true)
   return {
-    groups: cache.update(drafts),
+    reported: kept,
+    groups: cache.update(kept.map((each) => draftOf(each, server, cache))),
     isAway: isOffline,
     peerStatus: peerStatusOf(all, self),
     readings: [
@@ -306,7 +371,7 @@ export function jetStreamStateOf(jsz: Jsz, server: ServerContext, cache: GroupCa
         about: memberIdFromName(name),
         value,
       })),
-      ...limitReadings(jsz, all, self),
+      ...streamReadings(jsz, all, self),
       ...(unseen > 0 ? [{ rule: 'nats.servers-unseen' as const, about: null, value: unseen }] : []),
       ...neverPolled.map(({ name: subject }): Reading => ({ rule: 'nats.streams-unseen', about: null, subject })),
       ...(all.length > GROUPS_MAX

@@ -6,6 +6,7 @@ const COMMUNITY = 'Awesome Prometheus alerts, NATS'
 export const RULES: readonly EngineRule[] = [
   {
     code: 'nats.file-store-full',
+    explains: ['no-leader'],
     severity: 'critical',
     limit: null,
     pendingForMs: 0,
@@ -16,18 +17,20 @@ export const RULES: readonly EngineRule[] = [
         message: 'The file store of {name} is full, so it rejects messages for streams on disk.',
         cause: 'Streams hold more than max_file_store. A leader in that state refuses each message and steps down.',
         advice:
-          'Purge streams, set limits on them (max_bytes, max_age), or raise max_file_store and restart the server.',
+          'If the disk has room, raise max_file_store and run nats-server --signal reload. If the reload is refused, restart the server. Then set max_bytes or max_age: a stream without a leader cannot be purged.',
       },
       'zh-CN': {
         title: '文件存储已满',
         message: '{name} 的文件存储已满，因此拒绝磁盘流的消息。',
         cause: '流的数据量超过了 max_file_store。处于此状态的领导者会拒绝每条消息并退位。',
-        advice: '清空（purge）流、为其设置限额（max_bytes、max_age），或调高 max_file_store 并重启服务器。',
+        advice:
+          '若磁盘仍有余量，请调高 max_file_store 并运行 nats-server --signal reload。若重新加载被拒绝，请重启服务器。之后再设置 max_bytes 或 max_age：没有领导者的流无法清空。',
       },
     },
   },
   {
     code: 'nats.memory-store-full',
+    explains: ['no-leader'],
     severity: 'critical',
     limit: null,
     pendingForMs: 0,
@@ -38,13 +41,14 @@ export const RULES: readonly EngineRule[] = [
         message: 'The memory store of {name} is full, so it rejects messages for streams in memory.',
         cause: 'Streams hold more than max_memory_store. A leader in that state refuses each message and steps down.',
         advice:
-          'Purge streams, set limits on them (max_bytes, max_age), or raise max_memory_store and restart the server.',
+          'If the memory has room, raise max_memory_store and run nats-server --signal reload. A restart would empty its streams in memory. Then set max_bytes or max_age: a stream without a leader cannot be purged.',
       },
       'zh-CN': {
         title: '内存存储已满',
         message: '{name} 的内存存储已满，因此拒绝内存流的消息。',
         cause: '流的数据量超过了 max_memory_store。处于此状态的领导者会拒绝每条消息并退位。',
-        advice: '清空（purge）流、为其设置限额（max_bytes、max_age），或调高 max_memory_store 并重启服务器。',
+        advice:
+          '若内存仍有余量，请调高 max_memory_store 并运行 nats-server --signal reload。重启会清空其内存中的流。之后再设置 max_bytes 或 max_age：没有领导者的流无法清空。',
       },
     },
   },
@@ -59,13 +63,14 @@ export const RULES: readonly EngineRule[] = [
         title: 'Account at its limit',
         message: 'Streams reject messages because their account is at its JetStream limit: {detail}.',
         cause: 'The streams of the account use all of its max_file or max_mem. Each replica counts.',
-        advice: 'Purge streams of the account, set limits on them, or raise the limit of the account.',
+        advice:
+          'Raise the limit of the account. Purge or limit its streams only if their messages are no longer needed.',
       },
       'zh-CN': {
         title: '账户已达限额',
         message: '以下账户已达 JetStream 限额，其流拒绝消息：{detail}。',
         cause: '该账户的流已用尽其 max_file 或 max_mem，每个副本都计入其中。',
-        advice: '清空该账户的流、为其设置限额，或调高账户限额。',
+        advice: '调高账户限额。仅当消息不再需要时，才清空其流或为其设置限额。',
       },
     },
   },
@@ -80,18 +85,67 @@ export const RULES: readonly EngineRule[] = [
         title: 'Stream at its limit',
         message: 'Streams that {name} leads are at their limit and reject new messages: {detail}.',
         cause: 'The stream has reached max_msgs or max_bytes, and its discard policy is new.',
-        advice: 'Let its consumers catch up, purge the stream, raise the limit, or set discard to old.',
+        advice:
+          'Raise the limit, or let the consumers of a work queue catch up. A purge, or discard old, also deletes unread messages.',
       },
       'zh-CN': {
         title: '流已达限额',
         message: '{name} 领导的以下流已达限额，拒绝新消息：{detail}。',
         cause: '流已达到 max_msgs 或 max_bytes，且其 discard 策略为 new。',
-        advice: '让消费者赶上进度、清空该流、调高限额，或将 discard 设为 old。',
+        advice: '调高限额，或让工作队列的消费者赶上进度。清空该流或将 discard 设为 old 会连未读消息一并删除。',
+      },
+    },
+  },
+  {
+    code: 'nats.write-error',
+    explains: ['no-leader'],
+    severity: 'critical',
+    limit: null,
+    pendingForMs: 0,
+    source: 'Quorate',
+    translations: {
+      en: {
+        title: 'Stream stopped by a write error',
+        message: '{name} has stopped streams or consumers after a write error: {detail}.',
+        cause:
+          'The server could not write to their files, and does not try again. With one replica, publishes time out.',
+        advice:
+          'Remove the cause that the error names, and copy store_dir. Check that the other servers are current, then restart this one. Messages in missing files are lost unless another replica has them.',
+      },
+      'zh-CN': {
+        title: '流因写入错误而停止',
+        message: '{name} 在写入出错后停止了以下流或消费者：{detail}。',
+        cause: '服务器无法写入其文件，且不会重试。只有一个副本时，发布会超时。',
+        advice:
+          '排除错误所指的原因，并备份 store_dir。确认其他服务器已追上后，重启该服务器。若没有其他副本，缺失文件中的消息将丢失。',
+      },
+    },
+  },
+  {
+    code: 'nats.source-failing',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 30_000,
+    isEffect: true,
+    source: 'Quorate',
+    translations: {
+      en: {
+        title: 'Mirror or source fails',
+        message: 'Streams that {name} leads cannot copy from their origin: {detail}.',
+        cause: 'The origin is deleted, has no leader, or cannot be reached from this account.',
+        advice: 'Run nats stream info on both streams, and check the link between them.',
+      },
+      'zh-CN': {
+        title: '镜像或来源失败',
+        message: '{name} 领导的以下流无法从源流复制：{detail}。',
+        cause: '源流已被删除、没有领导者，或无法从该账户访问。',
+        advice: '对两个流分别运行 nats stream info，并检查它们之间的链路。',
       },
     },
   },
   {
     code: 'nats.jetstream-off',
+    explains: ['no-leader', 'quorum-lost'],
     severity: 'critical',
     limit: null,
     pendingForMs: 0,
@@ -110,6 +164,31 @@ export const RULES: readonly EngineRule[] = [
         message: '{name} 在运行，但 JetStream 已关闭，不再为其任何流提供服务。',
         cause: '磁盘已满或故障、被移出元数据组，或配置变更时，服务器会关闭 JetStream。',
         advice: '查看服务器日志，排除原因后重启。若是有意移除，请停止它并在此处将其从成员中删除。',
+      },
+    },
+  },
+  {
+    code: 'nats.lost-servers',
+    severity: 'info',
+    limit: null,
+    pendingForMs: 0,
+    isAdvice: true,
+    explains: ['quorum-lost'],
+    source: 'Quorate',
+    translations: {
+      en: {
+        title: 'Lost servers',
+        message: 'Groups have lost most of their replicas.',
+        cause: 'Their servers are down, or were retired without being removed.',
+        advice:
+          'Start the missing servers. Only if they are gone for good, and meta has a leader, remove each as a system user: $JS.API.SERVER.REMOVE with its name as peer. Messages that only they held are lost.',
+      },
+      'zh-CN': {
+        title: '服务器丢失',
+        message: '部分组失去了多数副本。',
+        cause: '其服务器已停止，或下线前未被移除。',
+        advice:
+          '启动缺失的服务器。仅当它们已永久丢失且 meta 有领导者时，才以系统用户逐个移除：请求 $JS.API.SERVER.REMOVE，peer 为服务器名称。仅存于其上的消息将丢失。',
       },
     },
   },
@@ -168,13 +247,14 @@ export const RULES: readonly EngineRule[] = [
         title: 'File store nearly full',
         message: 'Streams use {value} of the file store of {name}; the limit is {limit}.',
         cause: 'Streams on disk have no limits, or keep messages for too long.',
-        advice: 'Purge the largest streams, set limits on them, or raise max_file_store.',
+        advice:
+          'Raise max_file_store if the disk has room. Purge or limit the largest streams only if their messages are no longer needed.',
       },
       'zh-CN': {
         title: '文件存储将满',
         message: '流已占用 {name} 文件存储的 {value}；上限为 {limit}。',
         cause: '磁盘上的流没有限额，或消息保留时间过长。',
-        advice: '清空最大的流、为其设置限额，或调高 max_file_store。',
+        advice: '若磁盘仍有余量，请调高 max_file_store。仅当消息不再需要时，才清空最大的流或为其设置限额。',
       },
     },
   },

@@ -1,4 +1,4 @@
-/** What must hold before a leader steps down. NATS chooses the successor, so every replica in its reach must be fit. */
+/** What must hold before a leader steps down. NATS may elect any replica in its reach, so all of them must be fit. */
 import type { Explanation } from '../../../../../../contract/plans'
 import { bystandersCondition } from '../../../../operations/members'
 import { OperationError, text, type Condition, type Context } from '../../../../operations/verb'
@@ -15,6 +15,8 @@ export interface Group extends GroupName {
   /** The names of servers. */
   readonly leader: string
   readonly followers: readonly string[]
+  /** The follower that NATS is asked to elect. */
+  readonly preferred?: string
   /** Followers that cannot lead although they replicate, each with the reason. */
   readonly unfit: readonly string[]
   /** Another account has a group of the same name, which the same request would reach. */
@@ -93,6 +95,14 @@ export async function whyNotReady(context: NatsContext, group: Group): Promise<E
         'Check its links and its disk, and try again once it has caught up.',
         '请检查其链路和磁盘，待它追上后重试。',
       ),
+    }
+  if (group.preferred !== undefined && away.includes(group.preferred))
+    return {
+      message: text(
+        `${group.leader} does not hear ${group.preferred}.`,
+        `${group.leader} 收不到 ${group.preferred} 的响应。`,
+      ),
+      advice: text('Bring it back first, or choose another with --to.', '请先恢复它，或用 --to 另选一个。'),
     }
   if (current.length + 1 > away.length) return null
   return {

@@ -28,6 +28,15 @@ async function inTime<Value>(work: Promise<Value>): Promise<Value> {
   return response.value
 }
 
+/** `isTlsFirst` is unknown at the monitoring port. A client port that sends no INFO then waits for the handshake. */
+async function openClient(connection: MemberConnection, isTlsFirst: boolean | undefined): Promise<ProtocolClient> {
+  const client = new ProtocolClient(connection, isTlsFirst)
+  if (isTlsFirst !== undefined || connection.tlsOptions === null) return client
+  if ((await withTimeoutOr(client.info, RESPONSE_TIMEOUT_MS / 2, null)) !== null) return client
+  client.close()
+  return new ProtocolClient(connection, true)
+}
+
 const replySchema = v.object({
   error: v.optional(v.object({ err_code: v.optional(v.unknown()), description: v.string() })),
   data: v.optional(v.unknown()),
@@ -75,8 +84,7 @@ export class NatsControl {
       isMonitoringPort ? joinHostPort(this.#root.host, port) : this.#root.endpoint,
     )
     try {
-      const client = new ProtocolClient(connection)
-      await this.#logIn(client)
+      const client = await this.#logIn(connection)
       const reply = await inTime(client.request(subject, body))
       return reply === null ? null : v.parse(replySchema, parseBoundedJson(reply))
     } finally {
@@ -90,9 +98,11 @@ export class NatsControl {
     this.#root.close()
   }
 
-  async #logIn(client: ProtocolClient): Promise<void> {
+  async #logIn(connection: MemberConnection): Promise<ProtocolClient> {
     try {
+      const client = await openClient(connection, (await this.#reader?.source)?.isTlsFirst)
       await inTime(client.info.then((info) => client.upgradeToTls(info)).then(() => client.logIn()))
+      return client
     } catch (error) {
       const reason = error instanceof DriverError ? error.connectionError.message : (error as Error).message
       const message = text(`The login for changes fails. ${reason}`, `用于变更的账号登录失败。${reason}`)

@@ -12,6 +12,7 @@ import {
 } from '../../../../operations/verb'
 import { listFirstNames } from '../../../polling/broker-metrics'
 import { memberIdFromName } from '../../../polling/membership'
+import { isVersionAtLeast } from '../../../versions'
 import { META } from '../raft-groups'
 import {
   conditionsOf,
@@ -26,6 +27,7 @@ import type { NatsControl } from './control'
 import { matchGroups, parseGroupId } from './group-name'
 
 const EXPECTED_PAUSE_MS = 500
+const PREFERRED_MIN_VERSION = '2.11'
 
 function selectGroup(cluster: ClusterSnapshot, given: string): Group | Refusal {
   const reports = cluster.moment.observations.flatMap(({ groups }) => groups)
@@ -68,11 +70,39 @@ function selectGroup(cluster: ClusterSnapshot, given: string): Group | Refusal {
     unfit: own
       .flatMap(({ ineligible = [] }) => ineligible)
       .flatMap(({ memberId, reason, setting }) =>
-        reason === 'unhealthy' ? `${memberName(cluster, memberId)} (${setting})` : [],
+        memberId !== leaderId && ['unhealthy', 'diverged', 'replay-stopped'].includes(reason)
+          ? `${memberName(cluster, memberId)} (${setting})`
+          : [],
       ),
     hasNamesake: ids.some((id) => id !== name.id && parseGroupId(id)?.subject === name.subject),
   }
 }
+
+function withPreferred(cluster: ClusterSnapshot, group: Group, memberId: string): Group | Refusal {
+  const [preferred, { id, leader }, followers] = [memberName(cluster, memberId), group, group.followers.join(', ')]
+  const { version = '' } = cluster.moment.observations.find(({ nodeId }) => nodeId === memberIdFromName(leader)) ?? {}
+  if (!isVersionAtLeast(knownOr(version, ''), PREFERRED_MIN_VERSION))
+    return {
+      code: 'bad-argument',
+      message: text(
+        `Before ${PREFERRED_MIN_VERSION}, NATS chooses the successor itself.`,
+        `${PREFERRED_MIN_VERSION} 之前的 NATS 只能自行选择继任者。`,
+      ),
+      advice: text('Leave out --to.', '请省略 --to。'),
+    }
+  if (group.followers.includes(preferred)) return { ...group, preferred }
+  return {
+    code: 'no-candidate',
+    message:
+      preferred === leader
+        ? text(`${leader} already leads ${id}.`, `${leader} 已经是 ${id} 的领导者。`)
+        : text(`${preferred} has no replica of ${id}.`, `${preferred} 上没有 ${id} 的副本。`),
+    advice: text(`Choose one of ${followers} with --to.`, `请用 --to 从 ${followers} 中选择。`),
+  }
+}
+
+const bodyOf = ({ preferred }: Group): string =>
+  preferred === undefined ? '' : JSON.stringify({ placement: { preferred } })
 
 /** Returns the follower that has taken over, or null. The others are asked only if the old leader does not respond. */
 async function successorOf(context: NatsContext, group: Group): Promise<string | null> {
@@ -90,7 +120,7 @@ const stepsOf = (group: Group): Step<NatsControl>[] => [
     id: 'step-down',
     memberId: memberIdFromName(group.leader),
     title: text(`Make ${group.leader} step down`, `让 ${group.leader} 卸任`),
-    command: `PUB ${group.subject}`,
+    command: `PUB ${group.subject} ${bodyOf(group)}`.trim(),
     pausesWrites: true,
     resumesWrites: true,
     isPointOfNoReturn: true,
@@ -100,7 +130,7 @@ const stepsOf = (group: Group): Step<NatsControl>[] => [
     ),
     async send(context) {
       const control = controlOf(context, group.leader)
-      const reply = await control.request(group.subject, '')
+      const reply = await control.request(group.subject, bodyOf(group))
       if (reply === null || reply.error)
         throw new OperationError(explainRejection(group, control.user, reply), { hadNoEffect: true })
     },
@@ -114,6 +144,17 @@ const stepsOf = (group: Group): Step<NatsControl>[] => [
     isSafePoint: true,
     async isDone(context) {
       const successor = await successorOf(context, group)
+      if (successor !== null && successor !== (group.preferred ?? successor))
+        throw new OperationError({
+          message: text(
+            `NATS elected ${successor}, not ${group.preferred}.`,
+            `NATS 选出的是 ${successor}，而不是 ${group.preferred}。`,
+          ),
+          advice: text(
+            'The group has a leader. To move it, make a new plan.',
+            '该组已有领导者。如需迁移，请重新生成计划。',
+          ),
+        })
       if (successor !== null)
         context.report(text(`${successor} leads ${group.id}.`, `${successor} 现在是 ${group.id} 的领导者。`))
       return successor !== null
@@ -140,22 +181,31 @@ export const SWITCHOVER: Verb<NatsControl> = {
   id: 'switchover',
   title: text('Switch over', '主备切换'),
   description: text(
-    'Makes the leader of the meta group, a stream or a consumer step down. NATS chooses its successor.',
-    '让元数据组、某个流或某个消费者的领导者卸任，由 NATS 选出继任者。',
+    'Makes the leader of the meta group, a stream or a consumer step down. NATS chooses its successor, unless you name one.',
+    '让元数据组、某个流或某个消费者的领导者卸任。若未指定继任者，则由 NATS 选出。',
   ),
   risk: 'pauses-writes',
-  inputs: { group: 'optional', maxPauseMs: 'optional' },
+  inputs: { to: 'optional', group: 'optional', maxPauseMs: 'optional' },
   whyNot: ({ moment }) =>
     moment.expected.length > 1 ? null : { message: text('There is only one server.', '只有一台服务器。') },
   plan(cluster, request): Procedure<NatsControl> | Refusal {
-    const group = selectGroup(cluster, request.group ?? META)
+    const selected = selectGroup(cluster, request.group ?? META)
+    const group =
+      'code' in selected || request.to === undefined ? selected : withPreferred(cluster, selected, request.to)
     if ('code' in group) return group
     const [{ id, leader }, followers, { canLose }] = [group, group.followers.join(', '), cluster.derivation.margin]
     return {
-      summary: text(
-        `${leader} steps down as the leader of ${id}, and NATS elects one of ${followers}.`,
-        `${leader} 将卸任 ${id} 的领导者，NATS 将从 ${followers} 中选出继任者。`,
-      ),
+      ...(request.to !== undefined && { candidate: { memberId: request.to, why: null } }),
+      summary:
+        group.preferred !== undefined
+          ? text(
+              `${leader} hands ${id} over to ${group.preferred}.`,
+              `${leader} 将把 ${id} 的领导权移交给 ${group.preferred}。`,
+            )
+          : text(
+              `${leader} steps down as the leader of ${id}, and NATS elects one of ${followers}.`,
+              `${leader} 将卸任 ${id} 的领导者，NATS 将从 ${followers} 中选出继任者。`,
+            ),
       tolerates: { during: canLose, after: canLose },
       pause: { expectedMs: EXPECTED_PAUSE_MS },
       undo: text(
