@@ -40,10 +40,30 @@ const stopShop = (cluster: RabbitMq, nodes: readonly string[]) =>
 const startShop = (cluster: RabbitMq, nodes: readonly string[]) =>
   Promise.all(nodes.map((node) => cluster.api('POST', `vhosts/shop/start/${node}`)))
 
+/** A suspended write-ahead log acts as a disk that hangs. */
+const logWriters = (cluster: RabbitMq, action: 'suspend' | 'resume', nodes: readonly string[]) =>
+  evaluate(cluster, FIRST, `[sys:${action}({ra_log_wal, N}) || N <- ['${nodes.join("', '")}']].`)
+
 const leaderOfOrders = async (cluster: RabbitMq): Promise<string> =>
   ((await cluster.api('GET', 'queues/%2F/orders?disable_stats=true')) as { leader: string }).leader
 
 const OF_CURRENT: Situation<RabbitMq>[] = [
+  {
+    name: 'the log of one follower hangs',
+    writes: 'accepted',
+    canLose: 0,
+    alerts: ['member-stalled'],
+    arrange: (cluster) => logWriters(cluster, 'suspend', [THIRD]),
+    restore: (cluster) => logWriters(cluster, 'resume', [THIRD]),
+  },
+  {
+    name: 'the logs of all nodes hang',
+    writes: 'refused',
+    alerts: ['rabbitmq.commits-stuck'],
+    needsHistoryBecause: 'RabbitMQ does not tell how long an entry has waited',
+    arrange: (cluster) => logWriters(cluster, 'suspend', NODES),
+    restore: (cluster) => logWriters(cluster, 'resume', NODES),
+  },
   {
     name: 'two of three members are non-voters',
     writes: 'accepted',
@@ -159,6 +179,29 @@ agreement<RabbitMq>('RabbitMQ', {
         await declare(cluster, 'mail', CLASSIC)
       },
       restore: removeExtra,
+    },
+    {
+      name: 'a connected consumer acknowledges nothing',
+      writes: 'accepted',
+      canLose: 1,
+      alerts: ['delivery-stalled'],
+      async arrange(cluster, { untilFiring }) {
+        await (await cluster.hold(SECOND, '/')).hoard('orders')
+        for (const node of NODES) await cluster.publish(node, '/', 'orders')
+        await untilFiring('delivery-stalled')
+      },
+      restore: async (cluster) => cluster.release(),
+    },
+    {
+      name: 'a virtual host at max-connections',
+      writes: 'partial',
+      says: /shop: max-connections 2; 2 × guest/,
+      alerts: ['connections-rejected'],
+      async arrange(cluster) {
+        await cluster.api('PUT', 'vhost-limits/shop/max-connections', { value: 2 })
+        for (const node of [FIRST, SECOND]) await cluster.hold(node, 'shop')
+      },
+      restore: (cluster) => cluster.api('DELETE', 'vhost-limits/shop/max-connections').then(() => cluster.release()),
     },
     ...(IS_CURRENT ? OF_CURRENT : OF_OLDER),
     {

@@ -2,11 +2,12 @@
  * Three nodes of RabbitMQ with a port mapper of their own, and the quorum queues `orders` and `shop/payments`. The
  * first node leads both.
  */
+import { connect, type Socket } from 'node:net'
 import path from 'node:path'
 import type { Target } from '../../../../src/contract/engines'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
-import { publish } from './amqp'
+import { openChannel, publish, type Channel } from './amqp'
 import { installed, PATIENCE_MS, Servers } from './servers'
 import { chosenPrograms } from './versions'
 
@@ -31,6 +32,7 @@ export interface RabbitMqOptions {
 
 export class RabbitMq {
   readonly servers = new Servers('rabbitmq')
+  readonly #held: Socket[] = []
   readonly #ports: readonly number[]
 
   private constructor(ports: readonly number[]) {
@@ -86,6 +88,17 @@ export class RabbitMq {
   /** Whether a publish through this node is confirmed. */
   publish(node: string, vhost: string, queue: string): Promise<boolean> {
     return publish(this.#portOf(node, 3), vhost, queue, CONFIRM_MS)
+  }
+
+  /** Opens a connection that lasts until `release`. */
+  hold(node: string, vhost: string): Promise<Channel> {
+    const socket = connect(this.#portOf(node, 3), '127.0.0.1').on('error', () => undefined)
+    this.#held.push(socket)
+    return openChannel(socket, vhost)
+  }
+
+  release(): void {
+    for (const socket of this.#held.splice(0)) socket.destroy()
   }
 
   /** Starts a node again that was killed. */

@@ -31,31 +31,36 @@ function seen(
     SCHEMAS.nodes,
     NAMES.map((name) => ({ ...node(name, name !== down), being_drained: name === drained })),
   )
-  const read = (self: string) => {
-    const kept = new QueueGroups()
-    const { groups = [], readings = [] } =
-      times
-        .map((nowMs) =>
-          kept.update({
-            self,
-            nowMs,
-            isListOld: false,
-            nodes,
-            checks,
-            khepri: NAMES,
-            nodeCount: NAMES.length,
-            list: {
-              value: buildQueueList(v.parse(SCHEMAS.queues, JSON.parse(JSON.stringify(list)))),
-              requestedAtMs: nowMs,
-            },
-            gauges: { value: parseGauges(gauges(self)), requestedAtMs: nowMs },
-            statistics: new Map(v.parse(SCHEMAS.statistics, statistics).map((each) => [queueKey(each), each])),
-          }),
-        )
-        .at(-1) ?? {}
-    return { groups, readings: [...readings, ...nodeReadings(self, nodes, { alarms: [] })] }
+  const kept = new Map(NAMES.map((name) => [name, new QueueGroups()]))
+  const read = (self: string, nowMs: number) => {
+    const {
+      groups = [],
+      readings = [],
+      facts = new Map(),
+    } = kept
+      .get(self)
+      ?.update({
+        self,
+        nowMs,
+        isListOld: false,
+        nodes,
+        checks,
+        khepri: NAMES,
+        nodeCount: NAMES.length,
+        list: {
+          value: buildQueueList(v.parse(SCHEMAS.queues, JSON.parse(JSON.stringify(list)))),
+          requestedAtMs: nowMs,
+        },
+        gauges: { value: parseGauges(gauges(self)), requestedAtMs: nowMs },
+        statistics: new Map(v.parse(SCHEMAS.statistics, statistics).map((each) => [queueKey(each), each])),
+      }) ?? {}
+    return { groups, facts: { groups: facts }, readings: [...readings, ...nodeReadings(self, nodes, { alarms: [] })] }
   }
-  return deriveBrokerState(RABBITMQ, Object.fromEntries(NAMES.map((name) => [name, name === down ? null : read(name)])))
+  return deriveBrokerState(
+    RABBITMQ,
+    (nowMs) => Object.fromEntries(NAMES.map((name) => [name, name === down ? null : read(name, nowMs)])),
+    times,
+  )
 }
 
 test('4.2 has terms and indexes under other names, labels and numbers, and Khepri is the meta group', () => {
@@ -201,6 +206,27 @@ test('a drained node is named, and does not count', () => {
     canLose: 0,
     sentence: saying(`${RB3} is in maintenance mode`),
   })
+})
+
+test('a follower that stands still behind its leader stops counting, unlike those of an idle queue', () => {
+  const times = Array.from({ length: 10 }, (_, at) => 5_000 * at)
+  const gauges = (self: string): string =>
+    self === RB3 ? currentGauges(self, '9.0', '9.0') : currentGauges(self, '11.0', '11.0')
+  expect(seen([ORDERS], { gauges, times })).toMatchObject({
+    writes: 'accepted',
+    canLose: 0,
+    issues: ['member-stalled'],
+  })
+  expect(seen([ORDERS], { times })).toMatchObject({ canLose: 1, issues: [] })
+})
+
+test.each([
+  ['12.0', 'unknown'],
+  ['11.0', 'accepted'],
+  ['5000.0', 'accepted'],
+])('after a commit of 5 s at index 11, with a log up to %s, writes are %s', (last, writes) => {
+  const latency = 'rabbitmq_detailed_raft_commit_latency_seconds{queue="orders",vhost="/"} 5.1'
+  expect(seen([ORDERS], { gauges: (self) => `${currentGauges(self, '11.0', last)}\n${latency}` }).writes).toBe(writes)
 })
 
 test('a leader that has not committed its last entry for 10 s takes no writes', () => {

@@ -26,6 +26,7 @@ export const RABBITMQ: EngineSpec = {
     'link-failed',
     'replication-lag',
     'clock-offset',
+    'delivery-stalled',
   ],
   metrics: METRICS,
   loadDiscovery: () => import('./discovery'),

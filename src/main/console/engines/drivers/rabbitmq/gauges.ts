@@ -10,10 +10,15 @@ export interface Gauges {
   committed?: bigint
   applied?: bigint
   written?: bigint
+  /** Since 4.2: the end of the log, including what is not on disk yet. */
+  last?: bigint
+  /** Of the last commit, rounded. */
+  latencySeconds?: bigint
   /** Only the node that leads the queue counts its messages. It may keep reporting them for a while afterwards. */
   messages?: bigint
   ready?: bigint
   unacknowledged?: bigint
+  consumers?: bigint
   /** Set if this node is the recorded leader and the queue's process is not running. */
   isStopped?: true
 }
@@ -34,11 +39,15 @@ const FIELDS: Readonly<Record<string, Exclude<keyof Gauges, 'isStopped'>>> = {
   raft_log_commit_index: 'committed',
   raft_log_last_applied_index: 'applied',
   raft_log_last_written_index: 'written',
+  raft_entry_commit_latency_seconds: 'latencySeconds',
   // The names since 4.2.
   raft_term: 'term',
   raft_commit_index: 'committed',
   raft_last_applied: 'applied',
   raft_last_written_index: 'written',
+  raft_commit_latency_seconds: 'latencySeconds',
+  raft_last_index: 'last',
+  queue_consumers: 'consumers',
   queue_messages: 'messages',
   queue_messages_ready: 'ready',
   queue_messages_unacked: 'unacknowledged',

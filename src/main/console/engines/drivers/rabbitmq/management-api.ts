@@ -25,7 +25,7 @@ const REQUEST_TIMEOUT_MS = 120_000
 export const LARGE_RESPONSE_BYTES_MAX = 64 * 1024 * 1024
 /** The first version with health checks over HTTP. */
 const MIN_VERSION = '3.8.10'
-const LARGE_RESPONSES: readonly string[] = ['queues', 'statistics', 'critical']
+const LARGE_RESPONSES: readonly string[] = ['queues', 'statistics', 'critical', 'connections']
 
 export class ManagementApi {
   readonly #connection: MemberConnection

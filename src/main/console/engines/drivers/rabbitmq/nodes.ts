@@ -16,6 +16,14 @@ export interface ManagementListener {
 /** A bind address that is also valid from other hosts. */
 const ROUTABLE_IPV4 = /^(?!0\.0\.0\.0$|127\.0\.0\.1$)[\d.]+$/
 
+/** Stands in for the health check of alarms while that cannot be read. */
+export const alarmsOf = (nodes: readonly Node[]): ApiResponse<'alarms'> => ({
+  alarms: nodes.flatMap(({ name: node, mem_alarm, disk_free_alarm }) => [
+    ...(mem_alarm ? [{ resource: 'memory', node }] : []),
+    ...(disk_free_alarm ? [{ resource: 'disk space', node }] : []),
+  ]),
+})
+
 const hostOf = (nodeName: string): string => nodeName.slice(nodeName.indexOf('@') + 1)
 
 /**

@@ -5,6 +5,7 @@
  */
 import {
   unknown,
+  type GroupFacts,
   type GroupObservation,
   type Ineligibility,
   type Measured,
@@ -20,6 +21,7 @@ import { queueKey, KHEPRI, type Node, type Queue, type QueueList, type QueueStat
 import type { MemberChecks, StoppedVhosts } from './health-checks'
 import { queueGauges, type GaugeScrape, type Gauges } from './gauges'
 import { isAtLengthLimit } from './length-limits'
+import { commitsSlowly, followerFacts, leaderFacts } from './progress'
 
 /** Members update their gauges every 5 s, not in sync with each other. */
 const GAUGE_AGE_MS_MAX = 10_000
@@ -50,6 +52,10 @@ export interface QueueState {
   readonly readings: readonly Reading[]
   /** Nodes that are members of queues, and online in none. */
   readonly offline: readonly string[]
+  /** By group id. */
+  readonly facts: ReadonlyMap<string, GroupFacts>
+  /** The queues that this node leads, with ready messages and consumers. */
+  readonly backlogged: readonly Queue[]
 }
 
 /** The last consistent pair of leader and term of a queue. */
@@ -67,10 +73,14 @@ interface LeaderTerm {
   readonly counts: { readonly term: bigint | undefined; readonly sinceMs: number } | null
 }
 
-type MemberStatus = Pick<
-  GroupObservation,
-  'role' | 'leaderId' | 'followsUnnamed' | 'rule' | 'writesRefused' | 'writesInDoubt' | 'ineligible'
-> & { readonly term?: bigint | undefined }
+interface MemberStatus extends Pick<GroupObservation, 'role' | 'leaderId' | 'followsUnnamed' | 'rule' | 'ineligible'> {
+  readonly writesRefused?: Reading['rule']
+  readonly writesInDoubt?: Reading['rule']
+  readonly term?: bigint | undefined
+}
+
+const hasRunningMajority = (queue: Queue, inputs: QueueInputs): boolean =>
+  queue.online.length - (currentCheck(queue, inputs)?.stopped?.length ?? 0) > queue.members.length / 2
 
 /** Rules whose readings are the same on every node. */
 const CLUSTER_WIDE_RULES: readonly Reading['rule'][] = [
@@ -182,9 +192,7 @@ function classicMemberStatus(queue: Queue, { self }: QueueInputs): MemberStatus 
   return { rule: 'primary', role: leads ? 'primary' : 'replica', leaderId: memberIdFromName(leader), ineligible }
 }
 
-/**
- * Returns why a queue that this node leads accepts no publishes. `earlier` are its gauges from at least 10 s before.
- */
+/** Returns why a queue that this node leads accepts no publishes. `previous` are its gauges of some 10 s before. */
 function publishRejectionOf(
   queue: Queue,
   own: Gauges,
@@ -197,13 +205,8 @@ function publishRejectionOf(
     return { writesRefused: 'rabbitmq.queue-full' }
   const check = currentCheck(queue, inputs)
   // Missing nodes and stopped members are reported as separate causes.
-  if (queue.online.length <= queue.members.length / 2 || (check?.stopped?.length ?? 0) > 0) return {}
-  const isStuck =
-    previous?.committed !== undefined &&
-    previous.term === own.term &&
-    previous.committed === own.committed &&
-    (previous.written ?? 0n) > previous.committed
-  if (isStuck) return { writesRefused: 'rabbitmq.commits-stuck' }
+  if (!hasRunningMajority(queue, inputs)) return {}
+  if (commitsSlowly(own) && commitsSlowly(previous)) return { writesInDoubt: 'rabbitmq.commits-slow' }
   return check !== undefined && check.stopped === undefined ? { writesInDoubt: 'rabbitmq.members-missing' } : {}
 }
 
@@ -249,7 +252,8 @@ export class QueueGroups {
   #derive(inputs: QueueInputs): QueueState {
     const { self, list, gauges, khepri, nodeCount = 1 } = inputs
     const earlier = this.#baselineScrape(gauges)
-    const isOldEnough = (gauges?.requestedAtMs ?? 0) - (earlier?.requestedAtMs ?? Infinity) >= GAUGE_AGE_MS_MAX
+    const facts = new Map<string, GroupFacts>()
+    const backlogged: Queue[] = []
     const [leaderTerms, queuesByRule] = [new Map<string, LeaderTerm>(), new Map<Reading['rule'], string[]>()]
     const record = (rule: Reading['rule'], { groupId }: Queue): void => {
       if (queuesByRule.get(rule)?.push(groupId) === undefined) queuesByRule.set(rule, [groupId])
@@ -276,11 +280,15 @@ export class QueueGroups {
       if (queue.type !== 'classic' && isStoppedHere(queue, own, inputs) && status.writesRefused === undefined)
         record('rabbitmq.member-stopped', queue)
       const leads = status.role === 'leader' || status.role === 'primary'
-      const withRejection = leads
-        ? { ...status, ...publishRejectionOf(queue, own, isOldEnough ? previous : undefined, inputs) }
-        : status
+      const withRejection = leads ? { ...status, ...publishRejectionOf(queue, own, previous, inputs) } : status
       const rule = withRejection.writesRefused ?? withRejection.writesInDoubt
       if (rule !== undefined && rule !== 'rabbitmq.queue-down' && rule !== 'rabbitmq.vhost-down') record(rule, queue)
+      const progress = leads
+        ? leaderFacts(queue, own, hasRunningMajority(queue, inputs))
+        : status.role === 'follower' && followerFacts(own)
+      if (progress) facts.set(queue.groupId, progress)
+      // A stream retains the messages that it has delivered.
+      if (leads && queue.type !== 'stream' && own.ready && own.consumers) backlogged.push(queue)
       return [this.#draftOf(queue, withRejection, own, leads ? previous?.committed : undefined)]
     })
     this.#leaderTerms = leaderTerms
@@ -296,6 +304,8 @@ export class QueueGroups {
       )
     return {
       groups: this.#cache.update(drafts),
+      facts,
+      backlogged,
       offline: offlineNodes(list.value.watched.filter(({ type }) => type === 'quorum')),
       readings: [...queuesByRule].map(([rule, names]) => ({
         rule,

@@ -10,16 +10,18 @@ export const NAME_CHARACTERS_MAX = 255
 export const KHEPRI = 'Khepri'
 
 export const PATHS = {
-  // The node serves these locally, in every version.
+  // The node serves these locally.
   user: '/api/whoami',
   exchanges: '/api/exchanges?disable_stats=true&columns=name&page=1&page_size=1',
   alarms: '/api/health/checks/alarms',
   stoppedVhosts: '/api/health/checks/virtual-hosts',
   flags: '/api/feature-flags?columns=name,state',
+  nodeLimit: '/api/health/checks/below-node-connection-limit',
+  vhostLimits: '/api/vhost-limits',
   // These wait for every node, even one that hangs.
   overview: '/api/overview?disable_stats=true&columns=node,rabbitmq_version,cluster_name,object_totals',
   nodes:
-    '/api/nodes?columns=name,running,being_drained,partitions,mem_used,mem_limit,disk_free,disk_free_limit,fd_used,fd_total,proc_used,connection_created_details.rate',
+    '/api/nodes?columns=name,running,being_drained,partitions,mem_alarm,disk_free_alarm,mem_used,mem_limit,disk_free,disk_free_limit,fd_used,fd_total,proc_used,connection_created_details.rate',
   listeners: '/api/overview?columns=listeners',
   vhosts: '/api/vhosts?disable_stats=true&columns=name,cluster_state',
   queues:
@@ -28,11 +30,16 @@ export const PATHS = {
   statistics:
     '/api/queues?columns=name,vhost,members,online,effective_policy_definition,messages_ready,message_bytes_ready',
   critical: '/api/health/checks/node-is-quorum-critical',
+  connections: '/api/connections?disable_stats=true&columns=node,vhost,user,peer_host',
+  /** Followed by VHOST/QUEUE. */
+  queue: '/api/queues/',
   /** Followed by VHOST/QUEUE/status. */
   status: '/api/queues/quorum/',
   /** At the Prometheus port. */
-  gauges: '/metrics/detailed?family=ra_metrics&family=queue_coarse_metrics',
+  gauges: '/metrics/detailed?family=ra_metrics&family=queue_coarse_metrics&family=queue_consumer_count',
 } as const
+export const DELIVERY_COLUMNS =
+  '?columns=consumers,messages_ready,messages_unacknowledged,message_stats.deliver_get,message_stats.ack'
 
 const name = v.pipe(v.string(), v.maxLength(NAME_CHARACTERS_MAX))
 const nodeName = v.pipe(name, v.nonEmpty())
@@ -64,6 +71,8 @@ const node = v.object({
   running: v.boolean(),
   being_drained: flag,
   partitions: v.optional(boundedArray(name), []),
+  mem_alarm: flag,
+  disk_free_alarm: flag,
   mem_used: optionalMetric,
   mem_limit: optionalMetric,
   disk_free: optionalMetric,
@@ -119,7 +128,7 @@ export const SCHEMAS = {
     node: v.optional(nodeName),
     rabbitmq_version: name,
     cluster_name: optionalName,
-    object_totals: v.fallback(v.object({ queues: optionalMetric }), {}),
+    object_totals: v.fallback(v.object({ queues: optionalMetric, connections: optionalMetric }), {}),
   }),
   /** Before 3.9 the tags are a single string. */
   user: v.object({
@@ -140,6 +149,19 @@ export const SCHEMAS = {
   flags: v.array(v.object({ name, state: name })),
   nodes: boundedArray(node),
   listeners: v.object({ listeners: v.optional(boundedArray(listener, 32 * MEMBERS_MAX), []) }),
+  nodeLimit: v.object({ status: name }),
+  vhostLimits: v.array(
+    v.object({ vhost: name, value: v.fallback(v.object({ 'max-connections': optionalMetric }), {}) }),
+  ),
+  connections: v.array(
+    v.object({ node: optionalName, vhost: optionalName, user: optionalName, peer_host: optionalName }),
+  ),
+  queue: v.object({
+    consumers: optionalMetric,
+    messages_ready: optionalMetric,
+    messages_unacknowledged: optionalMetric,
+    message_stats: v.fallback(v.object({ deliver_get: optionalMetric, ack: optionalMetric }), {}),
+  }),
   queues: v.array(queue),
   statistics: v.array(statistics),
   critical: v.object({ queues: v.optional(v.array(v.object({ name, virtual_host: name })), []) }),

@@ -37,13 +37,14 @@ export const RULES: readonly EngineRule[] = [
         title: 'Disk alarm',
         message: '{name} has too little free disk space, so all nodes block publishers.',
         cause: 'Messages pile up, or an unacknowledged message keeps the log of a queue from being truncated.',
-        advice: 'Free disk space on the node, and check the longest queues.',
+        advice:
+          'Free disk space on the node, but delete no file of RabbitMQ’s data directory. Check the longest queues.',
       },
       'zh-CN': {
         title: '磁盘告警',
         message: '{name} 的可用磁盘空间不足，所有节点都已阻止发布者。',
         cause: '消息堆积，或未确认的消息使队列日志无法截断。',
-        advice: '释放该节点的磁盘空间，并查看最长的队列。',
+        advice: '释放该节点的磁盘空间，但不要删除 RabbitMQ 数据目录中的文件。查看最长的队列。',
       },
     },
   },
@@ -80,13 +81,13 @@ export const RULES: readonly EngineRule[] = [
         title: 'Queue at its length limit',
         message: 'Queues on {name} are at their length limit and reject publishes: {detail}.',
         cause: 'The queue has reached max-length or max-length-bytes, and its overflow is reject-publish.',
-        advice: 'Let its consumers catch up, purge the queue, or raise the limit.',
+        advice: 'Let its consumers catch up, or raise the limit. A purge deletes messages that nobody has received.',
       },
       'zh-CN': {
         title: '队列已达长度上限',
         message: '{name} 上的以下队列已达长度上限，拒绝发布：{detail}。',
         cause: '队列已达到 max-length 或 max-length-bytes，且其 overflow 为 reject-publish。',
-        advice: '让消费者赶上进度、清空队列，或调高上限。',
+        advice: '让消费者赶上进度，或调高上限。清空队列会删除尚未投递的消息。',
       },
     },
   },
@@ -102,13 +103,13 @@ export const RULES: readonly EngineRule[] = [
         message: 'Virtual hosts are down on {name}, which refuses their clients: {detail}.',
         cause:
           'The virtual host has crashed on this node, often because its message store is damaged or the disk was full.',
-        advice: 'Read the log of the node, then run: rabbitmqctl restart_vhost -n NODE -p VHOST',
+        advice: 'Remove the cause that the log of the node names, then run: rabbitmqctl restart_vhost -n NODE -p VHOST',
       },
       'zh-CN': {
         title: '虚拟主机不可用',
         message: '以下虚拟主机在 {name} 上已停止，该节点拒绝其客户端：{detail}。',
         cause: '虚拟主机在该节点上崩溃，常见原因是消息存储损坏或磁盘曾写满。',
-        advice: '查看该节点的日志，然后运行：rabbitmqctl restart_vhost -n NODE -p VHOST',
+        advice: '排除该节点日志所指的原因，然后运行：rabbitmqctl restart_vhost -n NODE -p VHOST',
       },
     },
   },
@@ -122,14 +123,35 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Queue does not commit',
         message: 'Queues that {name} leads have not committed their last entries for 10 s: {detail}.',
-        cause: 'Most members of the queue are stopped, or cannot write to their disks.',
+        cause: 'The leader or most members do not store the entries: they hang, are cut off, or wait for their disks.',
         advice: 'Run rabbitmq-queues quorum_status QUEUE, and read the logs of the members that are behind.',
       },
       'zh-CN': {
         title: '队列无法提交',
         message: '{name} 领导的以下队列已有 10 秒未能提交最新条目：{detail}。',
-        cause: '该队列的多数成员已停止，或无法写入磁盘。',
+        cause: '领导者或多数成员未能存储条目：它们已卡住、被隔离，或在等待磁盘。',
         advice: '运行 rabbitmq-queues quorum_status QUEUE，并查看落后成员的日志。',
+      },
+    },
+  },
+  {
+    code: 'rabbitmq.commits-slow',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 5_000,
+    source: 'Quorate',
+    translations: {
+      en: {
+        title: 'Queue commits slowly',
+        message: 'Queues that {name} leads take seconds to commit, so publishers may time out: {detail}.',
+        cause: 'Few of their entries wait, so the disks or links of most members are slow.',
+        advice: 'Check the flush latency of the members’ disks, and what else writes to them.',
+      },
+      'zh-CN': {
+        title: '队列提交缓慢',
+        message: '{name} 领导的以下队列提交需要数秒，发布者可能超时：{detail}。',
+        cause: '等待的条目很少，因此是多数成员的磁盘或链路缓慢。',
+        advice: '检查各成员磁盘的刷盘延迟，以及还有什么在写入这些磁盘。',
       },
     },
   },
@@ -145,14 +167,14 @@ export const RULES: readonly EngineRule[] = [
         message: 'Queues lack a majority because members are stopped on running nodes: {detail}.',
         cause: 'The processes of these members have crashed or were stopped, or their nodes are in maintenance mode.',
         advice:
-          'Run rabbitmq-queues quorum_status QUEUE and read the logs of the nodes with noproc. Restart those nodes, or run rabbitmq-upgrade revive there.',
+          'Run rabbitmq-queues quorum_status QUEUE and read the logs of the nodes with noproc. End a finished maintenance with rabbitmq-upgrade revive. Otherwise restart one node at a time, after rabbitmq-queues check_if_node_is_quorum_critical has shown what else that stops.',
       },
       'zh-CN': {
         title: '队列没有运行中的多数成员',
         message: '以下队列的成员在运行中的节点上已停止，因此缺少多数：{detail}。',
         cause: '这些成员的进程已崩溃或被停止，或其节点处于维护模式。',
         advice:
-          '运行 rabbitmq-queues quorum_status QUEUE，并查看状态为 noproc 的节点的日志。重启这些节点，或在其上运行 rabbitmq-upgrade revive。',
+          '运行 rabbitmq-queues quorum_status QUEUE，并查看状态为 noproc 的节点的日志。若维护已完成，请运行 rabbitmq-upgrade revive。否则先用 rabbitmq-queues check_if_node_is_quorum_critical 确认还会影响哪些队列，再逐个重启节点。',
       },
     },
   },
@@ -168,14 +190,14 @@ export const RULES: readonly EngineRule[] = [
         message: '{name} runs, but its members of these queues do not: {detail}.',
         cause: 'The process of the member has crashed or was stopped, or the node is in maintenance mode.',
         advice:
-          'Run rabbitmq-queues quorum_status QUEUE and read the log of the node. Restart the node, or end its maintenance with rabbitmq-upgrade revive.',
+          'Run rabbitmq-queues quorum_status QUEUE and read the log of the node. End a finished maintenance with rabbitmq-upgrade revive. Before a restart, see what else it would stop: rabbitmq-queues check_if_node_is_quorum_critical',
       },
       'zh-CN': {
         title: '队列成员已停止',
         message: '{name} 在运行，但其上以下队列的成员未运行：{detail}。',
         cause: '成员进程已崩溃或被停止，或该节点处于维护模式。',
         advice:
-          '运行 rabbitmq-queues quorum_status QUEUE 并查看该节点的日志。重启节点，或用 rabbitmq-upgrade revive 结束维护。',
+          '运行 rabbitmq-queues quorum_status QUEUE 并查看该节点的日志。若维护已完成，请运行 rabbitmq-upgrade revive。重启前请先确认还会影响哪些队列：rabbitmq-queues check_if_node_is_quorum_critical',
       },
     },
   },
@@ -212,13 +234,14 @@ export const RULES: readonly EngineRule[] = [
         title: 'Quorum queue without a replica',
         message: 'Quorum queues have only one member, although the cluster has more nodes: {detail}.',
         cause: 'The queue was declared before the other nodes joined, or with x-quorum-initial-group-size 1.',
-        advice: 'For each other node, run: rabbitmq-queues grow NODE all',
+        advice:
+          'Unless that is intended, run for two nodes with disk space for a copy: rabbitmq-queues add_member -p VHOST QUEUE NODE',
       },
       'zh-CN': {
         title: '仲裁队列没有副本',
         message: '集群有多个节点，但以下仲裁队列只有一个成员：{detail}。',
         cause: '队列在其他节点加入之前就已声明，或声明时 x-quorum-initial-group-size 为 1。',
-        advice: '对其他每个节点运行：rabbitmq-queues grow NODE all',
+        advice: '若非有意为之，请对两个磁盘足以容纳副本的节点运行：rabbitmq-queues add_member -p VHOST QUEUE NODE',
       },
     },
   },
@@ -321,14 +344,15 @@ export const RULES: readonly EngineRule[] = [
         message: '{name} reports a partition from {detail}.',
         cause:
           'The nodes were partitioned for a while, and both sides continued independently with Mnesia. This cannot happen with Khepri, the only metadata store from 4.3.',
-        advice: 'Choose the side to trust, then restart the nodes of the other side.',
+        advice:
+          'Repair the network, and choose the side to trust. Restarting the other side discards its changes, so save its definitions and messages first.',
       },
       'zh-CN': {
         title: '网络分区',
         message: '{name} 报告与 {detail} 之间存在分区。',
         cause:
           '节点曾一度失去联系，两侧各自使用 Mnesia 继续运行。使用 Khepri（4.3 起唯一的元数据存储）时不会出现这种情况。',
-        advice: '选定可信的一侧，然后重启另一侧的节点。',
+        advice: '修复网络并选定可信的一侧。重启另一侧会丢弃其变更，请先保存其定义和消息。',
       },
     },
   },
@@ -408,13 +432,14 @@ export const RULES: readonly EngineRule[] = [
         title: 'Queues cannot be read',
         message: '{name} does not list its queues: {detail}',
         cause: 'Another node hangs, and this one waits for it. Or the list is too large.',
-        advice: 'Look for a node that is not responding, and stop its process.',
+        advice:
+          'Run rabbitmq-diagnostics ping for each node. Stop a node only if it does not respond to its peers either.',
       },
       'zh-CN': {
         title: '无法读取队列',
         message: '{name} 未列出其队列：{detail}',
         cause: '另一节点卡住，本节点在等待它；或列表过大。',
-        advice: '查找无响应的节点，并结束其进程。',
+        advice: '对每个节点运行 rabbitmq-diagnostics ping。仅当某节点对其他节点也无响应时，才停止它。',
       },
     },
   },
@@ -429,13 +454,15 @@ export const RULES: readonly EngineRule[] = [
         title: 'Queues are hidden',
         message: 'The user may not see {value} of the queues, so they are not monitored.',
         cause: 'The user has no permission in some virtual hosts.',
-        advice: "For each virtual host, run: rabbitmqctl set_permissions -p VHOST USER '^$' '^$' '^$'",
+        advice:
+          "For each virtual host that rabbitmqctl list_user_permissions USER omits, run: rabbitmqctl set_permissions -p VHOST USER '^$' '^$' '^$'",
       },
       'zh-CN': {
         title: '部分队列不可见',
         message: '该用户无权查看其中 {value} 个队列，因此它们未被监视。',
         cause: '该用户在某些虚拟主机中没有权限。',
-        advice: "对每个虚拟主机运行：rabbitmqctl set_permissions -p VHOST USER '^$' '^$' '^$'",
+        advice:
+          "对 rabbitmqctl list_user_permissions USER 未列出的每个虚拟主机运行：rabbitmqctl set_permissions -p VHOST USER '^$' '^$' '^$'",
       },
     },
   },

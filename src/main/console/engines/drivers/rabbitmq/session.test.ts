@@ -45,6 +45,8 @@ async function second(changed: Pages = {}, clockAheadMs = 0) {
     user: [200, { name: 'quorate', tags: ['monitoring'] }],
     exchanges: [200, { total_count: 14 }],
     alarms: [200, { status: 'ok' }],
+    nodeLimit: [404, ''],
+    vhostLimits: [200, []],
     stoppedVhosts: [200, { status: 'ok' }],
     nodes: [200, [node(RB1), node(RB2), node(RB3)]],
     queues: [200, queues(RB1)],
@@ -196,6 +198,23 @@ test('alarms, a partition, hidden queues and a clock that is an hour ahead are t
     },
   })
   expect(report.vitals?.['clock-offset-ms']).toBeGreaterThan(3_500_000)
+})
+
+test('a full node names the client that holds most of its connections', async () => {
+  const held = ['mail', 'shop', 'shop'].map((user) => ({ node: RB2, user, peer_host: '10.0.0.5' }))
+  const { untilTold } = await second({ nodeLimit: [503, { status: 'failed' }], connections: [200, held] })
+  const outcome = expect.objectContaining({ kind: 'connect', error: 'connection_max; 2 × shop 10.0.0.5' }) as unknown
+  await untilTold({ progress: { requests: expect.arrayContaining([outcome]) as unknown } })
+})
+
+test('a failing check of alarms is listed, and hides no alarm', async () => {
+  const { untilTold } = await second({ alarms: [500, ''], nodes: [200, [{ ...node(RB2), disk_free_alarm: true }]] })
+  await untilTold({
+    progress: {
+      requests: expect.arrayContaining([{ name: PATHS.alarms, error: 'status 500 for the alarms' }]) as unknown,
+    },
+    report: { readings: expect.arrayContaining([{ rule: 'rabbitmq.disk-alarm' }]) as unknown },
+  })
 })
 
 test('a list that cannot be read is told, and the node still answers', async () => {

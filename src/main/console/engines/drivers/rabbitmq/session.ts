@@ -2,7 +2,7 @@
  * The session with one node. A cheap request that it serves locally is the liveness check. Everything else is read in
  * the background, because one hung node stalls those requests on all nodes.
  */
-import { unknown, type Reading } from '../../../../../core/observation'
+import { unknown, type ProgressFacts, type Reading } from '../../../../../core/observation'
 import { withTimeoutOr } from '../../../time/with-timeout'
 import type { MemberResponse } from '../../engine'
 import type { HttpClient } from '../../connection/http-client'
@@ -21,6 +21,7 @@ import {
   QUEUES_MAX,
   type Listener,
   type Node,
+  type Queue,
   type QueueList,
   type QueueStatistics,
 } from './responses'
@@ -29,15 +30,18 @@ import { checkMembers, fetchStoppedVhosts } from './health-checks'
 import { parseGauges, type GaugeScrape } from './gauges'
 import { needsStatistics } from './length-limits'
 import { chartValues } from './metrics'
-import { clientAddressOf, linksOf, membersOf, peerStatusOf, nodeReadings } from './nodes'
+import { fetchReachedLimit } from './connection-limits'
+import { Deliveries } from './deliveries'
+import { alarmsOf, clientAddressOf, linksOf, membersOf, peerStatusOf, nodeReadings } from './nodes'
 import type { QueueGroups, QueueState } from './queue-groups'
 
 /** How long a poll waits for background requests, so that a small cluster is reported with current data. */
 const POLL_WAIT_MS = 700
 /** Each response costs the console about 20 µs per queue. Checks and statistics put load on every node. */
 const COOLDOWN_MS_PER_QUEUE = { list: 2, gauges: 1, checks: 2, statistics: 5 } as const
-const COOLDOWN_MS_MIN = { checks: 3_000, statistics: 3_000, flags: 60_000 } as const
-const MAX_AGE_MS = { signOfLife: 3_000, small: 30_000, large: 150_000 } as const
+const COOLDOWN_MS_MIN = { checks: 3_000, statistics: 3_000, flags: 60_000, deliveries: 5_000, limits: 10_000 } as const
+const COOLDOWN_MS_PER_CONNECTION = 2
+const MAX_AGE_MS = { signOfLife: 3_000, deliveries: 20_000, small: 30_000, large: 150_000 } as const
 /** Since this version `online` lists nodes, and a monitoring user may read queue status and feature flags. */
 const CHECKS_MIN_VERSION = '3.13'
 /** A slower /api/nodes response indicates that a node was hung until now. */
@@ -53,7 +57,7 @@ const GAUGES_TIMEOUT_MS = { untried: 4_000, least: STARTUP_TIMEOUT_MS.hung, forE
 const DEFAULT_PROMETHEUS_PORT = 15692
 const DATE_RESOLUTION_MS = 1_000
 const DETAIL_CHARACTERS_MAX = 200
-const NO_QUEUES: QueueState = { groups: [], readings: [], offline: [] }
+const NO_QUEUES: QueueState = { groups: [], readings: [], offline: [], facts: new Map(), backlogged: [] }
 
 export class NodeSession implements Session {
   readonly #connection: MemberConnection
@@ -85,6 +89,16 @@ export class NodeSession implements Session {
     () => this.#readStatistics(),
     () => this.#cooldownMs('statistics'),
   )
+  readonly #deliveryCounts = new Deliveries()
+  readonly #deliveries = new BackgroundFetch(
+    () => this.#deliveryCounts.read(this.#api, this.#backlogged),
+    () => COOLDOWN_MS_MIN.deliveries,
+  )
+  readonly #reachedLimit = new BackgroundFetch(
+    () => fetchReachedLimit(this.#api, this.#self, this.#connectionCount),
+    () => COOLDOWN_MS_MIN.limits + COOLDOWN_MS_PER_CONNECTION * (this.#connectionCount ?? 0),
+  )
+  #backlogged: readonly Queue[] = []
   #listeners: { readonly all: readonly Listener[]; readonly running: string; readonly atMs: number } | null = null
   #prometheusClient: { readonly key: string; readonly reader: HttpClient } | null = null
   #self = ''
@@ -99,6 +113,20 @@ export class NodeSession implements Session {
     this.#connection = connection
     this.#api = new ManagementApi(connection)
     this.#groups = groups
+    for (const [resource, path] of [
+      [this.#alarms, PATHS.alarms],
+      [this.#overview, PATHS.overview],
+      [this.#vhosts, PATHS.stoppedVhosts],
+      [this.#hasKhepri, PATHS.flags],
+      [this.#nodes, PATHS.nodes],
+      [this.#list, PATHS.queues],
+      [this.#gauges, PATHS.gauges],
+      [this.#checks, PATHS.critical],
+      [this.#reachedLimit, PATHS.vhostLimits],
+      [this.#statistics, '/api/queues (statistics)'],
+      [this.#deliveries, '/api/queues/VHOST/QUEUE'],
+    ] as const)
+      resource.reportTo(connection.requests, path.replace(/\?.*/, ''))
   }
 
   async read(known: readonly KnownMember[]): Promise<MemberResponse> {
@@ -133,11 +161,13 @@ export class NodeSession implements Session {
     ]
     const members = membersOf(names, listeners, known, managementListener)
     const [pendingData, clientAddress] = [this.#pendingData(members), clientAddressOf(listeners, managementListener)]
-    const { groups, readings, offline } = this.#queueState(names, nodes)
+    const { groups, readings, offline, facts, backlogged } = this.#queueState(names, nodes)
+    this.#backlogged = backlogged
     return {
       clusterId: this.#gauges.latest?.value.clusterId ?? null,
       memberId: memberIdFromName(self),
       members,
+      progress: this.#progressOf(facts),
       ...(nodes === null && { namesSome: true }),
       ...(pendingData && { pendingUpdate: pendingData }),
       ...(overview?.cluster_name !== undefined && { clusterName: overview.cluster_name }),
@@ -153,7 +183,11 @@ export class NodeSession implements Session {
           this.#list.latestWithin(MAX_AGE_MS.small) === null ? [] : offline,
         ),
         readings: [
-          ...nodeReadings(self, nodes ?? [], this.#alarms.latestWithin(MAX_AGE_MS.small)?.value ?? { alarms: [] }),
+          ...nodeReadings(
+            self,
+            nodes ?? [],
+            this.#alarms.latestWithin(MAX_AGE_MS.small)?.value ?? alarmsOf(nodes ?? []),
+          ),
           ...this.#queueListReadings(),
           ...this.#healthCheckReadings(),
           ...readings,
@@ -174,6 +208,22 @@ export class NodeSession implements Session {
     return this.#overview.latest?.value.object_totals.queues
   }
 
+  get #connectionCount(): number | undefined {
+    return this.#overview.latest?.value.object_totals.connections
+  }
+
+  #progressOf(facts: QueueState['facts']): ProgressFacts {
+    const deliveries = [...(this.#deliveries.latestWithin(MAX_AGE_MS.deliveries)?.value ?? [])].map(
+      ([groupId, delivered]) => [groupId, { ...facts.get(groupId), delivered }] as const,
+    )
+    const [gauges, limit] = [this.#gauges.latest, this.#reachedLimit.latestWithin(MAX_AGE_MS.large)]
+    return {
+      groups: deliveries.length === 0 ? facts : new Map([...facts, ...deliveries]),
+      ...(gauges && { ageMs: performance.now() - gauges.requestedAtMs }),
+      ...(limit && { requests: [{ name: 'connection limit', kind: 'connect', error: limit.value }] }),
+    }
+  }
+
   #cooldownMs(resource: 'checks' | 'statistics'): number {
     return COOLDOWN_MS_MIN[resource] + COOLDOWN_MS_PER_QUEUE[resource] * (this.#queueCount ?? 0)
   }
@@ -191,6 +241,8 @@ export class NodeSession implements Session {
       const hasChecks = isVersionAtLeast(this.#overview.latest?.value.rabbitmq_version ?? '', CHECKS_MIN_VERSION)
       const { latest } = this.#list
       return Promise.all([
+        this.#reachedLimit.refresh(),
+        this.#deliveries.refresh(),
         hasChecks && this.#hasKhepri.refresh(),
         hasChecks && latest && this.#checks.refresh(),
         latest?.value.needsStatistics && this.#statistics.refresh(),
