@@ -2,7 +2,7 @@
  * Three real Swarm managers. Each daemon has network, mount and pid namespaces of its own, and a bridge in a further
  * namespace joins them. None has a default route, and the machine reaches them only through their socket files.
  */
-import { existsSync, readlinkSync } from 'node:fs'
+import { existsSync, readFileSync, readlinkSync } from 'node:fs'
 import { request } from 'node:http'
 import path from 'node:path'
 import { text } from 'node:stream/consumers'
@@ -15,6 +15,7 @@ import { PATIENCE_MS, Servers } from './servers'
 export const MANAGERS = ['m1', 'm2', 'm3'] as const
 const PACKAGES = ['docker.io', 'containerd', 'runc']
 const REQUEST_TIMEOUT_MS = 30_000
+const WRITE_TIMEOUT_MS = 3_000
 
 export const mayRunSwarm = (): boolean => areRootTestsWanted() && PACKAGES.every((name) => unpackedRoot(name) !== null)
 
@@ -72,7 +73,7 @@ export class Swarm {
   }
 
   /** Sends a POST request if there is a body. Rejects unless it succeeds. */
-  api<Body>(name: string, route: string, body?: object): Promise<Body> {
+  api<Body>(name: string, route: string, body?: object, timeoutMs = REQUEST_TIMEOUT_MS): Promise<Body> {
     return new Promise((resolve, reject) => {
       const options = {
         socketPath: this.socketOf(name),
@@ -80,17 +81,35 @@ export class Swarm {
         method: body ? 'POST' : 'GET',
         headers: { 'content-type': 'application/json' },
         agent: false,
-        signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
+        signal: AbortSignal.timeout(timeoutMs),
       }
       request(options, (response) => {
         text(response).then((said) => {
-          if (response.statusCode === 200) resolve(JSON.parse(said || 'null') as Body)
+          if (response.statusCode === 200 || response.statusCode === 201) resolve(JSON.parse(said || 'null') as Body)
           else reject(new Error(`${route} at ${name}: ${said}`))
         }, reject)
       })
         .on('error', reject)
         .end(body && JSON.stringify(body))
     })
+  }
+
+  /** A write to the Raft log. */
+  createConfig(name: string): Promise<unknown> {
+    return this.api(name, '/configs/create', { Name: crypto.randomUUID(), Data: btoa('x') }, WRITE_TIMEOUT_MS)
+  }
+
+  /** Resolves once `follower` has encrypted its key. */
+  async enableAutolock(leader: string, follower: string): Promise<void> {
+    const { Version, Spec } = await this.api<Pick<SwarmNode, 'Version' | 'Spec'>>(leader, '/swarm')
+    const locking = { ...Spec, EncryptionConfig: { AutoLockManagers: true } }
+    await this.api(leader, `/swarm/update?version=${Version.Index}`, locking)
+    const key = path.join(this.servers.folder(follower), 'swarm/certificates/swarm-node.key')
+    await until('an encrypted key', PATIENCE_MS, () => readFileSync(key, 'utf8').includes('ENCRYPTED'))
+  }
+
+  close(): Promise<void> {
+    return this.servers.close()
   }
 
   nodes(name: string): Promise<SwarmNode[]> {

@@ -57,6 +57,10 @@ class ManagerSession implements Session {
     this.#awaitListError = oneAtATime(connection.httpClient(), MANAGERS_PATH)
   }
 
+  async probe(fresh: MemberConnection): Promise<void> {
+    await fresh.httpClient().get('/_ping', ABANDON_AFTER_MS)
+  }
+
   async read(known: readonly KnownMember[]): Promise<MemberResponse> {
     const ping = await timed(() => this.#http.get('/_ping', ABANDON_AFTER_MS))
     this.#expectOk(ping.value, '/_ping')
@@ -76,7 +80,7 @@ class ManagerSession implements Session {
       report: buildObservation({
         rttMs: ping.rttMs,
         version: info?.ServerVersion ?? NOT_REPORTED,
-        ...reportOf(memberId, listing),
+        ...reportOf(memberId, listing, info?.Swarm.LocalNodeState === 'error' ? info.Swarm.Error : undefined),
         vitals: {
           'clock-offset-ms': clockOffsetMs(ping, dateMs, 1_000),
           ...(Number.isFinite(certificateEndsAtMs) && { 'certificate-ends-at': certificateEndsAtMs }),
@@ -110,16 +114,16 @@ class ManagerSession implements Session {
       : new Error(`status ${status} for ${path}`)
   }
 
-  /** Returns the last known values if the request is slow. */
+  /** Returns the last known values if the request is slow or fails. */
   async #readInfo(waitMs: number): Promise<Info | null> {
     const intervalMs =
       this.#info?.Swarm.Cluster?.ID && !this.#isLeaderless ? INFO_INTERVAL_MS.usual : INFO_INTERVAL_MS.inDoubt
     const isFresh = performance.now() - this.#infoAtMs < intervalMs
     const response = isFresh ? null : await withTimeoutOr(this.#requestInfo(), waitMs, null)
-    if (response !== null) {
+    if (response !== null && (response.status === 200 || this.#info === null)) {
       this.#info = parseWithSchema(infoSchema, parseBoundedJson(this.#expectOk(response, '/info').text))
-      this.#infoAtMs = performance.now()
     }
+    if (response !== null) this.#infoAtMs = performance.now()
     return this.#info
   }
 

@@ -14,6 +14,7 @@ import type { Manager } from './responses'
 /** What a manager returns for the list: the leader's list, an error, nothing in time, or that it is locked. */
 export type Listing = readonly Manager[] | 'leaderless' | 'waiting' | 'locked'
 
+const DETAIL_CHARACTERS_MAX = 200
 const NOT_SUPPORTED = unknown('not-supported')
 
 /** Raft addresses lead to no API. */
@@ -60,12 +61,15 @@ function readingsOf(memberId: string, listing: Listing): Reading[] {
   ]
 }
 
-/** The fields of a manager's own report that follow from the list. */
-export function reportOf(memberId: string, listing: Listing) {
+/** The fields of a manager's own report that follow from the list. `failure` is why its Swarm component has exited. */
+export function reportOf(memberId: string, listing: Listing, failure?: string) {
   const managers = typeof listing === 'string' ? [] : listing
   return {
     groups: [groupOf(memberId, listing)],
-    readings: readingsOf(memberId, listing),
+    readings:
+      failure === undefined || managers.length > 0
+        ? readingsOf(memberId, listing)
+        : [{ rule: 'docker.swarm-failed' as const, detail: failure.slice(0, DETAIL_CHARACTERS_MAX) }],
     ...locationFromTags(managers.find(({ id }) => id === memberId)?.tags ?? {}),
     ...(hasMajority(managers) && {
       peerStatus: Object.fromEntries(managers.map(({ id, isReachable }) => [id, isReachable ? 'up' : 'down'] as const)),

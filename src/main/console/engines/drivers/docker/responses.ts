@@ -14,8 +14,9 @@ export const infoSchema = v.object({
     /** Empty while the node is locked. */
     NodeID: v.string(),
     LocalNodeState: v.string(),
+    Error: v.optional(v.string(), ''),
     /** True for a manager that runs. */
-    ControlAvailable: v.boolean(),
+    ControlAvailable: v.optional(v.boolean(), false),
     RemoteManagers: v.nullish(v.array(v.object({ NodeID: v.string(), Addr: v.string() })), []),
     Nodes: count,
     /** Missing or empty unless the leader has responded. */
@@ -27,12 +28,21 @@ export type Info = v.InferOutput<typeof infoSchema>
 const nodeSchema = v.object({
   ID: v.string(),
   Spec: v.object({ Labels: labels }),
-  Description: v.object({
-    Hostname: v.optional(v.string()),
-    Engine: v.optional(v.object({ EngineVersion: v.optional(v.string()), Labels: labels }), {}),
-  }),
+  Description: v.optional(
+    v.object({
+      Hostname: v.optional(v.string()),
+      Engine: v.optional(v.object({ EngineVersion: v.optional(v.string()), Labels: labels }), {}),
+    }),
+    {},
+  ),
   /** Missing until a promoted node has joined the Raft group. */
-  ManagerStatus: v.nullish(v.object({ Leader: v.optional(v.boolean()), Reachability: v.string(), Addr: v.string() })),
+  ManagerStatus: v.nullish(
+    v.object({
+      Leader: v.optional(v.boolean()),
+      Reachability: v.optional(v.string(), ''),
+      Addr: v.optional(v.string(), ''),
+    }),
+  ),
 })
 
 export const managersSchema = v.pipe(

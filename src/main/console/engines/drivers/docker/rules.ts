@@ -6,6 +6,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     limit: null,
     pendingForMs: 0,
+    explains: ['quorum-lost', 'no-leader'],
     source: 'Docker, LocalNodeState of /info',
     translations: {
       en: {
@@ -19,6 +20,53 @@ export const RULES: readonly EngineRule[] = [
         message: '{name} 已被锁定，不计入法定人数。',
         cause: 'Swarm 启用了自动锁定，而该管理节点刚重启。',
         advice: '在该节点上运行 docker swarm unlock。',
+      },
+    },
+  },
+  {
+    code: 'docker.swarm-failed',
+    severity: 'critical',
+    limit: null,
+    pendingForMs: 2_000,
+    source: 'Quorate',
+    translations: {
+      en: {
+        title: 'Swarm component failed',
+        message: 'The daemon of {name} runs, but its Swarm component does not: {detail}',
+        cause: 'It has exited with this error, and takes no part in the quorum.',
+        advice:
+          'Remove the cause that the error names. Restart the daemon only if the manager does not return: that also stops its containers.',
+      },
+      'zh-CN': {
+        title: 'Swarm 组件故障',
+        message: '{name} 的守护进程在运行，但其 Swarm 组件已停止：{detail}',
+        cause: '该组件因此错误退出，不再参与法定人数。',
+        advice: '排除错误所指的原因。仅当该管理节点未自行恢复时才重启守护进程：重启也会停止其容器。',
+      },
+    },
+  },
+  {
+    code: 'docker.lost-managers',
+    severity: 'info',
+    limit: null,
+    pendingForMs: 0,
+    isAdvice: true,
+    explains: ['quorum-lost'],
+    source: 'Quorate',
+    translations: {
+      en: {
+        title: 'Lost managers',
+        message: 'The swarm has lost most of its managers.',
+        cause: 'They are down or cut off. Running tasks go on.',
+        advice:
+          'Start the missing managers; running tasks go on meanwhile. Only if they are gone for good, and not merely cut off, copy the swarm directory of one survivor, and run docker swarm init --force-new-cluster there.',
+      },
+      'zh-CN': {
+        title: '管理节点丢失',
+        message: 'Swarm 失去了多数管理节点。',
+        cause: '它们已停止或被隔离。正在运行的任务不受影响。',
+        advice:
+          '启动缺失的管理节点；其间正在运行的任务不受影响。仅当它们已永久丢失而非只是被隔离时，才备份一个幸存节点的 swarm 目录，并在其上运行 docker swarm init --force-new-cluster。',
       },
     },
   },
@@ -78,13 +126,14 @@ export const RULES: readonly EngineRule[] = [
         title: 'Many managers',
         message: 'The swarm has {value} managers; the limit is {limit}.',
         cause: 'Every change waits for a majority of them, so more managers make the swarm slower.',
-        advice: 'Run docker node demote until an odd number of at most seven is left.',
+        advice:
+          'Check that docker node ls shows all as reachable. Then demote one follower at a time, until an odd number of at most seven is left.',
       },
       'zh-CN': {
         title: '管理节点过多',
         message: 'Swarm 有 {value} 个管理节点；上限为 {limit}。',
         cause: '每次变更都要等待多数管理节点确认，管理节点越多，Swarm 越慢。',
-        advice: '运行 docker node demote，直到剩下不超过七个的奇数个管理节点。',
+        advice: '先确认 docker node ls 显示所有管理节点均可达，再逐个降级跟随者，直到剩下不超过七个的奇数个管理节点。',
       },
     },
   },
