@@ -38,6 +38,7 @@ import { connectMember } from '../connection/tunnel'
 import { destinationOf } from '../connection/transport'
 import { untrustedHostError, notRelayedError, connectionError, type ConnectionError } from '../connection/errors'
 import { extendAllowlist, isHostAllowed, tlsAuthenticatesMembers } from './password-allowlist'
+import { hasSeceded, prevailingReports } from './other-cluster'
 import { PollTimeout } from './poll-timeout'
 import { RegressionDetector } from './position-regression'
 import { QuickPolls } from './quick-polls'
@@ -105,6 +106,8 @@ export class ObservedCluster {
   #membership: Membership
   /** Derived from the membership and cached: every response needs it, and it rarely changes. */
   #roster: Roster
+  /** What the given endpoints report in the first round of a first look; null at other times. */
+  #firstReports: MembershipReport[] | null = null
   #closed = false
 
   constructor(options: ObservedClusterOptions) {
@@ -224,7 +227,7 @@ export class ObservedCluster {
   async #findMembers(): Promise<void> {
     for (let round = 0; round < DISCOVERY_ROUNDS_MAX && !this.#closed; round += 1) {
       const before = this.#membership
-      await this.observeAll()
+      await (before.members.length === 0 ? this.#observeFirst() : this.observeAll())
       const awaited = [...this.#responseMetadata.values()]
         .flatMap(({ pendingUpdate }) => pendingUpdate ?? [])
         .filter((each) => !this.#awaited.has(each))
@@ -240,6 +243,28 @@ export class ObservedCluster {
       )
         return
     }
+  }
+
+  /** The first response defines the cluster. If most endpoints serve another, that one takes its place. */
+  async #observeFirst(): Promise<void> {
+    const reports: MembershipReport[] = (this.#firstReports = [])
+    await this.observeAll()
+    this.#firstReports = null
+    const { forgetsMembers = false } = this.#options.engine
+    const prevailing = prevailingReports(reports, forgetsMembers)
+    if (prevailing.length === reports.length) return
+    if (!prevailing.some(({ memberId }) => this.#roster.known.some(({ id }) => id === memberId))) {
+      const fresh = newMembership(this.#membership.given)
+      this.#setMembership(fresh)
+      this.#setMembership(prevailing.reduce((all, each) => applyMembershipReport(all, each, forgetsMembers), fresh))
+      // A list of one confirms itself, so the members that may confirm the prevailing list are polled first.
+      const loyal = this.#roster.targets.filter(
+        (target) => !reports.some((each) => each.endpoint === target.endpoint && !prevailing.includes(each)),
+      )
+      await Promise.all(loyal.map((target) => this.#observe(target)))
+    }
+    // A member that has seceded shows only against a leader that has responded before it.
+    await this.observeAll()
   }
 
   /**
@@ -431,6 +456,7 @@ export class ObservedCluster {
         ...unreachableObservation(about, reachability, `${message} ${hint}`),
         ...(clientAddress !== undefined && { clientAddress }),
         ...(lacksSecret && { lacksSecret }),
+        ...(outcome.connectionError.isOtherCluster && { isOtherCluster: true }),
         ...(isUnpolled && { isUnpolled }),
         ...(outcome.connectionError.rejectsClients && { progress: { rejectsClients: message } }),
         ...(unreachedHost !== undefined && { unreachedHost }),
@@ -439,12 +465,13 @@ export class ObservedCluster {
     }
     const { clusterId, memberId, report, allowedEndpoints, dataPosition, replaces = [], ...reported } = outcome.response
     const own = this.#membership.engineClusterId
-    if (own !== null && clusterId !== null && own !== clusterId) {
-      return unreachableObservation(
-        about,
-        'unknown',
-        `${target.endpoint} belongs to another cluster (${clusterId}, not ${own}). Detach the cluster and attach it again if that is intended.`,
-      )
+    if (clusterId !== null && memberId !== null && reported.members !== null && !reported.namesSome)
+      this.#firstReports?.push({ endpoint: target.endpoint, clusterId, memberId, members: reported.members })
+    const hasOtherId = own !== null && clusterId !== null && own !== clusterId
+    if (hasOtherId || hasSeceded(target.nodeId, report, this.#latest)) {
+      const why = hasOtherId ? `${clusterId}, not ${own}` : 'it leads a group of its own'
+      const reason = `${target.endpoint} belongs to another cluster (${why}). Detach the cluster and attach it again if that is intended.`
+      return { ...unreachableObservation(about, 'unknown', reason), isOtherCluster: true }
     }
     if (memberId === null) {
       this.#setMembership(

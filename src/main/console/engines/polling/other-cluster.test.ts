@@ -1,0 +1,68 @@
+import { describe, expect, test } from 'vitest'
+import type { GroupObservation } from '../../../../core/observation'
+import type { EngineSpec, MemberResponse } from '../engine'
+import { buildLogObservation, buildObservation } from './observation-builders'
+import { replayCluster } from './replay.fixture'
+
+const TOY: EngineSpec = {
+  id: 'toy',
+  name: 'Toy',
+  tls: { scheme: 'toys' },
+  defaultPort: 1,
+  fields: [],
+  rules: [],
+  greeting: { send: '', pattern: /toy/ },
+}
+const ALL = ['a', 'b', 'c']
+
+function server(memberId: string, leaderId: string | null, ids = ALL, clusterId = 'one'): () => MemberResponse {
+  const members = ids.map((id) => ({ id, name: id, voter: true, address: `${id}:1`, addresses: [`${id}:1`] }))
+  const group: GroupObservation = {
+    groupId: 'raft',
+    role: leaderId === memberId ? 'leader' : 'follower',
+    fence: { kind: 'raft-term', value: 2n },
+    leaderId,
+    members,
+    log: buildLogObservation({}),
+    peers: [],
+  }
+  return () => ({ clusterId, memberId, members, report: buildObservation({ rttMs: 1, version: '1', groups: [group] }) })
+}
+const HEALTHY = { 'a:1': server('a', 'a'), 'b:1': server('b', 'a'), 'c:1': server('c', 'a') }
+const REPORTED = {
+  margin: { voters: 3, canLose: 0 },
+  issues: [{ code: 'other-cluster', severity: 'critical', nodeId: 'c' }],
+}
+
+describe.each([
+  ['another cluster id', server('c', 'c', ['c'], 'two')],
+  ['the same ids', server('c', 'c', ['c'])],
+  ['another member id', server('x', 'x', ['x'])],
+])('a member that returns alone with %s', (_, stray) => {
+  test('is critical, also during an election, until it rejoins', async () => {
+    const look = replayCluster(TOY, 'a:1')
+    await look(HEALTHY)
+    expect(await look({ ...HEALTHY, 'c:1': stray })).toMatchObject(REPORTED)
+    const electing = { 'a:1': server('a', null), 'b:1': server('b', null), 'c:1': stray }
+    expect((await look(electing)).codes).toContain('other-cluster')
+    expect((await look(HEALTHY)).codes).toEqual([])
+  })
+
+  test.each(['c:1,a:1,b:1', 'a:1,b:1,c:1', 'c:1,b:1', 'b:1'])('shows at a first look at %s', async (given) => {
+    expect(await replayCluster(TOY, ...given.split(','))({ ...HEALTHY, 'c:1': stray })).toMatchObject(REPORTED)
+  })
+})
+
+test('a deposed leader that has missed its removal does not accuse its successor', async () => {
+  const look = replayCluster(TOY, 'a:1')
+  await look(HEALTHY)
+  const left = { 'b:1': server('b', 'b', ['b', 'c']), 'c:1': server('c', 'b', ['b', 'c']) }
+  expect((await look({ ...HEALTHY, ...left })).codes).not.toContain('other-cluster')
+})
+
+test('the last member may be forced to go on alone', async () => {
+  const look = replayCluster(TOY, 'a:1')
+  await look(HEALTHY)
+  await look({})
+  expect((await look({ 'c:1': server('c', 'c', ['c']) })).codes).not.toContain('other-cluster')
+})
