@@ -50,7 +50,7 @@ agreement('k8s', {
       writes: 'accepted',
       canLose: 0,
       says: /is not ready/,
-      alerts: ['k8s.not-ready', 'k8s.stale-cache'],
+      alerts: ['k8s.not-ready', 'k8s.stale-cache', 'quorum-at-risk'],
     },
     {
       name: 'etcd is frozen',

@@ -83,6 +83,7 @@ test.each<[string, Partial<EtcdResponse>, string]>([
   ['nothing waits', {}, ''],
   ['an entry is not committed', { raft: raftWith(13n, 12n) }, 'etcd.leader-stalled'],
   ['a proposal is not stored', { health: pendingAt(12) }, 'etcd.leader-stalled'],
+  ['a proposal was abandoned, and reads hang', { isRaftBlocked: true }, 'etcd.leader-stalled'],
   ['an earlier scrape showed a proposal', { health: pendingAt(11) }, ''],
   [
     'the leader is deposed',

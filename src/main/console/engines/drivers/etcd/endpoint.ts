@@ -179,9 +179,9 @@ export class EtcdEndpoint {
     return this.call(METHODS.status, {}, statusSchema, token, deadlineMs)
   }
 
-  /** Returns the member's local view of the member list. The read is serializable, so it needs no quorum. */
-  async memberList(token: string | null, deadlineMs: number): Promise<CallOutcome<MemberList>> {
-    return this.call(METHODS.memberList, { linearizable: false }, memberListSchema, token, deadlineMs)
+  /** Returns the member's local view of the member list. Unless the read is linearizable, it needs no quorum. */
+  async memberList(token: string | null, deadlineMs: number, linearizable = false): Promise<CallOutcome<MemberList>> {
+    return this.call(METHODS.memberList, { linearizable }, memberListSchema, token, deadlineMs)
   }
 
   /** Returns an auth token for later calls. */

@@ -9,16 +9,16 @@ import { MemberConnection } from '../../connection/member-connection'
 import { testTransport, diagnoseFailure } from '../../connection/transport'
 import type { ConnectionError } from '../../connection/errors'
 import type { EtcdResponse, StatusAuthFailure } from './response'
+import { HealthChecks } from './health-checks'
 import { PeerCertificate } from './peer-certificate'
 import { hasSlowFlushes, ProgressReader } from './progress'
 import { ETCD } from './description'
 import { EtcdEndpoint, isStaleToken, type CallOutcome } from './endpoint'
 import { classifyGrpcError, statusAuthFailureOf, statusUnavailableError } from './grpc-errors'
-import { healthFailureOf, parseHealthAlarms, statusFromHttpEndpoints } from './status-fallback'
+import { parseHealthAlarms, statusFromHttpEndpoints } from './status-fallback'
 import {
   CHECK_TIMEOUT_MS,
   DIAGNOSIS_INTERVAL_MS,
-  HEALTH_INTERVAL_MS,
   PEER_CERTIFICATE_MS,
   STATUS_BLOCKED_MS,
   TIMEOUTS_BEFORE_RECONNECT,
@@ -39,8 +39,6 @@ type FailedStatus = CallOutcome<EtcdStatus> & { ok: false }
 /** The fraction of the remaining poll time that may be spent waiting for a token or for the first scrape. */
 const WAIT_FRACTION = 0.6
 const waitBudgetMs = (deadlineMs: number): number => WAIT_FRACTION * (deadlineMs - Date.now())
-/** Before 3.5, each request for /health is a Raft proposal. */
-const PROPOSES_FOR_HEALTH = /^3\.[0-4]\./
 /** etcd accepts this many fewer connections than it may open files (embed/etcd.go). */
 const RESERVED_FILES = 150
 
@@ -52,6 +50,7 @@ export class EtcdMemberConnection implements MemberClient {
   readonly #scraper: MetricsScraper
   readonly #connection: MemberConnection
   readonly #peerCertificate: PeerCertificate
+  readonly #health: HealthChecks
   readonly #progress = new ProgressReader()
   readonly #probe = new ConnectionProbe(ETCD)
   readonly #isScrapeDue = createRefreshSchedule()
@@ -64,7 +63,6 @@ export class EtcdMemberConnection implements MemberClient {
   #alarms: readonly string[] | null = null
   /** The errors in the last Status. */
   #errors: readonly string[] = []
-  #healthDueAtMs = 0
   #hasResponded = false
   #diagnosis: { readonly about: string; readonly connectionError: ConnectionError; readonly atMs: number } | null = null
   #diagnosing: Promise<ConnectionError> | null = null
@@ -77,6 +75,7 @@ export class EtcdMemberConnection implements MemberClient {
     this.#connection = new MemberConnection(endpoint, access)
     this.#peerCertificate = new PeerCertificate(this.#connection)
     this.#http = new MemberHttpEndpoints(this.#connection)
+    this.#health = new HealthChecks(this.channel, this.#token, this.#http, this.#connection.requests)
     this.#scraper = new MetricsScraper(this.#http)
   }
 
@@ -107,17 +106,22 @@ export class EtcdMemberConnection implements MemberClient {
     if (this.#isScrapeDue() || this.#progress.isSlow(performance.now())) void this.#scraper.refresh()
     // A one-shot check needs the quota from the first scrape and peer liveness from the second.
     if (this.#scraper.scrapeCount < 2) await withTimeoutOr(this.#scraper.refresh(), waitBudgetMs(deadlineMs), undefined)
+    const isRaftBlocked = await this.#health.isRaftBlocked(
+      { ...read.response, health: this.#scraper.latest },
+      Math.min(STATUS_BLOCKED_MS, waitBudgetMs(deadlineMs)),
+    )
     const { endsAtMs } = this.#peerCertificate
     const measured: EtcdResponse = {
       ...read.response,
       health: this.#scraper.latest,
+      isRaftBlocked,
       peerCertificateEndsAtMs: endsAtMs,
       isPeerCertificateEnding: (endsAtMs ?? Infinity) - Date.now() < PEER_CERTIFICATE_MS.endsSoon,
       ...(this.#scraper.hasFailed && { portWithoutMetrics: this.#http.port }),
     }
     const [facts, isFirst] = [this.#progress.next(measured, performance.now()), !this.#hasResponded]
     const checks = this.#checkPeerCertificate(measured)
-    void this.#checkHealth(measured)
+    if (!this.#progress.isSlow(performance.now()) && !hasSlowFlushes(measured)) void this.#health.readPage(measured)
     this.#hasResponded = true
     return {
       ok: true,
@@ -220,18 +224,6 @@ export class EtcdMemberConnection implements MemberClient {
   async #checkPeerCertificate({ status, members, health }: EtcdResponse): Promise<void> {
     const own = members?.find(({ ID }) => ID === status.header.member_id)
     if (own !== undefined) await this.#peerCertificate.refresh(own.peerURLs, health?.metrics?.startedAt)
-  }
-
-  /** /health makes a linearizable read. The member logs each failure, so it is not asked while a reason is known. */
-  async #checkHealth(response: EtcdResponse): Promise<void> {
-    const [{ version, errors, isLearner }, nowMs] = [response.status, performance.now()]
-    if (nowMs < this.#healthDueAtMs || PROPOSES_FOR_HEALTH.test(version) || isLearner || !response.health?.metrics)
-      return
-    if (errors.length > 0 || this.#progress.isSlow(nowMs) || hasSlowFlushes(response)) return
-    this.#healthDueAtMs = nowMs + HEALTH_INTERVAL_MS
-    const page = await this.#http.tryGet('/health', CHECK_TIMEOUT_MS)
-    const error = page === null ? 'no response' : healthFailureOf(page)
-    this.#connection.requests.record({ name: '/health', kind: 'health', error })
   }
 
   /** Returns null if a new connection gets any response. */

@@ -13,12 +13,21 @@ const SLOW_FOR_MS = 10_000
 export const hasSlowFlushes = ({ health }: EtcdResponse): boolean => (health?.lastFlushMs ?? 0) >= SLOW_FLUSH_MS
 
 /** A leader counts its own entry only once that is on disk (since 3.6), but sends it to the followers before. */
-function unappliedCount({ status: { raftIndex, raftAppliedIndex }, raft, health }: EtcdResponse): number {
+function unappliedCount({
+  status: { raftIndex, raftAppliedIndex },
+  raft,
+  health,
+  isRaftBlocked,
+}: EtcdResponse): number {
   const sent = Object.values(raft?.progress ?? {}).map(({ match, next, state }) =>
     state === 'StateReplicate' && next > match ? next - 1n : match,
   )
   const proposals = health?.metrics?.applied === Number(raftAppliedIndex) ? (health.metrics.pending ?? 0) : 0
-  return Math.max(proposals, ...[raftIndex, ...sent].map((index) => Number(index - raftAppliedIndex)))
+  return Math.max(
+    proposals,
+    isRaftBlocked ? 1 : 0,
+    ...[raftIndex, ...sent].map((index) => Number(index - raftAppliedIndex)),
+  )
 }
 
 function followersOf({ status, raft, members, health }: EtcdResponse, reason: ProgressReason): ReplicaFacts[] {

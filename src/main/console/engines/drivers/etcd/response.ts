@@ -28,6 +28,8 @@ export interface EtcdResponse {
   readonly areAlarmsUnknown?: boolean
   /** True if Status hangs although the member responds, so that `status` was reconstructed. */
   readonly isStatusBlocked?: true
+  /** True if a proposal has failed at this leader, and no linearizable read has completed since. */
+  readonly isRaftBlocked?: boolean
   /** The expiry of the peer port's certificate; null if it is unknown. */
   readonly peerCertificateEndsAtMs?: number | null
   readonly isPeerCertificateEnding?: boolean
