@@ -52,6 +52,7 @@ function printAgreement() {
 function agreement(tables = vitest('--project=nightly')) {
   const before = async () => {
     await ensureCurrentEngines()
+    await ensureContainerRuntimes()
     mkdirSync(inRoot('test-results'), { recursive: true })
     writeFileSync(AGREEMENT_REPORT, '')
   }
