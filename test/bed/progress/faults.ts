@@ -62,8 +62,6 @@ async function exhaust(host: Host, { db, ended }: Scene): Promise<void> {
 }
 
 export const FAULTS: Readonly<Record<string, (scene: Scene) => Promise<unknown>>> = {
-  'full-leader': (scene) => fillDisks([scene.leader], scene),
-  'full-followers': (scene) => fillDisks(scene.followers, scene),
   async 'slow-disks'({ db, recorder }) {
     const slow = (flushMs: number) => Promise.all(db.hosts.map((host) => host.slowDisk(flushMs)))
     const heals = await slow(SLOW.flushMs)
@@ -72,15 +70,17 @@ export const FAULTS: Readonly<Record<string, (scene: Scene) => Promise<unknown>>
     recorder.beginPhase('hung-disks')
     await slow(2 * WATCH_MS.max)
   },
-  'frozen-followers': ({ followers }) => Promise.all(followers.map((host) => host.freeze())),
-  'one-way-cut': ({ db, leader, followers }) =>
-    db.bed.cut([...followers.map(({ name }) => name), ...(db.engine.hosts ?? [])], leader.name),
   async 'connection-limit'(scene) {
     // It would take its own connection back each time.
     await scene.recorder.stopWriters()
     await Promise.all(scene.db.hosts.map((host) => exhaust(host, scene)))
     scene.recorder.startWriter()
   },
+  'full-leader': (scene) => fillDisks([scene.leader], scene),
+  'full-followers': (scene) => fillDisks(scene.followers, scene),
+  'frozen-followers': ({ followers }) => Promise.all(followers.map((host) => host.freeze())),
+  'one-way-cut': ({ db, leader, followers }) =>
+    db.bed.cut([...followers.map(({ name }) => name), ...(db.engine.hosts ?? [])], leader.name),
 }
 
 export async function recordFault({ engine, settings = [] }: Setup, fault: string): Promise<Recording> {

@@ -1,5 +1,6 @@
 /** Every engine that stores users' data. Where two share a server, one of them waits for its replicas. */
 import { etcd } from '../engines/etcd'
+import { consul, nomad, vault } from '../engines/hashicorp'
 import { mongodb } from '../engines/mongodb'
 import { mariadb, mysql, mysqlGroup } from '../engines/mysql'
 import { nats } from '../engines/nats'
@@ -30,6 +31,9 @@ const SETUPS: Readonly<Record<string, readonly Setup[]>> = {
   zookeeper: [{ engine: zookeeper }],
   nats: [{ engine: nats }],
   rabbitmq: [{ engine: rabbitmq }],
+  vault: [{ engine: vault }],
+  consul: [{ engine: consul }],
+  nomad: [{ engine: nomad }],
 }
 
 /** Those of the drivers in `BED_DRIVERS`, which has commas, or else all. */
