@@ -22,8 +22,11 @@ export interface ConnectionError {
   readonly isUnpolled?: true
   /** The login failed because a password is missing, was rejected or could not be sent safely. */
   readonly needsPassword?: true
-  /** The member runs, and turns every new client away: at its connection limit, or with an expired certificate. */
-  readonly rejectsClients?: true
+  /**
+   * The member runs, and turns every new client away: at its connection limit, or with an expired certificate.
+   * `if-followed`: a proxy before a dead member fails alike, so it counts only while others name it as their leader.
+   */
+  readonly rejectsClients?: true | 'if-followed'
   /** A limit on the monitoring user turned it away. Other users may still connect. */
   readonly isOwnLimit?: true
   /** For 'tunnel-down': the first hop of the route that does not respond. */
