@@ -163,7 +163,7 @@ const REPLICATION: readonly Situation<MariadbCluster>[] = [
     ...holding([3], 'FLUSH TABLES WITH READ LOCK'),
     writes: 'accepted',
     canLose: 1,
-    alerts: ['member-stalled'],
+    alerts: ['member-stalled', 'mariadb.time-lag (pending)'],
     passing: ['replication-lag'],
   },
   {
@@ -451,7 +451,7 @@ const GALERA: readonly Situation<GaleraCluster>[] = [
     name: 'all nodes are outside the primary component',
     arrange: (cluster) => onEach(NUMBERS, (n) => cluster.setOption(n, 'gmcast.isolate=1')),
     writes: 'refused',
-    says: /g\d has every committed transaction/,
+    says: /majority/,
     alerts: ['mariadb.needs-bootstrap', 'quorum-lost'],
   },
   {

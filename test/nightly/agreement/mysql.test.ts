@@ -47,7 +47,7 @@ async function queueBehindMigration(cluster: MysqlCluster, table: string): Promi
 
 async function lockPrimary(cluster: MysqlCluster): Promise<void> {
   await sessions.hold(cluster.socketOf(cluster.names[0]), LOCK)
-  await sessions.send(cluster.socketOf(cluster.names[0]), INSERT)
+  await sessions.send(cluster.socketOf(cluster.names[0]), INSERT, 3)
 }
 
 const REPLICATION: readonly Row[] = [
@@ -93,7 +93,7 @@ const REPLICATION: readonly Row[] = [
     restore,
     writes: 'accepted',
     canLose: 1,
-    alerts: ['member-stalled'],
+    alerts: ['member-stalled', 'mysql.time-lag (pending)'],
     passing: ['replication-lag'],
   },
   {
@@ -169,7 +169,7 @@ const REPLICATION: readonly Row[] = [
     },
     writes: 'refused',
     says: /semi-synchronous/,
-    alerts: ['mysql.semi-sync-wait', 'node-failed', 'quorum-at-risk'],
+    alerts: ['mysql.semi-sync-wait', 'node-failed'],
   },
 ]
 
@@ -239,7 +239,8 @@ const GROUP: readonly Row[] = [
     restore,
     writes: 'accepted',
     canLose: 0,
-    alerts: ['mysql.flow-control', 'quorum-at-risk'],
+    says: /Flow control.*would still be elected/,
+    alerts: ['mysql.flow-control'],
     passing: ['replication-lag'],
   },
   {
@@ -256,7 +257,7 @@ const GROUP: readonly Row[] = [
     arrange: (cluster) => lockSecondary(cluster, 80).then(() => killPrimary(cluster)),
     writes: 'refused',
     says: /only after it has applied 120 transactions \(Waiting for global read lock\)/,
-    alerts: ['mysql.primary-backlog', 'node-failed', 'quorum-at-risk'],
+    alerts: ['mysql.primary-backlog', 'node-failed'],
     passing: ['no-leader'],
   },
   {

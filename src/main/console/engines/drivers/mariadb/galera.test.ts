@@ -2,7 +2,7 @@ import * as v from 'valibot'
 import { expect, test } from 'vitest'
 import { galeraSchema } from './responses'
 import { DISCONNECTED, NON_PRIMARY, OF_TWO, pollContextAt, deriveAfter, deriveFrom, SYNCED } from './responses.fixture'
-import { buildGaleraResponse } from './galera'
+import { buildGaleraResponse, type NodeReports } from './galera'
 import type { PollContext } from './server'
 
 const idOf = (n: number): string => `db${n}:3306`
@@ -179,4 +179,25 @@ test.each([
       pollContextAt(2, (n) => `10.0.0.${n}:3306`),
     ).memberId,
   ).toBe('10.0.0.2:3306')
+})
+
+test.each([
+  [['7', '9', '8'], { rule: 'mariadb.needs-bootstrap', detail: 'db2' }],
+  [['7', '9', '-1'], { rule: 'mariadb.no-group' }],
+  [['7', '9'], { rule: 'mariadb.no-group' }],
+  [['7'], { rule: 'mariadb.non-primary' }],
+])('nodes outside the primary component at %j', (positions, reading) => {
+  const reports: NodeReports = new Map()
+  const responses = positions.map((wsrep_last_committed, at) => {
+    const name = `db${at + 1}`
+    const galera = v.parse(galeraSchema, {
+      ...SYNCED,
+      ...NON_PRIMARY,
+      hostname: name,
+      wsrep_node_name: name,
+      wsrep_last_committed,
+    })
+    return buildGaleraResponse(galera, { sources: [], weight: 1 }, pollContextAt(at + 1, idOf), reports)
+  })
+  expect(responses.at(-1)?.report.readings).toMatchObject([reading])
 })

@@ -186,6 +186,7 @@ class MariadbSession implements Session {
     const threads = hasBacklog || (running > 0 && !server.read_only) ? await this.#processes.threads() : []
     const rows = {
       changed: server.handler_write + server.handler_update + server.handler_delete,
+      pageWrites: server.innodb_buffer_pool_write_requests ?? 0,
       read: server.rows_read,
     }
     const commits = Number(galera?.wsrep_last_committed ?? (server.log_bin ? server.binlog_commits : rows.changed))

@@ -39,11 +39,17 @@ export type Threads = v.InferOutput<typeof threadsSchema>[number]
 export const inState = (threads: readonly Threads[], ...states: readonly RegExp[]): Threads[] =>
   threads.filter(({ state }) => states.some((each) => each.test(state ?? '')))
 
-/** Galera's appliers have no host, and their command is always Sleep. */
-export const threadsSql = (table: string): string => `SELECT IF(c LIKE 'Binlog Dump%', h, NULL) AS host, s AS state,
-    GREATEST(t, 0) AS seconds, COUNT(*) AS sessions, (c IN ('Query', 'Execute', 'Bulk_execute') AND h <> '') AS isClient
-  FROM (${table}) AS threads
-  WHERE c LIKE 'Binlog Dump%' OR (t >= ${AGED_SECONDS} AND c <> 'Daemon' AND (c <> 'Sleep' OR h = ''))
+type Columns = Readonly<Record<'command' | 'host' | 'state' | 'time', string>>
+
+/**
+ * Galera's appliers have no host, and their command is always Sleep. It has no derived table: a group's new primary
+ * holds such a query until it has applied its backlog.
+ */
+export const threadsSql = (table: string, { command, host, state, time }: Columns, condition = 'TRUE'): string =>
+  `SELECT IF(${command} LIKE 'Binlog Dump%', ${host}, NULL) AS host, ${state} AS state, GREATEST(${time}, 0) AS seconds,
+    COUNT(${command}) AS sessions, (${command} IN ('Query', 'Execute', 'Bulk_execute') AND ${host} <> '') AS isClient
+  FROM ${table} WHERE ${command} LIKE 'Binlog Dump%' OR (${time} >= ${AGED_SECONDS} AND ${command} <> 'Daemon'
+    AND (${command} <> 'Sleep' OR ${host} = '') AND ${condition})
   GROUP BY 1, 2, 3, 5 ORDER BY 1 DESC, 3 DESC LIMIT 250`
 
 const HOST = "REGEXP_REPLACE(HOST, ':[0-9]+$', '')"
@@ -53,9 +59,12 @@ export const PROCESS_QUERIES = {
   // Without PROCESS this fails, whereas the process list silently omits other users.
   privilege: 'SELECT page_size FROM information_schema.INNODB_CMP LIMIT 1',
   // A backup holds up schema changes for all its length, and they hold up no write.
-  threads: threadsSql(`SELECT COMMAND AS c, ${HOST} AS h, STATE AS s, TIME AS t FROM information_schema.PROCESSLIST
-    WHERE (STATE = 'Waiting for backup lock' AND HOST <> ''
-      AND INFO RLIKE '^(alter|create|drop|rename|truncate|optimize|analyze|backup)') IS NOT TRUE`),
+  threads: threadsSql(
+    'information_schema.PROCESSLIST',
+    { command: 'COMMAND', host: HOST, state: 'STATE', time: 'TIME' },
+    `(STATE = 'Waiting for backup lock' AND HOST <> ''
+      AND INFO RLIKE '^(alter|create|drop|rename|truncate|optimize|analyze|backup)') IS NOT TRUE`,
+  ),
   busiestClient: `SELECT ${CLIENT} AS client, COUNT(*) AS sessions FROM information_schema.PROCESSLIST
     GROUP BY 1 ORDER BY 2 DESC LIMIT 1`,
   oldestTransactions: `SELECT ID AS id, ${CLIENT} AS client, COMMAND AS command, trx_rows_locked AS locks,

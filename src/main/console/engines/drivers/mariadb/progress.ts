@@ -69,7 +69,7 @@ export function applierStep(
       ...(blocked && { stillForMs: 1_000 * blocked.seconds }),
     }
   const searched = inState(appliers, SEARCHES).length > 0 ? rows.read : 0
-  return { position, isBehind, activity: `${rows.changed} ${server.innodb_buffer_pool_write_requests} ${searched}` }
+  return { position, isBehind, activity: `${rows.changed} ${rows.pageWrites} ${searched}` }
 }
 
 /**

@@ -486,7 +486,7 @@ test.each([
     answer({ ...REPLICA, server_id: '3' }, [source], [], {
       ...context,
       clock: { ...context.clock, value: context.clock.value + second - 50 },
-      rows: { changed: second * rowsPerSecond, read: second },
+      rows: { changed: second * rowsPerSecond, read: second, pageWrites: 0 },
     }),
   ])
   expect(codes).toEqual(isStalled ? ['member-stalled'] : [])

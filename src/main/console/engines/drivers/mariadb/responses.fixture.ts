@@ -155,7 +155,7 @@ export const pollContextAt = (n: number, idOf: (n: number) => string, knownCount
   rates: {},
   isCommitLocked: false,
   threads: [],
-  rows: { changed: 0, read: 0 },
+  rows: { changed: 0, read: 0, pageWrites: 0 },
   waiting: [],
   busiestClient: '',
   sourceStatus: new Map(),

@@ -19,8 +19,8 @@ export type Metrics = Readonly<Record<EngineMetricName, number>>
 export interface Evidence {
   /** Those that serve a replica or have been busy for seconds; null if they are not visible. */
   readonly threads: readonly Threads[] | null
-  /** Counts since the server started. */
-  readonly rows: { readonly changed: number; readonly read: number }
+  /** Counters of its work on data. */
+  readonly rows: { readonly changed: number; readonly read: number; readonly pageWrites: number }
   readonly waiting: readonly WaitingWrites[]
   readonly failedWrites?: FailureCount
   /** Who holds most connections. Empty if that is not visible, or enough are free. */

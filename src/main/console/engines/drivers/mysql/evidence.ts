@@ -8,13 +8,18 @@ import { FIELDS, rows } from '../mariadb/responses'
 import { describeClient, isNearLimit, type Evidence } from '../mariadb/server'
 import { diskFullReason, Waits, withHolders } from '../mariadb/waits'
 import type { Channel, Status } from './responses'
+import { RowCounts } from './row-counts'
 import { commitsOf } from './server'
 
 const { count, error, name, text } = FIELDS
 
 export const EVIDENCE_QUERIES = {
-  threads: threadsSql(`SELECT PROCESSLIST_COMMAND AS c, PROCESSLIST_HOST AS h, PROCESSLIST_STATE AS s,
-    PROCESSLIST_TIME AS t FROM performance_schema.threads`),
+  threads: threadsSql('performance_schema.threads', {
+    command: 'PROCESSLIST_COMMAND',
+    host: 'PROCESSLIST_HOST',
+    state: 'PROCESSLIST_STATE',
+    time: 'PROCESSLIST_TIME',
+  }),
   busiestHost: `SELECT PROCESSLIST_HOST AS client, COUNT(PROCESSLIST_HOST) AS sessions FROM performance_schema.threads
     WHERE PROCESSLIST_HOST IS NOT NULL GROUP BY 1 ORDER BY 2 DESC LIMIT 1`,
   // The session that holds a lock on a table with a queue, and does not wait itself.
@@ -50,6 +55,7 @@ const workersSchema = rows(v.object({ channel: name, message: error }))
 export class EvidenceReader {
   readonly #reads: OptionalReads
   readonly #processes: ProcessList
+  readonly #counts = new RowCounts()
   readonly #waits = new Waits('mysql')
 
   constructor(reads: OptionalReads) {
@@ -61,12 +67,14 @@ export class EvidenceReader {
   async read({ server, executed, channels }: Status, atSeconds: number, replicaCount: number): Promise<Evidence> {
     // Without the Performance Schema, its tables are readable and empty.
     const isOn = server.performance_schema
+    // A group's new primary holds queries of InnoDB's tables until it has applied its backlog.
+    const processes = server.read_only && server.group_replication_group_name !== '' ? null : this.#processes
     const threads =
       (isOn ? await this.#read('threads', threadsSchema, EVIDENCE_QUERIES.threads) : null) ??
-      (await this.#processes.threads())
-    const changed =
-      (server.innodb_rows_inserted ?? 0) + (server.innodb_rows_updated ?? 0) + (server.innodb_rows_deleted ?? 0)
-    const read = server.innodb_rows_read ?? 0
+      (await processes?.threads()) ??
+      null
+    const counts = this.#counts.add(server)
+    const { changed, read } = counts
     // Appliers look like clients, and their age is their lag.
     const applies =
       channels.length > 0 ||
@@ -89,11 +97,11 @@ export class EvidenceReader {
     })
     return {
       threads,
-      rows: { changed, read },
+      rows: counts,
       waiting: server.read_only ? [] : await this.#explain(waits, threads ?? []),
       busiestClient: isNearLimit(server)
         ? describeClient(
-            (await this.#processes.busiestClient()) ??
+            (await processes?.busiestClient()) ??
               (await this.#read('threads', clientsSchema, EVIDENCE_QUERIES.busiestHost)),
           )
         : '',

@@ -20,6 +20,7 @@ export const serverSchema = v.object({
   performance_schema: v.optional(flag, 'ON'),
   wsrep_provider: v.nullish(text, 'none'),
   aurora_version: v.optional(name),
+  created_tmp_disk_tables: v.optional(count),
   binlog_cache_use: v.optional(count),
   innodb_rows_read: v.optional(count),
   log_bin: flag,
