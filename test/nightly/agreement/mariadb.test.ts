@@ -1,4 +1,5 @@
 import type { Connection } from 'mysql2/promise'
+import { expect } from 'vitest'
 import { GaleraCluster, hasGalera } from '../../integration/engines/support/galera'
 import {
   grantOfGuide,
@@ -159,6 +160,22 @@ const REPLICATION: readonly Situation<MariadbCluster>[] = [
     alerts: ['writes-waiting'],
   },
   {
+    name: 'an idle primary creates no temporary table on disk, with PROCESS',
+    async arrange(cluster, watched) {
+      await grantProcess(cluster)
+      const session = await sessions.hold(socketOf(cluster, 1), 'DO 1')
+      const tablesAfter = async (ms: number): Promise<unknown> => {
+        const untilMs = Date.now() + ms
+        await watched.untilSeen('further polls', ({ moment }) => moment.atMs > untilMs)
+        return (await session.query("SHOW GLOBAL STATUS LIKE 'Created_tmp_disk_tables'"))[0]
+      }
+      expect(await tablesAfter(8_000)).toEqual(await tablesAfter(5_000))
+    },
+    restore: (cluster) => endSessions().then(() => revokeProcess(cluster)),
+    writes: 'accepted',
+    alerts: [],
+  },
+  {
     name: 'a lock holds up a replica',
     ...holding([3], 'FLUSH TABLES WITH READ LOCK'),
     writes: 'accepted',
@@ -203,6 +220,7 @@ const REPLICATION: readonly Situation<MariadbCluster>[] = [
       await endSessions()
     },
     writes: 'partial',
+    needsHistoryBecause: 'A primary that admits no connection cannot tell its role.',
     says: /max_connections/,
     alerts: ['mariadb.no-connections'],
   },
@@ -314,7 +332,11 @@ const REPLICATION: readonly Situation<MariadbCluster>[] = [
   },
   {
     name: 'two primaries, and one direction has stopped',
-    arrange: (cluster) => closeRing(cluster).then(() => cluster.sql(2, 'STOP SLAVE')),
+    async arrange(cluster, watched) {
+      await closeRing(cluster)
+      await watched.untilSaid(/each other/)
+      await cluster.sql(2, 'STOP SLAVE')
+    },
     writes: 'accepted',
     says: /Split brain/,
     alerts: ['mariadb.replication-stopped', 'two-primaries'],

@@ -158,6 +158,7 @@ const REPLICATION: readonly Row[] = [
       otherWrite = () => session.query(INSERT)
     },
     writes: 'partial',
+    needsHistoryBecause: 'A primary that admits no connection cannot tell its role.',
     says: /max_connections.*× localhost/,
     alerts: ['mysql.no-connections'],
   },

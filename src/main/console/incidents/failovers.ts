@@ -109,6 +109,10 @@ export class FailoverTracker {
         failedAtMs: null,
       }
     }
+    // It has joined the other primary in a ring, and not replaced it.
+    this.recent = this.recent.filter(
+      (each) => !(each.toId === nodeId && each.from?.failedAtMs === null && group.sources?.includes(each.from.nodeId)),
+    )
     const failover = this.recent.findLast((each) => each.groupId === groupId)
     if (failover?.toId === nodeId && forkedAt !== undefined) failover.forkedAt = forkedAt
   }
