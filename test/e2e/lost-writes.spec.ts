@@ -1,0 +1,86 @@
+/** A real Patroni: a standby stops replaying, then a failover loses writes, and the former primary rejoins. */
+import { writeFileSync } from 'node:fs'
+import path from 'node:path'
+import { MONITOR, PatroniCluster, patroniInstalled } from '../integration/engines/support/patroni'
+import { expect, test } from './support'
+import { command } from './support/command'
+import { accessibilityOf, goTo, inBothThemes, openCluster, sentence } from './support/story'
+
+const PATIENT = { timeout: 70_000 }
+
+test(
+  'all pages agree on a stalled standby, and lost writes stay until they are acknowledged',
+  { tag: '@variant' },
+  async ({ quorate }) => {
+    test.skip(!patroniInstalled())
+    test.setTimeout(4 * PATIENT.timeout)
+    const { page, dataDirectory } = quorate
+    const cluster = await PatroniCluster.start()
+    try {
+      const [leader, [standby = '']] = [await cluster.leader(), await cluster.standbys()]
+      const write = () => cluster.sql(leader, 'insert into written select from generate_series(1, 100)')
+      const password = path.join(dataDirectory, 'password')
+      writeFileSync(password, MONITOR.password, { mode: 0o600 })
+      await command(
+        quorate,
+        'cluster',
+        'attach',
+        `patroni://${cluster.endpointOf(leader)}`,
+        'orders',
+        '--db-user',
+        MONITOR.user,
+        '--db-password-file',
+        password,
+      )
+      await openCluster(page, 'orders')
+      await expect(sentence(page)).toContainText('can lose 2.', PATIENT)
+
+      const replay = Number(
+        await cluster.sql(standby, `select pid from pg_stat_activity where backend_type = 'startup'`),
+      )
+      expect(replay).toBeGreaterThan(1)
+      process.kill(replay, 'SIGSTOP')
+      await write()
+      await expect(page.getByText(/^(Commits seen|No obstacle seen)/)).toBeVisible()
+      await expect(sentence(page)).toContainText(`${standby} cannot take over`, PATIENT)
+      for (const tab of ['Topology', 'Consensus', 'Replication'] as const) {
+        await goTo(page, tab)
+        await expect(page.getByText('Not applying').first()).toBeVisible()
+        await inBothThemes(page, `stalled-${tab.toLowerCase()}`)
+      }
+      process.kill(replay, 'SIGCONT')
+      await expect(sentence(page)).toContainText('can lose 2.')
+
+      const senders = await cluster.sql(leader, 'select pid from pg_stat_replication')
+      for (const pid of senders.match(/\d+/g) ?? []) process.kill(Number(pid), 'SIGSTOP')
+      await write()
+      await expect(page.getByRole('row', { name: new RegExp(`^${standby}`) }).first()).toContainText('KiB')
+      await cluster.servers.kill(leader)
+      await goTo(page, 'Incidents')
+      const title = new RegExp(`Failover from ${leader} to p\\d: writes lost, \\d+ s down\\.`)
+      const card = page.getByRole('article', { name: title })
+      await expect(card).toContainText('Copy the data of the former primary', PATIENT)
+      await inBothThemes(page, 'lost-incident')
+
+      cluster.servers.restart(leader)
+      await expect(card).toContainText('Recovering', PATIENT)
+      await inBothThemes(page, 'lost-recovering')
+      const losses = page.getByRole('region', { name: 'Lost writes' })
+      await expect(losses).toContainText('has rejoined', PATIENT)
+      // The newest incident is still that of the failover.
+      expect((await command(quorate, 'incidents', 'orders')).split('\n')[1]).toMatch(/unacknowledged.*Failover from/)
+      await page.evaluate(() => {
+        location.hash = '#/'
+      })
+      await expect(page.getByRole('heading', { name: 'Latest incidents' })).toBeVisible()
+      await expect(losses).toContainText(title)
+      expect((await accessibilityOf(page)).violations).toEqual([])
+      await inBothThemes(page, 'lost-overview')
+      await losses.getByRole('button', { name: 'Acknowledge' }).press('Enter')
+      await expect(losses).toHaveCount(0)
+      expect(quorate.complaints).toEqual([])
+    } finally {
+      await cluster.close()
+    }
+  },
+)
