@@ -1,5 +1,6 @@
 /** A failover from the failure to the end of its recovery: the title, the advice, and the alert on lost writes. */
 import { describe, expect, test, vi } from 'vitest'
+import { Occurrences } from '../../../src/main/console/functions/occurrences'
 import { subjectsFor } from '../../../src/main/console/health/receivers/subjects'
 import { publicIncident } from '../../../src/main/public-json/records'
 import { bytes, Standbys } from './standbys'
@@ -144,4 +145,13 @@ test('stopped writes and the stalled members that are found later are one incide
   expect(titles(cluster.pass(30, { says: {}, groups: {} }))).toEqual([
     expect.stringMatching(/^Writes stopped for 40 s\. n2 /),
   ])
+})
+
+test('lost writes are the trigger data.lost, once', () => {
+  const cluster = writing()
+  const occurrences = new Occurrences({ nowMs: Date.now, cluster: () => null, viewOf: () => null })
+  const triggers: string[] = []
+  cluster.recorder.subscribe((each) => void triggers.push(...occurrences.of(each).map(({ trigger }) => trigger)))
+  failOver(cluster).pass(60)
+  expect(triggers.filter((each) => each === 'data.lost')).toHaveLength(1)
 })

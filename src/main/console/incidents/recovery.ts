@@ -1,7 +1,7 @@
 /** Keeps a failure and its recovery in one incident, until the failed members have caught up. Pure. */
 import { CatchUp, isEngineRule } from '../../../core/observe'
 import type { TrackedIncident } from './correlation'
-import type { IncidentRecord } from './incident-record'
+import { isOutage, type IncidentRecord } from './incident-record'
 import { INCIDENT_LIMITS } from './limits'
 import { findOutageSymptom, NOT_OBSERVED, type IncidentSnapshot, type Symptom } from './symptoms'
 
@@ -19,6 +19,12 @@ const NEW_FAILURES = [
 const responds = ({ derivation }: IncidentSnapshot, nodeId: string): boolean =>
   derivation.topology.nodes.some(({ id, reachability }) => id === nodeId && reachability === 'ok')
 
+/** Under watchers, a former primary always starts as a primary, until they demote it. */
+const awaitsDemotion = ({ cause, sinceMs }: Symptom, { derivation: { atMs, totals } }: IncidentSnapshot): boolean =>
+  cause === 'two-primaries' &&
+  atMs - sinceMs < INCIDENT_LIMITS.switchoverMs &&
+  totals?.kinds.some(({ kind }) => kind === 'watchers') === true
+
 /** Returns the incident whose recovery shows this symptom: on a member that is back, or while its outage lasts. */
 export function findRecoveryFor(
   open: readonly TrackedIncident[],
@@ -28,7 +34,9 @@ export function findRecoveryFor(
   const { family, cause, nodeIds, alert, isPresent, sinceMs } = symptom
   const mayBeRejoin =
     family === 'other' || family === 'effect' || isEngineRule(cause) || alert?.code === 'members-disagree'
-  if (alert === undefined || !isPresent || !mayBeRejoin || NEW_FAILURES.includes(cause)) return undefined
+  const isDemotionDue = awaitsDemotion(symptom, snapshot)
+  if (alert === undefined || !isPresent || !mayBeRejoin || (NEW_FAILURES.includes(cause) && !isDemotionDue))
+    return undefined
   return open.findLast(({ record }) => {
     const back = record.recovery?.nodeIds.filter((id) => responds(snapshot, id)) ?? []
     if (
@@ -38,6 +46,7 @@ export function findRecoveryFor(
       sinceMs < record.sinceMs - INCIDENT_LIMITS.togetherMs
     )
       return false
+    if (isDemotionDue) return nodeIds.some((id) => back.includes(id))
     return nodeIds.length > 0 ? nodeIds.every((id) => back.includes(id)) : hasOutageOf(record, snapshot)
   })
 }
@@ -71,7 +80,7 @@ export class RecoveryTracker {
       const state = returns.get(id) ?? { progress: new CatchUp(id), troubledAtMs: atMs }
       returns.set(id, state)
       if (present.some(({ nodeIds }) => nodeIds.includes(id))) state.troubledAtMs = atMs
-      if (findOutageSymptom(symptoms) !== undefined) return true
+      if (isOutage(record) || findOutageSymptom(symptoms) !== undefined) return true
       return (
         !state.progress.isComplete(snapshot) &&
         !isDelayed(snapshot, id) &&
