@@ -339,7 +339,7 @@ const REPLICATION: readonly Situation<MariadbCluster>[] = [
     },
     writes: 'accepted',
     says: /Split brain/,
-    alerts: ['mariadb.replication-stopped', 'two-primaries'],
+    alerts: ['mariadb.replication-stopped', 'primary-unconfirmed', 'two-primaries'],
   },
   {
     name: 'two primaries feed one multi-source replica',

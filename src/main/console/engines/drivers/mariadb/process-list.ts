@@ -48,8 +48,8 @@ type Columns = Readonly<Record<'command' | 'host' | 'state' | 'time', string>>
 export const threadsSql = (table: string, { command, host, state, time }: Columns, condition = 'TRUE'): string =>
   `SELECT IF(${command} LIKE 'Binlog Dump%', ${host}, NULL) AS host, ${state} AS state, GREATEST(${time}, 0) AS seconds,
     COUNT(${command}) AS sessions, (${command} IN ('Query', 'Execute', 'Bulk_execute') AND ${host} <> '') AS isClient
-  FROM ${table} WHERE ${command} LIKE 'Binlog Dump%' OR (${time} >= ${AGED_SECONDS} AND ${command} <> 'Daemon'
-    AND (${command} <> 'Sleep' OR ${host} = '') AND ${condition})
+  FROM ${table} WHERE ${command} LIKE 'Binlog Dump%' OR ((${time} >= ${AGED_SECONDS} OR ${state} LIKE 'Waiting for %lock')
+    AND ${command} <> 'Daemon' AND (${command} <> 'Sleep' OR ${host} = '') AND ${condition})
   GROUP BY 1, 2, 3, 5 ORDER BY 1 DESC, 3 DESC LIMIT 250`
 
 const HOST = "REGEXP_REPLACE(HOST, ':[0-9]+$', '')"

@@ -17,7 +17,7 @@ export type Metrics = Readonly<Record<EngineMetricName, number>>
 
 /** What the threads and counters of a server show of its work. */
 export interface Evidence {
-  /** Those that serve a replica or have been busy for seconds; null if they are not visible. */
+  /** Those that serve a replica, wait for a lock or have been busy for seconds; null if they are not visible. */
   readonly threads: readonly Threads[] | null
   /** Counters of its work on data. */
   readonly rows: { readonly changed: number; readonly read: number; readonly pageWrites: number }

@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import type { WaitingWrites } from '../../../../../core/observation'
 import type { OptionalReads } from '../mariadb/optional-reads'
 import { AGED_SECONDS, clientsSchema, describeSession, holderSchema, ProcessList } from '../mariadb/process-list'
-import { threadsSchema, threadsSql, type Threads } from '../mariadb/process-list'
+import { STATES, threadsSchema, threadsSql, type Threads } from '../mariadb/process-list'
 import { FIELDS, rows } from '../mariadb/responses'
 import { describeClient, isNearLimit, type Evidence } from '../mariadb/server'
 import { diskFullReason, Waits, withHolders } from '../mariadb/waits'
@@ -52,6 +52,10 @@ const logSchema = rows(v.object({ message: text, seconds: count }))
 const failuresSchema = rows(v.object({ name, total: count }))
 const workersSchema = rows(v.object({ channel: name, message: error }))
 
+/** Appliers look like clients, and their age is their lag. They rarely wait for a table. */
+const withoutLag = (threads: Threads): Threads =>
+  STATES.tableLock.test(threads.state ?? '') ? threads : { ...threads, seconds: 0 }
+
 export class EvidenceReader {
   readonly #reads: OptionalReads
   readonly #processes: ProcessList
@@ -75,7 +79,6 @@ export class EvidenceReader {
       null
     const counts = this.#counts.add(server)
     const { changed, read } = counts
-    // Appliers look like clients, and their age is their lag.
     const applies =
       channels.length > 0 ||
       (server.group_replication_group_name !== '' && !server.group_replication_single_primary_mode)
@@ -87,7 +90,7 @@ export class EvidenceReader {
       server,
       atSeconds,
       countsFailures: failures !== null,
-      threads: applies ? (threads?.map((each) => ({ ...each, seconds: AGED_SECONDS })) ?? null) : threads,
+      threads: applies ? (threads?.map(withoutLag) ?? null) : threads,
       work: {
         running: Math.max(0, server.threads_running - 1 - replicaCount - Number(server.event_scheduler === 'ON')),
         commits: Number(commitsOf({ server, executed }) ?? changed),
