@@ -122,7 +122,9 @@ function withEngineDiagnosis(
   )
   if (finding !== undefined)
     return { ...issue, cause: finding.cause, advice: withoutManagerName(finding.advice), explainedBy: finding.key }
-  const fixed = Object.keys(rules).find((code) => rules[code]?.isAdvice && explains(code))
+  const fixed = Object.keys(rules).find(
+    (code) => rules[code]?.isAdvice && explains(code) && (rules[code].forCause ?? issue.cause) === issue.cause,
+  )
   return fixed === undefined ? issue : { ...issue, advice: `advice.${fixed}` }
 }
 

@@ -291,6 +291,8 @@ export interface EngineLimit {
   readonly explains?: readonly IssueCode[]
   /** It has no readings and raises no alert. The issues that it `explains` always show its advice. */
   readonly isAdvice?: true
+  /** Limits `isAdvice` to the issues with this cause. */
+  readonly forCause?: string
   /**
    * A reading describes an intended layout, such as a connection pooler. It appears in the summary and raises no alert.
    * Used in `writesRefused`, it means that the cluster is read-only by design.

@@ -201,3 +201,10 @@ test.each([
   })
   expect(responses.at(-1)?.report.readings).toMatchObject([reading])
 })
+
+test('only while all nodes are down is the advice to recover their positions', () => {
+  const adviceWith = (third: Parameters<typeof deriveFrom>[0]) =>
+    deriveFrom(idOf(1), idOf(2), third).issues.find(({ code }) => code === 'quorum-lost')?.advice
+  expect(adviceWith(idOf(3))).toBe('advice.mariadb.all-down')
+  expect(adviceWith(member(3, NON_PRIMARY))).not.toBe('advice.mariadb.all-down')
+})

@@ -688,5 +688,28 @@ export const RULES: readonly EngineRule[] = [
       },
     },
   },
+  {
+    ...WRITE_REJECTION,
+    code: 'mariadb.all-down',
+    isAdvice: true,
+    explains: ['quorum-lost'],
+    forCause: 'cause.several-down',
+    translations: {
+      en: {
+        title: 'All servers are down',
+        message: 'No server responds.',
+        cause: 'They have stopped. A Galera node accepts no connection until it has joined a primary component.',
+        advice:
+          'Start all servers. If Galera nodes then wait or exit, make sure that none runs, and bootstrap only the one with the highest position in mariadbd --wsrep-recover. Then start the others.',
+      },
+      'zh-CN': {
+        title: '所有服务器都已停机',
+        message: '没有服务器响应。',
+        cause: '它们已停止。Galera 节点在加入主组件之前不接受连接。',
+        advice:
+          '启动所有服务器。若 Galera 节点随后一直等待或退出，请确认没有节点在运行，仅引导 mariadbd --wsrep-recover 所示位置最高的节点，再启动其余节点。',
+      },
+    },
+  },
   positionRegressionRule('mariadb'),
 ]
