@@ -429,7 +429,7 @@ const PROGRESS: readonly Situation<Cluster>[] = [
     name: 'a query holds up replay',
     writes: 'accepted',
     canLose: 0,
-    says: /p2 has replayed nothing.*pid \d+ \(report/,
+    says: /p2 replays nothing.*pid \d+ \(report/,
     alerts: ['postgres.replay-conflict'],
     arrange: async (cluster) => {
       await cluster.db.set('p2', { max_standby_streaming_delay: '-1' })

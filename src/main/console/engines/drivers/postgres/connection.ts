@@ -323,7 +323,7 @@ export function classifyServerError(transport: MemberConnection, error: unknown)
             ...tooManyConnectionsError(endpoint, serverMessage, 'the CONNECTION LIMIT'),
             ...(serverMessage.includes('for role') && { isOwnLimit: true }),
           }
-        : tooManyConnectionsError(endpoint, serverMessage, 'max_connections')
+        : { ...tooManyConnectionsError(endpoint, serverMessage, 'max_connections'), rejectsClients: true }
     default:
       return badResponseError(endpoint, ENGINE, serverMessage)
   }

@@ -9,21 +9,23 @@ const QUEUES_MAX = 32
 /**
  * Waiters are grouped by the lock that they request. Those without a transaction ID write only if they request the
  * table lock of INSERT, UPDATE, DELETE or SELECT FOR UPDATE. `waitstart` exists since version 14. A prepared
- * transaction has no process, and blocks as 0.
+ * transaction has no process, and blocks as 0. pg_blocking_pids() knows nothing of the process that replays.
  */
 export const LOCKS_QUERY = `set local jit = off; ${json(`with locks as materialized (select * from pg_locks where not granted or pid is null),
-  requests as (select locktype, database, relation, transactionid::text as xid, min(datname) as datname, array_agg(pid order by since) as pids,
+  requests as (select locktype, database, relation, transactionid::text as xid, array_agg(pid order by since) as pids,
       count(*) filter (where writes) as writers, coalesce(min(started), min(since)) as since, bool_or(started is not null) as timed,
       bool_or(backend_type = 'startup') as replays
     from locks join pg_stat_activity using (pid), lateral (select (to_jsonb(locks) ->> 'waitstart')::timestamptz as started) exact,
       lateral (select coalesce(started, query_start) as since, backend_type not in ('startup', 'autovacuum worker') and (locktype in ('tuple', 'transactionid')
         or (locktype = 'relation' and (mode in ('RowExclusiveLock', 'RowShareLock') or (mode = 'AccessShareLock' and backend_xid is not null)))) as writes) waiter
     where not granted and locktype <> 'advisory' group by locktype, database, relation, page, tuple, transactionid::text, virtualxid, mode),
-  queues as materialized (select *, pg_blocking_pids(pids[1]) as blockers from (select * from requests order by since limit ${QUEUES_MAX}) oldest)
+  queues as materialized (select *, case when replays then array(select pid from pg_locks held
+      where granted and pid <> pids[1] and (held.database, held.relation) = (oldest.database, oldest.relation))
+    else pg_blocking_pids(pids[1]) end as blockers from (select * from requests order by since limit ${QUEUES_MAX}) oldest)
   select ${ms('clock_timestamp()')} as "nowMs", ${rowsAsJson(`select locktype = 'relation' as "isTable", pids[1:256], blockers[1:256], writers,
       case when timed then ${ms('since')} end as "sinceMs", replays as "isReplay",
       case when database = (select oid from pg_database where datname = current_database()) then relation::regclass::text
-        else 'relation ' || relation || coalesce(' of ' || datname, '') end as relation,
+        else 'relation ' || relation || coalesce(' of ' || (select datname from pg_database where oid = database), '') end as relation,
       (select min(gid) from pg_prepared_xacts join locks own on own.transactionid = transaction and own.pid is null
         join locks held using (virtualtransaction) where 0 = any(blockers)
         and (held.transactionid::text = xid or (held.database, held.relation) = (queues.database, queues.relation))) as prepared

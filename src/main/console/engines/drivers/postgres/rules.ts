@@ -406,7 +406,7 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'A query holds up replay',
-        message: '{name} has replayed nothing for {valueMs}: it waits for a query ({detail}).',
+        message: '{name} replays nothing: it waits for a query ({detail}).',
         cause:
           'A transaction on the standby uses a table or rows that the WAL changes, and max_standby_streaming_delay lets replay wait.',
         advice:
@@ -414,7 +414,7 @@ export const RULES: readonly EngineRule[] = [
       },
       'zh-CN': {
         title: '查询阻碍了重放',
-        message: '{name} 已有 {valueMs} 未重放任何内容：它在等待一个查询（{detail}）。',
+        message: '{name} 的重放已停滞：它在等待一个查询（{detail}）。',
         cause: '备库上的事务正在使用 WAL 要修改的表或数据行，而 max_standby_streaming_delay 允许重放等待。',
         advice:
           '先查明该事务属于谁，它可能是备份。事务结束后重放即会继续。调低 max_standby_streaming_delay 会取消此类查询。',
