@@ -3,6 +3,7 @@
  * Pure.
  */
 import type { GroupFacts, WaitingWrites } from '../../../../../core/observation'
+import { PATIENCE_MS } from '../../../../../core/progress'
 import type { Blocking } from './current-operations'
 import { positionOf } from './replication'
 import type { ServerStatus, Status } from './responses'
@@ -169,8 +170,10 @@ export class WriteSampler {
     const wait =
       (baseline && admissionWait(baseline, now)) ??
       (needsMajority || majorityMs < BATCH_MS ? this.#confirmationWait(now, majorityMs) : null)
+    // Ages are lower bounds, so at a first look a small one does not show that the wait is young.
+    const isUndated = this.isNew && Math.max(wait?.oldestMs ?? 0, majorityMs) < PATIENCE_MS.writes
     return {
-      waiting: [...(wait ? [wait] : this.#undatedWaits(now)), ...lockWaits(baseline, now)],
+      waiting: [...(isUndated ? this.#undatedWaits(now) : wait ? [wait] : []), ...lockWaits(baseline, now)],
       ...(!needsMajority && { optionalMajorityMs: majorityMs }),
       ...(server?.metrics?.document && {
         commits: this.#commits,
@@ -190,7 +193,7 @@ export class WriteSampler {
     if (position === undefined) return 0
     const isHeld = (each: Sample): boolean => trailing(each, stage) === position
     const seenMs = this.#spanMs(now, isHeld)
-    if (seenMs < BASELINE_MS || !this.#samples.every(isHeld)) return seenMs
+    if (!this.#samples.every(isHeld)) return seenMs
     return Math.max(seenMs, ageAfter(now.status, now.status.optimes[STAGES[stage][1]]))
   }
 
@@ -220,7 +223,7 @@ export class WriteSampler {
       mayConflict(each.server) ||
       (trailing(now, 'majority') !== undefined && trailing(each, 'majority') === trailing(now, 'majority')) ||
       (each.server?.metrics?.repl.waiters?.replication ?? 0) > 0
-    const isDated = Boolean(now.blocking?.table ?? now.blocking?.row) && this.#spanMs(now, isWaiting) >= BASELINE_MS
-    return this.isNew && !isDated && this.#samples.every(isWaiting) ? [{ on: 'commit', isUncertain: true }] : []
+    const isDated = Boolean(now.blocking?.table ?? now.blocking?.row)
+    return !isDated && this.#samples.every(isWaiting) ? [{ on: 'commit', isUncertain: true }] : []
   }
 }
