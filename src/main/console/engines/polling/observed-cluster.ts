@@ -106,7 +106,7 @@ export class ObservedCluster {
   #membership: Membership
   /** Derived from the membership and cached: every response needs it, and it rarely changes. */
   #roster: Roster
-  /** What the given endpoints report in the first round of a first look; null at other times. */
+  /** What the endpoints report in one round of a first look; null at other times. */
   #firstReports: MembershipReport[] | null = null
   #closed = false
 
@@ -225,9 +225,10 @@ export class ObservedCluster {
    * from the same time.
    */
   async #findMembers(): Promise<void> {
+    const isFirstLook = this.#membership.members.length === 0
     for (let round = 0; round < DISCOVERY_ROUNDS_MAX && !this.#closed; round += 1) {
       const before = this.#membership
-      await (before.members.length === 0 ? this.#observeFirst() : this.observeAll())
+      await (isFirstLook ? this.#observeFirst() : this.observeAll())
       const awaited = [...this.#responseMetadata.values()]
         .flatMap(({ pendingUpdate }) => pendingUpdate ?? [])
         .filter((each) => !this.#awaited.has(each))
@@ -263,7 +264,7 @@ export class ObservedCluster {
       )
       await Promise.all(loyal.map((target) => this.#observe(target)))
     }
-    // A member that has seceded shows only against a leader that has responded before it.
+    // A member that has seceded shows only against the others, once they have responded.
     await this.observeAll()
   }
 
@@ -468,7 +469,7 @@ export class ObservedCluster {
     if (clusterId !== null && memberId !== null && reported.members !== null && !reported.namesSome)
       this.#firstReports?.push({ endpoint: target.endpoint, clusterId, memberId, members: reported.members })
     const hasOtherId = own !== null && clusterId !== null && own !== clusterId
-    if (hasOtherId || hasSeceded(target.nodeId, report, this.#latest)) {
+    if (hasOtherId || hasSeceded(target.nodeId, outcome.response, this.#latest)) {
       const why = hasOtherId ? `${clusterId}, not ${own}` : 'it leads a group of its own'
       const reason = `${target.endpoint} belongs to another cluster (${why}). Detach the cluster and attach it again if that is intended.`
       return { ...unreachableObservation(about, 'unknown', reason), isOtherCluster: true }

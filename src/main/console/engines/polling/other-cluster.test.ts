@@ -37,6 +37,7 @@ const REPORTED = {
 describe.each([
   ['another cluster id', server('c', 'c', ['c'], 'two')],
   ['the same ids', server('c', 'c', ['c'])],
+  ['no leader yet', server('c', null, ['c'])],
   ['another member id', server('x', 'x', ['x'])],
 ])('a member that returns alone with %s', (_, stray) => {
   test('is critical, also during an election, until it rejoins', async () => {
@@ -51,6 +52,11 @@ describe.each([
   test.each(['c:1,a:1,b:1', 'a:1,b:1,c:1', 'c:1,b:1', 'b:1'])('shows at a first look at %s', async (given) => {
     expect(await replayCluster(TOY, ...given.split(','))({ ...HEALTHY, 'c:1': stray })).toMatchObject(REPORTED)
   })
+})
+
+test('a stray member that was discovered does not displace the others by responding first', async () => {
+  const responses = { 'a:1': server('a', 'a', ['a']), 'b:1': server('b', 'b'), 'c:1': server('c', 'b') }
+  expect(await replayCluster(TOY, 'c:1')(responses)).toMatchObject({ margin: { voters: 3 }, codes: ['other-cluster'] })
 })
 
 test('a deposed leader that has missed its removal does not accuse its successor', async () => {

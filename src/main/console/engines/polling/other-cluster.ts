@@ -1,35 +1,32 @@
 /** Tells a member from a server at its address that has formed a cluster of its own. Pure. */
-import { knownOr, type NodeObservation, type ReportedMember } from '../../../../core/observation'
+import { knownOr, type NodeObservation } from '../../../../core/observation'
+import type { MemberResponse } from '../engine'
 import { memberListKey, type MembershipReport } from './membership'
 
-/** Returns the members of the consensus group that it leads; null unless that is its only group. */
-function ledMembers({ groups: [group, other] }: Pick<NodeObservation, 'groups'>): readonly ReportedMember[] | null {
-  if (group?.role !== 'leader' || (group.rule ?? 'majority') !== 'majority' || other !== undefined) return null
-  return knownOr(group.members, null)
-}
+const votersOf = ({ groups: [group] }: Pick<NodeObservation, 'groups'>): readonly string[] =>
+  knownOr(group?.members ?? [], []).flatMap(({ id, voter }) => (voter ? [id] : []))
 
 /**
- * A forced restart keeps the cluster's id, and some engines have none. Such a server leads a group without a majority
- * that has its own leader, and still counts the member. The verdict stands while any of them does.
+ * A forced restart keeps the cluster's id, and some engines have none. Such a server leads a group, or is about to,
+ * without a majority that responds and still counts the member. The verdict stands while any of them does.
  */
 export function hasSeceded(
-  memberId: string,
-  report: Pick<NodeObservation, 'groups'>,
+  expectedId: string,
+  { memberId, report }: Pick<MemberResponse, 'memberId' | 'report'>,
   latest: ReadonlyMap<string, NodeObservation>,
 ): boolean {
-  const own = ledMembers(report)
-  if (own === null) return false
+  const [group] = report.groups
+  if (group === undefined || report.groups.length > 1 || (group.rule ?? 'majority') !== 'majority') return false
+  const own = votersOf(report)
+  if (!own.includes(memberId ?? '') || (group.role !== 'leader' && own.length > 1)) return false
   const others = [...latest.values()].filter(
-    ({ nodeId, groups: [group] }) =>
-      nodeId !== memberId &&
-      !own.some(({ id }) => id === nodeId) &&
-      group?.groupId === report.groups[0]?.groupId &&
-      knownOr(group?.members ?? [], []).some(({ id }) => id === memberId),
+    (other) =>
+      other.nodeId !== expectedId &&
+      !own.includes(other.nodeId) &&
+      other.groups[0]?.groupId === group.groupId &&
+      [expectedId, other.nodeId].every((id) => votersOf(other).includes(id)),
   )
-  if (latest.get(memberId)?.isOtherCluster) return others.length > 0
-  return others.some(
-    (other) => 2 * others.length > (ledMembers(other)?.filter(({ voter }) => voter).length ?? Infinity),
-  )
+  return others.some((other) => latest.get(expectedId)?.isOtherCluster ?? 2 * others.length > votersOf(other).length)
 }
 
 /** Returns the reports of the cluster that most endpoints serve. The larger cluster wins a tie. */
