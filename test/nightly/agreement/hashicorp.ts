@@ -108,7 +108,7 @@ export const CONNECTION_LIMIT: Row = {
     })
   },
   writes: 'partial',
-  says: /accepts no more connections/,
+  says: /accepts no more connections|closes new connections/,
   alerts: ['connections-rejected'],
 }
 

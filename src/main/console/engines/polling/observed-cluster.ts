@@ -459,7 +459,7 @@ export class ObservedCluster {
         ...(lacksSecret && { lacksSecret }),
         ...(outcome.connectionError.isOtherCluster && { isOtherCluster: true }),
         ...(isUnpolled && { isUnpolled }),
-        ...(outcome.connectionError.rejectsClients && { progress: { rejectsClients: message } }),
+        ...(this.#rejectsClients(target.nodeId, outcome.connectionError) && { progress: { rejectsClients: message } }),
         ...(unreachedHost !== undefined && { unreachedHost }),
         ...(this.#membership.members.length === 0 && { isUnidentified: true }),
       }
@@ -519,6 +519,11 @@ export class ObservedCluster {
       name: name === '' ? memberId : name,
       ...(regression && { readings: [...(report.readings ?? []), regression] }),
     }
+  }
+
+  #rejectsClients(nodeId: string, { rejectsClients }: ConnectionError): boolean {
+    if (rejectsClients !== 'if-followed') return rejectsClients === true
+    return [...this.#latest.values()].some((each) => each.nodeId !== nodeId && each.groups[0]?.leaderId === nodeId)
   }
 
   /** A closed management port is no evidence of failure while the other members report the member as up. */

@@ -1,5 +1,8 @@
-/** The bodies are shortened recordings of Consul 1.7.3 and Nomad 1.11.3. */
+/** The bodies are shortened recordings of Consul 1.7.3 and Nomad 1.11.3. The transfer follows Consul 1.22's source. */
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { present } from '../../../../../core/base'
+import type { ClusterSnapshot, Context } from '../../../operations/verb'
+import { engineOf } from '../../driver-table'
 import { durationMs } from './api'
 import { hostOf, mockServers, NAMES, TOKEN, type Responder } from './servers.fixture'
 
@@ -8,12 +11,17 @@ interface View {
   term: number
   voters: readonly string[]
   isClient?: true
+  version?: string
   isFull?: true
   indexes?: Readonly<Record<string, string>>
 }
 const raftAddress = (name: string): string => `${hostOf(name)}:8300`
 
-function selfOf(engine: string, name: string, { leader, term, voters, isClient, indexes }: View): object {
+function selfOf(
+  engine: string,
+  name: string,
+  { leader, term, voters, isClient, indexes, version = '1.7.3' }: View,
+): object {
   const raft = {
     applied_index: '27',
     commit_index: '28',
@@ -34,7 +42,7 @@ function selfOf(engine: string, name: string, { leader, term, voters, isClient, 
   }
   return engine === 'consul'
     ? {
-        Config: { Datacenter: 'dc1', NodeName: name, NodeID: `id-${name}`, Version: '1.7.3' },
+        Config: { Datacenter: 'dc1', NodeName: name, NodeID: `id-${name}`, Version: version },
         Meta: { zone: `z-${name}` },
         Stats: stats,
       }
@@ -53,11 +61,17 @@ describe.each(['consul', 'nomad'])('%s', (engine) => {
     const change = (names: readonly string[], view: Partial<View>): void => {
       for (const name of names) Object.assign(views[name] ?? {}, view)
     }
-    const respond: Responder = (name, path, sent) => {
+    const respond: Responder = (name, path, sent, method) => {
       const view = views[name] ?? { leader: null, term: 0, voters: [] }
       if (view.isFull) return [429, 'Your IP is issuing too many concurrent connections, please rate limit your calls']
       if (path === 'status/peers?stale') return [200, view.voters.map(raftAddress)]
       if (path === 'status/leader?stale') return [200, view.leader === null ? '""' : `"${raftAddress(view.leader)}"`]
+      if (method === 'POST' && path === 'internal/acl/authorize') return [200, [{ Allow: sent === 'operator' }]]
+      const successor = /^operator\/raft\/transfer-leader\?id=id-(n\d)$/.exec(path)?.[1]
+      if (method === 'POST' && sent === 'operator' && successor !== undefined) {
+        change(NAMES, { leader: successor })
+        return [200, { Success: true }]
+      }
       if (sent !== TOKEN) return [403, sent === 'expired' ? 'ACL not found' : 'Permission denied']
       if (path === 'agent/self') return [200, selfOf(engine, name, view)]
       return [
@@ -159,6 +173,37 @@ describe.each(['consul', 'nomad'])('%s', (engine) => {
     expect(seen).toMatchObject({ writes, codes: expect.arrayContaining(['connections-rejected']) })
     expect(seen.moment.expected).toHaveLength(3)
   })
+
+  if (engine === 'consul')
+    test('a switchover needs a recent version and operator:write', async () => {
+      const { change, observe, endpointOf } = await start()
+      const { OPERATIONS } = present(await engineOf({ engine })?.loadOperations?.(), 'it has verbs')
+      const verb = present(OPERATIONS.verbs[0], 'the first is the switchover')
+      const snapshot = () =>
+        observe().then((seen) => ({ moment: seen.moment, derivation: seen }) as unknown as ClusterSnapshot)
+      const contextOf = (password: string, mayChange: boolean) => {
+        const logins = {
+          auth: { user: '', password },
+          monitoringAuth: { user: '', password: TOKEN },
+          replication: null,
+        }
+        const control = (id: string) =>
+          OPERATIONS.openControl(endpointOf(id.slice(-2)), { tls: null, tunnel: null, mayChange, ...logins })
+        return { control, observe: snapshot } as unknown as Context<{ close(): void }>
+      }
+      expect(verb.whyNot?.(await snapshot())?.message.en).toMatch(/1\.15/)
+      change(NAMES, { version: '1.22.0' })
+      expect(verb.whyNot?.(await snapshot())).toBeNull()
+
+      const plan = verb.plan(await snapshot(), { to: 'id-n3', waive: [] }, undefined)
+      if ('code' in plan) throw new Error(plan.message.en)
+      const privileges = plan.conditions.find(({ code }) => code === 'privileges')
+      expect((await privileges?.check(contextOf(TOKEN, false)))?.message.en).toMatch(/operator = "write"/)
+      expect(await privileges?.check(contextOf('operator', false))).toBeNull()
+      await plan.steps[0]?.send?.(contextOf('operator', true))
+      expect(await plan.steps[0]?.isDone?.(contextOf('operator', false))).toBe(true)
+      expect((await observe()).text).toMatch(/n3 leads/)
+    })
 
   test('a client agent is refused with the address of a server', async () => {
     const { change, observe } = await start()

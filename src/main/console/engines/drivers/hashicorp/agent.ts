@@ -17,7 +17,17 @@ import {
 } from '../../polling/observation-builders'
 import { createRates } from '../../polling/rates'
 import { createSessionDriver, type Session } from '../../polling/session'
-import { Api, durationMs, isTokenRejected, parseBody, probeAt, requestName, tryParseBody, unusableError } from './api'
+import {
+  Api,
+  durationMs,
+  isTokenRejected,
+  limitError,
+  parseBody,
+  probeAt,
+  requestName,
+  tryParseBody,
+  unusableError,
+} from './api'
 import { ClientCheck, type ClientRequest } from './client-check'
 import {
   atSamePort,
@@ -134,10 +144,21 @@ class AgentSession implements Session {
   }
 
   probe(fresh: MemberConnection): Promise<void> {
-    return probeAt(this.#engine.spec, fresh, LEADER_PATH)
+    return probeAt(this.#engine.spec, fresh, LEADER_PATH).catch((error: unknown) => this.#rethrow(error))
   }
 
-  async read(known: readonly KnownMember[]): Promise<MemberResponse> {
+  read(known: readonly KnownMember[]): Promise<MemberResponse> {
+    return this.#read(known).catch((error: unknown) => this.#rethrow(error))
+  }
+
+  /** At the limit, a server often resets the connection without a reply. */
+  #rethrow(error: unknown): never {
+    throw error instanceof Error && 'code' in error && ['ECONNRESET', 'EPIPE'].includes(String(error.code))
+      ? limitError(`${this.#endpoint} closes new connections, as it does at its limit for one address.`, 'if-followed')
+      : error
+  }
+
+  async #read(known: readonly KnownMember[]): Promise<MemberResponse> {
     const { spec, selfSchema, agentGrant } = this.#engine
     const isNew = this.#peers === null
     const peers = (this.#peers ??= await this.#identify(known))

@@ -14,7 +14,7 @@ import { parseBoundedJson, parseWithSchema } from '../../polling/bounded-json'
 import type { Product } from './describe'
 
 /** A request that needs the leader may hang with it. A server must not appear hung for that. */
-export const OPTIONAL_TIMEOUT_MS = 500
+const OPTIONAL_TIMEOUT_MS = 500
 const ERROR_CHARACTERS_MAX = 160
 /** How the engines reject a token that is unknown or expired, as opposed to one that lacks a privilege. */
 const BAD_TOKEN = /ACL (token )?not found|token expired|invalid token/i
@@ -34,6 +34,18 @@ export const isTokenRejected = ({ status, text }: HttpResponse): boolean => stat
 
 const rejected = (message: string, hint: string): DriverError =>
   new DriverError(connectionError('auth-failed', 'auth-failed', 'auth', message, hint))
+
+export const limitError = (message: string, rejectsClients: true | 'if-followed'): DriverError =>
+  new DriverError({
+    ...connectionError(
+      'unreachable',
+      'unknown',
+      'status',
+      message,
+      'Check which client holds the connections, before you raise http_max_conns_per_client.',
+    ),
+    rejectsClients,
+  })
 
 export const parseBody = <Schema extends v.GenericSchema>(
   schema: Schema,
@@ -79,16 +91,7 @@ export class Api {
   async getWithoutToken(path: string): Promise<HttpResponse> {
     const response = await this.#anonymous.get(`/v1/${path}`, ABANDON_AFTER_MS)
     if (response.status !== 429 || !CONNECTION_LIMIT.test(response.text)) return response
-    throw new DriverError({
-      ...connectionError(
-        'unreachable',
-        'unknown',
-        'status',
-        `${this.#endpoint} accepts no more connections from the address that Quorate connects from.`,
-        'Find the client there that holds them, before you raise http_max_conns_per_client.',
-      ),
-      rejectsClients: true,
-    })
+    throw limitError(`${this.#endpoint} accepts no more connections from the address that Quorate connects from.`, true)
   }
 
   get(path: string, timeoutMs = ABANDON_AFTER_MS): Promise<HttpResponse> {

@@ -7,8 +7,10 @@ import { withTimeoutOr } from '../../../time/with-timeout'
 import type { HttpResponse } from '../../connection/http-client'
 import { BACKOFF_MS_MAX } from '../../polling/backoff'
 import { failureText } from '../../polling/requests'
-import { OPTIONAL_TIMEOUT_MS, requestName, type Api } from './api'
+import { requestName, type Api } from './api'
 
+/** Well below the shortest timeout of a poll. A later response counts in the next poll. */
+const WAIT_MS = 250
 /** It doubles after each timeout. One request is always pending then, which shows a recovery at once. */
 const FIRST_TIMEOUT_MS = 12_000
 
@@ -36,7 +38,7 @@ export class ClientCheck {
   async run(): Promise<HttpResponse | null> {
     if (this.#pending === null && performance.now() >= this.#dueAtMs) {
       this.#pending = this.#send().finally(() => (this.#pending = null))
-      await withTimeoutOr(this.#pending, OPTIONAL_TIMEOUT_MS, undefined)
+      await withTimeoutOr(this.#pending, WAIT_MS, undefined)
     }
     return this.#last?.response ?? null
   }

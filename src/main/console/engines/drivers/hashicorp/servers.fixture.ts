@@ -14,7 +14,7 @@ export const hostOf = (name: string): string => `127.0.0.2${name.slice(1)}`
 
 export type Reply = readonly [status: number, body: unknown]
 /** `path` follows `/v1/`. */
-export type Responder = (name: string, path: string, token: string | undefined) => Reply
+export type Responder = (name: string, path: string, token: string | undefined, method?: string) => Reply
 
 export async function mockServers(
   engineId: string,
@@ -29,10 +29,10 @@ export async function mockServers(
   const stops = new Map<string, () => void>()
   let [port, nowMs] = [0, 0]
   for (const name of NAMES) {
-    const server = createServer(({ url = '', headers }, response) => {
+    const server = createServer(({ url = '', headers, method }, response) => {
       const sent = headers[`x-${engineId}-token`] as string | undefined
       if (sent !== undefined) trusted.add(name)
-      const [status, body] = respond(name, url.slice('/v1/'.length), sent)
+      const [status, body] = respond(name, url.slice('/v1/'.length), sent, method)
       response.writeHead(status, { connection: 'close' }).end(typeof body === 'string' ? body : JSON.stringify(body))
     })
     await once(server.listen(port, hostOf(name)), 'listening')
