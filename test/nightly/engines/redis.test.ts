@@ -319,7 +319,7 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
         redis.file('first', MONITOR.password),
         ...more,
       )
-    expect((await observed()).stdout).toMatch(/reject the credentials/)
+    expect((await observed()).stdout).toMatch(/cannot\s+log\s+in\s+to/)
     expect((await observed('--second-password-file', redis.file('second', ADMIN_PASSWORD))).stdout).toMatch(
       /3 of 3 watchers\s+agree/,
     )
