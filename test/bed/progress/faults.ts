@@ -77,8 +77,8 @@ export const FAULTS: Readonly<Record<string, (scene: Scene) => Promise<unknown>>
     scene.recorder.startWriter()
   },
   'full-leader': (scene) => fillDisks([scene.leader], scene),
-  'full-followers': (scene) => fillDisks(scene.followers, scene),
   'frozen-followers': ({ followers }) => Promise.all(followers.map((host) => host.freeze())),
+  'full-followers': (scene) => fillDisks(scene.followers, scene),
   'one-way-cut': ({ db, leader, followers }) =>
     db.bed.cut([...followers.map(({ name }) => name), ...(db.engine.hosts ?? [])], leader.name),
 }
