@@ -72,6 +72,8 @@ export default defineConfig({
     expect: { poll: { timeout: 20_000 } },
     // The default leaves one core to the user, which is half of a small machine.
     maxWorkers: '100%',
+    // The concurrent tests of one file. Projects ignore the flag --maxConcurrency.
+    maxConcurrency: Number(process.env['TEST_CONCURRENCY'] ?? 5),
     sequence: { sequencer: SlowFirst },
     projects: [
       {

@@ -18,11 +18,17 @@ writeFileSync(REPORT, '')
 // The bed belongs to the tests, so vitest runs it. Its output goes to standard error.
 const { status } = spawnSync(
   process.execPath,
-  [inRoot('node_modules', 'vitest', 'vitest.mjs'), 'run', '--project=footprint', `--maxConcurrency=${values.jobs}`],
+  [inRoot('node_modules', 'vitest', 'vitest.mjs'), 'run', '--project=footprint'],
   {
     cwd: inRoot(),
     stdio: ['ignore', 2, 2],
-    env: { ENGINE_VERSIONS: 'current', ...process.env, FOOTPRINT_REPORT: REPORT, BED_DRIVERS: values.only },
+    env: {
+      ENGINE_VERSIONS: 'current',
+      ...process.env,
+      FOOTPRINT_REPORT: REPORT,
+      BED_DRIVERS: values.only,
+      TEST_CONCURRENCY: values.jobs,
+    },
   },
 )
 const rows = readFileSync(REPORT, 'utf8')

@@ -58,7 +58,7 @@ function agreement(tables = vitest('--project=nightly')) {
   }
   return {
     // An engine that stores no users' data has no generic faults.
-    argv: [...tables, 'test/nightly/agreement/generic/', '--maxConcurrency=7', '--passWithNoTests'],
+    argv: [...tables, 'test/nightly/agreement/generic/', '--passWithNoTests'],
     env: { ...CURRENT, AGREEMENT_REPORT, BED_DRIVERS: chosen.join() || undefined },
     before,
     after: printAgreement,
@@ -72,8 +72,8 @@ const PARTS = {
   operations: { argv: byEngine('operations'), env: {} },
   verbs: { argv: byEngine('verbs'), env: {} },
   nemesis: {
-    argv: [...byEngine('nemesis'), '--maxConcurrency=4', '--reporter=verbose'],
-    env: { NEMESIS_SEEDS: seeds },
+    argv: [...byEngine('nemesis'), '--reporter=verbose'],
+    env: { NEMESIS_SEEDS: seeds, TEST_CONCURRENCY: '4' },
   },
   cases: { argv: vitest('--project=nightly', 'test/nightly/cases'), env: {} },
   'current-engines': { argv: vitest('--project=engines'), env: CURRENT, before: ensureCurrentEngines },

@@ -1,4 +1,4 @@
-/** Measures the leader's host for a minute with polling, and for a minute without. */
+/** Measures the leader's host with polling, and for as long without. */
 import { appendFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { test } from 'vitest'
@@ -7,7 +7,7 @@ import { canMakeBed, deploy, type Host } from '../../test/bed'
 import { Recorder } from '../../test/bed/progress/recorder'
 import { chosenSetups } from '../../test/bed/progress/setups'
 
-const MINUTE_MS = 60_000
+const WINDOW_MS = 30_000
 /** Engines do work of their own after a start. */
 const SETTLE_MS = 10_000
 const TICK_MS = 10
@@ -30,13 +30,14 @@ async function totalsOf(host: Host): Promise<{ cpuMs: number; logLines: number }
   return { cpuMs: Number(ticks) * TICK_MS, logLines }
 }
 
-async function inOneMinute(host: Host): ReturnType<typeof totalsOf> {
+async function inOneWindow(host: Host): ReturnType<typeof totalsOf> {
   const before = await totalsOf(host)
-  await delay(MINUTE_MS)
+  await delay(WINDOW_MS)
   const after = await totalsOf(host)
   return { cpuMs: after.cpuMs - before.cpuMs, logLines: after.logLines - before.logLines }
 }
 
+const perMinute = (count: number): number => Math.round((count * 60_000) / WINDOW_MS)
 const rounded = (value: number): number => Number(value.toFixed(1))
 
 for (const { engine, settings = [] } of chosenSetups())
@@ -49,25 +50,25 @@ for (const { engine, settings = [] } of chosenSetups())
 
     const earlier = recorder.read().polls.length
     await leader.run('cat | nft -f -', countersFor(poller))
-    const polled = await inOneMinute(leader)
+    const polled = await inOneWindow(leader)
     const counters = (await leader.run('nft list table ip footprint')).matchAll(/packets (\d+) bytes (\d+)/g)
     const [opened, received, sent] = counters
     const polls = recorder.read().polls.slice(earlier)
     const rounds = polls.length / new Set(polls.map(([memberId]) => memberId)).size
     const connections = Number(await leader.run(`ss -Htn state established dst ${poller.address} | wc -l`))
     await poller.stop('recorder')
-    const idle = await inOneMinute(leader)
+    const idle = await inOneWindow(leader)
 
     const row = {
       setup: engine.name,
-      pollsPerMinute: Math.round(rounds),
+      pollsPerMinute: perMinute(rounds),
       connections,
-      newConnectionsPerMinute: Number(opened?.[1]),
+      newConnectionsPerMinute: perMinute(Number(opened?.[1])),
       requestKbPerPoll: rounded(Number(received?.[2]) / rounds / 1_000),
       responseKbPerPoll: rounded(Number(sent?.[2]) / rounds / 1_000),
-      cpuPercentIdle: rounded((100 * idle.cpuMs) / MINUTE_MS),
-      cpuPercentAboveIdle: rounded((100 * (polled.cpuMs - idle.cpuMs)) / MINUTE_MS),
-      logLinesPerMinuteAboveIdle: polled.logLines - idle.logLines,
+      cpuPercentIdle: rounded((100 * idle.cpuMs) / WINDOW_MS),
+      cpuPercentAboveIdle: rounded((100 * (polled.cpuMs - idle.cpuMs)) / WINDOW_MS),
+      logLinesPerMinuteAboveIdle: perMinute(polled.logLines - idle.logLines),
     }
     appendFileSync(present(process.env['FOOTPRINT_REPORT'], 'npm run bench sets it'), `${JSON.stringify(row)}\n`)
   })
