@@ -73,7 +73,7 @@ agreement<Swarm>('Docker Swarm', {
       writes: 'accepted',
       canLose: 0,
       says: /Swarm component/,
-      alerts: ['docker.swarm-failed', 'quorum-at-risk'],
+      alerts: ['docker.swarm-failed', 'members-disagree'],
       passing: ['node-failed'],
       async arrange(swarm) {
         const [, , follower] = await managersOf(swarm)
@@ -86,7 +86,7 @@ agreement<Swarm>('Docker Swarm', {
       name: 'the leader is cut off',
       writes: 'accepted',
       canLose: 0,
-      alerts: ['docker.leaderless', 'quorum-at-risk'],
+      alerts: ['docker.leaderless', 'members-disagree'],
       passing: ELECTION,
       arrange: async (swarm) => swarm.cut((await managersOf(swarm))[0]),
     },

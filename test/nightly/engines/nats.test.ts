@@ -65,7 +65,7 @@ describe.skipIf(!hasNats())('NATS', () => {
     await untilWell()
   })
 
-  test('a server that is cut off answers and has no leader; a removed server that starts again is seen; two of three are lost', async () => {
+  test('a server that is cut off answers and has no leader; a removed server is no member; two of three are lost', async () => {
     const cluster = await started()
     const { untilWell, untilSeen } = await watch(cluster.target())
     await untilWell()
@@ -88,13 +88,9 @@ describe.skipIf(!hasNats())('NATS', () => {
           ({ groupId, state, margin }) => groupId === 'meta' && state === 'quorate' && margin.voters === count,
         )
     await untilSeen('the meta group has two voters', metaVoters(2))
-    cluster.run('n3')
-    await untilSeen(
-      'n3 has rejoined, or has switched JetStream off',
-      (seen) => metaVoters(3)(seen) || seen.derivation.issues.some(({ code }) => code === 'nats.jetstream-off'),
-    )
+    await untilSeen('two members', ({ moment }) => moment.expected.length === 2)
 
-    await Promise.all([cluster.servers.kill('n2'), cluster.servers.kill('n3')])
+    await cluster.servers.kill('n2')
     await untilSeen('no quorum', ({ derivation }) => derivation.state === 'no-quorum')
   })
 

@@ -25,6 +25,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'docker.swarm-failed',
+    explains: ['members-disagree', 'no-leader', 'quorum-lost'],
     severity: 'critical',
     limit: null,
     pendingForMs: 2_000,
@@ -32,14 +33,14 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Swarm component failed',
-        message: 'The daemon of {name} runs, but its Swarm component does not: {detail}',
+        message: 'The daemon of {name} runs, but its Swarm component does not: {detail}.',
         cause: 'It has exited with this error, and takes no part in the quorum.',
         advice:
           'Remove the cause that the error names. Restart the daemon only if the manager does not return: that also stops its containers.',
       },
       'zh-CN': {
         title: 'Swarm 组件故障',
-        message: '{name} 的守护进程在运行，但其 Swarm 组件已停止：{detail}',
+        message: '{name} 的守护进程在运行，但其 Swarm 组件已停止：{detail}。',
         cause: '该组件因此错误退出，不再参与法定人数。',
         advice: '排除错误所指的原因。仅当该管理节点未自行恢复时才重启守护进程：重启也会停止其容器。',
       },

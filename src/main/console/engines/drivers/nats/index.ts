@@ -258,11 +258,11 @@ class ServerSession implements Session {
     return { name: 'max_connections', kind: 'connect', error: isFull ? error : null }
   }
 
-  /** Returns the servers that have left the meta group, for as long as the JSZ of another may still list them. */
-  #removedServers({ reported: [meta] }: JetStreamState, self: string): string[] {
+  /** Returns the servers that have left all of its groups, for as long as the JSZ of another may still list them. */
+  #removedServers({ reported: [meta], isAway }: JetStreamState, self: string): string[] {
     if (meta?.leader !== self) return []
     const [{ listedAtMs }, nowMs] = [this.#retained, performance.now()]
-    for (const { name } of meta.replicas) listedAtMs.set(name, nowMs)
+    for (const name of [...meta.replicas.map((each) => each.name), ...isAway.keys()]) listedAtMs.set(name, nowMs)
     for (const [name, atMs] of listedAtMs) if (nowMs - atMs > JSZ_MAX_AGE_MS) listedAtMs.delete(name)
     if (meta.replicas.length + 1 !== meta.size) return []
     return [...listedAtMs].flatMap(([name, atMs]) => (atMs < nowMs ? memberIdFromName(name) : []))

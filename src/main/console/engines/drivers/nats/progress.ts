@@ -28,7 +28,10 @@ function deliveryOf(consumer: Consumer, { state }: Stream, nowMs: number): StepF
 
 function leaderFacts({ stream, consumer, raft, replicas }: ReportedGroup, nowMs: number): GroupFacts {
   const delivered = consumer && stream && deliveryOf(consumer, stream, nowMs)
-  const count = raft ? Number(raft.pindex - raft.committed) + raft.ipq_proposal_len + raft.ipq_apply_len : 0
+  // A lost quorum has an alert of its own.
+  const hasQuorum = 2 * replicas.filter(({ offline }) => offline).length <= replicas.length
+  const count =
+    raft && hasQuorum ? Number(raft.pindex - raft.committed) + raft.ipq_proposal_len + raft.ipq_apply_len : 0
   const reason = raft && { detail: `pindex ${raft.pindex}, committed ${raft.committed}, applied ${raft.applied}` }
   return {
     ...(delivered && { delivered }),

@@ -4,11 +4,14 @@ import { mostFrequent } from '../../polling/broker-metrics'
 import type { ManagementApi } from './management-api'
 import type { ApiResponse } from './responses'
 
+/** A connection is named `HOST:PORT -> HOST:PORT`. */
 const describe = (limit: string, held: ApiResponse<'connections'>): string =>
-  [limit, mostFrequent(held.map(({ user = '', peer_host: host = '' }) => `${user} ${host}`))].filter(Boolean).join('; ')
+  [limit, mostFrequent(held.map(({ user = '', name = '' }) => `${user} ${name.replace(/:\d+ ->.*/, '')}`))]
+    .filter(Boolean)
+    .join('; ')
 
-/** Returns the limit and the client that holds most of it, or null. `total` counts the cluster's connections. */
-export async function fetchReachedLimit(api: ManagementApi, self: string, total = Infinity): Promise<string | null> {
+/** Returns the limit and the client that holds most of it, or null. */
+export async function fetchReachedLimit(api: ManagementApi, self: string): Promise<string | null> {
   const isNodeFull = await api.get('nodeLimit').then(
     ({ status }) => status !== 200,
     // Older versions lack this check.
@@ -23,7 +26,7 @@ export async function fetchReachedLimit(api: ManagementApi, self: string, total 
   }
   // A limit of 0 closes a virtual host on purpose.
   const limits = (await api.get('vhostLimits')).reported.flatMap(({ vhost, value: { 'max-connections': max = 0 } }) =>
-    max > 0 && max <= total ? { vhost, max } : [],
+    max > 0 ? { vhost, max } : [],
   )
   if (limits.length === 0) return null
   const held = new Map<string | undefined, ApiResponse<'connections'>>(limits.map(({ vhost }) => [vhost, []]))

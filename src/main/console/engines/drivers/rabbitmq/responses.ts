@@ -30,7 +30,7 @@ export const PATHS = {
   statistics:
     '/api/queues?columns=name,vhost,members,online,effective_policy_definition,messages_ready,message_bytes_ready',
   critical: '/api/health/checks/node-is-quorum-critical',
-  connections: '/api/connections?disable_stats=true&columns=node,vhost,user,peer_host',
+  connections: '/api/connections?disable_stats=true&columns=node,vhost,user,name',
   /** Followed by VHOST/QUEUE. */
   queue: '/api/queues/',
   /** Followed by VHOST/QUEUE/status. */
@@ -153,9 +153,7 @@ export const SCHEMAS = {
   vhostLimits: v.array(
     v.object({ vhost: name, value: v.fallback(v.object({ 'max-connections': optionalMetric }), {}) }),
   ),
-  connections: v.array(
-    v.object({ node: optionalName, vhost: optionalName, user: optionalName, peer_host: optionalName }),
-  ),
+  connections: v.array(v.object({ node: optionalName, vhost: optionalName, user: optionalName, name: optionalName })),
   queue: v.object({
     consumers: optionalMetric,
     messages_ready: optionalMetric,

@@ -201,7 +201,7 @@ test('alarms, a partition, hidden queues and a clock that is an hour ahead are t
 })
 
 test('a full node names the client that holds most of its connections', async () => {
-  const held = ['mail', 'shop', 'shop'].map((user) => ({ node: RB2, user, peer_host: '10.0.0.5' }))
+  const held = ['mail', 'shop', 'shop'].map((user) => ({ node: RB2, user, name: '10.0.0.5:40112 -> 10.0.0.2:5672' }))
   const { untilTold } = await second({ nodeLimit: [503, { status: 'failed' }], connections: [200, held] })
   const outcome = expect.objectContaining({ kind: 'connect', error: 'connection_max; 2 × shop 10.0.0.5' }) as unknown
   await untilTold({ progress: { requests: expect.arrayContaining([outcome]) as unknown } })

@@ -95,8 +95,10 @@ export class NodeSession implements Session {
     () => COOLDOWN_MS_MIN.deliveries,
   )
   readonly #reachedLimit = new BackgroundFetch(
-    () => fetchReachedLimit(this.#api, this.#self, this.#connectionCount),
-    () => COOLDOWN_MS_MIN.limits + COOLDOWN_MS_PER_CONNECTION * (this.#connectionCount ?? 0),
+    () => fetchReachedLimit(this.#api, this.#self),
+    () =>
+      COOLDOWN_MS_MIN.limits +
+      COOLDOWN_MS_PER_CONNECTION * (this.#overview.latest?.value.object_totals.connections ?? 0),
   )
   #backlogged: readonly Queue[] = []
   #listeners: { readonly all: readonly Listener[]; readonly running: string; readonly atMs: number } | null = null
@@ -206,10 +208,6 @@ export class NodeSession implements Session {
   /** The number of queues of all types and virtual hosts, regardless of the user's permissions. */
   get #queueCount(): number | undefined {
     return this.#overview.latest?.value.object_totals.queues
-  }
-
-  get #connectionCount(): number | undefined {
-    return this.#overview.latest?.value.object_totals.connections
   }
 
   #progressOf(facts: QueueState['facts']): ProgressFacts {
@@ -336,6 +334,7 @@ export class NodeSession implements Session {
       this.#hasKhepri,
       this.#checks,
       this.#statistics,
+      this.#reachedLimit,
     ]
     const readings = resources.flatMap(({ isNew, inFlight }) => (isNew && inFlight !== null ? [inFlight] : []))
     const remainingMs =
