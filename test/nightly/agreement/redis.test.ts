@@ -1,9 +1,12 @@
 /** Redis and Valkey: plain replication, Sentinel and Cluster. */
 import { rmSync } from 'node:fs'
+import { Redis } from 'ioredis'
+import { expect, onTestFinished } from 'vitest'
 import type { Target } from '../../../src/contract/engines'
 import { RedisCluster } from '../../integration/engines/support/redis-cluster'
 import { RedisSentinel } from '../../integration/engines/support/redis-sentinel'
 import {
+  ADMIN_PASSWORD,
   freeNames,
   LENIENT_MS,
   MONITOR,
@@ -17,6 +20,8 @@ import { agreement, type Outcome, type Situation } from './table'
 
 class Replication extends RedisServers {
   data: readonly string[] = []
+  /** A client of the primary that stays connected. */
+  open: Redis | null = null
 
   static async start(programs?: string | null): Promise<Replication> {
     const redis = new Replication(programs)
@@ -96,7 +101,39 @@ async function promoteByHand(redis: Replication, count: number): Promise<void> {
 
 const ofReplication = {
   tryWrite: async (redis: Replication) =>
-    outcomeOf([(await Promise.all(redis.data.map((name) => redis.takesWrite(name)))).includes(true)]),
+    outcomeOf([
+      (await Promise.all(redis.data.map((name) => redis.takesWrite(name)))).includes(true),
+      ...(redis.open === null ? [] : [(await redis.open.set('probe', 'x')) === 'OK']),
+    ]),
+}
+
+function connect(redis: Servers, index = 0): Redis {
+  const client = new Redis(Number(portOf(at(redis, index))), '127.0.0.1', {
+    password: ADMIN_PASSWORD,
+    retryStrategy: null,
+  })
+  onTestFinished(() => client.disconnect())
+  return client.on('error', () => undefined)
+}
+
+/** The first replica forgets its history, and needs a full sync. */
+async function resynchronize(redis: Servers): Promise<void> {
+  await connect(redis, 1)
+    .pipeline()
+    .replicaof('NO', 'ONE')
+    .replicaof('127.0.0.1', portOf(at(redis, 0)))
+    .exec()
+}
+const SYNC_LOOP: Situation<Servers> = {
+  name: 'a replica cannot store the snapshot of its full sync',
+  async arrange(redis) {
+    await configure('repl-diskless-sync-delay', '2')(redis)
+    await redis.run(['prlimit', '--pid', await redis.field(at(redis, 1), 'process_id'), '--fsize=1'])
+    await resynchronize(redis)
+  },
+  writes: 'accepted',
+  canLose: 1,
+  alerts: ['redis.sync-loop', 'standby-astray'],
 }
 
 agreement<Replication>('Redis replication', {
@@ -132,10 +169,18 @@ agreement<Replication>('Redis replication', {
       alerts: ['redis.maxmemory (pending)'],
     },
     BUSY,
-    { ...PAUSE, unknownBecause: 'Redis does not report a pause', alerts: ['redis.writes-stalled'] },
+    {
+      ...PAUSE,
+      needsHistoryBecause: 'Redis does not report a pause',
+      alerts: ['writes-stalled'],
+      passing: ['redis.writes-stalled'],
+    },
     {
       name: 'a replica is writable',
-      arrange: (redis) => redis.cli(at(redis, 2), 'config', 'set', 'replica-read-only', 'no'),
+      async arrange(redis) {
+        await redis.cli(at(redis, 2), 'config', 'set', 'replica-read-only', 'no')
+        await redis.cli(at(redis, 2), 'set', 'own', 'x')
+      },
       writes: 'accepted',
       canLose: 2,
       says: /is a writable replica/,
@@ -221,10 +266,69 @@ agreement<Replication>('Redis replication', {
     },
     {
       name: 'the primary has reached maxclients',
-      arrange: configure('maxclients', '3'),
-      writes: 'refused',
-      unknownBecause: 'clients that are connected still write',
+      async arrange(redis) {
+        redis.open = connect(redis)
+        await Promise.all([connect(redis).ping(), connect(redis).ping()])
+        await redis.open.config('SET', 'maxclients', '6')
+      },
+      writes: 'partial',
+      needsHistoryBecause: 'a single look gets no connection either',
+      says: /has reached maxclients.*5 × default@127\.0\.0\.1/,
       alerts: ['redis.maxclients'],
+    },
+    SYNC_LOOP,
+    {
+      ...SYNC_LOOP,
+      name: 'each full sync overflows the output buffer',
+      async arrange(redis) {
+        await onPrimary(redis, 'eval', "for key = 1, 100 do redis.call('set', key, 'x') end", '0')
+        await configure(
+          'rdb-key-save-delay',
+          '100000',
+          'client-output-buffer-limit',
+          'replica 2mb 0 0',
+          'repl-diskless-sync',
+          'no',
+        )(redis)
+        const write = "redis.call('set', 'large', string.rep('x', 100000))"
+        redis.send(at(redis, 0), '-r', '-1', '-i', '0.2', 'eval', write, '0')
+        await resynchronize(redis)
+      },
+    },
+    {
+      name: 'a replica has lost a key',
+      async arrange(redis) {
+        await onPrimary(redis, 'set', 'lost', 'x')
+        await redis.cli(at(redis, 1), 'config', 'set', 'replica-read-only', 'no')
+        await redis.untilAll([at(redis, 1)], /^1$/, 'del', 'lost')
+        await redis.cli(at(redis, 1), 'config', 'set', 'replica-read-only', 'yes')
+      },
+      writes: 'accepted',
+      canLose: 1,
+      alerts: ['member-diverged'],
+    },
+    {
+      name: 'a paused replica applies nothing',
+      arrange: (redis) => redis.cli(at(redis, 1), 'client', 'pause', String(LENIENT_MS), 'write'),
+      writes: 'accepted',
+      canLose: 1,
+      alerts: ['member-stalled'],
+    },
+    {
+      name: 'a replica announces another address',
+      async arrange(redis, watched) {
+        await redis.cli(at(redis, 1), 'config', 'set', 'replica-announce-ip', '127.0.0.9')
+        await redis.cli(at(redis, 1), 'client', 'kill', 'type', 'master')
+        await redis.untilAll([at(redis, 0)], /ip=127\.0\.0\.9/, 'info')
+        const sinceMs = Date.now() + 1_000
+        const { derivation } = await watched.untilSeen('later polls', ({ moment }) =>
+          moment.observations.every(({ atMs }) => atMs > sinceMs),
+        )
+        expect(JSON.stringify(derivation.sentence)).not.toContain('127.0.0.9')
+      },
+      writes: 'accepted',
+      canLose: 2,
+      alerts: [],
     },
     {
       name: 'a replica waits for its first sync',
@@ -331,14 +435,14 @@ agreement<RedisSentinel>('Redis Sentinel', {
       alerts: ['redis.seen-as-down'],
     },
     {
-      name: 'a primary that cannot save is replaced, and stays a primary',
+      name: 'a primary that cannot save is replaced, and cannot store its full sync either',
       async arrange(redis) {
         await breakSnapshots(redis)
         await redis.noticeFailuresAfter(1_500)
       },
       writes: 'accepted',
       says: /^Writes go on(?!.*[Ss]plit)/,
-      alerts: ['redis.not-saved', 'redis.seen-as-down', 'standby-astray'],
+      alerts: ['redis.not-saved', 'redis.seen-as-down', 'redis.sync-loop', 'standby-astray'],
     },
   ],
 })
@@ -481,7 +585,12 @@ agreement<Replication>('Valkey replication', {
   isInstalled: VALKEY !== null,
   start: () => Replication.start(VALKEY),
   ...ofReplication,
-  situations: [{ ...PAUSE, says: /has paused writes \(client_pause\)/, alerts: ['redis.paused'] }, BUSY, MISCONF],
+  situations: [
+    { ...PAUSE, says: /has paused writes \(client_pause\)/, alerts: ['redis.paused'] },
+    BUSY,
+    MISCONF,
+    SYNC_LOOP,
+  ],
 })
 agreement<RedisSentinel>('Valkey Sentinel', {
   isInstalled: VALKEY !== null,

@@ -139,6 +139,23 @@ describe.skipIf(!hasMongodb())('MongoDB', { timeout: 3 * PATIENCE_MS }, () => {
     await watched.untilSeen('no quorum', ({ derivation }) => derivation.state === 'no-quorum')
   })
 
+  test('members are polled in the horizon of the given address, also if that is the arbiter', async () => {
+    const flags = ['--setParameter=disableSplitHorizonIPCheck=true']
+    const set = await ReplicaSet.start({
+      members: [{}, {}, { arbiterOnly: true }],
+      hasTls: true,
+      hasHorizon: true,
+      flags,
+    })
+    const outside = set.names.map((name) => name.replace('127.0.0.1', 'localhost'))
+    for (const endpoints of [outside, outside.slice(0, 1), outside.slice(2)]) {
+      const watched = await watch({ ...set.target(), endpoints })
+      const { moment } = await watched.untilSaid(/^Writes go on.* 3 of 3 voters agree/)
+      expect(moment.expected.map(({ id }) => id).sort()).toEqual(set.names.toSorted())
+      expect(moment.expected.map(({ endpoint }) => endpoint).sort()).toEqual(outside.toSorted())
+    }
+  })
+
   test('switchover and restart lose no acknowledged write', async () => {
     const set = await ReplicaSet.start()
     const quorate = await OperatedConsole.start({ target: set.target() })

@@ -21,6 +21,8 @@ import { programsOf } from './versions'
 
 export const MONITOR: Login = { user: 'quorate', password: 'PASSWORD' }
 export const OPERATOR: Login = { user: 'operator', password: 'öperator, =1' }
+export const CANARY: Login = { user: 'quorate_canary', password: 'PASSWORD' }
+export const APPLICATION: Login = { user: 'shop', password: 'shop-password' }
 export const ROOT: Login = { user: 'root', password: 'root-password' }
 const COMMAND_TIMEOUT_MS = 20_000
 const REFERENCE = path.join(import.meta.dirname, '../../../../docs/reference/engines/mongodb.md')
@@ -55,9 +57,15 @@ function selfSignedCertificate(): string {
   return execFileSync('openssl', request.split(' '), { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] })
 }
 
+const portOf = (name: string): string => name.slice(name.indexOf(':') + 1)
+
 interface Layout {
   /** Each member's settings in the configuration. The first becomes primary. */
   readonly members?: readonly Document[]
+  /** Further arguments of mongod. */
+  readonly flags?: readonly string[]
+  /** Adds a horizon, in which the members are called localhost. It needs TLS. */
+  readonly hasHorizon?: boolean
   readonly hasTls?: boolean
   readonly firewall?: Firewall | undefined
 }
@@ -67,16 +75,29 @@ export class ReplicaSet {
   /** Each server is named by its endpoint, as Quorate names it. */
   readonly names: readonly string[]
   readonly #tls: Target['tls']
+  readonly #flags: readonly string[]
+  readonly #firewall: Firewall | undefined
 
   /** It ends with the test. */
-  static async start({ members = [{}, {}, {}], hasTls = false, firewall }: Layout = {}): Promise<ReplicaSet> {
-    const set = new ReplicaSet(await freePorts(members.length), hasTls, firewall)
+  static async start(layout: Layout = {}): Promise<ReplicaSet> {
+    const set = await ReplicaSet.launch(layout)
     onTestFinished(() => set.servers.close())
-    await set.#initiate(members)
     return set
   }
 
-  private constructor(ports: readonly number[], hasTls: boolean, firewall: Firewall | undefined) {
+  /** The caller closes its servers. */
+  static async launch({ members = [{}, {}, {}], ...layout }: Layout): Promise<ReplicaSet> {
+    const ports = await freePorts(members.length)
+    const set = new ReplicaSet(ports, layout)
+    const horizonOf = (at: number) => layout.hasHorizon && { horizons: { outside: `localhost:${ports[at]}` } }
+    await set.#initiate(members.map((each, at) => ({ ...each, ...horizonOf(at) }))).catch(async (error: unknown) => {
+      await set.servers.close()
+      throw error
+    })
+    return set
+  }
+
+  private constructor(ports: readonly number[], { hasTls = false, flags = [], firewall }: Layout) {
     const keyAndCertificate = hasTls ? selfSignedCertificate() : ''
     const ca = keyAndCertificate.slice(keyAndCertificate.indexOf('-----BEGIN CERTIFICATE'))
     const [pem, caFile] = [this.servers.file('server.pem', keyAndCertificate), this.servers.file('ca.pem', ca)]
@@ -84,17 +105,41 @@ export class ReplicaSet {
     const keyFile = this.servers.file('key', 'sharedSecretOfTheSet')
     this.#tls = hasTls ? { ca, certificate: null, key: null, serverName: 'localhost' } : null
     this.names = ports.map((port) => `127.0.0.1:${port}`)
-    for (const port of ports) {
-      const command = [
-        path.join(present(programsOf('mongodb'), 'it is installed'), 'mongod'),
-        ...`--replSet rs --bind_ip 127.0.0.1 --port ${port} --nounixsocket --keyFile ${keyFile}`.split(' '),
-        ...`--dbpath ${this.servers.folder(String(port))} --wiredTigerCacheSizeGB 0.25 --oplogSize 64`.split(' '),
-        '--setParameter=diagnosticDataCollectionEnabled=false',
-        '--setParameter=shutdownTimeoutMillisForSignaledShutdown=100',
-        ...(hasTls ? tls.split(' ') : []),
-      ] as const
-      this.servers.start(`127.0.0.1:${port}`, firewall?.wrap(`127.0.0.1:${port}`, command) ?? command)
-    }
+    this.#firewall = firewall
+    this.#flags = [
+      ...`--replSet rs --bind_ip 127.0.0.1 --nounixsocket --keyFile ${keyFile}`.split(' '),
+      ...'--wiredTigerCacheSizeGB 0.25 --oplogSize 64'.split(' '),
+      '--setParameter=diagnosticDataCollectionEnabled=false',
+      '--setParameter=shutdownTimeoutMillisForSignaledShutdown=100',
+      ...(hasTls ? tls.split(' ') : []),
+      ...flags,
+    ]
+    for (const name of this.names) this.run(name)
+  }
+
+  folderOf(name: string): string {
+    return this.servers.folder(portOf(name))
+  }
+
+  run(name: string): void {
+    const program = path.join(present(programsOf('mongodb'), 'it is installed'), 'mongod')
+    const command = [
+      program,
+      '--port',
+      portOf(name),
+      '--dbpath',
+      this.folderOf(name),
+      ...this.#flags,
+      ...flags,
+    ] as const
+    this.servers.start(name, this.#firewall?.wrap(name, command) ?? command)
+  }
+
+  /** The connection ends with its server. */
+  async connect(name: string, auth: Login | null): Promise<Client> {
+    const client = this.#open(name, auth)
+    await logIn(client)
+    return client
   }
 
   target(name = this.names[0] ?? ''): Target {
@@ -165,7 +210,12 @@ export class ReplicaSet {
     const primary = await this.primary()
     await this.ask(primary, { createUser: ROOT.user, pwd: ROOT.password, roles: ['root'] }, 'admin', null)
     const operator = { createUser: OPERATOR.user, pwd: OPERATOR.password, roles: ['quorateOperator'] }
-    for (const command of [...documentedGrants(), operator]) await this.ask(primary, command)
+    const application = {
+      createUser: APPLICATION.user,
+      pwd: APPLICATION.password,
+      roles: [{ role: 'dbOwner', db: 'shop' }],
+    }
+    for (const command of [...documentedGrants(), application, operator]) await this.ask(primary, command)
     for (const name of this.names.filter((_, at) => members[at]?.['arbiterOnly'] !== true))
       await until(`the users on ${name}`, PATIENCE_MS, () =>
         this.ask(name, { ping: 1 }, 'admin', OPERATOR).catch(() => false),

@@ -59,6 +59,27 @@ test('serverStatus is optional', async () => {
   })
 })
 
+test('a serverStatus that fails is evidence, and leaves the commits unknown', async () => {
+  const result = await poll({ serverStatus: { ok: 0, code: 50, errmsg: 'operation exceeded time limit' } })
+  expect(result).toMatchObject({
+    response: { progress: { requests: [{ name: 'serverStatus', error: 'operation exceeded time limit' }] } },
+  })
+  expect(result).not.toHaveProperty('response.progress.commits')
+})
+
+test('in a horizon, members keep their configured names, and are dialled by those of the horizon', async () => {
+  const { hello: inside, replSetGetConfig } = recorded()
+  for (const each of replSetGetConfig['config'].members)
+    each.horizons = { vpn: `vpn.${each.host}`, out: `out.${each.host}` }
+  expect(await poll({ hello: { ...inside, me: 'out.a:27017' }, replSetGetConfig })).toMatchObject({
+    response: {
+      memberId: 'a:27017',
+      members: ['a', 'b', 'c'].map((host) => ({ id: `${host}:27017`, addresses: [`out.${host}:27017`] })),
+      report: { clientAddress: 'out.a:27017' },
+    },
+  })
+})
+
 test('the greeting is a valid message, and its pattern matches the reply', () => {
   const request = Buffer.from('send' in MONGODB.greeting ? MONGODB.greeting.send : '', 'latin1')
   expect(request).toEqual(encodeMessage({ isMaster: 1, $db: 'admin' }, 1))
