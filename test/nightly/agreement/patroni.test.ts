@@ -138,19 +138,32 @@ const WITHOUT_LOGIN: readonly Row[] = [
   },
   {
     name: 'a standby replays nothing',
-    arrange: async (cluster) => cluster.sql(await firstStandby(cluster), 'select pg_wal_replay_pause()'),
+    arrange: async (cluster) =>
+      process.kill(
+        Number(
+          await cluster.sql(
+            await firstStandby(cluster),
+            `select pid from pg_stat_activity where backend_type = 'startup'`,
+          ),
+        ),
+        'SIGSTOP',
+      ),
     writes: 'accepted',
     canLose: 1,
     alerts: ['member-stalled'],
   },
   {
     name: 'a former primary has diverged, and is not rewound',
-    arrange: async (cluster) => {
+    arrange: async (cluster, watched) => {
       const former = await cluster.leader()
       await configure({ maximum_lag_on_failover: 1e9, postgresql: { use_pg_rewind: false } })(cluster)
       for (const pid of (await cluster.sql(former, 'select pid from pg_stat_replication')).split('\n'))
         process.kill(Number(pid), 'SIGSTOP')
       await onLeader(cluster, 'insert into written select from generate_series(1, 5000)')
+      const writtenAtMs = Date.now()
+      await until('a poll of these writes', PATIENCE_MS, async () =>
+        (await watched.see()).moment.observations.every(({ atMs }) => atMs > writtenAtMs + 1_000),
+      )
       await cluster.servers.kill(former)
       await until('a failover', PATIENCE_MS, () => cluster.takesWrite())
       cluster.servers.restart(former)

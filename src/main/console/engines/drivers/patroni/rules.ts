@@ -276,7 +276,7 @@ export const RULES: readonly EngineRule[] = [
     code: 'patroni.source-lost',
     severity: 'warning',
     limit: null,
-    pendingForMs: 30_000,
+    pendingForMs: 15_000,
     source: 'Quorate',
     translations: {
       en: {
