@@ -318,7 +318,7 @@ export function classifyServerError(transport: MemberConnection, error: unknown)
             'Wait until it has started, and read its log.',
           )
     case '53300':
-      return /for (role|database)/.test(serverMessage)
+      return /for (role|database) "/.test(serverMessage)
         ? {
             ...tooManyConnectionsError(endpoint, serverMessage, 'the CONNECTION LIMIT'),
             ...(serverMessage.includes('for role') && { isOwnLimit: true }),

@@ -166,3 +166,10 @@ test('Aurora is refused by name', async () => {
     connectionError: { message: expect.stringContaining('Amazon Aurora') as string },
   })
 })
+
+test.each([
+  ['remaining connection slots are reserved for roles with the SUPERUSER attribute', { rejectsClients: true }],
+  ['too many connections for role "quorate"', { isOwnLimit: true }],
+])('%s means %o', async (text, connectionError) => {
+  expect((await asked(() => [message('E', `SFATAL\0C53300\0M${text}\0\0`)])).outcome).toMatchObject({ connectionError })
+})
