@@ -123,15 +123,7 @@ export class ReplicaSet {
 
   run(name: string): void {
     const program = path.join(present(programsOf('mongodb'), 'it is installed'), 'mongod')
-    const command = [
-      program,
-      '--port',
-      portOf(name),
-      '--dbpath',
-      this.folderOf(name),
-      ...this.#flags,
-      ...flags,
-    ] as const
+    const command = [program, '--port', portOf(name), '--dbpath', this.folderOf(name), ...this.#flags] as const
     this.servers.start(name, this.#firewall?.wrap(name, command) ?? command)
   }
 
