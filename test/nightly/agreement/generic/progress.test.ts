@@ -5,7 +5,7 @@ import { test } from 'vitest'
 import { canMakeBed } from '../../../bed'
 import { FAULTS, recordFault } from '../../../bed/progress/faults'
 import { recordHarmless } from '../../../bed/progress/harmless'
-import { disagreementsOf, hasStopped } from '../../../bed/progress/oracle'
+import { disagreementsOf, hasStopped, KNOWN_MISSES } from '../../../bed/progress/oracle'
 import { KEPT, saveRecording } from '../../../bed/progress/recording'
 import { replay, timelineOf } from '../../../bed/progress/replay'
 import { chosenSetups } from '../../../bed/progress/setups'
@@ -22,7 +22,12 @@ for (const scenario of ['harmless', ...Object.keys(FAULTS)]) {
       .runIf(runnable.includes(setup))
       .concurrent(`${setup.engine.name}.${scenario}`, { timeout: 600_000 }, async ({ expect, onTestFinished }) => {
         onTestFinished(({ task: { name, result } }) =>
-          report({ engine: 'generic', name, agrees: result?.state === 'pass', isUnknown: false }),
+          report({
+            engine: 'generic',
+            name,
+            agrees: result?.state === 'pass' && !(name in KNOWN_MISSES),
+            isUnknown: false,
+          }),
         )
         const recording = await (scenario === 'harmless' ? recordHarmless(setup) : recordFault(setup, scenario))
         const [claims, bare] = [replay(recording), replay(recording, { hasOwnRules: false })]
@@ -34,6 +39,7 @@ for (const scenario of ['harmless', ...Object.keys(FAULTS)]) {
         )
         expect(disagreementsOf(recording), file).toEqual([])
         const isTelling = scenario === 'harmless' || claims.some((claim) => hasStopped(recording, claim))
-        if (process.env['RECORD'] === '1' && isTelling) saveRecording(recording, KEPT)
+        if (process.env['RECORD'] === '1' && isTelling && !(recording.name in KNOWN_MISSES))
+          saveRecording(recording, KEPT)
       })
 }
