@@ -1,5 +1,5 @@
 /** The bodies are shortened recordings of Vault 2.0.1. */
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { hostOf, mockServers, NAMES, TOKEN, type Responder } from '../hashicorp/servers.fixture'
 import { identify } from './identity'
 
@@ -9,6 +9,7 @@ interface View {
   isConnected?: boolean
   clusterId?: string
   token?: string
+  isUnreadable?: boolean
   isAuditFailing?: boolean
 }
 
@@ -23,6 +24,7 @@ async function start(given?: readonly string[]) {
       token = TOKEN,
     } = views[name] ?? {}
     const health = { initialized: true, sealed: isSealed, standby: leader !== name, version: '2.0.1' }
+    if (views[name]?.isUnreadable) return [502, '']
     if (isSealed) return [503, path === 'sys/health' ? health : { errors: ['Vault is sealed'] }]
     if (path === 'sys/health')
       return leader === name
@@ -127,6 +129,19 @@ test.each([[NAMES], [['n1']], [['n2']]])('so does a first look at %s, which gets
   })
   change(['n1'], { isAuditFailing: false })
   expect((await observe()).text).toMatch(/^Writes go on.*3 of 3 voters/)
+})
+
+test.each([
+  [false, 'accepted'],
+  [true, 'unknown'],
+])('the active node cannot be polled, and forwarding fails: %s', async (isAuditFailing, writes) => {
+  vi.useFakeTimers({ toFake: ['performance'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const { change, observe } = await start()
+  await observe()
+  change(['n1'], { isUnreadable: true, isAuditFailing })
+  vi.advanceTimersByTime(15_000)
+  expect((await observe(16)).writes).toBe(writes)
 })
 
 test('a given address that has never responded is no further voter', async () => {

@@ -43,8 +43,8 @@ import {
 
 const STATE_PATH = 'sys/storage/raft/autopilot/state'
 const REQUESTS_FAILING = 'vault.requests-failing'
-/** A standby needs the list only to notice that it was promoted or removed. */
-const STANDBY_LIST_INTERVAL_MS = 20_000
+/** A standby needs the list to notice that it was promoted or removed, and that the active node hangs. */
+const STANDBY_LIST_INTERVAL_MS = 15_000
 
 /** A standby goes on naming a dead leader, but reports that it has lost contact. */
 const hasLeader = (health: Health, leader: Leader | null): boolean =>
@@ -89,6 +89,8 @@ class VaultSession implements Session {
   readonly #pendingWrites: ReturnType<typeof createPendingWrites>
   readonly #rates = createRates<'commits'>()
   #listedAtMs = -Infinity
+  /** A standby's last forwarded request failed. That counts only while the active node cannot be polled. */
+  #isForwardingFailing = false
 
   constructor(connection: MemberConnection) {
     this.#endpoint = connection.endpoint
@@ -150,7 +152,13 @@ class VaultSession implements Session {
       progress: await this.#progressOf(group, leader),
       report: {
         ...report,
-        groups: [{ ...group, ...(droppedMembers(led ?? [], known).length > 0 && { expelsMembers: true }) }],
+        groups: [
+          {
+            ...group,
+            ...(this.#isForwardingFailing && { writesInDoubt: 'writes-waiting' }),
+            ...(droppedMembers(led ?? [], known).length > 0 && { expelsMembers: true }),
+          },
+        ],
         readings,
         peerStatus: peerStatusOf(led ?? []),
       },
@@ -237,6 +245,7 @@ class VaultSession implements Session {
     if (!isDue || !hasLeader(health, leader)) return null
     const response = await (leader?.is_self ? this.#check.run() : this.#api.tryGet(STATE_PATH))
     this.#listedAtMs = performance.now()
+    this.#isForwardingFailing = !leader?.is_self && (response === null || response.status === 500)
     if (response?.status === 403) return 'refused'
     const servers = tryParseBody(autopilotSchema, response)
     if (!servers?.length) return null
