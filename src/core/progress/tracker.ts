@@ -21,12 +21,16 @@ import { WritesWatch, type LastCommit, type WritesVerdict } from './writes'
 const WHOLE = ''
 /** A group that nobody reports for this long is forgotten. */
 const FORGET_AFTER_MS = 120_000
+/** The time of a cached sample varies by less than this from poll to poll. */
+const SAME_SAMPLE_MS = 250
 
 /** Of one member's reports on one group. */
 interface Watches {
   readonly writes: WritesWatch
   readonly delivery: StepWatch
   readonly replicas: Map<string, ReplicaWatch>
+  /** The last sample, if it showed neither a finding nor an obstacle. */
+  quiet?: { readonly facts: GroupFacts; readonly atMs: number } | undefined
 }
 
 interface Group {
@@ -83,12 +87,15 @@ export class ProgressTracker {
         if (facts.groups !== undefined) this.#groups.get(groupId)?.watches.delete(nodeId)
         return shared.length > 0 || whole.isInDoubt ? markGroup(group, nodeId, shared, whole.isInDoubt) : group
       }
-      const verdict = this.#judgeGroup(groupId, [group], nodeId, { ageMs: facts.ageMs ?? 0, ...own }, sample)
+      const verdict = this.#judgeGroup(groupId, [group], nodeId, own, sample, own.ageMs ?? facts.ageMs)
       findings.push(...verdict.findings.map((each) => ({ ...each, groupId })))
       hasObstacle ||= verdict.hasObstacle
       if (holdsData(group) && verdict.committedAtMs !== undefined)
         committedAtMs = Math.max(committedAtMs ?? -Infinity, verdict.committedAtMs)
-      return markGroup(group, nodeId, [...verdict.findings, ...shared], verdict.isInDoubt || whole.isInDoubt)
+      const isInDoubt = verdict.isInDoubt || whole.isInDoubt
+      return verdict.findings.length + shared.length > 0 || isInDoubt
+        ? markGroup(group, nodeId, [...verdict.findings, ...shared], isInDoubt)
+        : group
     })
     return withProgress(
       marked.every((group, at) => group === groups[at]) ? observation : { ...observation, groups: marked },
@@ -109,15 +116,16 @@ export class ProgressTracker {
     nodeId: string,
     facts: GroupFacts,
     polled: Sample,
+    ageMs = facts.ageMs ?? 0,
   ): WritesVerdict & { readonly committedAtMs: number | undefined } {
-    const sample = { ...polled, atMs: polled.atMs - (facts.ageMs ?? 0) }
+    const sample = { askAgain: polled.askAgain, atMs: polled.atMs - ageMs }
     const group = entryOf(this.#groups, groupId, (): Group => ({
       lastCommit: { afterMs: -Infinity, atMs: -Infinity },
       contents: new ContentsWatch(),
       watches: new Map<string, Watches>(),
       seenAtMs: polled.atMs,
     }))
-    const { writes, delivery, replicas } = entryOf(group.watches, nodeId, () => ({
+    const watches = entryOf(group.watches, nodeId, (): Watches => ({
       writes: new WritesWatch(group.lastCommit),
       delivery: new StepWatch('delivered'),
       replicas: new Map<string, ReplicaWatch>(),
@@ -129,6 +137,17 @@ export class ProgressTracker {
     else if ((group.logEnd?.by === nodeId && !isWriter) || polled.atMs - (group.logEnd?.atMs ?? 0) > PATIENCE_MS.writes)
       group.logEnd = undefined
 
+    const { writes, delivery, replicas, quiet } = watches
+    const committedAtMs = (): number | undefined =>
+      (facts.commits ?? facts.committedAgoMs) === undefined ? undefined : group.lastCommit.atMs
+    // Thousands of groups are fetched less often than their member is polled.
+    if (
+      quiet?.facts === facts &&
+      Math.abs(sample.atMs - quiet.atMs) < SAME_SAMPLE_MS &&
+      ageMs > PATIENCE_MS.confirmation
+    )
+      return { findings: [], hasObstacle: false, isInDoubt: false, committedAtMs: committedAtMs() }
+
     const verdict = writes.judge(facts, sample, isWriter)
     // The driver's own reason to refuse writes explains any that wait or fail.
     const isExplained = reports.length > 0 && reports.every(({ writesRefused }) => writesRefused !== undefined)
@@ -137,16 +156,15 @@ export class ProgressTracker {
       const finding = entryOf(replicas, memberId, () => new ReplicaWatch()).judge(replica, group.logEnd?.value, sample)
       return finding && memberId !== nodeId ? { ...finding, memberId } : finding
     })
-    return {
-      ...verdict,
-      committedAtMs: (facts.commits ?? facts.committedAgoMs) === undefined ? undefined : group.lastCommit.atMs,
-      findings: [
-        ...(isExplained ? [] : verdict.findings),
-        ...stalled,
-        group.contents.judge(nodeId, isWriter, facts.contents, sample),
-        delivery.judge(facts.delivered, undefined, sample),
-      ].filter((each) => each !== null),
-    }
+    const findings = [
+      ...(isExplained ? [] : verdict.findings),
+      ...stalled,
+      group.contents.judge(nodeId, isWriter, facts.contents, sample),
+      delivery.judge(facts.delivered, undefined, sample),
+    ].filter((each) => each !== null)
+    const { hasObstacle, isInDoubt } = verdict
+    watches.quiet = findings.length > 0 || hasObstacle ? undefined : { facts, atMs: sample.atMs }
+    return { findings, hasObstacle, isInDoubt, committedAtMs: committedAtMs() }
   }
 
   /** What stalls a member's writes may also make it miss a poll. The stall stands until another member leads. */
