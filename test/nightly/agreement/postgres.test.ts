@@ -360,7 +360,7 @@ const ASYNCHRONOUS: readonly Situation<Cluster>[] = [
     name: 'the other standby has diverged from the promoted one',
     writes: 'accepted',
     canLose: 0,
-    alerts: ['node-failed', 'standby-astray'],
+    alerts: ['data-lost', 'node-failed', 'standby-astray'],
     passing: ['two-primaries'],
     arrange: async (cluster) => {
       const { db } = cluster
