@@ -79,7 +79,9 @@ class Cluster {
     await this.etcd.kill(member.name)
     if (how === 'wiped') rmSync(member.directory, { recursive: true })
     const alone = `--initial-cluster=${member.name}=http://127.0.0.1:${member.peerPort}`
-    this.etcd.spawn(member, 'new', [how === 'wiped' ? alone : '--force-new-cluster'])
+    // Members that reach a forced one learn that it has removed them, and exit.
+    const apart = `--listen-peer-urls=http://127.0.0.1:${(await freePorts(1)).join()}`
+    this.etcd.spawn(member, 'new', how === 'wiped' ? [alone] : ['--force-new-cluster', apart])
   }
 
   async hide(rank: number): Promise<void> {

@@ -37,7 +37,11 @@ async function restoredKeys(file: string): Promise<string[]> {
   )
   etcd.restart('n1', ['--data-dir', directory])
   return writtenKeys(
-    await until('the restored keys', 30_000, () => etcd.ctlAt(member, 'get', '--prefix', '--keys-only', '')),
+    await until(
+      'the restored keys',
+      30_000,
+      async () => (await etcd.ctlAt(member, 'get', '--prefix', '--keys-only', '')) ?? false,
+    ),
   )
 }
 
