@@ -7,11 +7,10 @@ export const STOPPED_MS = 30_000
 /** Writes are steady after this long without a longer gap. */
 const STEADY = { forMs: 10_000, gapMs: 2_500 }
 
-/** By recording: the signal without which only the engine's own rules can tell. The engine's page says so too. */
-const NEEDS_OWN_RULES: Readonly<Record<string, string>> = {}
-
-/** Likewise, where the summary is known to miss the stop even with them. */
+/** By recording: the signal for lack of which the summary misses the stop. The engine's page says so too. */
 export const KNOWN_MISSES: Readonly<Record<string, string>> = {
+  'consul.connection-limit': 'rejected connections of another address',
+  'nomad.connection-limit': 'rejected connections of another address',
   'nomad.slow-disks': "writes that wait for the leader's own disk",
 }
 
@@ -24,8 +23,8 @@ export function isSteady(acknowledgedAtMs: readonly number[], atMs: number): boo
   return times.every((each, at) => each - (times[at - 1] ?? fromMs) <= STEADY.gapMs)
 }
 
-export const hasStopped = ({ acknowledgedAtMs }: Recording, { atMs }: Claim): boolean =>
-  !acknowledgedAtMs.some((each) => each <= atMs && each > atMs - STOPPED_MS)
+export const hasStopped = ({ acknowledgedAtMs, triesFromMs = 0 }: Recording, { atMs }: Claim): boolean =>
+  atMs - triesFromMs >= STOPPED_MS && !acknowledgedAtMs.some((each) => each <= atMs && each > atMs - STOPPED_MS)
 
 function underFault(recording: Recording, claim: Claim): string[] {
   if (claim.writes === 'accepted' && hasStopped(recording, claim))
@@ -51,6 +50,6 @@ export function disagreementsOf(recording: Recording): string[] {
   ]
   if (recording.name.endsWith('.harmless')) return wrong(replay(recording), whileHarmless)
   const judge = (claim: Claim): string[] => underFault(recording, claim)
-  const bare = recording.name in NEEDS_OWN_RULES ? [] : wrong(replay(recording, { hasOwnRules: false }), judge)
+  const bare = wrong(replay(recording, { hasOwnRules: false }), judge)
   return [...wrong(replay(recording), judge), ...bare.map((text) => `${text}, without the engine's rules`)]
 }

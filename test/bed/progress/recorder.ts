@@ -39,6 +39,7 @@ export class Recorder {
   readonly #phases: Recording['phases'][number][] = []
   readonly #writers: Writer[] = []
   readonly #bulkAtMs: number[] = []
+  #triesFromMs = 0
 
   constructor(site: Site, scenario: string) {
     this.#site = site
@@ -77,6 +78,7 @@ export class Recorder {
   }
 
   startWriter(pace = PACE): void {
+    this.#triesFromMs = Date.now()
     this.#writers.push(new Writer(this.#site.db.store(), pace))
   }
 
@@ -107,6 +109,7 @@ export class Recorder {
       driver: present(this.#target.engine, 'an address names its engine'),
       phases: this.#phases,
       acknowledgedAtMs: this.acknowledgedAtMs,
+      triesFromMs: this.#triesFromMs,
       polls: host.read(FILE).split('\n').slice(0, -1).map(fromJson) as Recording['polls'],
     }
   }

@@ -22,6 +22,8 @@ export interface Recording {
   /** Before the first, the cluster settles. */
   readonly phases: readonly { readonly name: string; readonly atMs: number }[]
   readonly acknowledgedAtMs: readonly number[]
+  /** When the last writer started. Without one, no write can succeed. */
+  readonly triesFromMs?: number
   /** Each is the difference from that member's last `Poll`. */
   readonly polls: readonly (readonly [memberId: string, patch: Patch])[]
 }

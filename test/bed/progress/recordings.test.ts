@@ -20,7 +20,9 @@ test.for(files)('the summary agrees with the writer of %s', (file) => {
 test('the oracle finds a miss, a false stop and a false alarm', () => {
   const quiet = loadRecording(path.join(KEPT, 'etcd.harmless.json.br'))
   const stopped = loadRecording(path.join(KEPT, 'etcd.slow-disks.json.br'))
-  expect(disagreementsOf({ ...quiet, name: stopped.name })).toContain('idle: accepted, although no write succeeds')
+  expect(disagreementsOf({ ...quiet, name: stopped.name, triesFromMs: 0 })).toContain(
+    'idle: accepted, although no write succeeds',
+  )
   const acknowledgedAtMs = replay(stopped).flatMap(({ atMs }) => [atMs, atMs + 500])
   expect(disagreementsOf({ ...stopped, acknowledgedAtMs })).toContain('hung-disks: refused, although writes succeed')
   expect(disagreementsOf({ ...stopped, name: quiet.name })).toContain('hung-disks: writes are refused')
