@@ -229,7 +229,8 @@ export class Haproxy {
       if (processes === null) return 'It has no worker.'
       const [workerPid, ...formerPids] = processes.workers
       const info = await this.#exchange([`@!${workerPid} show info`])
-      const shown = ['show stat', ...(steeringIdIn(info) === undefined ? [] : ['steering show'])]
+      // The proxy may decide between the two. In this order, the weights are never older than its decision.
+      const shown = [...(steeringIdIn(info) === undefined ? [] : ['steering show']), 'show stat']
       const worker = parseWorker(info + (await this.#exchange(shown.map((each) => `@!${workerPid} ${each}`))))
       if (worker === null) return 'It reports no statistics.'
       const former = await Promise.all(
