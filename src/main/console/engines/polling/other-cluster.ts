@@ -34,10 +34,11 @@ export function prevailingReports(
   reports: readonly MembershipReport[],
   forgetsMembers: boolean,
 ): readonly MembershipReport[] {
-  const clusters = Map.groupBy(
-    reports,
-    ({ clusterId, members }) => `${clusterId} ${forgetsMembers ? '' : memberListKey(members ?? [])}`,
-  )
+  const clusters = new Map<string, readonly MembershipReport[]>()
+  for (const report of reports) {
+    const key = `${report.clusterId} ${forgetsMembers ? '' : memberListKey(report.members ?? [])}`
+    clusters.set(key, [...(clusters.get(key) ?? []), report])
+  }
   const sizeOf = ([first]: readonly MembershipReport[]): number => first?.members?.length ?? 0
   return [...clusters.values()].sort((one, other) => other.length - one.length || sizeOf(other) - sizeOf(one))[0] ?? []
 }
