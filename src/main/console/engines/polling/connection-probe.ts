@@ -8,7 +8,7 @@ import { MemberConnection } from '../connection/member-connection'
 import type { EngineSpec } from '../engine'
 import { LOGIN_BACKOFF_MS, rejectionWaitMsMax } from './login-backoff'
 
-const PROBE_MS = { interval: 15_000, afterFailure: 3_000, timeout: 8_000 } as const
+const PROBE_MS = { interval: 15_000, afterFailure: 3_000, timeout: 5_000 } as const
 /** So many failures in a row are repeated sooner, to confirm them. */
 const QUICK_RETRIES = 5
 
