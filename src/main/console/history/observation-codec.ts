@@ -143,7 +143,8 @@ export function decodeSegment(clusterId: string, nodeId: string, data: unknown):
  * identity, because decoding shares unchanged parts.
  */
 export function isStateChange(before: RecordedObservation, after: RecordedObservation): boolean {
-  if (before.crowd !== after.crowd) return true
+  if (before.crowd !== after.crowd || before.progress?.findings?.length !== after.progress?.findings?.length)
+    return true
   if (before.reachability !== after.reachability || before.alarms !== after.alarms || before.version !== after.version)
     return true
   if (before.groups.length !== after.groups.length || before.links.length !== after.links.length) return true

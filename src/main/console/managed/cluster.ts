@@ -6,6 +6,7 @@ import { hasConfigurationGroup, optionChanges, PROTOCOLS, type ProtocolOptions }
 import { AGENT_LIMITS, type Behaviour, type GroupControl, type PeerAddress } from '../../../contract/agent'
 import type { Fault, ManagedClusterState } from '../../../contract/managed'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
+import { factsOfLog, ProgressTracker } from '../../../core/progress'
 import { type HostCode, isHostAccessError, type Host } from '../hosts'
 import type { Activity } from './activity'
 import { withTimeoutOr } from '../time/with-timeout'
@@ -49,6 +50,7 @@ export class Cluster {
   readonly divergence: DivergenceTracker = new DivergenceTracker(this)
   private stored: ClusterFile
   private readonly nodes = new Map<string, { readonly node: Node; readonly poll: NodePoller }>()
+  private readonly progress = new ProgressTracker()
   private readonly latest = new Map<string, NodeObservation>()
   private readonly controls = new ControlRequests()
   private faults: readonly ActiveLinkFault[] = []
@@ -400,6 +402,8 @@ export class Cluster {
     this.faults = faultsWithout(this.faults, nodeId)
     this.stored = { ...this.stored, nodes: this.stored.nodes.filter((each) => each.nodeId !== nodeId) }
     this.nodesChanged()
+    // A manifest on its way to the host would recreate the folder there.
+    await this.options.awaitPublished()
     const cleanedUp = await cleanUpMember(this.stored, member, this.options.hostOf)
     if (member.host === undefined || !failedOnHostAccess(cleanedUp)) return cleanedUp
     // The group has already removed the member, so an unreachable host does not block this.
@@ -490,9 +494,10 @@ export class Cluster {
 
   private handleObservation(reported: NodeObservation): void {
     if (!this.nodes.has(reported.nodeId)) return
-    const observation = this.divergence.annotate(
+    const verified = this.divergence.annotate(
       reported.alarms.length === 0 ? reported : { ...reported, alarms: this.proofs.verifyAlarms(reported) },
     )
+    const observation = this.progress.judge(verified, factsOfLog(verified))
     const wasUnresponsive = isUnresponsive(this.latest.get(reported.nodeId))
     this.latest.set(observation.nodeId, observation)
     if (wasUnresponsive !== isUnresponsive(reported)) this.options.onState(this.stored.clusterId)

@@ -1,0 +1,176 @@
+/** From facts to claims, with no engine's rules. */
+import { describe, expect, test } from 'vitest'
+import { advanceDerivationState, DEFAULT_THRESHOLDS, derive, INITIAL_DERIVATION_STATE } from '../../src/core/observe'
+import { leader, momentOf, NOW, responding, unreachable } from '../../src/core/observe/cluster.fixture'
+import { renderMessage } from '../../src/core/observe/messages'
+import { ProgressTracker } from '../../src/core/progress'
+
+/** n2 leads. A script returns each member's facts at a second, or why its poll fails. */
+function watch(thresholds = DEFAULT_THRESHOLDS) {
+  const tracker = new ProgressTracker()
+  let [second, prior] = [0, INITIAL_DERIVATION_STATE]
+  return (seconds, script) => {
+    const seen = Array.from({ length: seconds }, () => {
+      const [atMs, { canary, leads = 'n2', ...facts }] = [NOW + 1_000 * second, script(second++)]
+      const observations = ['n1', 'n2', 'n3'].map((id) => {
+        if (typeof facts[id] === 'string') return tracker.judge(unreachable(id, facts[id], atMs))
+        const own = id === leads ? leader(id, { atMs }) : responding(id, { atMs, leader: leads })
+        return { ...tracker.judge(own, facts[id]), ...(canary && id === leads && { canary: { ...canary, atMs } }) }
+      })
+      const moment = momentOf(observations, undefined, atMs)
+      const { writes, evidence, need, issues, margin, sentence } = derive(moment, atMs, thresholds, prior)
+      prior = advanceDerivationState(prior, moment, thresholds)
+      const codes = issues.map(({ code }) => code).filter((code) => code !== 'quorum-at-risk')
+      return { writes, evidence: evidence.kind, need, codes, canLose: margin.canLose, says: renderMessage(sentence) }
+    })
+    return { ...seen.at(-1), ever: [...new Set(seen.flatMap(({ codes }) => codes))], asksAgain: tracker.needsSample }
+  }
+}
+
+const busy = (second) => ({ n2: { commits: second, waiting: [] } })
+const stuck = (wait = {}) => ({ n2: { commits: 4, waiting: [{ on: 'commit', count: 6, ...wait }] } })
+
+function afterWork(thresholds?) {
+  const pass = watch(thresholds)
+  expect(pass(5, busy)).toMatchObject({ writes: 'accepted', evidence: 'commits' })
+  return pass
+}
+
+describe('writes', () => {
+  test('that wait for 15 s while none completes have stopped, until one does', () => {
+    const pass = afterWork()
+    expect(pass(15, () => stuck())).toMatchObject({ writes: 'accepted', ever: [] })
+    const stalled = pass(1, () => stuck({ reason: { detail: 'WALSync' } }))
+    expect(stalled).toMatchObject({ writes: 'refused', evidence: 'none', need: 'needs-you', codes: ['writes-stalled'] })
+    expect(stalled.says).toContain('6 writes wait on n2, and none has completed for 15 s: WALSync.')
+    expect(pass(1, busy)).toMatchObject({ writes: 'accepted', codes: [] })
+  })
+
+  test('stay stopped across retries, unread facts and failed polls, but not a failover', () => {
+    const pass = afterWork()
+    const retrying = (second) => (second % 4 === 0 ? { n2: { commits: 4, waiting: [] } } : stuck())
+    expect(pass(20, retrying).writes).toBe('refused')
+    expect(pass(10, () => ({ n2: {} })).writes).toBe('refused')
+    expect(pass(5, () => ({ n1: 'timeout', n2: 'timeout', n3: 'timeout' })).says).toMatch(
+      /^Writes have stopped. 6 writes/,
+    )
+    expect(pass(1, () => stuck()).writes).toBe('refused')
+    expect(pass(1, () => ({ leads: 'n1', n1: { commits: 0 }, n2: 'timeout' })).writes).toBe('accepted')
+  })
+
+  test('are partial if others complete, or the canary does', () => {
+    const some = (second) => ({ n2: { ...stuck({ oldestMs: 1_000 * (second - 5) }).n2, commits: second } })
+    expect(afterWork()(20, some)).toMatchObject({ writes: 'partial', evidence: 'commits', ever: ['writes-waiting'] })
+    const canary = { outcome: 'confirmed', latencyMs: 3 }
+    expect(afterWork()(20, () => ({ ...stuck(), canary }))).toMatchObject({
+      writes: 'partial',
+      ever: ['writes-waiting'],
+    })
+  })
+
+  test.for([
+    ['table-lock', 1, 'partial'],
+    ['row-lock', 2, 'partial'],
+    ['row-lock', 1, 'accepted'],
+  ])('behind a %s, %s of them, are %s', ([on, count, writes]) => {
+    expect(afterWork()(20, () => stuck({ on, count })).writes).toBe(writes)
+  })
+
+  test('that time out behind one blocker are a lasting queue, and a hot row is none', () => {
+    const behind = (blockerOf) => (second) => ({
+      n2: { commits: second, waiting: [{ on: 'row-lock', count: 9, oldestMs: 900, blockerId: blockerOf(second) }] },
+    })
+    expect(
+      afterWork()(
+        20,
+        behind(() => '7'),
+      ).says,
+    ).toMatch(/^Some writes are blocked/)
+    expect(afterWork()(60, behind(String)).ever).toEqual([])
+  })
+
+  test('that keep failing have stopped, and a single failure is nothing', () => {
+    const pass = afterWork()
+    expect(pass(40, (second) => ({ n2: { commits: 4, failedWrites: { total: second > 9 ? 1 : 0 } } })).ever).toEqual([])
+    expect(pass(20, (total) => ({ n2: { commits: 4, failedWrites: { total } } })).writes).toBe('refused')
+    expect(pass(1, () => ({ n2: { commits: 5, failedWrites: { total: 64 } } })).writes).toBe('accepted')
+  })
+
+  test('are idle only where a commit would be seen', () => {
+    expect(afterWork()(60, () => busy(4))).toMatchObject({ writes: 'accepted', evidence: 'idle', need: 'well' })
+    expect(watch()(3, () => ({}))).toMatchObject({ writes: 'accepted', evidence: 'none' })
+  })
+
+  test('at a first look need a second sample, and are unknown without an age', () => {
+    const pass = watch()
+    expect(pass(1, () => stuck({ oldestMs: 40_000 })).asksAgain).toBe(true)
+    expect(pass(1, () => stuck({ oldestMs: 41_000 }))).toMatchObject({ writes: 'refused', asksAgain: false })
+    expect(watch()(4, () => stuck())).toMatchObject({ writes: 'unknown', asksAgain: false })
+  })
+
+  test('raise the rule that names their reason, after its own delay', () => {
+    const engineRules = { 'db.disk': { severity: 'critical', limit: null } }
+    const reason = { rule: 'db.disk', afterMs: 3_000 }
+    const seen = afterWork({ ...DEFAULT_THRESHOLDS, engineRules })(4, () => stuck({ reason }))
+    expect(seen).toMatchObject({ writes: 'refused', codes: ['db.disk'] })
+  })
+})
+
+describe('a member', () => {
+  const following = (replicaAt) => (second) => ({
+    n2: { logEnd: BigInt(second) },
+    n3: { replicas: [replicaAt(second)] },
+  })
+  const at = (position, more = {}) => ({ position: BigInt(position), ...more })
+
+  test.for([
+    ['stores nothing', () => ({ received: at(3) })],
+    ['applied nothing', (second) => ({ received: at(second), applied: at(3) })],
+    ['restarts its copy', (second) => ({ copy: { attempt: Math.floor(second / 10) } })],
+  ])('that %s is reported within a minute', ([, replicaAt]) => {
+    expect(watch()(45, following(replicaAt))).toMatchObject({ writes: 'accepted', ever: ['member-stalled'] })
+  })
+
+  test.for([
+    ['is slow', (second) => ({ received: at(Math.floor(second / 20)) })],
+    ['applies one large transaction', (second) => ({ received: at(second), applied: at(3, { activity: second }) })],
+    ['takes one long copy', () => ({ received: at(0), copy: { attempt: 1 } })],
+  ])('that %s is not stalled', ([, replicaAt]) => {
+    expect(watch()(120, following(replicaAt)).ever).toEqual([])
+  })
+
+  test('that holds other data at the same position is no candidate, until it agrees', () => {
+    const pass = watch()
+    const holding = (position, counters) => () => ({
+      n1: { contents: { position: '9', counters: 'keys=5' } },
+      n2: { contents: { position: '9', counters: 'keys=5' } },
+      n3: { contents: { position, counters } },
+    })
+    expect(pass(20, holding('8', 'keys=4')).ever).toEqual([])
+    expect(pass(12, holding('9', 'keys=4')).codes).toEqual(['member-diverged'])
+    expect(pass(1, holding('9', 'keys=5'))).toMatchObject({ codes: [], canLose: 1 })
+  })
+
+  test('that delivers nothing is a warning, and leaves writes alone', () => {
+    const seen = watch()(40, () => ({ n2: { delivered: at(3, { isBehind: true }) } }))
+    expect(seen).toMatchObject({ writes: 'accepted', need: 'watch', codes: ['delivery-stalled'] })
+  })
+})
+
+test.for([
+  ['n2', undefined, 'accepted', 'request-failing'],
+  ['n2', 'client', 'refused', 'writes-failing'],
+  ['n2', 'connect', 'partial', 'connections-rejected'],
+  ['n3', 'connect', 'accepted', 'connections-rejected'],
+])('a request to %s of the kind %s that keeps failing leaves writes %s', ([id, kind, writes, code]) => {
+  const pass = watch()
+  const outcome = (error) => () => ({ [id]: { requests: [{ name: '/state', kind, error }] } })
+  pass(1, outcome(null))
+  expect(pass(1, outcome('500')).codes).toEqual([])
+  expect(pass(16, outcome('500'))).toMatchObject({ writes, codes: [code] })
+  expect(pass(1, outcome(null)).codes).toEqual([])
+})
+
+test('a request that never succeeded raises nothing', () => {
+  expect(watch()(30, () => ({ n2: { requests: [{ name: '/state', error: '403' }] } })).ever).toEqual([])
+})
