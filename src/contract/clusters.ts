@@ -52,6 +52,7 @@ export interface ClusterStatus {
     /** In English. */
     readonly sentence: string
     readonly canLose: number | null
+    readonly evidence: NonNullable<ClusterDerivation['evidence']>['kind']
   }
 }
 

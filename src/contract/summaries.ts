@@ -28,6 +28,8 @@ export interface ClusterSummary extends OverviewMetrics {
   readonly status: Status
   /** Null if unknown. */
   readonly canLose: number | null
+  /** Omitted by a site of release 0.3. */
+  readonly evidence?: NonNullable<ClusterDerivation['evidence']>['kind']
   readonly margin: OverviewMargin | null
   /** The age at which an observation is stale. It follows the poll interval. */
   readonly staleAfterMs: number

@@ -1,4 +1,5 @@
 /** `quorate observe`: one round of observations and the state derived from them. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { addressOf, type Target } from '../../contract/engines'
 import { deriveView } from '../../contract/groups'
 import { ok, present, type Failure, type Result } from '../../core/base'
@@ -32,6 +33,14 @@ import { EXAMPLE_ADDRESS, type AddressTarget, type ObserveTarget } from './targe
 import { withTunnels } from './tunnels'
 import { watch, type ObserveOnce, type Observed, type Watcher } from './watch'
 import { findCluster } from './find-cluster'
+
+/** One sample cannot tell an idle cluster from a busy one. The second follows after this long. */
+const IDLE_SAMPLE_MS = 250
+
+/** False if a member hangs, since each round would wait for it. */
+const looksIdle = ({ observations }: ClusterMoment): boolean =>
+  observations.some(({ progress }) => progress?.committedAtMs === null) &&
+  observations.every(({ reachability, progress }) => reachability !== 'timeout' && !progress?.committedAtMs)
 
 export interface ObserveOptions {
   readonly json: boolean
@@ -105,6 +114,10 @@ async function observeMembers(
     }
     return await handler(async () => {
       await cluster.discover()
+      if (earlier === INITIAL_DERIVATION_STATE && looksIdle(cluster.moment())) {
+        await sleep(IDLE_SAMPLE_MS)
+        await cluster.discover()
+      }
       const identity = {
         target: displayAddress,
         id: cluster.membership.engineClusterId ?? 'unknown',

@@ -273,9 +273,9 @@ function metricLines(observations: readonly NodeObservation[]): string[] {
     : ['', 'Metrics', ...columnLines([['', 'METRIC', ...members.map(({ name }) => name)], ...rows])]
 }
 
-const issueLines = ({ severity, sentence, advice }: HealthIssue): string[] => [
+const issueLines = ({ severity, sentence, advice, stopsSomeWrites }: HealthIssue): string[] => [
   `  ${severity}: ${formatInEnglish(sentence)}`,
-  ...(severity === 'critical'
+  ...(severity === 'critical' || stopsSomeWrites
     ? [`    What to do: ${formatInEnglish({ key: advice, parameters: sentence.parameters })}`]
     : []),
 ]
@@ -297,6 +297,7 @@ export function observationTable(
   const lines = [
     `${cluster.name} (${cluster.engine})${derivation.totals ? '' : ofGroup}`,
     formatInEnglish(derivation.sentence),
+    ...(derivation.evidence?.sentence ? [formatInEnglish(derivation.evidence.sentence)] : []),
     '',
     ...groupLines(derivation, nameOf),
   ]

@@ -293,6 +293,8 @@ function publicSummary(derivation: ClusterDerivation) {
   }))
   return {
     ...publicStatus(derivation),
+    evidence: derivation.evidence?.kind ?? 'none',
+    ...(derivation.evidence?.sentence && { evidenceSentence: formatInEnglish(derivation.evidence.sentence) }),
     need: derivation.need,
     issues: derivation.issues.map(publicIssue),
     ...(groups.length === 0 ? {} : { groupId, groupsTotal: totals.total, groups }),

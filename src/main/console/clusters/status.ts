@@ -87,12 +87,21 @@ export async function reportStatus(sources: StatusSources): Promise<StatusReport
     const status = withOpenRecords(derivedStatus(cluster, view, atMs), open)
     const isSilenced = status.need !== 'well' && isClusterSilenced(cluster.id, activeSilences, open)
     const canLose = ['stopped', 'behind'].includes(status.state) ? null : view.derivation.margin.canLose
-    return { ...rankOf(status), cluster, isSilenced, status, canLose, hasOpenIncident: open.incidents.length > 0 }
+    const evidence = (status.writes === view.derivation.writes ? view.derivation.evidence?.kind : null) ?? 'none'
+    return {
+      ...rankOf(status),
+      cluster,
+      isSilenced,
+      status,
+      canLose,
+      evidence,
+      hasOpenIncident: open.incidents.length > 0,
+    }
   })
   const clusters = ranked.sort(worstFirst).map((each): ClusterStatus => {
-    const { cluster, canLose, hasOpenIncident, status } = each
+    const { cluster, canLose, evidence, hasOpenIncident, status } = each
     const { state, writes, need } = status
-    const summary = { state, writes, need, sentence: formatInEnglish(status.sentence), canLose }
+    const summary = { state, writes, need, sentence: formatInEnglish(status.sentence), canLose, evidence }
     return { cluster, section: sectionOf(each), hasOpenIncident, summary }
   })
   return { atMs, isLive, clusters }

@@ -34,6 +34,7 @@ function summaryOf(clusterId: string, status: Status, { moment, derivation, thre
     clusterId,
     status: { state, need, sentence, writes, ...(isReadOnly !== undefined && { isReadOnly }) },
     canLose: isCurrent ? derivation.margin.canLose : null,
+    evidence: isCurrent ? (derivation.evidence?.kind ?? 'none') : 'none',
     margin: isCurrent ? overviewMarginOf(derivation) : null,
     staleAfterMs: thresholds.staleAfterMs,
     requests: rounded(requests),

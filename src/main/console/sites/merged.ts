@@ -40,12 +40,12 @@ function statusRowsOf(sites: Sites, site: OpenSite, atMs: number): ClusterStatus
     const status = withOpenRecords(sites.statusOf(site, cluster.id), open)
     const { state, writes, need } = status
     const isSilenced = need !== 'well' && isClusterSilenced(cluster.id, silences, open)
-    const canLose = link.isUp ? (mirror.summaries.get(cluster.id)?.canLose ?? null) : null
+    const { canLose = null, evidence = 'none' } = (link.isUp ? mirror.summaries.get(cluster.id) : undefined) ?? {}
     return {
       cluster,
       section: sectionOf({ ...rankOf(status), cluster, isSilenced }),
       hasOpenIncident: open.incidents.length > 0,
-      summary: { state, writes, need, sentence: formatInEnglish(status.sentence), canLose },
+      summary: { state, writes, need, sentence: formatInEnglish(status.sentence), canLose, evidence },
     }
   })
 }

@@ -44,6 +44,7 @@ export const summarySchema = v.object({
     sentence: message,
   }),
   canLose: v.nullable(number),
+  evidence: v.exactOptional(v.picklist(['commits', 'canary', 'idle', 'none'])),
   margin: v.nullable(
     v.variant('kind', [
       v.object({ kind: v.literal('tolerates'), n: number, built: number }),

@@ -15,6 +15,7 @@ const need = v.picklist(['needs-you', 'watch', 'well'])
 const summary = {
   state: v.picklist(['quorate', 'at-risk', 'no-quorum', 'starting', 'stopped', 'unknown', 'behind']),
   writes: v.picklist(['accepted', 'refused', 'partial', 'unknown']),
+  evidence: v.picklist(['commits', 'canary', 'idle', 'none']),
   need,
   sentence: text,
 }
