@@ -54,8 +54,7 @@ function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIs
     ] of !stale && observation !== null ? violatedRules(observation, groupState.thresholds) : []) {
       const { rule: code, value, about = id, subject = '', detail = '' } = reading
       if (isLayout !== areLayouts) continue
-      const finding = observation?.progress?.findings?.find(({ rule }) => rule === code)
-      const stops = finding?.stops
+      const stops = observation?.progress?.findings?.find(({ rule }) => rule === code)?.stops
       // A stall outlasts a failed poll.
       const isHeld = !answering && stops === 'all'
       if (!answering && !isHeld) continue
@@ -74,7 +73,7 @@ function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIs
         name: about === null ? name : nameOf(groupState, about),
         subject,
         detail,
-        ...(value !== undefined && amountParameter('value', value, limit?.unit ?? (finding && 'ms'))),
+        ...(value !== undefined && amountParameter('value', value, limit?.unit)),
         ...(limit && amountParameter('limit', limit.value, limit.unit)),
         reporters: formatNames(by.map((each) => ({ name: nameOf(groupState, each) }))),
         reporting: by.length,
