@@ -11,10 +11,10 @@ function watch(thresholds = DEFAULT_THRESHOLDS) {
   let [second, prior] = [0, INITIAL_DERIVATION_STATE]
   return (seconds, script) => {
     const seen = Array.from({ length: seconds }, () => {
-      const [atMs, { canary, leads = 'n2', ...facts }] = [NOW + 1_000 * second, script(second++)]
+      const [atMs, { canary, leads = 'n2', last, ...facts }] = [NOW + 1_000 * second, script(second++)]
       const observations = ['n1', 'n2', 'n3'].map((id) => {
         if (typeof facts[id] === 'string') return tracker.judge(unreachable(id, facts[id], atMs))
-        const own = id === leads ? leader(id, { atMs }) : responding(id, { atMs, leader: leads })
+        const own = id === leads ? leader(id, { atMs }) : responding(id, { atMs, leader: leads, last })
         return { ...tracker.judge(own, facts[id]), ...(canary && id === leads && { canary: { ...canary, atMs } }) }
       })
       const moment = momentOf(observations, undefined, atMs)
@@ -94,6 +94,15 @@ describe('writes', () => {
     expect(pass(40, (second) => ({ n2: { commits: 4, failedWrites: { total: second > 9 ? 1 : 0 } } })).ever).toEqual([])
     expect(pass(20, (total) => ({ n2: { commits: 4, failedWrites: { total } } })).writes).toBe('refused')
     expect(pass(1, () => ({ n2: { commits: 5, failedWrites: { total: 64 } } })).writes).toBe('accepted')
+  })
+
+  test('at a leader that cannot be polled are unknown, unless its followers receive them', () => {
+    const pass = afterWork()
+    expect(pass(40, (second) => ({ n2: 'timeout', last: 100 + second })).writes).toBe('accepted')
+    const still = pass(25, () => ({ n2: 'timeout', last: 200 }))
+    expect(still).toMatchObject({ writes: 'unknown', evidence: 'none' })
+    expect(still.says).toContain('the leader may be idle, or hang')
+    expect(pass(1, busy).writes).toBe('accepted')
   })
 
   test('are idle only where a commit would be seen', () => {

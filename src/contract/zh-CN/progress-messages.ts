@@ -8,6 +8,7 @@ export default {
   'rule.writes-stalled': '写入在等待，且没有一个完成',
   'rule.writes-failing': '写入失败，且没有一个完成',
   'rule.writes-waiting': '写入在等待或失败，且未观察到任何写入完成',
+  'rule.leader-unobserved': '未观察到写入到达跟随者：领导者可能空闲，也可能已卡住',
   'progress.plain': '{findingKey}。',
   'progress.rejects-clients': '到 {name} 的新连接失败：{evidence}。',
   'progress.explained': '{findingKey}：{evidence}。',

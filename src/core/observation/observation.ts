@@ -344,7 +344,7 @@ export interface GroupObservation {
   /** Set if `writesRefused` was concluded from a lack of progress. The member has not given up its role. */
   readonly stalledSinceMs?: number
   /** Like `writesRefused`, if the member shows a symptom of rejecting writes but does not reveal whether it does. */
-  readonly writesInDoubt?: EngineRuleCode | ProgressCode
+  readonly writesInDoubt?: EngineRuleCode | ProgressCode | 'leader-unobserved'
   /**
    * Members that the engine would not promote, or whose promotion would lose data. Any member or watcher may list them,
    * including itself.

@@ -6,6 +6,8 @@ export const PATIENCE_MS = {
   /** Longer than the 30 s for which a PostgreSQL standby lets a query hold up replay by default. */
   member: 35_000,
   request: 15_000,
+  /** With the poll's own timeout, this stays below 30 s. */
+  unobserved: 22_000,
   /** For a failure that applications meet too. */
   client: 3_000,
   contents: 10_000,

@@ -15,6 +15,7 @@ import { ContentsWatch } from './contents'
 import { ReplicaWatch, StepWatch } from './replicas'
 import { RequestsWatch } from './requests'
 import { entryOf, PATIENCE_MS, type Sample } from './sample'
+import { UnobservedWatch } from './unobserved'
 import { WritesWatch, type LastCommit, type WritesVerdict } from './writes'
 
 /** The group id of facts that cover a member as a whole. */
@@ -52,6 +53,7 @@ export class ProgressTracker {
   /** By member. */
   readonly #requests = new Map<string, RequestsWatch>()
   readonly #undecided = new Set<string>()
+  readonly #unobserved = new UnobservedWatch()
   #sweptAtMs = -Infinity
 
   /** True if a first sample showed work that waits, and another may tell whether it moves. */
@@ -66,9 +68,14 @@ export class ProgressTracker {
 
   /** Call it with the result of every poll, also a failed one. */
   judge(observation: NodeObservation, facts: ProgressFacts = {}): NodeObservation {
-    const { nodeId, atMs, reachability, groups } = observation
-    this.#undecided.delete(nodeId)
-    if (reachability !== 'ok') return this.#unreached(observation)
+    this.#undecided.delete(observation.nodeId)
+    return observation.reachability === 'ok'
+      ? this.#unobserved.judge(this.#responding(observation, facts))
+      : this.#unreached(observation)
+  }
+
+  #responding(observation: NodeObservation, facts: ProgressFacts): NodeObservation {
+    const { nodeId, atMs, groups } = observation
     if (Object.keys(facts).length === 0 && !this.#requests.has(nodeId)) return observation
     this.#sweep(atMs)
     const sample = { atMs, askAgain: (): void => void this.#undecided.add(nodeId) }
@@ -171,6 +178,7 @@ export class ProgressTracker {
   #unreached(observation: NodeObservation): NodeObservation {
     const { nodeId, atMs, reachability } = observation
     if (isDown(reachability)) this.#forget(nodeId)
+    else if (this.#requests.has(nodeId)) this.#unobserved.recordFailure(observation)
     const [group, other] = [...this.#groups.values()].filter(({ writerId }) => writerId !== undefined)
     const held = group?.writerId === nodeId && other === undefined ? group.watches.get(nodeId)?.writes.held(atMs) : []
     const findings = held?.filter(({ stops }) => stops === 'all') ?? []
@@ -179,6 +187,7 @@ export class ProgressTracker {
 
   #forget(nodeId: string): void {
     this.#requests.delete(nodeId)
+    this.#unobserved.forget(nodeId)
     this.#undecided.delete(nodeId)
     for (const group of this.#groups.values()) {
       group.contents.forget(nodeId)
