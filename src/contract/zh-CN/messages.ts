@@ -327,7 +327,7 @@ export default {
     '停止该成员，不要相信它持有的数据。若只有一个成员指控它，也应怀疑指控者。修复后，可在实验室中重新信任它。',
   'advice.other-cluster':
     '让客户端避开该地址，并确认它指向哪台服务器。重建该成员之前，先保存客户端写到那里的数据。如果集群是有意替换的，请断开后重新接入。',
-  'advice.alarm.still-armed': '运行 etcdctl alarm disarm。无需再次压缩。',
+  'advice.alarm.still-armed': '解除告警（alarm disarm）。无需再次压缩。',
   'advice.alarm.nospace': '先压缩，再逐个成员整理碎片，或提高配额。所有成员都低于配额后解除警报，写入即会恢复。',
   'advice.alarm.corrupt':
     '比较所有成员的哈希值，因为不一致的也可能是领导者。停止该成员，保留其数据副本并替换它，然后解除警报。',

@@ -42,13 +42,14 @@ export interface Symptom extends Omit<IncidentDiagnosis, 'rank'> {
   readonly relatedKeys?: readonly string[]
 }
 
+/** `*` stands for any engine. */
 const FAMILY_OF: Readonly<Record<string, Family>> = {
   'node-failed': 'member',
   'other-cluster': 'member',
   'member-damaged': 'member',
   'host-away': 'member',
   'k8s.not-ready': 'member',
-  'patroni.not-running': 'member',
+  '*.not-running': 'member',
   'link-failed': 'network',
   'link-unstable': 'effect',
   misbehaviour: 'lie',
@@ -244,7 +245,11 @@ function alertSymptom(snapshot: IncidentSnapshot, alert: AlertState): Symptom {
     sinceMs,
     advice,
     likelyCause: alert.cause,
-    family: isFull ? 'space' : issue?.isEffect || isStall ? 'effect' : (FAMILY_OF[code] ?? 'other'),
+    family: isFull
+      ? 'space'
+      : issue?.isEffect || isStall
+        ? 'effect'
+        : (FAMILY_OF[code] ?? FAMILY_OF[code.replace(/^\w+\./, '*.')] ?? 'other'),
     cause: isFull ? 'disk-full' : key.startsWith(PARTITION_KEY_PREFIX) ? 'partition' : code,
     nodeIds: [...(onHost ?? issue?.nodeIds ?? [nodeId, peerId].filter((id) => id !== null))],
     isConfirmed: alert.phase === 'firing',
