@@ -14,6 +14,9 @@ export const KNOWN_MISSES: Readonly<Record<string, string>> = {
   'nomad.slow-disks': "writes that wait for the leader's own disk",
 }
 
+/** By recording: the signal for lack of which only the engine's own rules find the stop. Its page says so too. */
+const NEEDS_OWN_RULES: Readonly<Record<string, string>> = { 'rabbitmq.full-leader': 'publishes that an alarm blocks' }
+
 /** They are true of a busy test machine. */
 const OF_THE_MACHINE = new Set(['high-latency', 'slow-disk'])
 
@@ -50,6 +53,6 @@ export function disagreementsOf(recording: Recording): string[] {
   ]
   if (recording.name.endsWith('.harmless')) return wrong(replay(recording), whileHarmless)
   const judge = (claim: Claim): string[] => underFault(recording, claim)
-  const bare = wrong(replay(recording, { hasOwnRules: false }), judge)
+  const bare = recording.name in NEEDS_OWN_RULES ? [] : wrong(replay(recording, { hasOwnRules: false }), judge)
   return [...wrong(replay(recording), judge), ...bare.map((text) => `${text}, without the engine's rules`)]
 }

@@ -104,7 +104,7 @@ test('a new connection that fails or hangs is reported, and the session goes on'
   const poll = polling({ probe })
   expect(await poll(20)).toEqual({ states: ['session 1'], errors: Array(2).fill('The certificate of a:1 has expired') })
   probe.mockImplementation(never)
-  expect(await poll(11)).toEqual({ states: ['session 1'], errors: ['a:1 did not respond within 8000 ms'] })
+  expect(await poll(8)).toEqual({ states: ['session 1'], errors: ['a:1 did not respond within 5000 ms'] })
   probe.mockResolvedValue()
   expect((await poll(20)).errors).toEqual([null, null])
 })
