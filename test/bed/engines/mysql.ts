@@ -1,9 +1,10 @@
 /**
- * MariaDB and MySQL with asynchronous replication, and Group Replication. Every `my.cnf` has `read_only`, and the
- * primary is made writable at run time, unless its settings say `read_only=0`.
+ * MariaDB and MySQL with asynchronous replication, Galera, and Group Replication. Every `my.cnf` has `read_only`, and
+ * the primary is made writable at run time, unless its settings say `read_only=0`.
  */
 import path from 'node:path'
 import { createConnection } from 'mysql2/promise'
+import { hasGalera, PROVIDER } from '../../integration/engines/support/galera'
 import { grantsOf, grantsOfReference } from '../../integration/engines/support/grants'
 import { hasMariadb } from '../../integration/engines/support/mariadb'
 import { hasMysql } from '../../integration/engines/support/mysql'
@@ -133,6 +134,26 @@ export const mariadb: Engine = {
       SELECT * FROM shop.written; DO SLEEP(18); COMMIT`,
     ),
   delayReplica: (db) => db.query('n3', 'STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = 3600; START SLAVE'),
+}
+
+/** Applications write to one node, as behind a proxy. */
+export const galera: Engine = {
+  ...mariadb,
+  name: 'galera',
+  isInstalled: hasGalera,
+  delayReplica: undefined,
+  async start(db, settings) {
+    await startServers(db, 'mariadbd', installMariadb, (member) => [
+      ...`${SMALL_MARIADB} binlog-format=ROW wsrep-on=ON wsrep-provider=${PROVIDER}`.split(' '),
+      'wsrep-provider-options=gcache.size=16M',
+      `wsrep-node-address=${db.bed.host(member).address}`,
+      `wsrep-node-incoming-address=${db.endpoint(member)}`,
+      `wsrep-cluster-address=gcomm://${member === 'n1' ? '' : db.bed.host('n1').address}`,
+      ...settings(member),
+    ])
+    for (const member of MEMBERS) await db.until(member, "SHOW STATUS LIKE 'wsrep_local_state_comment'", /Synced/)
+    await untilReplicating(db)
+  },
 }
 
 export const mysql: Engine = {

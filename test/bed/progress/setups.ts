@@ -2,7 +2,7 @@
 import { etcd } from '../engines/etcd'
 import { consul, nomad, vault } from '../engines/hashicorp'
 import { mongodb } from '../engines/mongodb'
-import { mariadb, mysql, mysqlGroup } from '../engines/mysql'
+import { galera, mariadb, mysql, mysqlGroup } from '../engines/mysql'
 import { nats } from '../engines/nats'
 import { patroni } from '../engines/patroni'
 import { postgres } from '../engines/postgres'
@@ -22,7 +22,7 @@ const SEMI_SYNC = ['master_enabled=ON', 'slave_enabled=ON', 'master_timeout=3600
 const SETUPS: Readonly<Record<string, readonly Setup[]>> = {
   postgres: [{ engine: postgres, settings: [`synchronous_standby_names = 'ANY 1 (n2, n3)'`] }],
   patroni: [{ engine: patroni }],
-  mariadb: [{ engine: mariadb, settings: SEMI_SYNC.map((setting) => `rpl_semi_sync_${setting}`) }],
+  mariadb: [{ engine: mariadb, settings: SEMI_SYNC.map((setting) => `rpl_semi_sync_${setting}`) }, { engine: galera }],
   mysql: [{ engine: mysql }, { engine: mysqlGroup }],
   // A full disk shows only at the next checkpoint.
   mongodb: [{ engine: mongodb, settings: ['--syncdelay=5'] }],

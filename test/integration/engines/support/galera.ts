@@ -6,7 +6,7 @@ import { chmodSync } from 'node:fs'
 import { grantOfGuide, COPIER, MariadbServers, NUMBERS, SHOP } from './mariadb'
 import { installed } from './servers'
 
-const PROVIDER = '/usr/lib/galera/libgalera_smm.so'
+export const PROVIDER = '/usr/lib/galera/libgalera_smm.so'
 
 /**
  * Before an incremental transfer, Galera runs a script that only hands the position over. That of rsync takes seconds
