@@ -541,6 +541,18 @@ const ALONE: readonly Situation<Cluster>[] = [
     },
   },
   {
+    name: 'the apply worker of a subscription keeps failing',
+    writes: 'accepted',
+    says: /subscription orphan on .* has no apply worker/,
+    alerts: ['postgres.subscription-stuck'],
+    arrange: ({ db }) =>
+      db.sql(
+        'p1',
+        `create subscription orphan connection '${db.conninfo('p1')} dbname=gone' publication gone with (connect = false)`,
+        'alter subscription orphan enable',
+      ),
+  },
+  {
     name: 'transaction IDs are exhausted',
     writes: 'refused',
     says: /assigns no more transaction IDs/,

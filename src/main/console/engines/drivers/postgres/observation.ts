@@ -82,6 +82,11 @@ function ownReadings({ status, isPooled = false }: PollResult, upstream: KnownMe
     }),
     ...when(standby?.isPaused === true, pauseReading(status, upstream)),
     ...when(notArchived !== null, { rule: 'postgres.archiver', detail: notArchived ?? '' }),
+    ...status.stuckSubscriptions.map(({ name, worker }): Reading => ({
+      rule: 'postgres.subscription-stuck',
+      subject: name,
+      detail: worker,
+    })),
     ...when(senders.some(isTableCopy), { rule: 'postgres.table-copy' }),
     ...when(isPooled, { rule: 'postgres.pooler' }),
   ]
@@ -200,13 +205,17 @@ export function buildMemberResponse(
   const awaited =
     leaderId === null && upstreams.every((each) => findMemberByAddress(poll.known, each) === undefined) ? upstreams : []
   const writes = writeAvailabilityOf(history.work, diagnosis, downstreams)
+  // A read-only setting explains rollbacks.
+  const work = writes.readings.some(({ rule }) => rule === 'postgres.read-only-in-part')
+    ? { ...history.work, rollbacks: undefined }
+    : history.work
   return {
     clusterId: status.systemId,
     memberId: id,
     members: [self],
     hints: trustedUpstreams(poll, upstreams),
     ...(clusterName && { clusterName }),
-    progress: progressOf(history.work, diagnosis, canCommit(requiredAcksOf(status, downstreams))),
+    progress: progressOf(work, diagnosis, canCommit(requiredAcksOf(status, downstreams))),
     strangers: unknownSenders,
     hasNeighbour:
       unknownSenders.some((sender) => isOnSameHost(poll, sender)) ||

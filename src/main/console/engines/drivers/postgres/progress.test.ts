@@ -12,10 +12,10 @@ const ALONE = {
   counters: { ...P1.counters, logins: 1 },
   transactions: { committed: '700', aborted: null },
 }
-/** Polls once a second for 20 s. */
-const watch = (at: (second: number) => object) =>
+/** Polls once a second. */
+const watch = (at: (second: number) => object, seconds = 20) =>
   deriveFrom(
-    ...Array.from({ length: 21 }, (_, second) =>
+    ...Array.from({ length: seconds + 1 }, (_, second) =>
       onLoopback({ ...ALONE, nowMs: P1.nowMs + 1_000 * second, ...at(second) }),
     ),
   )
@@ -35,6 +35,20 @@ test.each<[string, string, (second: number) => object]>([
   ['autovacuum', 'idle', committing],
 ])('the evidence with %s is %s', (_name, kind, at) => {
   expect(watch(at)).toMatchObject({ writes: 'accepted', evidence: { kind } })
+})
+
+test.each<[string, (second: number) => number, string, string[]]>([
+  ['begin as commits end', (second) => Math.max(10, second), 'unknown', ['postgres.rollbacks']],
+  ['have always ended reads', (second) => second, 'accepted', []],
+  ['begin long after', (second) => Math.max(17, second), 'accepted', []],
+  ['end again', (second) => Math.min(18, Math.max(10, second)), 'accepted', []],
+])('rollbacks that %s', (_name, rollbacksAt, writes, codes) => {
+  const at = (second: number) => ({
+    ...active(second),
+    ...committing(Math.min(second, 10)),
+    counters: { ...ALONE.counters, rollbacks: rollbacksAt(second) },
+  })
+  expect(watch(at, 39)).toMatchObject({ writes, codes })
 })
 
 test('waits for WAL stop writes, unless a load gets on with it', () => {

@@ -3,6 +3,7 @@ import type { ProgressFacts, ReplicaFacts, WaitingWrites } from '../../../../../
 import type { Diagnosis } from './diagnosis'
 import { headOf, lockWaitsOf } from './lock-queues'
 import type { Status } from './queries'
+import { haveReplacedCommits } from './rollbacks'
 import { commitsWait } from './synchronous-commit'
 import { walEndOf } from './wal-positions'
 import { syncWaitMs, type WorkHistory } from './work-history'
@@ -11,7 +12,11 @@ import { syncWaitMs, type WorkHistory } from './work-history'
 const STILL_MS = { afterLoad: 6_000, atFirst: 2_500 } as const
 const SYNC_REP_PATIENCE_MS = 5_000
 
-function waitingOf(work: WorkHistory, { locks }: Diagnosis, hasStandbys: boolean): WaitingWrites[] | undefined {
+function waitingOf(
+  work: WorkHistory,
+  { locks, isDiskFull }: Diagnosis,
+  hasStandbys: boolean,
+): WaitingWrites[] | undefined {
   const { sessions, nowMs } = work.status
   if (sessions === undefined) return undefined
   const oldestMs = syncWaitMs(work)
@@ -37,6 +42,8 @@ function waitingOf(work: WorkHistory, { locks }: Diagnosis, hasStandbys: boolean
       },
   ]
   const waiting = [...found.filter((each) => each !== false), ...(locks ? lockWaitsOf(locks) : [])]
+  if (waiting.length === 0 && !isDiskFull && haveReplacedCommits(work.rollbacks, work.commits, nowMs))
+    return [{ on: 'commit', isUncertain: true, reason: { rule: 'postgres.rollbacks' } }]
   return locks === null && waiting.length === 0 ? undefined : waiting
 }
 

@@ -158,6 +158,14 @@ const TRANSACTIONS = `select max(id) filter (where outcome = 'committed')::text 
     lateral (select txid_snapshot_xmax(snapshot) - back as id) ids
     where not pg_is_in_recovery() and id > 2 and txid_visible_in_snapshot(id, snapshot) offset 0) latest`
 
+/** Enabled, but without an apply worker, or with tables that no worker copies. Only this database's tables show. */
+const STUCK_SUBSCRIPTIONS = `select subname as name, case when applies then 'tablesync' else 'apply' end as worker
+  from (select subid, subname, bool_or(relid is null and pid is not null) as applies, count(relid) as copying
+    from pg_stat_subscription group by 1, 2) workers
+  where not pg_is_in_recovery() and not exists(select from pg_subscription own where own.subname = workers.subname and not subenabled)
+    and (not applies or (copying = 0 and exists(select from pg_subscription_rel where srsubid = subid and srsubstate in ('i', 'd', 'f'))))
+  order by 1`
+
 /** Without these, a server has no identity, role or position. */
 const ESSENTIALS = `(select system_identifier::text from pg_control_system()) as "systemId",
   (extract(epoch from pg_postmaster_start_time()) * 1000000)::bigint::text as "startedAt", ${ms('pg_conf_load_time()')} as "reloadedAtMs",
@@ -196,9 +204,10 @@ const PARTS = {
   pg_stat_activity: `${rowAsJson(SESSIONS)} as sessions`,
   // Before version 14 the view has no `sessions`, and the name refers to the outer null.
   pg_stat_database: `(select ${rowAsJson(`select sum(xact_commit + xact_rollback)::float8 as transactions, sum(blks_read)::float8 as "blockReads",
-    sum(sessions + 0 * xact_commit)::float8 as logins from pg_stat_database`)} from (select null::bigint as sessions) fallback) as counters`,
+    sum(xact_rollback)::float8 as rollbacks, sum(sessions + 0 * xact_commit)::float8 as logins from pg_stat_database`)} from (select null::bigint as sessions) fallback) as counters`,
   pg_stat_archiver: `(select last_failed_wal from pg_stat_archiver where last_failed_time > coalesce(last_archived_time, '-infinity')
     and (current_setting('archive_mode') = 'always' or (current_setting('archive_mode') = 'on' and not pg_is_in_recovery()))) as "notArchived"`,
+  pg_stat_subscription: `${rowsAsJson(STUCK_SUBSCRIPTIONS)} as "stuckSubscriptions"`,
   txid_status: `${rowAsJson(TRANSACTIONS)} as transactions`,
 } as const
 
@@ -342,7 +351,10 @@ export const statusSchema = v.pipe(
         activity: v.optional(name),
       }),
     ),
-    counters: v.optional(v.object({ transactions: number, blockReads: number, logins: v.nullish(number) })),
+    counters: v.optional(
+      v.object({ transactions: number, blockReads: number, rollbacks: v.optional(number), logins: v.nullish(number) }),
+    ),
+    stuckSubscriptions: rows(v.object({ name, worker: name })),
     notArchived: v.nullish(name, null),
   }),
   v.check(({ primary, standby }) => (primary === null) !== (standby === null), 'its role changed while it responded'),

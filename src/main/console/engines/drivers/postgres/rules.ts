@@ -422,6 +422,50 @@ export const RULES: readonly EngineRule[] = [
     },
   },
   {
+    code: 'postgres.rollbacks',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 0,
+    source: QUORATE_SOURCE,
+    translations: {
+      en: {
+        title: 'Rollbacks have replaced commits',
+        message: 'Since its last commit, transactions on {name} keep rolling back.',
+        cause: 'xact_rollback began to rise when commits ended. PostgreSQL does not count the errors.',
+        advice:
+          'Read the error in its log, or in a client’s. A failover does not help if it lies in the schema or the data, as with an exhausted sequence.',
+      },
+      'zh-CN': {
+        title: '回滚取代了提交',
+        message: '自最后一次提交以来，{name} 上的事务不断回滚。',
+        cause: '提交停止时 xact_rollback 开始增长。PostgreSQL 不统计具体错误。',
+        advice: '请在其日志或客户端日志中查看错误。如果问题出在表结构或数据上（如序列耗尽），故障转移无济于事。',
+      },
+    },
+  },
+  {
+    code: 'postgres.subscription-stuck',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 30_000,
+    source: QUORATE_SOURCE,
+    translations: {
+      en: {
+        title: 'A subscription makes no progress',
+        message: 'The subscription {subject} on {name} has no {detail} worker.',
+        cause: 'The worker keeps failing, or no worker slot is free.',
+        advice:
+          'Read the subscriber’s log. It names the conflict, the connection error, or the setting that limits workers.',
+      },
+      'zh-CN': {
+        title: '订阅没有进展',
+        message: '{name} 上的订阅 {subject} 没有 {detail} 工作进程。',
+        cause: '工作进程不断失败，或没有空闲的工作进程槽位。',
+        advice: '请查看订阅端的日志，其中会指出冲突、连接错误或限制工作进程数量的参数。',
+      },
+    },
+  },
+  {
     code: 'postgres.disk-full',
     severity: 'critical',
     limit: null,

@@ -1,6 +1,7 @@
 /** Turns successive statuses into the commits and ages that PostgreSQL does not report. Pure. */
 import type { Diagnosis } from './diagnosis'
 import type { Status } from './queries'
+import { extendRun, type Run } from './rollbacks'
 import { walEndOf } from './wal-positions'
 
 /** A server that writes this much WAL between two polls is busy with its disk, and not blocked by it. */
@@ -14,13 +15,14 @@ export interface WorkHistory {
   /** The highest committed ID, and the highest while applications were active: ANALYZE by autovacuum commits too. */
   readonly committed: bigint
   readonly committedByClient: bigint
-  readonly committedAtMs: number
   /** PostgreSQL tells when a statement began, but not when its wait did. A wait is no older than this. */
   readonly syncWaitAfterMs: number
   readonly diskWaitAfterMs: number
   readonly workedAtMs: number
   /** Transactions that have aborted while the disk was full. */
   readonly failed: number
+  readonly commits: Run | undefined
+  readonly rollbacks: Run | undefined
 }
 
 export function updateWorkHistory(
@@ -48,11 +50,16 @@ export function updateWorkHistory(
     wereClientsActive,
     committed,
     committedByClient: isByClient ? committed : (last?.committedByClient ?? committed),
-    committedAtMs: last && isByClient ? status.nowMs : (last?.committedAtMs ?? 0),
     syncWaitAfterMs:
       sessions?.waitsSinceMs === before.sessions?.waitsSinceMs ? (last?.syncWaitAfterMs ?? 0) : status.nowMs,
     diskWaitAfterMs: isSameDiskWait ? (last?.diskWaitAfterMs ?? 0) : status.nowMs,
     workedAtMs: isWorking ? status.nowMs : (last?.workedAtMs ?? 0),
+    commits: extendRun(last?.commits, last !== undefined && isByClient === true, status.nowMs),
+    rollbacks: extendRun(
+      last?.rollbacks,
+      (counters?.rollbacks ?? 0) > (before.counters?.rollbacks ?? Infinity),
+      status.nowMs,
+    ),
     failed: (last?.failed ?? 0) + (isDiskFull ? Number(aborted - (before.transactions?.aborted ?? aborted)) : 0),
   }
 }

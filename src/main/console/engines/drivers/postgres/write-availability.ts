@@ -76,13 +76,13 @@ function exhaustionFindings({ primary, versionNumber, sessions }: Status, { topC
 }
 
 /** Writes that fit into existing pages still succeed. */
-const diskFindings = ({ status, committedAtMs }: WorkHistory, { isDiskFull }: Diagnosis): Finding[] =>
+const diskFindings = ({ status, commits }: WorkHistory, { isDiskFull }: Diagnosis): Finding[] =>
   isDiskFull
     ? [
         {
           rule: 'postgres.disk-full',
           ...(keepsAborting(status) &&
-            status.nowMs - committedAtMs >= PATIENCE_MS.writes && { effect: 'writesRefused' }),
+            status.nowMs - (commits?.lastMs ?? 0) >= PATIENCE_MS.writes && { effect: 'writesRefused' }),
         },
       ]
     : []

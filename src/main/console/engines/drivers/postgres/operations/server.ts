@@ -96,7 +96,9 @@ export interface Member extends Named {
   readonly server: Server
 }
 
-const STATUS_QUERY = statusQuery(STATUS_PARTS.filter((part) => part !== 'txid_status'))
+const STATUS_QUERY = statusQuery(
+  STATUS_PARTS.filter((part) => part !== 'txid_status' && part !== 'pg_stat_subscription'),
+)
 
 export const readStatus = (control: PostgresControl): Promise<Status> => control.read(STATUS_QUERY, statusSchema)
 
