@@ -342,7 +342,7 @@ export const ENGLISH_MESSAGES = {
   'advice.replace-liar':
     'Stop the member, and do not trust what it holds. If only one member accuses it, doubt that one too. After a repair, trust it again in the Lab.',
   'advice.other-cluster':
-    'Keep clients away from that address, and check which server it leads to. Save what they wrote there before you rebuild the member. If the cluster was replaced on purpose, detach it and attach it again.',
+    'Keep clients away from that address, and check which server it leads to. Save what they wrote there before you rebuild the member. If the address was listed by mistake, or the cluster was replaced on purpose, detach the cluster and attach it again.',
   'advice.alarm.still-armed': 'Disarm the alarm (alarm disarm). No further compaction is needed.',
   'advice.alarm.nospace':
     'Compact, then defragment one member at a time, or raise the quota. Once all are below it, disarm the alarm, and writes resume.',

@@ -285,6 +285,7 @@ function problemMessages(input: SummaryInput): LocalizedMessage[] {
     (failure === null ||
       issue.code === 'standby-astray' ||
       (issue.severity === 'critical' && !COVERED_BY_FAILURE_CLAUSE.includes(issue.code)))
+  const reasons = input.issues.filter(({ key }) => issue?.code === 'standby-astray' && key === issue.explainedBy)
   const messages = criticalDomainMessages(input, 'margin.domain.but')
   // The other margin messages say more than the number, so they stay.
   const isCombined =
@@ -295,7 +296,10 @@ function problemMessages(input: SummaryInput): LocalizedMessage[] {
     typeof groupState.rule === 'string' &&
     (groupState.view?.unasked ?? 0) === 0
   return [
-    ...new Set([...(showsIssue ? [issue.sentence] : []), ...suspensionMessages(input)]),
+    ...new Set([
+      ...(showsIssue ? [issue, ...reasons].map(({ sentence }) => sentence) : []),
+      ...suspensionMessages(input),
+    ]),
     ...partitionMessages(input, failure),
     ...marginMessages(isCombined ? { ...input, limit: { canLose: margin.canLose, messages } } : input, failure),
     ...ineligibleMessages(groupState),

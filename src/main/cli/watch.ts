@@ -39,7 +39,7 @@ const changeKey = ({ state, writes, need, margin, sentence, totals }: ClusterDer
     margin.answering,
     ...(sentence.rest ?? [sentence]).map(({ key, parameters }) => [
       key,
-      Object.values(parameters).filter((each) => typeof each === 'string'),
+      Object.entries(parameters).filter(([name, each]) => typeof each === 'string' && name !== 'value'),
     ]),
   ])
 

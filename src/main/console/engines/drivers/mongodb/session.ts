@@ -37,7 +37,7 @@ function membershipOf({ endpoint, access }: MemberConnection, hello: Hello): Pic
     throw hello.isreplicaset === true || setName !== undefined
       ? notAMember(
           `${endpoint} has no replica set configuration that lists it.`,
-          'It may still be starting. Otherwise run rs.initiate() on it, or rs.add() on the primary.',
+          'It may still be starting. Otherwise run rs.add() on the primary. If the set exists, rs.initiate() would start a second one.',
         )
       : notAMember(
           `${endpoint} is a standalone MongoDB server, not a member of a replica set.`,
