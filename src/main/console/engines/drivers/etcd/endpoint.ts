@@ -106,6 +106,7 @@ export class EtcdEndpoint {
   readonly #resetsOnClose: boolean
   #client: Client
   #isWatched = false
+  #isClosed = false
   /** The calls that may still be delivered. */
   #unanswered = 0
   #reset: (() => void) | null = null
@@ -247,12 +248,14 @@ export class EtcdEndpoint {
 
   /** Replaces the connection, because a half-open one would block calls for minutes. Calls in flight are cancelled. */
   reconnect(): void {
+    if (this.#isClosed) return
     const old = this.#client
     this.#client = this.#createClient()
     old.close()
   }
 
   close(): void {
+    this.#isClosed = true
     if (this.#resetsOnClose && this.#unanswered > 0) this.#reset?.()
     this.#client.close()
   }
@@ -264,6 +267,8 @@ export class EtcdEndpoint {
     token: string | null,
     deadlineMs: number,
   ): Promise<CallOutcome<v.InferOutput<Schema>>> {
+    // A poll may outlive its endpoint, and gRPC would throw.
+    if (this.#isClosed) return { ok: false, error: serviceError(Code.CANCELLED, 'the connection was closed') }
     const metadata = metadataOf(token)
     // With this header, a member without a leader fails the call immediately instead of waiting for an election.
     if (method === METHODS.authenticate) metadata.set('hasleader', 'true')
@@ -285,7 +290,9 @@ export class EtcdEndpoint {
     })
     if (!outcome.ok) return outcome
     const parsed = parse(schema, outcome.value)
-    return parsed.ok ? parsed : { ok: false, error: invalidResponseError(parsed.error.message) }
+    return parsed.ok
+      ? parsed
+      : { ok: false, error: serviceError(Code.UNIMPLEMENTED, `the response is not etcd's: ${parsed.error.message}`) }
   }
 }
 
@@ -297,10 +304,5 @@ function parse<Schema extends v.GenericSchema>(
   return result.success ? ok(result.output) : fail('strange', result.issues[0].message)
 }
 
-function invalidResponseError(reason: string): ServiceError {
-  return Object.assign(new Error(reason), {
-    code: Code.UNIMPLEMENTED,
-    details: `the response is not etcd's: ${reason}`,
-    metadata: new Metadata(),
-  })
-}
+const serviceError = (code: Code, details: string): ServiceError =>
+  Object.assign(new Error(details), { code, details, metadata: new Metadata() })
