@@ -183,3 +183,15 @@ test.for([
 test('a request that never succeeded raises nothing', () => {
   expect(watch()(30, () => ({ n2: { requests: [{ name: '/state', error: '403' }] } })).ever).toEqual([])
 })
+
+test('a member whose polls take their longest timeout keeps its issue between them', () => {
+  const codesAfter = (ageMs) =>
+    derive(
+      momentOf([responding('n1'), leader('n2'), unreachable('n3', 'timeout', NOW - ageMs)]),
+      NOW,
+      DEFAULT_THRESHOLDS,
+      INITIAL_DERIVATION_STATE,
+    ).issues.map(({ code }) => code)
+  expect(codesAfter(3_100)).toContain('node-failed')
+  expect(codesAfter(7_000)).not.toContain('node-failed')
+})

@@ -334,7 +334,8 @@ function memberStatesOf(
   for (const [id, identity] of identities(moment, reportedMembers)) {
     const observation = latest.get(id) ?? null
     const ageMs = observation === null ? null : Math.max(0, nowMs - observation.atMs)
-    const stale = ageMs === null || ageMs > staleAfterMs
+    // After a timeout, the next poll takes its whole timeout too.
+    const stale = ageMs === null || ageMs > staleAfterMs * (observation?.reachability === 'timeout' ? 2 : 1)
     const answering = !stale && observation?.reachability === 'ok'
     const name = identity.name === '' ? (observation?.name ?? id) : identity.name
     const voter = identity.voter && (observation === null || !isWitnessOnly(observation))
