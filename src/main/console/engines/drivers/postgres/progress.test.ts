@@ -71,6 +71,18 @@ test('a full disk stops all writes only if none commits', () => {
   })
 })
 
+test.each([
+  ['9/1230', 60_000, true],
+  ['9/1230', 5_000, false],
+  ['9/2000', 60_000, false],
+])('a short look at replay that stands before %s, %i ms after a commit', (received, ageMs, isStalled) => {
+  const still = { ...P2, standby: { ...P2.standby, received, replayedCommitAtMs: P2.nowMs - ageMs } }
+  const polls = [0, 1_000, 2_000].map((ms) =>
+    onLoopback({ ...P1, nowMs: P1.nowMs + ms }, { ...still, nowMs: P2.nowMs + ms }),
+  )
+  expect(deriveFrom(...polls).codes.includes('member-stalled')).toBe(isStalled)
+})
+
 test('standbys that cannot be read are not missing', () => {
   const unread = [{ part: 'pg_stat_replication', error: 'permission denied' }]
   expect(deriveFrom(onLoopback({ ...P1, senders: null, unread })).writes).not.toBe('refused')

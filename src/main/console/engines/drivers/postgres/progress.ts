@@ -10,6 +10,8 @@ import { syncWaitMs, type WorkHistory } from './work-history'
 
 /** A bulk load waits for the disk often. WAL must stand still this long: after a load, and at a first look. */
 const STILL_MS = { afterLoad: 6_000, atFirst: 2_500 } as const
+/** WAL that ends with a page may end within a record, which cannot be replayed yet. */
+const WAL_PAGE_BYTES = 8_192n
 const SYNC_REP_PATIENCE_MS = 5_000
 
 function waitingOf(
@@ -53,7 +55,7 @@ function replayObstacle(
 ): Pick<NonNullable<ReplicaFacts['applied']>, 'reason' | 'stillForMs'> {
   const event = sessions?.replayEvent
   if (!event) return {}
-  if (!/^(Lock|BufferPin):|RecoveryConflict/.test(event)) return { reason: { detail: event } }
+  if (!/^(Lock|BufferPin):|RecoveryConflict/.test(event)) return { reason: { detail: `startup process, ${event}` } }
   const queue = locks?.queues.find(({ isReplay }) => isReplay)
   const blocker = locks && queue ? headOf(locks, queue)?.detail : oldestSnapshot && `oldest snapshot: ${oldestSnapshot}`
   return {
@@ -75,6 +77,9 @@ function replicaOf(status: Status, diagnosis: Diagnosis): ReplicaFacts {
         applied: {
           position: replayed,
           isBehind: replayed < received || /^Lock:|RecoveryConflict/.test(sessions?.replayEvent ?? ''),
+          ...(standby.replayedCommitAtMs && received % WAL_PAGE_BYTES !== 0n
+            ? { stillForMs: status.nowMs - standby.replayedCommitAtMs }
+            : {}),
           ...replayObstacle(status, diagnosis),
         },
       }),

@@ -179,6 +179,7 @@ const ESSENTIALS = `(select system_identifier::text from pg_control_system()) as
     from (select max(age(datfrozenxid)) as "xidAge", max(mxid_age(datminmxid)) as "multixactAge" from pg_database where datconnlimit <> -2) ages
     where not pg_is_in_recovery()`)} as primary,
   ${rowAsJson(`select pg_last_wal_receive_lsn() as received, pg_last_wal_replay_lsn() as replayed, pg_is_wal_replay_paused() as "isPaused",
+    ${ms('pg_last_xact_replay_timestamp()')} as "replayedCommitAtMs",
     ${settingMs('recovery_min_apply_delay')} as "delayMs", current_setting('restore_command') <> '' as "hasRestoreCommand",
     (select ${hex('greatest(timeline_id, min_recovery_end_timeline)')} from pg_control_checkpoint(), pg_control_recovery()) as timeline
     where pg_is_in_recovery()`)} as standby`
@@ -300,6 +301,7 @@ export const statusSchema = v.pipe(
         received: v.nullable(lsn),
         replayed: v.nullable(lsn),
         isPaused: v.boolean(),
+        replayedCommitAtMs: v.nullish(number),
         delayMs: number,
         hasRestoreCommand: v.boolean(),
       }),
