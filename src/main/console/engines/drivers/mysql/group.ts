@@ -172,6 +172,10 @@ export function buildGroupResponse(
   const readings: (Reading | false)[] = [
     own === undefined && (bootstrapOf(report, others, context) ?? { rule: 'mysql.outside-group', detail: state }),
     isCutOff && { rule: 'mysql.no-majority', detail: own.MEMBER_ROLE },
+    isCutOff &&
+      isPrimary &&
+      context.waiting.length > 0 &&
+      others.some((each) => each.isPrimary) && { rule: 'mysql.stranded-writes' },
     state === 'RECOVERING' && { rule: 'mysql.recovering' },
     queued !== null && queued > 0 && { rule: 'mysql.applier-queue', value: queued },
     isBehind && throttles(server, backlog.value) && { rule: 'mysql.flow-control', ...backlog },

@@ -102,6 +102,27 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     ...WARNING,
+    code: 'mysql.stranded-writes',
+    pendingForMs: 2_000,
+    isEffect: true,
+    stopsSomeWrites: true,
+    translations: {
+      en: {
+        title: 'Clients write to a former primary',
+        message: 'Writes wait on {name}, which is cut off from its group.',
+        cause: 'It is not read-only, so clients that look for a writable server stay with it.',
+        advice: 'Point them to the primary of the majority.',
+      },
+      'zh-CN': {
+        title: '客户端仍在写入原主节点',
+        message: '写入在 {name} 上等待，而它已与组断开。',
+        cause: '它不是只读的，因此寻找可写服务器的客户端会留在该节点。',
+        advice: '请将客户端指向多数派的主节点。',
+      },
+    },
+  },
+  {
+    ...WARNING,
     code: 'mysql.no-majority',
     severity: 'critical',
     pendingForMs: 2_000,
