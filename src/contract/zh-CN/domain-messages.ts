@@ -20,6 +20,7 @@ export default {
   'impact.paused': '集群已停止。',
   'impact.none': '没有已知位于该处的成员。',
   'impact.continues': '写入继续。',
+  'impact.stays-partial': '部分写入已在等待或失败，其余写入继续。',
   'impact.election': '写入暂停，直到另一个成员接任领导者。',
   'impact.state-unknown': '集群的当前状态未知。',
   'impact.unobserved': '写入取决于 Quorate 未观测到的成员。',

@@ -217,7 +217,8 @@ function impactOn(all: Clusters, cluster: Cluster, outage: Outage): Omit<Cluster
   const deciding = effects.flatMap((each) => (each.effect === effect ? [each.cohort] : []))
   const count = countOf(deciding) || total
   const manager = managerOf(cluster.moment.observations)?.name
-  const why = message(`impact.${cluster.isPaused ? 'paused' : effect}`, {
+  const isPartial = effect === 'continues' && cluster.derivation.writes === 'partial'
+  const why = message(`impact.${cluster.isPaused ? 'paused' : isPartial ? 'stays-partial' : effect}`, {
     name: cluster.dependency?.name ?? '',
     ...(manager !== undefined && { manager }),
   })

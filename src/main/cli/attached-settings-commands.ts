@@ -67,6 +67,10 @@ async function runCanary(
     name,
     async (client, cluster) => {
       const [clusterId, engine] = [cluster.id, engineOf({ engine: cluster.kind ?? '' })]
+      // The token in the environment is the monitor's, or the operator's own.
+      const tokenHint = engine?.tokenVariable && 'Give the canary its own token with --token-file FILE.'
+      if (tokenHint && flags.user !== undefined)
+        return usageError(`${engine.name} takes a token, and no user.`, tokenHint)
       const fitting = secretFileOf(engine, flags)
       if (!fitting.ok) return failed(fitting.error)
       const user = flags.user ?? (password === undefined ? undefined : engine?.defaultUser)
@@ -80,6 +84,8 @@ async function runCanary(
             ...(file !== undefined && { passwordFile: path.resolve(file) }),
           })
         : client.call(requestedState === 'off' ? 'canary.stop' : 'canary.status', { clusterId }))
+      if (!status.ok && tokenHint && requestedState === 'on' && !password && engine.canaryTarget !== undefined)
+        return failed({ ...status.error, hint: tokenHint })
       return status.ok
         ? clusterOutcome(formatCanaryStatus(cluster.name, status.value), cluster, { canary: status.value })
         : failed(status.error)
