@@ -56,12 +56,13 @@ async function startServers(
   program: string,
   install: (host: Host) => Promise<void>,
   settings: Settings,
+  as: { user?: string } = {},
 ): Promise<void> {
   for (const [at, host] of db.hosts.entries()) {
     const options = `server-id=${at + 1} report-host=${host.address} bind-address=0.0.0.0 socket=/tmp/mysql.sock pid-file=${DATA}/pid log-bin=log relay-log=relay read_only=1`
     await install(host)
     host.write('my.cnf', ['[mysqld]', ...options.split(' '), ...settings(host.name), ''].join('\n'))
-    await host.serve(db.engine.service, [program, `--defaults-file=${DATA}/my.cnf`])
+    await host.serve(db.engine.service, [program, `--defaults-file=${DATA}/my.cnf`], as)
   }
   for (const member of MEMBERS) await db.until(member, 'SELECT 1', /1/)
 }
@@ -136,21 +137,27 @@ export const mariadb: Engine = {
   delayReplica: (db) => db.query('n3', 'STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = 3600; START SLAVE'),
 }
 
-/** Applications write to one node, as behind a proxy. */
+/** Applications write to one node, as behind a proxy. Its state transfer by rsync fails as root. */
 export const galera: Engine = {
   ...mariadb,
   name: 'galera',
   isInstalled: hasGalera,
   delayReplica: undefined,
   async start(db, settings) {
-    await startServers(db, 'mariadbd', installMariadb, (member) => [
-      ...`${SMALL_MARIADB} binlog-format=ROW wsrep-on=ON wsrep-provider=${PROVIDER}`.split(' '),
-      'wsrep-provider-options=gcache.size=16M',
-      `wsrep-node-address=${db.bed.host(member).address}`,
-      `wsrep-node-incoming-address=${db.endpoint(member)}`,
-      `wsrep-cluster-address=gcomm://${member === 'n1' ? '' : db.bed.host('n1').address}`,
-      ...settings(member),
-    ])
+    await startServers(
+      db,
+      'mariadbd',
+      installMariadb,
+      (member) => [
+        ...`${SMALL_MARIADB} binlog-format=ROW wsrep-on=ON wsrep-provider=${PROVIDER}`.split(' '),
+        'wsrep-provider-options=gcache.size=16M',
+        `wsrep-node-address=${db.bed.host(member).address}`,
+        `wsrep-node-incoming-address=${db.endpoint(member)}`,
+        `wsrep-cluster-address=gcomm://${member === 'n1' ? '' : db.bed.host('n1').address}`,
+        ...settings(member),
+      ],
+      { user: 'mysql' },
+    )
     for (const member of MEMBERS) await db.until(member, "SHOW STATUS LIKE 'wsrep_local_state_comment'", /Synced/)
     await untilReplicating(db)
   },
