@@ -3,6 +3,8 @@ import type { Finding, FindingKind, ProgressReason } from '../observation'
 
 export const PATIENCE_MS = {
   writes: 15_000,
+  /** For writes that fail at a follower. The leader's finding, which says more, comes first. */
+  forwarded: 25_000,
   /** Longer than the 30 s for which a PostgreSQL standby lets a query hold up replay by default. */
   member: 35_000,
   request: 15_000,

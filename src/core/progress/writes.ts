@@ -55,7 +55,7 @@ export class WritesWatch {
       ...waits.map((wait) =>
         wait.on === 'commit' ? this.#commitWait(wait, facts, atMs, isWriter) : this.#lockQueue(wait, facts, atMs),
       ),
-      this.#failing(facts, atMs, canStop),
+      this.#failing(facts, atMs, canStop, isWriter),
     ].filter((each) => each !== null)
     for (const [key, { untilMs }] of this.#waits)
       if (atMs > untilMs + (facts.waiting === undefined ? PATIENCE_MS.unread : 0)) this.#waits.delete(key)
@@ -142,14 +142,14 @@ export class WritesWatch {
       : null
   }
 
-  #failing({ failedWrites }: GroupFacts, atMs: number, canStop: boolean): Finding | null {
+  #failing({ failedWrites }: GroupFacts, atMs: number, canStop: boolean, isWriter: boolean): Finding | null {
     this.#failures.record(failedWrites?.total, atMs)
     const [{ span }, reason] = [this.#failures, failedWrites?.reason]
     if (span === null) return null
     const sinceMs = Math.max(span.sinceMs, this.#last.atMs)
     if (canStop && span.lastMs - sinceMs >= (reason?.afterMs ?? PATIENCE_MS.writes))
       return { ...findingOf('failing', sinceMs, reason), stops: 'all' }
-    return span.lastMs - span.sinceMs >= PATIENCE_MS.writes
+    return span.lastMs - span.sinceMs >= (isWriter ? PATIENCE_MS.writes : PATIENCE_MS.forwarded)
       ? { ...findingOf('some-failing', span.sinceMs, withoutRule(reason)), stops: 'some' }
       : null
   }
