@@ -105,6 +105,13 @@ describe('writes', () => {
     expect(pass(1, busy).writes).toBe('accepted')
   })
 
+  test('that are stranded at a former leader are partial, until the new one commits', () => {
+    const pass = afterWork()
+    const n1 = { stranded: 2 }
+    expect(pass(10, () => ({ n1, ...busy(4) }))).toMatchObject({ writes: 'partial', codes: ['writes-waiting'] })
+    expect(pass(2, (second) => ({ n1, ...busy(second) }))).toMatchObject({ writes: 'accepted', codes: [] })
+  })
+
   test('are idle only where a commit would be seen', () => {
     expect(afterWork()(60, () => busy(4))).toMatchObject({ writes: 'accepted', evidence: 'idle', need: 'well' })
     expect(watch()(3, () => ({}))).toMatchObject({ writes: 'accepted', evidence: 'none' })

@@ -13,6 +13,8 @@ export const PATIENCE_MS = {
   /** For a failure that applications meet too. */
   client: 3_000,
   contents: 10_000,
+  /** The engine's own failure detector has waited before. */
+  stranded: 8_000,
   /** The shortest watch that confirms what the first sample showed. */
   confirmation: 1_000,
   /** The longest that a first look waits for work to move. */

@@ -165,12 +165,13 @@ export class ProgressTracker {
     })
     const findings = [
       ...(isExplained ? [] : verdict.findings),
+      writes.judgeStranded(facts, polled.atMs),
       ...stalled,
       group.contents.judge(nodeId, isWriter, facts.contents, sample),
       delivery.judge(facts.delivered, undefined, sample),
     ].filter((each) => each !== null)
     const { hasObstacle, isInDoubt } = verdict
-    watches.quiet = findings.length > 0 || hasObstacle ? undefined : { facts, atMs: sample.atMs }
+    watches.quiet = findings.length > 0 || hasObstacle || facts.stranded ? undefined : { facts, atMs: sample.atMs }
     return { findings, hasObstacle, isInDoubt, committedAtMs: committedAtMs() }
   }
 

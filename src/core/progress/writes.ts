@@ -31,6 +31,7 @@ export class WritesWatch {
   readonly #waits = new Map<string, { readonly sinceMs: number; readonly untilMs: number }>()
   #commits: { readonly value: GroupFacts['commits']; readonly atMs: number } | null = null
   #firstAtMs = Infinity
+  #strandedSinceMs: number | undefined
   #held: { readonly findings: readonly Finding[]; readonly atMs: number } = { findings: [], atMs: -Infinity }
 
   constructor(last: LastCommit) {
@@ -78,6 +79,14 @@ export class WritesWatch {
         watchedMs >= PATIENCE_MS.firstLook &&
         (fails || fromStart.some(({ oldestMs }) => oldestMs === undefined)),
     }
+  }
+
+  /** Stranded entries stay until the cut heals. A commit at the new leader shows that clients have moved on. */
+  judgeStranded({ stranded }: GroupFacts, atMs: number): Finding | null {
+    const sinceMs = (this.#strandedSinceMs = stranded ? (this.#strandedSinceMs ?? atMs) : undefined)
+    return sinceMs !== undefined && atMs - Math.max(sinceMs, this.#last.atMs) >= PATIENCE_MS.stranded
+      ? { ...findingOf('commit', sinceMs, {}, stranded), stops: 'some' }
+      : null
   }
 
   /** Returns the findings about waits that a sample without any does not refute. */

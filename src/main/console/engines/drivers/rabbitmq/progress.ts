@@ -16,7 +16,6 @@ export const commitsSlowly = ({
   last = written,
 }: Gauges = {}): boolean => latencySeconds >= SLOW.seconds && last > applied && last - applied <= SLOW.entriesMax
 
-/** Without a running majority, other rules say why entries wait. */
 export function leaderFacts({ groupId }: Queue, gauges: Gauges, hasMajority: boolean): GroupFacts | undefined {
   const { committed, applied, written, last = written, messages } = gauges
   // A classic queue or a stream has no indexes, but only publishes make it longer.
@@ -24,7 +23,8 @@ export function leaderFacts({ groupId }: Queue, gauges: Gauges, hasMajority: boo
     return messages === undefined ? undefined : { commits: messages }
   // A publish is confirmed once it is applied.
   const facts = { commits: applied, logEnd: committed, waiting: [] }
-  if (!hasMajority || last <= applied) return facts
+  if (last <= applied) return facts
+  if (!hasMajority) return { ...facts, stranded: Number(last - applied) }
   // With one subject, all queues share an alert.
   const reason = { rule: 'rabbitmq.commits-stuck', subject: 'Raft', detail: groupId, afterMs: STUCK_AFTER_MS } as const
   // Before 4.2 the gauges stand still for 5 s however fast the queue is, so a short look must not count that as a wait.
