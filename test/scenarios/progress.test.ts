@@ -202,3 +202,10 @@ test('a member whose polls take their longest timeout keeps its issue between th
   expect(codesAfter(3_100)).toContain('node-failed')
   expect(codesAfter(7_000)).not.toContain('node-failed')
 })
+
+test('the commits of a new primary are not those of the former', () => {
+  const tracker = new ProgressTracker()
+  const poll = (id, second, commits) =>
+    tracker.judge(leader(id, { atMs: 1_000 * second }), { commits }).progress.committedAtMs
+  expect([poll('n1', 0, 5), poll('n2', 0, 5), poll('n1', 1, 6), poll('n2', 1, 5)]).toEqual([null, null, 1_000, null])
+})

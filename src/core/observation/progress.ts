@@ -161,7 +161,7 @@ export interface Finding extends Omit<ProgressReason, 'afterMs'> {
 
 /** What the console has concluded from a member's facts so far. */
 export interface ProgressObservation {
-  /** When a commit was last seen, to the second; null if none was. Omitted if commits cannot be seen. */
+  /** When it was last seen to commit, to the second; null if never. Omitted if commits cannot be seen. */
   readonly committedAtMs?: number | null
   /** Writes wait or fail, if only briefly so far. */
   readonly hasObstacle?: true

@@ -146,7 +146,7 @@ export class ProgressTracker {
 
     const { writes, delivery, replicas, quiet } = watches
     const committedAtMs = (): number | undefined =>
-      (facts.commits ?? facts.committedAgoMs) === undefined ? undefined : group.lastCommit.atMs
+      (facts.commits ?? facts.committedAgoMs) === undefined ? undefined : writes.committedAtMs
     // Thousands of groups are fetched less often than their member is polled.
     if (
       quiet?.facts === facts &&

@@ -25,6 +25,8 @@ const hasAdvanced = (before: GroupFacts['commits'], now: NonNullable<GroupFacts[
   before !== undefined && (typeof now === 'string' || typeof before === 'string' ? now !== before : now > before)
 
 export class WritesWatch {
+  /** The last commit at this member. Those of a new primary are no lost writes of the former. */
+  committedAtMs = -Infinity
   readonly #last: LastCommit
   readonly #failures = new Rise()
   /** By what writes wait for. */
@@ -102,10 +104,11 @@ export class WritesWatch {
     const [last, before] = [this.#last, this.#commits]
     if (commits !== undefined && before !== null && hasAdvanced(before.value, commits)) {
       last.afterMs = Math.max(last.afterMs, before.atMs)
-      last.atMs = Math.max(last.atMs, before.atMs + 1, atMs - Math.max(0, committedAgoMs ?? 0))
+      this.committedAtMs = Math.max(before.atMs + 1, atMs - Math.max(0, committedAgoMs ?? 0))
+      last.atMs = Math.max(last.atMs, this.committedAtMs)
       if (this.#held.findings[0]?.kind === 'failing') this.#failures.span = null
     } else if (committedAgoMs !== undefined && before === null && atMs - committedAgoMs > last.atMs)
-      last.afterMs = last.atMs = atMs - Math.max(0, committedAgoMs)
+      this.committedAtMs = last.afterMs = last.atMs = atMs - Math.max(0, committedAgoMs)
     if (commits !== undefined) this.#commits = { value: commits, atMs }
     else if (atMs - (before?.atMs ?? atMs) > PATIENCE_MS.unread) this.#commits = null
   }
