@@ -11,7 +11,7 @@ import { parseArgs } from 'node:util'
 import { seededRandom } from '../src/core/base'
 import type { MetricName, Sample } from '../src/core/observe'
 import { decodeTimes, decodeValues, encodeTimes, encodeValues } from '../src/core/series'
-import { openHistory, type History } from '../src/main/console/history'
+import { openHistory, type History } from '../src/main/console/clusters/history'
 
 const { values: options } = parseArgs({ options: { seconds: { type: 'string', default: '8' } } })
 const CHUNK = 512

@@ -6,7 +6,7 @@ import { Socket } from 'node:net'
 import { getHeapSpaceStatistics } from 'node:v8'
 import { MEMORY_ONLY_SECRET_STORE } from '../../src/contract/ports'
 import { fail } from '../../src/core/base'
-import { Anomalies } from '../../src/main/console/anomalies'
+import { Anomalies } from '../../src/main/console/foresight/anomalies'
 import { createConsole } from '../../src/main/console/service'
 import { socketChannel } from '../../src/wire/channel'
 

@@ -18,8 +18,8 @@ import {
 } from '../../src/core/observe'
 import { expectedMembers, unreachable } from '../../src/core/observe/cluster.fixture'
 import { broker, BROKERS, brokers, queueReport } from '../../src/core/observe/groups.fixture'
-import { groupsWithMetrics, openHistory } from '../../src/main/console/history'
-import { createReplay } from '../../src/main/console/live'
+import { groupsWithMetrics, openHistory } from '../../src/main/console/clusters/history'
+import { createReplay } from '../../src/main/console/clusters/live'
 import type { NodeObservation } from '../../src/core/observation'
 
 const ROUNDS = 9

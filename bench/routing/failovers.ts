@@ -1,7 +1,7 @@
 /** Fails an engine over again and again, with a route before it. */
 import { appendFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
-import { waitUntil } from '../../src/main/console/time/wait'
+import { waitUntil } from '../../src/main/console/platform/time/wait'
 import type { OperatedConsole } from '../../test/integration/engines/support/operations'
 import type { Store } from '../../test/integration/engines/support/operations-writer'
 import { PATIENCE_MS, type Servers } from '../../test/integration/engines/support/servers'

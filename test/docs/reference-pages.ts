@@ -2,9 +2,9 @@
 import type { Command, Option } from 'commander'
 import type { AlertRule } from '../../src/contract/health'
 import { ENGINES } from '../../src/main/console/engines/driver-table'
-import { RULE_SETS } from '../../src/main/console/health/rule-sets'
-import { asAlertRule, DEFAULT_RULES } from '../../src/main/console/health/rules'
-import { metricFamilies } from '../../src/main/console/metrics/families'
+import { RULE_SETS } from '../../src/main/console/alerting/health/rule-sets'
+import { asAlertRule, DEFAULT_RULES } from '../../src/main/console/alerting/health/rules'
+import { metricFamilies } from '../../src/main/console/platform/metrics/families'
 import english from '../../src/renderer/src/features/alerts/messages.en'
 
 const page = (title: string, ...blocks: string[]): string =>

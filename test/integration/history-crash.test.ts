@@ -4,7 +4,7 @@ import path from 'node:path'
 import { build } from 'rolldown'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { seededRandom } from '../../src/core/base'
-import { openHistory, type History } from '../../src/main/console/history'
+import { openHistory, type History } from '../../src/main/console/clusters/history'
 import { temporaryFolder } from './support/folders'
 
 /** `npm run nightly -- kills` asks for more. */

@@ -1,8 +1,8 @@
 /** `quorate backup` and `quorate restore`. */
 import path from 'node:path'
 import { Command, InvalidArgumentError } from 'commander'
-import { createBackup, restoreBackup, type Restored } from '../console/archive'
-import { snapshotHistory } from '../console/history/snapshot'
+import { createBackup, restoreBackup, type Restored } from '../console/platform/archive'
+import { snapshotHistory } from '../console/clusters/history/snapshot'
 import { readClusterFiles } from '../console/managed/cluster-file'
 import { nativeBinding } from '../installed'
 import { EXIT } from './exit-codes'

@@ -1,6 +1,6 @@
 /** The `quorate` command (node out/main/cli.js). */
 import path from 'node:path'
-import { defaultDataDirectory } from '../console/data-directory/default-data-directory'
+import { defaultDataDirectory } from '../console/platform/data-directory/default-data-directory'
 import { readVersion } from '../serve/version'
 import { output } from '../terminal/output'
 import { EXIT } from './exit-codes'

@@ -22,7 +22,7 @@ import {
   withActualEngine,
   type Tunnels,
 } from '../console/engines'
-import { engineLimits } from '../console/health'
+import { engineLimits } from '../console/alerting/health'
 import { acquireConsole, noConsoleFailure } from './console-connection'
 import { EXIT, type ExitCode } from './exit-codes'
 import { failed, printed, type Outcome } from './outcome'

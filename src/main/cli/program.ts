@@ -1,7 +1,7 @@
 /** The command tree. Commands are imported lazily, so that running one does not load the others. */
 import { Command, CommanderError } from 'commander'
 import type { Failure } from '../../core/base'
-import { checkFormat } from '../console/data-directory/format'
+import { checkFormat } from '../console/platform/data-directory/format'
 import { isPackaged } from '../installed'
 import type { Output } from '../terminal/output'
 import { acceptClusterBothWays } from './cluster-argument'

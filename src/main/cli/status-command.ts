@@ -52,7 +52,7 @@ async function requestWithWarnings(client: ConsoleClient): Promise<Result<Status
   const notices = (system.ok ? system.value.notices : []).filter(({ sentence }) => SHOWN_NOTICE.test(sentence.key))
   const status = { ...report.value, ha: system.ok ? system.value.ha : undefined }
   if (notices.length === 0) return ok({ ...status, warnings: [] })
-  const { formatInEnglish } = await import('../console/messages')
+  const { formatInEnglish } = await import('../console/platform/messages')
   return ok({ ...status, warnings: notices.map(({ sentence }) => formatInEnglish(sentence)) })
 }
 

@@ -22,7 +22,7 @@ import {
   type TopologyNode,
 } from '../../core/observe'
 import { ENGINES } from '../console/engines'
-import { formatInEnglish } from '../console/messages'
+import { formatInEnglish } from '../console/platform/messages'
 import type { ClusterIdentity } from '../public-json/observation'
 import { columnLines } from './columns'
 

@@ -17,7 +17,7 @@ import {
 } from '../../contract/discovery'
 import { formatAddress, isTokenText } from '../../contract/loopback'
 import { formatExactly, type Result } from '../../core/base'
-import type { DeclaredPublishing, StoredPublishing } from '../console/discovery'
+import type { DeclaredPublishing, StoredPublishing } from '../console/traffic/discovery'
 import {
   checkKeys,
   converting,

@@ -16,8 +16,8 @@ import {
   type Service,
   type ServiceKind,
 } from '../../contract/receivers'
-import { caMistake, headerMistake, isCredentialHeader, parseUrl } from '../console/health/receivers/endpoint'
-import type { DeclaredReceiver } from '../console/health/receivers/settings'
+import { caMistake, headerMistake, isCredentialHeader, parseUrl } from '../console/alerting/health/receivers/endpoint'
+import type { DeclaredReceiver } from '../console/alerting/health/receivers/settings'
 import {
   checkKeys,
   clusterReference,

@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import { ruleFields } from '../../contract/health'
 import { UNIT_MS } from '../../core/base'
 import { ENGINES } from '../console/engines/driver-table'
-import { asAlertRule, DEFAULT_RULES } from '../console/health/rules'
+import { asAlertRule, DEFAULT_RULES } from '../console/alerting/health/rules'
 import { checkKeys, duration, optional, suggestion } from './fields'
 import { isMapping } from './keys'
 

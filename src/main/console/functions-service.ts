@@ -1,13 +1,13 @@
 /** Composes the functions domain from the recorder, the hosts and the data directory. */
 import { storedFunctionsSchema } from '../../contract/functions'
 import type { Recorder } from './clusters'
-import type { DataDirectory, OpenDocument } from './data-directory'
-import { FUNCTIONS_FILE } from './data-directory/format'
+import type { DataDirectory, OpenDocument } from './platform/data-directory'
+import { FUNCTIONS_FILE } from './platform/data-directory/format'
 import { Functions, type FunctionsPorts } from './functions'
 import { functionHandlers, type HandlerPorts } from './functions/handlers'
 import { runsForCommand, type ConsoleOptions } from './options'
-import type { Registry } from './registry'
-import type { Notices } from './system'
+import type { Registry } from './clusters/registry'
+import type { Notices } from './platform/system'
 
 export interface FunctionsDependencies
   extends

@@ -19,7 +19,7 @@ import type {
   QuorumMargin,
   LeaderlessDerivation,
 } from '../../core/observe'
-import { formatInEnglish } from '../console/messages'
+import { formatInEnglish } from '../console/platform/messages'
 import { JSON_VERSION } from './version'
 
 export interface ClusterIdentity {

@@ -11,8 +11,8 @@ import {
 } from '../../../src/core/observe'
 import { ProgressTracker } from '../../../src/core/progress'
 import { engineOf } from '../../../src/main/console/engines'
-import { asAlertRule, DEFAULT_RULES, engineLimits } from '../../../src/main/console/health/rules'
-import { formatInEnglish } from '../../../src/main/console/messages'
+import { asAlertRule, DEFAULT_RULES, engineLimits } from '../../../src/main/console/alerting/health/rules'
+import { formatInEnglish } from '../../../src/main/console/platform/messages'
 import type { Poll, Recording } from './recording'
 
 const STEP_MS = 950

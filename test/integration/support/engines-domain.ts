@@ -5,7 +5,7 @@ import type { SecretStore } from '../../../src/contract/ports'
 import type { NodeObservation } from '../../../src/core/observation'
 import { localCaller } from '../../../src/main/console/access'
 import { Engines } from '../../../src/main/console/engines'
-import { createRegistry, type RegistryContent } from '../../../src/main/console/registry'
+import { createRegistry, type RegistryContent } from '../../../src/main/console/clusters/registry'
 
 export interface TestDomain {
   readonly engines: Engines

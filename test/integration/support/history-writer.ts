@@ -4,7 +4,7 @@
  */
 import { writeSync } from 'node:fs'
 import type { NodeObservation } from '../../../src/core/observation'
-import { openHistory } from '../../../src/main/console/history'
+import { openHistory } from '../../../src/main/console/clusters/history'
 
 const [file = '', from = '0'] = process.argv.slice(2)
 const log = { info: () => undefined, warn: () => undefined, error: (text: string) => process.stderr.write(`${text}\n`) }

@@ -1,7 +1,7 @@
 /** A failover from the failure to the end of its recovery: the title, the advice, and the alert on lost writes. */
 import { describe, expect, test, vi } from 'vitest'
 import { Occurrences } from '../../../src/main/console/functions/occurrences'
-import { subjectsFor } from '../../../src/main/console/health/receivers/subjects'
+import { subjectsFor } from '../../../src/main/console/alerting/health/receivers/subjects'
 import { publicIncident } from '../../../src/main/public-json/records'
 import { bytes, Standbys } from './standbys'
 

@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest'
 import type { Incident } from '../../../src/contract/incidents'
 import { ok } from '../../../src/core/base'
-import { formatInEnglish } from '../../../src/main/console/messages'
+import { formatInEnglish } from '../../../src/main/console/platform/messages'
 import { bytes, everyone, REFUSING, Standbys } from './standbys'
 
 const WELL = { down: {}, says: {}, groups: {} }

@@ -9,7 +9,7 @@ import {
 } from '../../../src/core/observation'
 import { responding, expectedMembers, NOW, unreachable } from '../../../src/core/observe/cluster.fixture'
 import { ENGINES } from '../../../src/main/console/engines/driver-table'
-import { formatInEnglish } from '../../../src/main/console/messages'
+import { formatInEnglish } from '../../../src/main/console/platform/messages'
 import { Watching } from './watching'
 
 const POLL_MS = 500

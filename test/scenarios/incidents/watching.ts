@@ -12,10 +12,10 @@ import { SETTINGS_DEFAULTS } from '../../../src/contract/system'
 import { fail, ok } from '../../../src/core/base'
 import type { ExpectedMember } from '../../../src/core/observation'
 import { DEFAULT_THRESHOLDS } from '../../../src/core/observe'
-import type { IncidentSnapshot } from '../../../src/main/console/incidents'
-import { createLive, type Live } from '../../../src/main/console/live'
+import type { IncidentSnapshot } from '../../../src/main/console/alerting/incidents'
+import { createLive, type Live } from '../../../src/main/console/clusters/live'
 import type { Notification } from '../../../src/main/console/options'
-import { createNotices } from '../../../src/main/console/system'
+import { createNotices } from '../../../src/main/console/platform/system'
 import { Recorder } from '../../../src/main/console/clusters'
 
 const quiet = (): void => undefined

@@ -12,7 +12,7 @@ import {
   type ServiceRole,
 } from '../../../core/observe'
 import type { ConsoleClient } from '../../../wire/client'
-import { formatInEnglish } from '../../console/messages'
+import { formatInEnglish } from '../../console/platform/messages'
 import { publicAnswer } from '../../public-json/discovery'
 import { JSON_VERSION } from '../../public-json/version'
 import { localTime } from '../alerts/history-access'

@@ -9,7 +9,7 @@ import { codeSchema, planId, verbInputSchema, type Plan, type Run, type RunState
 import { oneLine, parseDuration, type Result } from '../../../core/base'
 import { formatDuration } from '../../../core/observe'
 import type { ConsoleClient } from '../../../wire/client'
-import { CLUSTERS_FILE } from '../../console/data-directory/format'
+import { CLUSTERS_FILE } from '../../console/platform/data-directory/format'
 import { localTime, tableOutcome } from '../alerts/history-access'
 import { acquireConsole, noConsoleFailure, type ConsoleConnection } from '../console-connection'
 import { EXIT } from '../exit-codes'

@@ -4,7 +4,7 @@ import os from 'node:os'
 import path from 'node:path'
 import { fail, type Result } from '../../../core/base'
 import type { Inquiry, Verdict } from '../../../theory'
-import { TestCluster, runOnProcesses } from '../../console/theory/run'
+import { TestCluster, runOnProcesses } from '../../console/managed/theory/run'
 import { openEmbeddedConsole } from '../console-connection'
 
 const PREFIX = 'quorate-theory-'

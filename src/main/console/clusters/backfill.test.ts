@@ -6,7 +6,7 @@ import { present, toJson, type Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
 import { DEFAULT_THRESHOLDS, derive, renderMessage } from '../../../core/observe'
 import { Backfill } from './backfill'
-import { ALL_EVENTS, observed, createTempHistory, START, type TempHistory } from '../history/recorded.fixture'
+import { ALL_EVENTS, observed, createTempHistory, START, type TempHistory } from './history/recorded.fixture'
 import type { AgentExit } from '../hosts'
 import { Backlog, readBacklog, type FetchPage } from '../hosts/remote/backlog'
 

@@ -10,9 +10,9 @@ import type { Log } from '../../../contract/ports'
 import { unreachableObservation, type NodeObservation } from '../../../core/observation'
 import { samplesOfLag, type Thresholds } from '../../../core/observe'
 import { consoleEvent, GAP_EVENT_MIN_MS, recordedEvent } from './events'
-import type { History } from '../history'
+import type { History } from './history'
 import { BACKLOG_LIMITS, type RemoteHost } from '../hosts'
-import { createReplay, type ClusterUpdate } from '../live'
+import { createReplay, type ClusterUpdate } from './live'
 
 const LIMITS = {
   /** Gaps per cluster. Every command that runs without a running console leaves one. */

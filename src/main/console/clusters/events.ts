@@ -7,7 +7,7 @@ import type { Run } from '../../../contract/plans'
 import type { RecoveryLosses } from '../../../contract/shards'
 import type { ClusterDerivation, ClusterEvent } from '../../../core/observe'
 import { CONFIGURATION_GROUP } from '../../../core/shards'
-import type { CompletedSwitchover } from '../incidents'
+import type { CompletedSwitchover } from '../alerting/incidents'
 
 export type NewEvent = Omit<RecordedEvent, 'id'>
 type Parameters = RecordedEvent['sentence']['parameters']

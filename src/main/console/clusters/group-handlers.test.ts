@@ -8,7 +8,7 @@ import { clientOver } from '../../../wire/client'
 import { serveChannel } from '../../../wire/serve'
 import { groupsContract } from '../../../contract/groups'
 import { groupHandlers, type GroupHandlersOptions } from './group-handlers'
-import { createLive } from '../live'
+import { createLive } from './live'
 
 test('the view of 10,000 queues is small, and calls tell of the others, now and in the past', async () => {
   const onUpdate = vi.fn()

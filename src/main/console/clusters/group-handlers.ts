@@ -4,8 +4,8 @@ import { fail, ok, type Result } from '../../../core/base'
 import type { ClusterMoment } from '../../../core/observation'
 import { listGroups, INITIAL_DERIVATION_STATE, advanceDerivationState, type Thresholds } from '../../../core/observe'
 import type { Handlers } from '../../../wire/handlers'
-import type { Live } from '../live'
-import type { Registry } from '../registry'
+import type { Live } from './live'
+import type { Registry } from './registry'
 
 /** A group whose members are all unreachable is taken from the moment this long before. */
 const LOOKBACK_MS = 10 * 60_000

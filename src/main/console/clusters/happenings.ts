@@ -2,8 +2,8 @@
 import type { AlertState } from '../../../contract/health'
 import type { Incident } from '../../../contract/incidents'
 import type { Run } from '../../../contract/plans'
-import type { AlertTransition } from '../health'
-import type { ClusterUpdate } from '../live'
+import type { AlertTransition } from '../alerting/health'
+import type { ClusterUpdate } from './live'
 import type { NewEvent } from './events'
 
 export type Happening =

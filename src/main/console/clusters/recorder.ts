@@ -31,7 +31,7 @@ import {
 } from '../../../core/observe'
 import type { Handlers } from '../../../wire/handlers'
 import { createTopic } from '../../../wire/topic'
-import { Anomalies } from '../anomalies'
+import { Anomalies } from '../foresight/anomalies'
 import { Backfill, type BackfillOptions } from './backfill'
 import {
   consoleEvent,
@@ -43,7 +43,7 @@ import {
   type NewEvent,
 } from './events'
 import type { Happening } from './happenings'
-import { HISTORY_FILE, type DataDirectory } from '../data-directory'
+import { HISTORY_FILE, type DataDirectory } from '../platform/data-directory'
 import {
   Health,
   Receivers,
@@ -51,8 +51,8 @@ import {
   type AlertTransition,
   type OpenStoredList,
   type Sharing,
-} from '../health'
-import { groupsWithMetrics, historyHandlers, openHistory, type History } from '../history'
+} from '../alerting/health'
+import { groupsWithMetrics, historyHandlers, openHistory, type History } from './history'
 import {
   explainsIssues,
   isHandingOver,
@@ -62,13 +62,13 @@ import {
   unexpectedIssues,
   type IncidentSnapshot,
   type RunProgress,
-} from '../incidents'
-import type { ClusterUpdate } from '../live'
-import { formatInEnglish, notificationText } from '../messages'
+} from '../alerting/incidents'
+import type { ClusterUpdate } from './live'
+import { formatInEnglish, notificationText } from '../platform/messages'
 import { type ConsoleOptions, isReadOnly } from '../options'
 import { ENGINES } from '../engines/driver-table'
-import { renderIncidentReport, type RecordedCluster } from '../report'
-import type { Notices } from '../system'
+import { renderIncidentReport, type RecordedCluster } from '../alerting/report'
+import type { Notices } from '../platform/system'
 
 export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thresholds'> {
   readonly options: ConsoleOptions

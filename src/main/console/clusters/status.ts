@@ -11,9 +11,9 @@ import {
   type Status,
 } from '../../../contract/ranking'
 import { withStaleness } from '../../../core/observe'
-import type { Live } from '../live'
-import { formatInEnglish } from '../messages'
-import type { Registry } from '../registry'
+import type { Live } from './live'
+import { formatInEnglish } from '../platform/messages'
+import type { Registry } from './registry'
 import type { Recorder } from './recorder'
 
 /** For this long after its start, a console waits for the first polls before it reports. */

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { FUNCTION_LIMITS, type CloudEvent, type EventState } from '../../../contract/functions'
 import { Backlog, backoffMs, type BacklogItem } from '../../../core/backlog'
-import { sleep } from '../time/wait'
+import { sleep } from '../platform/time/wait'
 import { limitsOf, type Definition, type Definitions } from './definitions'
 import { toCloudEvent, type Occurrence } from './events'
 import type { Launcher } from './launcher'

@@ -6,7 +6,7 @@ import type { AlertState } from '../../../contract/health'
 import type { Log } from '../../../contract/ports'
 import { createTopic } from '../../../wire/topic'
 import type { Happening } from '../clusters/happenings'
-import type { MetricFamily } from '../metrics/exposition'
+import type { MetricFamily } from '../platform/metrics/exposition'
 import type { Participant } from '../operations'
 import {
   Definitions,

@@ -1,6 +1,6 @@
 /** The metric families of functions. */
 import type { FunctionInfo, FunctionUsage } from '../../../contract/functions'
-import type { MetricFamily } from '../metrics/exposition'
+import type { MetricFamily } from '../platform/metrics/exposition'
 
 /** `totals`: the usage of each function over all days. */
 export function functionFamilies(functions: readonly FunctionInfo[], totals: readonly FunctionUsage[]): MetricFamily[] {

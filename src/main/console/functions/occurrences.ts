@@ -5,7 +5,7 @@ import { isRunning, type Run } from '../../../contract/plans'
 import { alertMembersOf, type AlertState } from '../../../contract/health'
 import type { Trigger } from '../../../contract/triggers'
 import type { Happening } from '../clusters/happenings'
-import { formatInEnglish } from '../messages'
+import { formatInEnglish } from '../platform/messages'
 import {
   eventData,
   leadersIn,

@@ -10,7 +10,7 @@ import {
   type RunDetail,
 } from '../../../contract/functions'
 import type { Trigger } from '../../../contract/triggers'
-import { checkNativeModule, classifyDiskError } from '../history/database'
+import { checkNativeModule, classifyDiskError } from '../clusters/history/database'
 import { INTERRUPTED, type RunResult } from './process'
 
 /** How many events that need nothing more stay on record, with their runs. */

@@ -4,7 +4,7 @@
 import * as v from 'valibot'
 import type { HostCommand } from '../../../contract/hosts'
 import type { CommandsPrompt } from '../../ssh'
-import type { OpenDocument } from '../data-directory'
+import type { OpenDocument } from '../platform/data-directory'
 
 const schema = v.array(v.object({ option: v.string(), text: v.string(), file: v.string() }))
 

@@ -4,7 +4,7 @@
  */
 import * as v from 'valibot'
 import type { Log, SecretStore } from '../../../contract/ports'
-import type { OpenDocument } from '../data-directory'
+import type { OpenDocument } from '../platform/data-directory'
 
 const schema = v.array(v.object({ about: v.string(), sealed: v.string() }))
 

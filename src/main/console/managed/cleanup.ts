@@ -2,7 +2,7 @@
 import { fail, ok, type Result } from '../../../core/base'
 import { hasLogMarkFolder, logMarkFolderOf } from '../../../contract/agent'
 import type { HostCode, HostSpec } from '../hosts'
-import { withTimeoutOr } from '../time/with-timeout'
+import { withTimeoutOr } from '../platform/time/with-timeout'
 import { clusterFolder, hostsOf, type ClusterFile, type HostOf, type PlacedMember } from './cluster-file'
 import { hostForSpec, remoteHostsOf } from './manifests'
 import { MANAGED_LIMITS } from './limits'

@@ -5,7 +5,7 @@ import type { Agent } from '../hosts'
 import type { Cluster } from './cluster'
 import { CLIENT_KEY_FILE, CREDENTIALS_FILE, ensureLoadCredentials } from './credentials'
 import type { ManagedClustersOptions } from './dependencies'
-import { LoadGenerator } from '../lab'
+import { LoadGenerator } from './lab'
 
 function clientConfigOf(cluster: Cluster) {
   const {

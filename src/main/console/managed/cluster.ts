@@ -9,7 +9,7 @@ import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../co
 import { factsOfLog, ProgressTracker } from '../../../core/progress'
 import { type HostCode, isHostAccessError, type Host } from '../hosts'
 import type { Activity } from './activity'
-import { withTimeoutOr } from '../time/with-timeout'
+import { withTimeoutOr } from '../platform/time/with-timeout'
 import { changeBothGroups } from './two-group-membership'
 import { memberFolder, withLost, withOptions, type ClusterFile, type PlacedMember, hostsOf } from './cluster-file'
 import { awaitMajority } from './manifests'
@@ -36,8 +36,8 @@ import {
   type ActiveLinkFault,
   nodesInFault,
   linkRulesFor,
-} from '../lab'
-import { waitUntil } from '../time/wait'
+} from './lab'
+import { waitUntil } from '../platform/time/wait'
 
 export type NodeAction = 'kill' | 'stop' | 'start' | 'restart' | 'pause' | 'resume'
 

@@ -4,7 +4,7 @@ import { fail, ok } from '../../../core/base'
 import type { ControlOutcome } from '../../../core/machine'
 import { AGENT_LIMITS, type GroupControl } from '../../../contract/agent'
 import { MANAGED_LIMITS } from './limits'
-import { retry, sleep } from '../time/wait'
+import { retry, sleep } from '../platform/time/wait'
 
 export type ControlCode = 'group-refused' | 'no-such-member' | 'unknown-outcome' | 'no-leader'
 

@@ -2,7 +2,7 @@
 import { fail, ok, type Result } from '../../../core/base'
 import type { Operations } from '../operations'
 import type { DirectRequest } from '../operations/planner'
-import { waitUntil } from '../time/wait'
+import { waitUntil } from '../platform/time/wait'
 import type { ActiveRun } from './activity'
 import type { Cluster } from './cluster'
 import { failureOf, hasProgress, kindOf } from './run-status'

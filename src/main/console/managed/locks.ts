@@ -1,9 +1,9 @@
 /** Cluster locks. Several consoles may manage one cluster; its hosts decide which one may change it. */
-import { withTimeoutOr } from '../time/with-timeout'
+import { withTimeoutOr } from '../platform/time/with-timeout'
 import { hostsOf } from './cluster-file'
 import { MANAGED_LIMITS } from './limits'
 import type { ClusterContext } from './dependencies'
-import { sleep } from '../time/wait'
+import { sleep } from '../platform/time/wait'
 
 /**
  * Acquires or releases a lock on all hosts. Returns false if at least half refuse. A host that times out does not count

@@ -35,13 +35,13 @@ import { Activity } from './activity'
 import { MANAGED_LIMITS } from './limits'
 import type { LifecycleCode } from './node'
 import type { Host, HostSpec, HostCode } from '../hosts'
-import { withTimeoutOr } from '../time/with-timeout'
+import { withTimeoutOr } from '../platform/time/with-timeout'
 import type { ManagedClustersOptions } from './dependencies'
 import { transferToPreferredLeader } from './preferred-leader'
 import { forceViewChangesForRebuild } from './rebuild'
 import { trackRunningPlan } from './shards/change'
-import type { LoadGenerator } from '../lab'
-import { waitUntil } from '../time/wait'
+import type { LoadGenerator } from './lab'
+import { waitUntil } from '../platform/time/wait'
 
 interface ClusterEntry {
   readonly cluster: Cluster

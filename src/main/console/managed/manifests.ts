@@ -10,7 +10,7 @@ import * as v from 'valibot'
 import { fail, filterByName, ok, type Result } from '../../../core/base'
 import { clusterId, clusterName } from '../../../contract/fields'
 import type { Folder, Host, HostCode, HostSpec } from '../hosts'
-import { withTimeoutOr } from '../time/with-timeout'
+import { withTimeoutOr } from '../platform/time/with-timeout'
 import {
   asStored,
   parseClusterFile,
@@ -22,7 +22,7 @@ import {
 } from './cluster-file'
 import { AUTHORITY_FILE, CLIENT_KEY_FILE } from './credentials'
 import { MANAGED_LIMITS } from './limits'
-import { retry } from '../time/wait'
+import { retry } from '../platform/time/wait'
 
 const MANIFEST_FILE = 'takeover.json'
 const HOSTS_MAX = 64

@@ -7,7 +7,7 @@ import { derive, leaderOf } from '../../../core/observe'
 import type { Cluster } from './cluster'
 import { MANAGED_LIMITS } from './limits'
 import { electable, preferredLeader } from './rollout-rules'
-import { sleep } from '../time/wait'
+import { sleep } from '../platform/time/wait'
 
 /** Returns the preferred leaders from the stored options. The current leader may still run with different options. */
 export const preferredLeadersOf = ({ file }: Cluster): readonly string[] => file.options?.prefer ?? []

@@ -10,7 +10,7 @@ import type { ClusterFile } from './cluster-file'
 import { CREDENTIALS_FILE, ensureMemberCredentials, SIGNING_KEY_FILE } from './credentials'
 import type { MemberChangeResult } from './add-remove-member'
 import { MANAGED_LIMITS } from './limits'
-import { sleep } from '../time/wait'
+import { sleep } from '../platform/time/wait'
 
 type FileNode = ClusterFile['nodes'][number]
 

@@ -16,7 +16,7 @@ import type { MemberCode } from './add-remove-member'
 import type { LifecycleCode } from './node'
 import { observeLostGroups, recoverGroups } from './shards/recovery'
 import { stableMoment } from './stable-moment'
-import { waitUntil } from '../time/wait'
+import { waitUntil } from '../platform/time/wait'
 
 export type RecoverCode = Exclude<MemberCode, 'too-many' | 'not-caught-up' | 'may-lose-writes'> | 'still-quorate'
 

@@ -7,7 +7,7 @@ import { derive } from '../../../core/observe'
 import type { Cluster } from './cluster'
 import { isUnresponsive } from './cluster-state'
 import { MANAGED_LIMITS } from './limits'
-import { retry } from '../time/wait'
+import { retry } from '../platform/time/wait'
 
 /** Polls the members, and repeats for a while if the problem may be transient. */
 export function stableMoment(cluster: Cluster): Promise<ClusterMoment> {

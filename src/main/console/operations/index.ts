@@ -7,7 +7,7 @@ import { isRunning, type Explanation, type Plan, type Run, type RunState } from 
 import { fail, confirmsName, ok, toJson, type Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
 import type { Handlers } from '../../../wire/handlers'
-import { withTimeoutOr } from '../time/with-timeout'
+import { withTimeoutOr } from '../platform/time/with-timeout'
 import { Execution, JOURNAL_FAILED } from './execution'
 import { NO_FENCE, type Fence } from './fence'
 import type { PlanBasis } from './journal'

@@ -11,7 +11,7 @@ import {
   type VerbId,
   type VerbInput,
 } from '../../../contract/plans'
-import { retry } from '../time/wait'
+import { retry } from '../platform/time/wait'
 import { resolveArguments } from './arguments'
 import type { JournalHeader, PlanBasis } from './journal'
 import { managerConditions } from './managers'

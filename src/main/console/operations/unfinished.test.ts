@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { derive } from '../../../core/observe'
 import { expectedMembers, NOW, responding } from '../../../core/observe/cluster.fixture'
-import { formatInEnglish } from '../messages'
+import { formatInEnglish } from '../platform/messages'
 import { withUnfinishedRun } from './unfinished'
 
 function derived(fields) {

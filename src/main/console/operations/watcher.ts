@@ -1,6 +1,6 @@
 /** Repeats the recovery of each run that has one, for as long as the console runs. */
 import { isRunning, type Run } from '../../../contract/plans'
-import { sleep } from '../time/wait'
+import { sleep } from '../platform/time/wait'
 
 const INTERVAL_MS = { min: 500, max: 600_000 }
 /** Tries that send something grow the journal, so the interval doubles with each of them beyond this many. */

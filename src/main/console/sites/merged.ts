@@ -8,7 +8,7 @@ import { siteOf } from '../../../contract/sites'
 import { diff, ok, type Result } from '../../../core/base'
 import type { StreamSink, Handlers } from '../../../wire/handlers'
 import type { Topic } from '../../../wire/topic'
-import { formatInEnglish } from '../messages'
+import { formatInEnglish } from '../platform/messages'
 import type { Mirror } from './mirror'
 import type { OpenSite, Sites } from './sites'
 

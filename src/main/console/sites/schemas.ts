@@ -4,7 +4,7 @@ import { ROLES } from '../../../contract/access'
 import { clusterId, timeMs } from '../../../contract/fields'
 import { INCIDENTS_LISTED_MAX } from '../../../contract/incidents'
 import { SITE_LIMITS, siteAddressSchema } from '../../../contract/sites'
-import { storedSecretSchema } from '../stored-secret'
+import { storedSecretSchema } from '../platform/stored-secret'
 
 const text = (charactersMax: number) => v.pipe(v.string(), v.maxLength(charactersMax))
 const list = <Item extends v.GenericSchema>(item: Item, itemsMax: number) =>

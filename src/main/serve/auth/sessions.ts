@@ -9,7 +9,7 @@ import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
 import type { Log } from '../../../contract/ports'
 import type { Caller } from '../../../wire/handlers'
-import { replaceFile } from '../../console/data-directory'
+import { replaceFile } from '../../console/platform/data-directory'
 import { newToken } from '../../listening'
 
 /** A person, as an OpenID provider vouched for them. */

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import type { Login, Target } from '../../../../src/contract/engines'
 import { present } from '../../../../src/core/base'
-import { withTimeoutOr } from '../../../../src/main/console/time/with-timeout'
+import { withTimeoutOr } from '../../../../src/main/console/platform/time/with-timeout'
 import { EtcdTestCluster, type EtcdFiles } from '../../support/etcd-cluster'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'

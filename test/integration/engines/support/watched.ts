@@ -2,7 +2,7 @@
 import { expect } from 'vitest'
 import type { Target } from '../../../../src/contract/engines'
 import type { ClusterView } from '../../../../src/contract/clusters'
-import { formatInEnglish } from '../../../../src/main/console/messages'
+import { formatInEnglish } from '../../../../src/main/console/platform/messages'
 import { startConsole, value } from '../../support/console'
 import { until } from '../../support/until'
 import { PATIENCE_MS } from './servers'

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import type { Target } from '../../../../contract/engines'
-import { isUnsaved } from '../../stored-secret'
+import { isUnsaved } from '../../platform/stored-secret'
 import type { Engine } from '../engine'
 import { expectedMembersOf, type Membership } from '../polling/membership'
 import { ObservedCluster } from '../polling/observed-cluster'

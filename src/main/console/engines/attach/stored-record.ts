@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import { targetSchema, type PasswordFiles, type Target } from '../../../../contract/engines'
 import type { SecretStore } from '../../../../contract/ports'
-import { passwordFileOf, sealSecret, storedSecretSchema, unsealSecret } from '../../stored-secret'
+import { passwordFileOf, sealSecret, storedSecretSchema, unsealSecret } from '../../platform/stored-secret'
 import type { Membership } from '../polling/membership'
 import { isPemText } from '../connection/tls'
 

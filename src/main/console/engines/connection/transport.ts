@@ -10,7 +10,7 @@ import { CONSOLE_MESSAGES, type ConsoleMessageKey } from '../../../../contract/c
 import { isSocketFile, type ConnectionTestStep } from '../../../../contract/engines'
 import { renderMessage, type LocalizedMessage } from '../../../../core/observe'
 import type { ConnectionConfig, EngineSpec, Greeting } from '../engine'
-import { withTimeoutOr } from '../../time/with-timeout'
+import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { tlsOptionsOf, type TlsMaterial } from './tls'
 import type { Destination, Tunnel } from '../ports'
 import {

@@ -4,7 +4,7 @@
  */
 import { isValiError } from 'valibot'
 import { isSocketFile } from '../../../../contract/engines'
-import { withTimeoutOr } from '../../time/with-timeout'
+import { withTimeoutOr } from '../../platform/time/with-timeout'
 import type {
   ConnectionConfig,
   MemberResponse,

@@ -36,7 +36,7 @@ import {
   rebootReason,
   type StartRecord,
 } from './start-record'
-import { waitUntil } from '../../time/wait'
+import { waitUntil } from '../../platform/time/wait'
 
 export interface RemoteHostOptions {
   readonly name: string

@@ -8,7 +8,7 @@ import type { Cluster } from '../cluster'
 import type { ControlCode } from '../control-requests'
 import { MANAGED_LIMITS } from '../limits'
 import { groupsIn, stateOf } from './groups'
-import { retry } from '../../time/wait'
+import { retry } from '../../platform/time/wait'
 
 export type TableCode = 'not-sharded' | 'no-table'
 

@@ -1,6 +1,6 @@
 /** What verbs read from the members' latest observations. */
 import { derive, leaderOf } from '../../../../core/observe'
-import { retry } from '../../time/wait'
+import { retry } from '../../platform/time/wait'
 import type { Cluster } from '../cluster'
 import { MANAGED_LIMITS } from '../limits'
 import { timingOf } from '../node-config'

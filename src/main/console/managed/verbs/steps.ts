@@ -2,7 +2,7 @@
 import { fail, type Result } from '../../../../core/base'
 import { CANCELLED } from '../../operations/execution'
 import { OperationError, type Context } from '../../operations/verb'
-import { sleep } from '../../time/wait'
+import { sleep } from '../../platform/time/wait'
 import type { ActiveRun } from '../activity'
 import type { Poll } from '../add-remove-member'
 import { MANAGED_LIMITS } from '../limits'

@@ -2,7 +2,7 @@
 import type { Translations } from '../../../../contract/engines'
 import type { Refusal } from '../../../../contract/operations'
 import type { Explanation } from '../../../../contract/plans'
-import { retry } from '../../time/wait'
+import { retry } from '../../platform/time/wait'
 import {
   memberName,
   OperationError,

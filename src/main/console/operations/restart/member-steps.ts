@@ -2,7 +2,7 @@
 import type { Service } from '../../../../contract/operation-settings'
 import type { Explanation } from '../../../../contract/plans'
 import { isDown } from '../../../../core/observation'
-import { waitUntil } from '../../time/wait'
+import { waitUntil } from '../../platform/time/wait'
 import { CHECK_COMMANDS, commandFailure } from '../command-failure'
 import { memberName, OperationError, text, type ClusterSnapshot, type Context, type Step } from '../verb'
 import { CatchUp } from '../../../../core/observe'

@@ -3,7 +3,7 @@
  * responding when it fails.
  */
 import type { ProgressFacts, ProgressReason, RequestOutcome } from '../../../../../core/observation'
-import { withTimeoutOr } from '../../../time/with-timeout'
+import { withTimeoutOr } from '../../../platform/time/with-timeout'
 import type { HttpResponse } from '../../connection/http-client'
 import { BACKOFF_MS_MAX } from '../../polling/backoff'
 import { failureText } from '../../polling/requests'

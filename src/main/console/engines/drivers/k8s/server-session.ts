@@ -4,7 +4,7 @@
  */
 import type { MemberLocation } from '../../../../../core/observation'
 import type { ApiClient, Login } from '../../../../kubernetes'
-import { withTimeoutOr } from '../../../time/with-timeout'
+import { withTimeoutOr } from '../../../platform/time/with-timeout'
 import { certificateChainExpiryMs } from '../../connection/http-client'
 import type { MemberConnection } from '../../connection/member-connection'
 import type { MemberResponse } from '../../engine'

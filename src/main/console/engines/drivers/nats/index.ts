@@ -9,7 +9,7 @@ import {
   type Reading,
   type RequestOutcome,
 } from '../../../../../core/observation'
-import { withTimeoutOr } from '../../../time/with-timeout'
+import { withTimeoutOr } from '../../../platform/time/with-timeout'
 import type { MemberResponse, Driver } from '../../engine'
 import { parseWithSchema } from '../../polling/bounded-json'
 import { GroupCache } from '../../polling/group-cache'

@@ -3,7 +3,7 @@
  * the background, because one hung node stalls those requests on all nodes.
  */
 import { unknown, type ProgressFacts, type Reading } from '../../../../../core/observation'
-import { withTimeoutOr } from '../../../time/with-timeout'
+import { withTimeoutOr } from '../../../platform/time/with-timeout'
 import type { MemberResponse } from '../../engine'
 import type { HttpClient } from '../../connection/http-client'
 import { MEMBERS_MAX } from '../../limits'

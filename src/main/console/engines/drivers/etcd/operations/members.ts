@@ -13,7 +13,7 @@ import {
   type Step,
   type VerbRequest,
 } from '../../../../operations/verb'
-import { retry } from '../../../../time/wait'
+import { retry } from '../../../../platform/time/wait'
 import { NO_LEADER, parseAlarm, type EtcdMember, type EtcdStatus, type RaisedAlarm } from '../protocol'
 import { isRejection, Rejection, type EtcdContext, type EtcdControl } from './control'
 

@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import type { Explanation } from '../../../../../../contract/plans'
 import { isUnknown } from '../../../../../../core/observation'
 import { text, type ClusterSnapshot } from '../../../../operations/verb'
-import { waitUntil } from '../../../../time/wait'
+import { waitUntil } from '../../../../platform/time/wait'
 import {
   formatGtids,
   latestPerDomain,

@@ -3,7 +3,7 @@ import path from 'node:path'
 import { shellQuote } from '../../../../../ssh/shell'
 import { askOrNull } from '../../../../operations/members'
 import type { ClusterSnapshot } from '../../../../operations/verb'
-import { withTimeoutOr } from '../../../../time/with-timeout'
+import { withTimeoutOr } from '../../../../platform/time/with-timeout'
 import type { MariadbContext } from './control'
 import { readColumn, respondsIn, type Member } from './state'
 

@@ -9,7 +9,7 @@ import { namesOf } from '../../../../operations/members'
 import { stalledLast } from '../../../../operations/stalled-members'
 import { memberName, OperationError, text } from '../../../../operations/verb'
 import type { ClusterSnapshot, Condition, Procedure, Verb, VerbRequest } from '../../../../operations/verb'
-import { retry } from '../../../../time/wait'
+import { retry } from '../../../../platform/time/wait'
 import { isReplicating } from '../channels'
 import { IS_WRITING, permitted } from './accounts'
 import {

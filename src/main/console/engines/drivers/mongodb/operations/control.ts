@@ -4,7 +4,7 @@
 import type { Document } from 'bson'
 import * as v from 'valibot'
 import { OperationError, text } from '../../../../operations/verb'
-import { withTimeoutOr } from '../../../../time/with-timeout'
+import { withTimeoutOr } from '../../../../platform/time/with-timeout'
 import { DriverError } from '../../../connection/errors'
 import { MemberConnection } from '../../../connection/member-connection'
 import type { ControlConfig } from '../../../engine'

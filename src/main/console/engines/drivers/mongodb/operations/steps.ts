@@ -1,5 +1,5 @@
 /** The steps of a switchover: freeze the other secondaries, step down, elect the candidate, unfreeze. */
-import { retry } from '../../../../time/wait'
+import { retry } from '../../../../platform/time/wait'
 import { OperationError, text, type Context, type Step } from '../../../../operations/verb'
 import { primaryOf } from '../observation'
 import { STATE, type Optime } from '../responses'

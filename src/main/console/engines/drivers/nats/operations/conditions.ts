@@ -2,7 +2,7 @@
 import type { Explanation } from '../../../../../../contract/plans'
 import { bystandersCondition } from '../../../../operations/members'
 import { OperationError, text, type Condition, type Context } from '../../../../operations/verb'
-import { retry } from '../../../../time/wait'
+import { retry } from '../../../../platform/time/wait'
 import { memberIdFromName } from '../../../polling/membership'
 import { inactiveMsOf, type ReportedGroup } from '../raft-groups'
 import type { NatsControl, Reply } from './control'

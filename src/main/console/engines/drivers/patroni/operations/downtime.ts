@@ -2,7 +2,7 @@
 import type { Translations } from '../../../../../../contract/engines'
 import type { Explanation } from '../../../../../../contract/plans'
 import { text, type Condition, type Step } from '../../../../operations/verb'
-import { sleep } from '../../../../time/wait'
+import { sleep } from '../../../../platform/time/wait'
 import { ask, namesOf, type Member, type PatroniContext, type PatroniControl } from './control'
 import { allOf, CHECK_TIMEOUT_MS, haveCaughtUp, keepsUp, leads, readStatuses } from './members'
 import { without, type Standby, type Topology } from './members'

@@ -2,7 +2,7 @@
 import type { Explanation } from '../../../../../../contract/plans'
 import { OperationError, text } from '../../../../operations/verb'
 import type { ClusterSnapshot, Condition, Step, Verb } from '../../../../operations/verb'
-import { waitUntil } from '../../../../time/wait'
+import { waitUntil } from '../../../../platform/time/wait'
 import { lockHolderOf } from '../responses'
 import { formatChange, mayChange, namesOf, rejection } from './control'
 import type { Change, Member, PatroniContext, PatroniControl } from './control'

@@ -3,7 +3,7 @@
  * is writable, so the plan asks the hosts that it can, and the run first rewrites the file unchanged.
  */
 import { OperationError, text, type ClusterSnapshot } from '../../../../operations/verb'
-import { withTimeoutOr } from '../../../../time/with-timeout'
+import { withTimeoutOr } from '../../../../platform/time/with-timeout'
 import { parseConninfo, secretsOf } from '../conninfo'
 import { asOwner, hostOf, runWithPreamble } from './host'
 import type { PgCondition } from './promotion-conditions'

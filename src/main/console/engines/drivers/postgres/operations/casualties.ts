@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import type { Translations } from '../../../../../../contract/engines'
 import { text } from '../../../../operations/verb'
-import { withTimeoutOr } from '../../../../time/with-timeout'
+import { withTimeoutOr } from '../../../../platform/time/with-timeout'
 import { json, rowsAsJson } from '../queries'
 import type { PostgresControl } from './control'
 

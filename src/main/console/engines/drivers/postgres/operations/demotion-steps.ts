@@ -1,8 +1,8 @@
 /** The steps that turn the primary into a standby. SQL cannot do that, so they run on its host. */
 import { commandFailure } from '../../../../operations/command-failure'
 import { joined, OperationError, text } from '../../../../operations/verb'
-import { retry, sleep, waitUntil } from '../../../../time/wait'
-import { withTimeoutOr } from '../../../../time/with-timeout'
+import { retry, sleep, waitUntil } from '../../../../platform/time/wait'
+import { withTimeoutOr } from '../../../../platform/time/with-timeout'
 import { timelineOf } from '../wal-positions'
 import { asOwner, outputOf, parseControlData, runWithPreamble, type Host } from './host'
 import { readLog, type PgStep } from './promotion-steps'

@@ -12,7 +12,7 @@ import {
   type Procedure,
   type Verb,
 } from '../../../../operations/verb'
-import { withTimeoutOr } from '../../../../time/with-timeout'
+import { withTimeoutOr } from '../../../../platform/time/with-timeout'
 import { joinHostPort } from '../../../polling/membership'
 import { addressesOf } from '../conninfo'
 import { DEFAULTS } from '../constants'

@@ -4,7 +4,7 @@
 import { managerOf } from '../../../../../../core/observation'
 import { text, type ClusterSnapshot } from '../../../../operations/verb'
 import { shellQuote } from '../../../../../ssh/shell'
-import { withTimeoutOr } from '../../../../time/with-timeout'
+import { withTimeoutOr } from '../../../../platform/time/with-timeout'
 import { asOwner, hostOf, runWithPreamble } from './host'
 import { CHECK_TIMEOUT_MS, type PgCondition } from './promotion-conditions'
 import { CAPACITY_SETTINGS } from '../queries'

@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import { positionLabel, type NodeObservation } from '../../../../../../core/observation'
 import { memberName, OperationError, text, type ClusterSnapshot, type Context } from '../../../../operations/verb'
-import { waitUntil } from '../../../../time/wait'
+import { waitUntil } from '../../../../platform/time/wait'
 import { parseConninfo, secretsOf, withoutSecrets, type Conninfo } from '../conninfo'
 import { DEFAULT_APPLICATION_NAME } from '../identity'
 import {

@@ -11,7 +11,7 @@ import {
   type Step,
   type VerbRequest,
 } from '../../../../operations/verb'
-import { retry } from '../../../../time/wait'
+import { retry } from '../../../../platform/time/wait'
 import { canonicalEndpoint } from '../../../polling/membership'
 import { numericField, type Fields } from '../fields'
 import { isMasterLinkUp, isPrimary, maxmemoryUsedBytes, versionOf } from '../info'

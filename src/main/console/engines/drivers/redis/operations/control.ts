@@ -2,7 +2,7 @@
 import type { Explanation } from '../../../../../../contract/plans'
 import { CommandTracker } from '../../../../operations/command-tracker'
 import { OperationError, text, type Context } from '../../../../operations/verb'
-import { withTimeoutOr } from '../../../../time/with-timeout'
+import { withTimeoutOr } from '../../../../platform/time/with-timeout'
 import { MemberConnection } from '../../../connection/member-connection'
 import { DriverError } from '../../../connection/errors'
 import type { ConnectionConfig, ControlConfig } from '../../../engine'

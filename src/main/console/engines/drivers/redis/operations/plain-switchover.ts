@@ -1,7 +1,7 @@
 /** A switchover without Sentinel. FAILOVER pauses, drains and swaps the roles by itself, so it outlives the console. */
 import { mayBystandersHang } from '../../../../operations/members'
 import { OperationError, text, type Step, type VerbRequest } from '../../../../operations/verb'
-import { retry } from '../../../../time/wait'
+import { retry } from '../../../../platform/time/wait'
 import { splitEndpoint } from '../../../connection/transport'
 import { addressOf } from '../fields'
 import { isPrimary } from '../info'

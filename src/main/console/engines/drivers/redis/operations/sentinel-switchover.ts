@@ -6,7 +6,7 @@
 import type { Explanation } from '../../../../../../contract/plans'
 import { askOrNull, mayBystandersHang } from '../../../../operations/members'
 import { OperationError, text, type Step, type VerbRequest } from '../../../../operations/verb'
-import { sleep } from '../../../../time/wait'
+import { sleep } from '../../../../platform/time/wait'
 import { splitEndpoint } from '../../../connection/transport'
 import { addressOf, numericField } from '../fields'
 import { isPrimary } from '../info'

@@ -1,0 +1,489 @@
+/** The alerts of all clusters: a tracker for each, the contract handlers, and persistence. */
+import type { EngineRule } from '../../../../contract/engines'
+import {
+  CONSOLE_ALERTS_ID,
+  isFiringUnsilenced,
+  alertMembersOf,
+  type AlertMember,
+  type AlertRule,
+  type AlertState,
+  type healthContract,
+} from '../../../../contract/health'
+import { silenceEndMs, type Silence, type silencesContract } from '../../../../contract/silences'
+import { diff, fail, ok, type Result } from '../../../../core/base'
+import { DEFAULT_THRESHOLDS, type ClusterDerivation, type HealthIssue, type Thresholds } from '../../../../core/observe'
+import type { CommonErrorCode } from '../../../../contract/define'
+import type { CallContext, Handlers } from '../../../../wire/handlers'
+import { Acknowledgements, type Sharing } from './acknowledgements'
+import {
+  createPendingAlert,
+  withAlert,
+  updateOpenAlerts,
+  EMPTY_TRACKER,
+  restoreTracker,
+  stepAlerts,
+  type AlertTracker,
+} from './alerts'
+import type { OpenStoredList } from './stored-list'
+import { noSuchRule, RuleRegistry } from './rule-registry'
+import { engineLimits, thresholdsOf } from './rules'
+import { Silences } from './silences'
+
+/** Storage for alerts, such as the history's `alerts`. No method throws. */
+export interface AlertPersistence {
+  /** Returns the pending and firing alerts, as last saved. */
+  open(): readonly AlertState[]
+  /** Saves the current state of each alert, and the transition to it. */
+  save(alerts: readonly AlertState[], atMs: number): unknown
+  /** Newest first. */
+  resolved(clusterId: string | null, sinceMs: number, limit: number): readonly AlertState[]
+  /** Returns the alerts that were pending or firing at a past time, in their state at that time. */
+  at(clusterId: string | null, atMs: number): readonly AlertState[]
+}
+
+export interface HealthPorts {
+  readonly alerts: AlertPersistence
+  /** Opens a stored list of user settings. */
+  readonly openStoredList: OpenStoredList
+  readonly sharing?: Sharing | undefined
+  readonly isKnown: (clusterId: string) => boolean
+  /** Returns the rules of a cluster's engine, or those of all engines for null. */
+  readonly engineRules: (clusterId: string | null) => readonly EngineRule[]
+  /** Console clock, milliseconds since 1970. */
+  readonly nowMs: () => number
+  /** True if the cluster was stopped on purpose, so no alerts are raised. */
+  readonly isPaused: (clusterId: string) => boolean
+  /** Called for the event list when an alert fires, resolves after firing, or is acknowledged or silenced. */
+  readonly onTransition: (alert: AlertState, kind: AlertTransition) => void
+}
+
+export type AlertTransition =
+  | 'alert-fired'
+  | 'alert-resolved'
+  | 'alert-acknowledged'
+  | 'alert-silenced'
+  | 'alert-unsilenced'
+
+/** Issues that are expected while members are still starting. */
+const EXPECTED_WHILE_STARTING = ['quorum-at-risk', 'low-availability', 'no-leader', 'not-observed']
+/**
+ * Each listener iterates over all open alerts, and a window receives all of them. From this many alerts on, publishing
+ * is throttled.
+ */
+const STORM = { alerts: 50, publishIntervalMs: 1_000 } as const
+const SEVERITIES = ['critical', 'warning', 'info']
+
+const memberIdsKey = (alert: AlertState): string =>
+  alertMembersOf(alert)
+    .map(({ id }) => id)
+    .join()
+const mostSevereFirst = (left: AlertState, right: AlertState): number =>
+  Number(right.phase === 'firing') - Number(left.phase === 'firing') ||
+  SEVERITIES.indexOf(left.severity) - SEVERITIES.indexOf(right.severity) ||
+  right.sinceMs - left.sinceMs
+const newestFirst = (left: AlertState, right: AlertState): number =>
+  (right.firedAtMs ?? right.sinceMs) - (left.firedAtMs ?? left.sinceMs)
+
+export class Health {
+  private readonly ports: HealthPorts
+  private readonly trackers = new Map<string, AlertTracker>()
+  private readonly listeners = new Set<() => void>()
+  readonly rules: RuleRegistry
+  readonly silences: Silences
+  private readonly acknowledgements: Acknowledgements | undefined
+  /** The members of each cluster, as they were last observed. */
+  private readonly members = new Map<string, readonly AlertMember[]>()
+  /** The silences that the open alerts were last matched against. */
+  private activeSilences: readonly Silence[]
+  /** A cache keyed by a cluster's rule map, which is replaced on each change. */
+  private readonly lastThresholds = new WeakMap<
+    object,
+    { readonly base: Thresholds; readonly thresholds: Thresholds }
+  >()
+  private isBatching = false
+  private hasUnpublishedChanges = false
+  private lastPublishedAtMs = -Infinity
+  /** The open alerts as of the last change, shared by all subscribers. */
+  private published: readonly AlertState[] | null = null
+
+  /** Restores the alerts that were open when the console last ran, without notifying again. */
+  constructor(ports: HealthPorts) {
+    this.ports = ports
+    this.rules = new RuleRegistry(ports.openStoredList, ports.engineRules)
+    const { sharing } = ports
+    this.silences = new Silences(sharing?.openList ?? ports.openStoredList, ports.nowMs, () => this.applySilences())
+    this.acknowledgements = sharing && new Acknowledgements(sharing, () => this.applyAcknowledgements())
+    const left = ports.alerts.open()
+    this.silences.migrateLegacySilences(left)
+    this.activeSilences = this.silences.active()
+    const open = left.map((alert) => ({ ...alert, silencedUntilMs: silenceEndMs(this.activeSilences, alert) }))
+    for (const clusterId of new Set(open.map((alert) => alert.clusterId)))
+      this.trackers.set(clusterId, restoreTracker(open.filter((alert) => alert.clusterId === clusterId)))
+  }
+
+  readonly handlers = {
+    'health.list': ({ clusterId, resolvedSinceMs, limit }) => {
+      const resolved = resolvedSinceMs === null ? [] : this.ports.alerts.resolved(clusterId, resolvedSinceMs, limit)
+      return ok([...this.open(clusterId ?? undefined), ...resolved].sort(newestFirst).slice(0, limit))
+    },
+    'health.at': ({ clusterId, atMs }) => ok([...this.ports.alerts.at(clusterId, atMs)].sort(mostSevereFirst)),
+    'health.acknowledge': ({ alertId, note }, context?: CallContext) => {
+      const found = this.open().find(({ id }) => id === alertId)
+      if (found === undefined)
+        return fail('not-found', 'There is no such open alert.', 'It may have been resolved meanwhile.')
+      const alert = {
+        ...found,
+        acknowledged: { atMs: this.ports.nowMs(), note, ...(context && { by: context.caller.name }) },
+      }
+      this.updateAlerts(alert.clusterId, [alert])
+      this.acknowledgements?.add(alert)
+      this.ports.onTransition(alert, 'alert-acknowledged')
+      this.publishChange()
+      return ok(null)
+    },
+    'health.rules': ({ clusterId = null }) =>
+      this.rejectUnknownCluster(clusterId) ?? ok([...this.rules.rulesFor(clusterId).values()]),
+    'health.setRule': ({ clusterId = null, code, ...change }) =>
+      this.rejectUnknownCluster(clusterId) ?? this.rules.change(clusterId, code, change),
+    'health.resetRule': ({ clusterId = null, code }) =>
+      this.rejectUnknownCluster(clusterId) ?? this.rules.change(clusterId, code, null),
+    'health.ruleSet': ({ clusterId }) => ok(this.rules.setOf(clusterId)),
+    'health.useRuleSet': ({ clusterId, set }) =>
+      this.rejectUnknownCluster(clusterId) ?? this.rules.useSet(clusterId, set),
+    'silences.list': () => ok(this.silences.list()),
+    'silences.add': (requested, context?: CallContext) => {
+      if (requested.rule !== null && !this.rules.rulesFor(null).has(requested.rule))
+        return noSuchRule(requested.rule, this.rules.rulesFor(requested.clusterId).values())
+      const added = this.rejectUnknownCluster(requested.clusterId) ?? this.silences.add(requested, context?.caller.name)
+      this.applySilences()
+      return added
+    },
+    'silences.end': ({ silenceId }) => {
+      const ended = this.silences.end(silenceId)
+      this.applySilences()
+      return ended
+    },
+    'silences.watch': (_input, sink) => {
+      let lastPublished = this.silences.list()
+      sink.push(lastPublished)
+      return ok(
+        this.onChange(() => {
+          if (lastPublished !== this.silences.list()) sink.push((lastPublished = this.silences.list()))
+        }),
+      )
+    },
+    'health.watch': (_input, sink) => {
+      sink.push(this.open())
+      return ok(this.onChange(() => sink.push((this.published ??= Object.freeze(this.open())))))
+    },
+  } satisfies Handlers<typeof healthContract & typeof silencesContract>
+
+  /**
+   * Evaluates the current state of a cluster. Call it for each new derivation, and each second if there is none.
+   * `starting` lists the members whose process the console is starting.
+   */
+  observe(derivation: ClusterDerivation, starting: readonly string[] = []): void {
+    const { clusterId, issues, state, topology } = derivation
+    const atMs = derivation.atMs
+    this.members.set(clusterId, topology.nodes)
+    this.tick()
+    const before = this.trackers.get(clusterId) ?? EMPTY_TRACKER
+    const stale = new Set(topology.nodes.flatMap((node) => (node.stale ? [node.id] : [])))
+    const { tracker, changed, fired } = stepAlerts(before, {
+      clusterId,
+      atMs,
+      issues,
+      rules: this.rules.rulesFor(clusterId),
+      paused: this.ports.isPaused(clusterId),
+      about: (issue) => this.about(issue),
+      isExpected: ({ code, nodeId }) =>
+        code === 'node-failed'
+          ? starting.includes(nodeId ?? '')
+          : starting.length > 0 && EXPECTED_WHILE_STARTING.includes(code),
+      canEvaluate: ({ nodeId, peerId, phase }) => {
+        // An unobserved member has not recovered, so a firing alert stays. A pending alert has lost its evidence.
+        if (
+          phase === 'firing' &&
+          topology.nodes.some(({ id, isUnobserved }) => isUnobserved && (id === nodeId || id === peerId))
+        )
+          return false
+        if (nodeId !== null && stale.has(nodeId)) return false
+        return peerId !== null ? !stale.has(peerId) : nodeId !== null || state !== 'unknown'
+      },
+    })
+    this.trackers.set(clusterId, tracker)
+    this.acknowledgements?.prune(clusterId, tracker.open, changed, atMs)
+    if (changed.length === 0) return
+    // A change of text alone is published, but not saved as a transition.
+    const transitions = changed.filter((alert) => {
+      const previous = before.open.get(alert.issueKey)?.alert
+      return (
+        previous?.phase !== alert.phase ||
+        previous.severity !== alert.severity ||
+        previous.silencedUntilMs !== alert.silencedUntilMs ||
+        memberIdsKey(previous) !== memberIdsKey(alert)
+      )
+    })
+    if (transitions.length > 0) this.ports.alerts.save(transitions, atMs)
+    for (const alert of transitions)
+      if (alert.phase === 'resolved' && alert.firedAtMs !== null) this.ports.onTransition(alert, 'alert-resolved')
+    for (const alert of fired) {
+      this.ports.onTransition(alert, 'alert-fired')
+    }
+    this.applyAcknowledgements()
+    this.publishChange()
+  }
+
+  /**
+   * Fires an alert about something that has happened, and that no observation undoes. It stays until it is
+   * acknowledged, or happens again. Returns null if its rule is disabled.
+   */
+  raise(issue: HealthIssue): AlertState | null {
+    const [{ clusterId, code, key }, atMs] = [issue, this.ports.nowMs()]
+    if (this.rule(clusterId, code)?.enabled !== true) return null
+    const tracker = this.trackers.get(clusterId) ?? EMPTY_TRACKER
+    const earlier = tracker.open.get(key)?.alert
+    const alert: AlertState = {
+      ...createPendingAlert(issue, atMs),
+      ...this.about(issue),
+      phase: 'firing',
+      firedAtMs: atMs,
+      needsAcknowledgement: true,
+    }
+    const changed: AlertState[] = earlier ? [{ ...earlier, phase: 'resolved', resolvedAtMs: atMs }, alert] : [alert]
+    this.trackers.set(clusterId, withAlert(tracker, alert))
+    this.acknowledgements?.prune(clusterId, new Map([...tracker.open].filter(([each]) => each !== key)), changed, atMs)
+    this.ports.alerts.save(changed, atMs)
+    for (const each of changed) this.ports.onTransition(each, each === alert ? 'alert-fired' : 'alert-resolved')
+    this.applyAcknowledgements()
+    this.publishChange()
+    return alert
+  }
+
+  /** Updates the texts of an alert that `raise` has fired, if it is still open. */
+  amend(alertId: string, { clusterId, key, sentence, advice }: HealthIssue): void {
+    const alert = this.trackers.get(clusterId)?.open.get(key)?.alert
+    if (alert?.id !== alertId || (alert.advice === advice && diff(alert.sentence, sentence) === undefined)) return
+    this.updateAlerts(clusterId, [{ ...alert, sentence, advice }])
+    this.publishChange()
+  }
+
+  /**
+   * Fires an alert about the console itself at once, or resolves it if `issue` is null. `key` tells those of one code
+   * apart.
+   */
+  setConsoleIssue(
+    code: string,
+    issue: Pick<AlertState, 'severity' | 'sentence' | 'cause' | 'advice'> | null,
+    key = code,
+  ): void {
+    const [clusterId, atMs, open] = [CONSOLE_ALERTS_ID, this.ports.nowMs(), this.open(CONSOLE_ALERTS_ID)]
+    const before = open.find((each) => each.issueKey === key)
+    const about = { clusterId, code, nodeId: null, peerId: null, members: [] }
+    const alert: AlertState | undefined =
+      issue === null
+        ? before && { ...before, phase: 'resolved', resolvedAtMs: atMs }
+        : {
+            ...about,
+            id: `${clusterId}/${key}/${atMs}`,
+            issueKey: key,
+            phase: 'firing',
+            sinceMs: atMs,
+            firedAtMs: atMs,
+            resolvedAtMs: null,
+            by: [],
+            acknowledged: null,
+            silencedUntilMs: silenceEndMs(this.activeSilences, about),
+            ...before,
+            ...issue,
+            seenAtMs: atMs,
+          }
+    if (alert === undefined) return
+    this.trackers.set(clusterId, restoreTracker([...open.filter((each) => each !== before), alert]))
+    this.ports.alerts.save([alert], atMs)
+    if (alert.phase !== before?.phase) this.ports.onTransition(alert, issue ? 'alert-fired' : 'alert-resolved')
+    this.publishChange()
+  }
+
+  /**
+   * Publishes all changes made by `work` once, at its end. In an alert storm this may be deferred to a later call, so
+   * call it on every tick.
+   */
+  batch(work: () => void): void {
+    if (this.isBatching) return work()
+    this.isBatching = true
+    try {
+      work()
+    } finally {
+      this.isBatching = false
+      if (this.hasUnpublishedChanges && !this.isThrottled()) this.publishChange()
+    }
+  }
+
+  /** Returns the pending and firing alerts, most severe first. */
+  open(clusterId?: string): readonly AlertState[] {
+    const selectedTrackers =
+      clusterId === undefined ? [...this.trackers.values()] : [this.trackers.get(clusterId) ?? EMPTY_TRACKER]
+    return selectedTrackers
+      .flatMap((tracker) => [...tracker.open.values()].map(({ alert }) => alert))
+      .sort(mostSevereFirst)
+  }
+
+  /**
+   * Returns the thresholds for derivation, so that issues appear at the rules' limits. Returns the same object while
+   * they are unchanged.
+   */
+  thresholds(clusterId: string, base = DEFAULT_THRESHOLDS): Thresholds {
+    const byCode = this.rules.rulesFor(clusterId)
+    const last = this.lastThresholds.get(byCode)
+    if (last !== undefined && diff(last.base, base) === undefined) return last.thresholds
+    const rules = [...byCode.values()]
+    const thresholds = { ...thresholdsOf(rules, base), ...engineLimits(this.ports.engineRules(clusterId), rules) }
+    this.lastThresholds.set(byCode, { base, thresholds })
+    return thresholds
+  }
+
+  /** Returns the effective rule for a cluster; null if no rule has this code. */
+  rule(clusterId: string, code: string): AlertRule | null {
+    return this.rules.rulesFor(clusterId).get(code) ?? null
+  }
+
+  /**
+   * Returns whether an alert of this rule about this member would be silenced now. Null matches only silences that name
+   * no member, or no rule.
+   */
+  isSilenced(clusterId: string, nodeId: string | null, code: string | null): boolean {
+    return (
+      silenceEndMs(this.activeSilences, {
+        clusterId,
+        nodeId,
+        code,
+        peerId: null,
+        members: this.resolveMembers(clusterId, nodeId === null ? [] : [nodeId]),
+      }) !== null
+    )
+  }
+
+  /** Activates and expires silences. Call it each second. */
+  tick(): void {
+    const inForce = this.silences.active()
+    if (inForce.length !== this.activeSilences.length || inForce.some((each, i) => each !== this.activeSilences[i]))
+      this.applySilences()
+  }
+
+  /** Subscribes to changes of alerts and silences. */
+  onChange(listener: () => void): () => void {
+    this.listeners.add(listener)
+    return () => this.listeners.delete(listener)
+  }
+
+  /** Resolves the alerts of a removed cluster. Call it before its history is deleted. */
+  forget(clusterId: string): void {
+    this.rules.forget(clusterId)
+    this.silences.forget(clusterId)
+    this.acknowledgements?.forget(clusterId)
+    this.resolveAll(clusterId)
+  }
+
+  private resolveAll(clusterId: string): void {
+    const atMs = this.ports.nowMs()
+    const ended = this.open(clusterId).map((alert): AlertState => ({ ...alert, phase: 'resolved', resolvedAtMs: atMs }))
+    this.trackers.delete(clusterId)
+    this.members.delete(clusterId)
+    if (ended.length > 0) this.ports.alerts.save(ended, atMs)
+    this.publishChange()
+  }
+
+  /**
+   * Resolves the alerts of all other clusters, at startup. Their rules and silences stay, because a cluster may be
+   * missing only until its stored entry is corrected.
+   */
+  retainOnly(clusterIds: readonly string[]): void {
+    const retained = new Set(clusterIds)
+    for (const clusterId of [...this.trackers.keys()]) if (!retained.has(clusterId)) this.resolveAll(clusterId)
+  }
+
+  /** Returns null if the cluster is known or `clusterId` is null. */
+  private rejectUnknownCluster(clusterId: string | null): Result<never, CommonErrorCode> | null {
+    return clusterId === null || this.ports.isKnown(clusterId)
+      ? null
+      : fail('not-found', 'There is no such cluster.', 'It may have been removed.')
+  }
+
+  private resolveMembers(clusterId: string, ids: readonly string[]): AlertMember[] {
+    const known = this.members.get(clusterId) ?? this.open(clusterId).flatMap(alertMembersOf)
+    return ids.map((id) => ({ id, name: known.find((each) => each.id === id)?.name ?? id }))
+  }
+
+  private about({
+    clusterId,
+    code,
+    nodeId,
+    peerId,
+    nodeIds,
+  }: HealthIssue): Pick<AlertState, 'members' | 'silencedUntilMs'> {
+    const members = this.resolveMembers(clusterId, nodeIds ?? [nodeId, peerId].filter((id) => id !== undefined))
+    return {
+      members,
+      silencedUntilMs: silenceEndMs(this.activeSilences, {
+        clusterId,
+        code,
+        nodeId: nodeId ?? null,
+        peerId: peerId ?? null,
+        members,
+      }),
+    }
+  }
+
+  private applySilences(): void {
+    this.activeSilences = this.silences.active()
+    for (const clusterId of this.trackers.keys()) {
+      const changes = this.open(clusterId).flatMap((previous) => {
+        const silencedUntilMs = silenceEndMs(this.activeSilences, previous)
+        return silencedUntilMs === previous.silencedUntilMs
+          ? []
+          : [{ was: previous, alert: { ...previous, silencedUntilMs } }]
+      })
+      if (changes.length > 0)
+        this.updateAlerts(
+          clusterId,
+          changes.map(({ alert }) => alert),
+        )
+      for (const { was: previous, alert } of changes) {
+        if (isFiringUnsilenced(previous) !== isFiringUnsilenced(alert))
+          this.ports.onTransition(alert, isFiringUnsilenced(previous) ? 'alert-silenced' : 'alert-unsilenced')
+      }
+    }
+    this.publishChange()
+  }
+
+  /** Takes over the acknowledgements that were made on other servers. */
+  private applyAcknowledgements(): void {
+    const alerts = this.acknowledgements?.applyTo((id, key) => this.trackers.get(id)?.open.get(key)?.alert) ?? []
+    for (const alert of alerts) {
+      this.updateAlerts(alert.clusterId, [alert])
+      this.ports.onTransition(alert, 'alert-acknowledged')
+    }
+    if (alerts.length > 0) this.publishChange()
+  }
+
+  private updateAlerts(clusterId: string, alerts: readonly AlertState[]): void {
+    this.trackers.set(clusterId, updateOpenAlerts(this.trackers.get(clusterId) ?? EMPTY_TRACKER, alerts))
+    this.ports.alerts.save(alerts, this.ports.nowMs())
+  }
+
+  private isThrottled(): boolean {
+    return (
+      Math.abs(this.ports.nowMs() - this.lastPublishedAtMs) < STORM.publishIntervalMs &&
+      [...this.trackers.values()].reduce((sum, { open }) => sum + open.size, 0) >= STORM.alerts
+    )
+  }
+
+  private publishChange(): void {
+    this.hasUnpublishedChanges = this.isBatching
+    if (this.isBatching) return
+    this.lastPublishedAtMs = this.ports.nowMs()
+    this.published = null
+    for (const listener of this.listeners) listener()
+  }
+}

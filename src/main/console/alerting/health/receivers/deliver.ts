@@ -1,0 +1,60 @@
+/** One attempt to deliver notifications to a receiver of any kind, within a time limit. */
+import type { ReportLanguage } from '../../../../../contract/incidents'
+import type { SecretStore } from '../../../../../contract/ports'
+import { runCommand } from './command'
+import { codeOf, notDelivered, type Delivery } from './delivery'
+import { sendMail } from './email'
+import { resolveEndpoint, type StoredService } from './endpoint'
+import { sendRequest } from './http'
+import { toWebhookMessage, type Notification } from './message'
+import { toPage } from './page'
+import { toRequest } from './services'
+
+export const DELIVERY_TIMEOUT_MS = 10_000
+/** A mail server may delay its greeting, and check a message before it accepts it. */
+const MAIL_TIMEOUT_MS = 25_000
+
+export type StoredTarget = StoredService | { readonly kind: 'command'; readonly command: string[] }
+
+export interface Attempt {
+  readonly target: StoredTarget
+  readonly language: ReportLanguage
+  readonly notifications: readonly Notification[]
+  readonly secrets: SecretStore
+  readonly nowMs: () => number
+}
+
+async function send(
+  { target, language, notifications, secrets, nowMs }: Attempt,
+  stop: AbortSignal,
+): Promise<Delivery> {
+  if (target.kind === 'command') return runCommand(target.command, notifications.map(toWebhookMessage).join(''), stop)
+  const endpoint = await resolveEndpoint(target, secrets)
+  if (!endpoint.ok) return notDelivered(endpoint.error.message, endpoint.error.hint)
+  const [first] = notifications
+  if (target.kind === 'email') return first ? sendMail(endpoint.value, toPage(first, language), stop) : null
+  const request = toRequest(target.kind, notifications, { endpoint: endpoint.value, language, nowMs: nowMs() })
+  return sendRequest(request, nowMs, stop)
+}
+
+export function deliver(attempt: Attempt, stop: AbortSignal): Promise<Delivery> {
+  return new Promise((resolve) => {
+    const timeoutMs = attempt.target.kind === 'email' ? MAIL_TIMEOUT_MS : DELIVERY_TIMEOUT_MS
+    const cancellation = new AbortController()
+    const cancel = (): void => {
+      done(notDelivered(`There was no response within ${timeoutMs / 1000} s.`))
+      cancellation.abort()
+    }
+    const done = (delivery: Delivery): void => {
+      clearTimeout(timer)
+      stop.removeEventListener('abort', cancel)
+      resolve(delivery)
+    }
+    const timer = setTimeout(cancel, timeoutMs)
+    if (stop.aborted) return cancel()
+    stop.addEventListener('abort', cancel)
+    send(attempt, cancellation.signal).then(done, (error: unknown) =>
+      done(notDelivered(`The receiver cannot be used (${codeOf(error)}).`)),
+    )
+  })
+}

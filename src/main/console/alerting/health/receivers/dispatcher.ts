@@ -1,0 +1,183 @@
+/** Joins outboxes to the console: what is open, how each kind is sent, and which server may send. */
+import { randomBytes } from 'node:crypto'
+import * as v from 'valibot'
+import type { OpenSharedList, SharedList } from '../../../../../contract/ha'
+import { CONSOLE_ALERTS_ID, type AlertState } from '../../../../../contract/health'
+import type { Incident, ReportLanguage } from '../../../../../contract/incidents'
+import type { SecretStore } from '../../../../../contract/ports'
+import { KIND_TRAITS, RECEIVER_LIMITS } from '../../../../../contract/receivers'
+import type { LocalizedMessage } from '../../../../../core/observe'
+import { deliver } from './deliver'
+import type { Delivery } from './delivery'
+import { alertLetter, incidentAnnotations, testLetter, type Letter, type Notification, type Wording } from './message'
+import type { OutboxPolicy, OutboxPorts, Outgoing, Subject } from './outbox'
+import { ALERTMANAGER } from './services'
+import { isDeclared, show, type Settings } from './settings'
+import { sentPageSchema, SharedRecord, type SentPage } from './shared-record'
+import { sharedKey, subjectsFor } from './subjects'
+
+/** Attempts are at most a minute apart: about an hour for webhooks and commands, and a day for the others. */
+export const ATTEMPTS_MAX = { plain: 60, service: 24 * 60 } as const
+const TEST_ID = 'test'
+
+/** The election among the servers of a highly available console. */
+export interface Election {
+  /** Asked right before each delivery. */
+  mayNotify(): boolean
+  onChange(listener: () => void): () => void
+  readonly openList: OpenSharedList
+}
+
+export interface DispatcherPorts {
+  readonly secrets: SecretStore
+  readonly nowMs: () => number
+  /** Null if there is no such cluster. */
+  readonly cluster: (clusterId: string) => { readonly name: string; readonly isDeclared?: boolean } | null
+  /** Returns the summary of a cluster, if it has been observed. */
+  readonly summaryOf: (clusterId: string) => LocalizedMessage | undefined
+  /** Returns an incident, open or ended, or the one into which it was merged. */
+  readonly incident: (id: string) => Incident | null
+  /** Whether a poll has been evaluated since this time, or there is nothing to poll. */
+  readonly hasPolledSince: (atMs: number) => boolean
+}
+
+export class Dispatcher {
+  /** Pending and firing, by id. */
+  alerts: ReadonlyMap<string, AlertState> = new Map()
+  /** The open incidents that are part of no other, by id. */
+  readonly incidents = new Map<string, Incident>()
+  /** `url` and `name` are those of the configuration file, and `address` is where the server listens. */
+  server: { url?: string | undefined; name?: string | undefined; address?: string } = {}
+  private readonly ports: DispatcherPorts
+  private readonly writerId = randomBytes(8).toString('hex')
+  private group: { readonly election: Election; readonly list: SharedList<SentPage> } | null = null
+
+  constructor(ports: DispatcherPorts) {
+    this.ports = ports
+  }
+
+  /** From now on, declared receivers get the notifications of declared clusters from one server. */
+  join(election: Election, onChange: () => void): void {
+    if (this.group !== null) return
+    this.group = { election, list: election.openList('notifications', v.array(sentPageSchema)) }
+    election.onChange(onChange)
+    this.group.list.onChange(onChange)
+  }
+
+  subjectsFor(settings: Settings): Subject[] {
+    return subjectsFor(show(settings), {
+      alerts: this.alerts,
+      incidents: [...this.incidents.values()],
+      site: this.server.url ?? '',
+      nameOf: (clusterId) => this.nameOf(clusterId),
+      wordingOf: (clusterId, language) => this.wordingOf(clusterId, language),
+      isShared: (clusterId) =>
+        this.group !== null && isDeclared(settings) && this.ports.cluster(clusterId)?.isDeclared === true,
+    })
+  }
+
+  /** `current` returns the receiver's settings, which a reload may change. */
+  portsFor(current: () => Settings): Omit<OutboxPorts, 'onProgress'> {
+    const { nowMs, incident } = this.ports
+    let shared: SharedRecord | null = null
+    return {
+      nowMs,
+      policy: () => this.policyOf(current()),
+      shared: () => (shared ??= this.sharedRecordOf(current())),
+      mergedInto: (id) => {
+        const found = KIND_TRAITS[current().target.kind].gets === 'incidents' ? incident(id) : null
+        return found?.untilMs === null && found.id !== id ? found.id : null
+      },
+      send: (outgoing, stop) => this.send(current(), outgoing, stop),
+    }
+  }
+
+  testMessage({ language = 'en' }: Settings): Outgoing[] {
+    return [{ id: TEST_ID, letter: testLetter(this.ports.nowMs(), language), heard: null, resolvedAtMs: null }]
+  }
+
+  private policyOf(settings: Settings): OutboxPolicy {
+    const { target } = settings
+    const { gets } = KIND_TRAITS[target.kind]
+    return {
+      attemptsMax: target.kind === 'webhook' || target.kind === 'command' ? ATTEMPTS_MAX.plain : ATTEMPTS_MAX.service,
+      // PagerDuty adds it to the open page. Elsewhere it would be a second message.
+      sendsEscalation: gets === 'alerts' || target.kind === 'pagerduty',
+      ...(target.kind === 'alertmanager' && { repeatMs: ALERTMANAGER.repeatMs }),
+      ...(target.kind === 'heartbeat' && {
+        repeatMs: target.everyMs ?? RECEIVER_LIMITS.heartbeatMs.default,
+        // A standby's beat would hide that the active server has stopped polling.
+        shouldRepeat: (lastAtMs) =>
+          this.ports.hasPolledSince(lastAtMs) && (!isDeclared(settings) || this.group?.election.mayNotify() !== false),
+      }),
+    }
+  }
+
+  private sharedRecordOf(settings: Settings): SharedRecord | null {
+    if (this.group === null || !isDeclared(settings)) return null
+    const { election, list } = this.group
+    return new SharedRecord({
+      receiverId: settings.id,
+      writerId: this.writerId,
+      list,
+      nowMs: this.ports.nowMs,
+      mayNotify: () => election.mayNotify(),
+      mayBeOpen: (letter) => this.mayBeOpen(letter),
+    })
+  }
+
+  private mayBeOpen({ labels, keys = [] }: Letter): boolean {
+    return (
+      !this.ports.hasPolledSince(0) ||
+      [...this.alerts.values()].some((alert) => {
+        const cluster = this.nameOf(alert.clusterId)
+        return (
+          keys.includes(sharedKey(cluster, alert)) || (alert.code === 'not-observed' && cluster === labels['cluster'])
+        )
+      })
+    )
+  }
+
+  private nameOf(clusterId: string): string {
+    if (clusterId !== CONSOLE_ALERTS_ID) return this.ports.cluster(clusterId)?.name ?? clusterId
+    return this.server.name === undefined ? 'Quorate' : `Quorate ${this.server.name}`
+  }
+
+  private wordingOf(clusterId: string, language: ReportLanguage): Wording {
+    return { language, cluster: this.nameOf(clusterId), situation: this.ports.summaryOf(clusterId) }
+  }
+
+  private send(
+    { target, language = 'en' }: Settings,
+    outgoing: readonly Outgoing[],
+    stop: AbortSignal,
+  ): Promise<Delivery> {
+    const notifications = outgoing.map(({ id, letter, heard, resolvedAtMs }): Notification => {
+      const incident = KIND_TRAITS[target.kind].gets === 'incidents' ? this.ports.incident(id) : null
+      const link = this.linkTo(incident?.clusterId ?? letter.labels['cluster_id'] ?? '', incident?.id)
+      if (incident === null) {
+        // An escalation or a repetition has the current texts.
+        const alert = heard === null ? undefined : this.alerts.get(id)
+        const { annotations } = alert ? alertLetter(alert, this.wordingOf(alert.clusterId, language)) : letter
+        return { letter: { ...letter, annotations }, heard, resolvedAtMs, link }
+      }
+      // An incident is described as it stands now, so its end tells the outcome.
+      const annotations = incidentAnnotations(incident, this.wordingOf(incident.clusterId, language))
+      return {
+        letter: { ...letter, annotations },
+        heard,
+        resolvedAtMs: resolvedAtMs === null ? null : (incident.untilMs ?? resolvedAtMs),
+        link,
+      }
+    })
+    return deliver({ ...this.ports, target, language, notifications }, stop)
+  }
+
+  private linkTo(clusterId: string, incidentId?: string): string | null {
+    const base = this.server.url ?? this.server.address
+    if (base === undefined) return null
+    const query = incidentId === undefined ? '' : `?incident=${encodeURIComponent(incidentId)}`
+    const route = this.ports.cluster(clusterId) ? `#/clusters/${encodeURIComponent(clusterId)}/alerts${query}` : ''
+    return new URL(base.replace(/\/*$/, '/') + route).href
+  }
+}

@@ -1,0 +1,162 @@
+/** The settings of a service: their checks, their storage, and the resolution of their references. */
+import path from 'node:path'
+import type { SecretStore } from '../../../../../contract/ports'
+import { KIND_TRAITS, type Service, type ServiceKind, type ValueOrReference } from '../../../../../contract/receivers'
+import { fail, ok, type Result } from '../../../../../core/base'
+import { readTextFile } from '../../../../text-file'
+
+/** A service with its secrets in clear. */
+export interface Endpoint extends Pick<Service, 'kind' | 'user' | 'from' | 'to'> {
+  readonly url: URL
+  readonly secret?: string | undefined
+  readonly headers?: Readonly<Record<string, string>> | undefined
+  readonly ca?: string | undefined
+}
+
+/** `isSealed`: the secret store has encrypted the URL, the secret and the header values, unless they are references. */
+export type StoredService = Service & { readonly isSealed: boolean }
+
+type Checked<Value> = Result<Value, 'invalid-input'>
+
+const FILE_BYTES_MAX = 1024 * 1024
+/** These paths name a different file in each process. */
+const PER_PROCESS_PATH = /^\/(dev\/(stdin$|fd\/)|proc\/)/
+/** Query parameters that are known to hold no secret. They are ntfy's. */
+const PLAIN_PARAMETERS = ['template', 'tpl', 'title', 'priority', 'prio', 'tags', 'markdown', 'cache', 'firebase']
+
+export const isCredentialHeader = (name: string): boolean =>
+  /auth|token|key|secret|passw|cookie|signature|credential/i.test(name)
+
+export const headerMistake = (value: string): string | null =>
+  /^[\t\x20-\x7e]*$/.test(value) ? null : 'The value of a header must be one line of ASCII.'
+
+export const caMistake = (text: string): string | null =>
+  /-----BEGIN (TRUSTED )?CERTIFICATE-----/.test(text) ? null : 'The authority must be a certificate in PEM.'
+
+export function parseUrl(kind: ServiceKind, text: string): Checked<URL> {
+  const url = URL.canParse(text.trim()) ? new URL(text.trim()) : null
+  const [secure, plain] = kind === 'email' ? ['smtps:', 'smtp:'] : ['https:', 'http:']
+  if (url === null || url.hostname === '' || ![secure, plain].includes(url.protocol))
+    return fail(
+      'invalid-input',
+      `This is not ${kind === 'email' ? 'the URL of an SMTP server' : 'a webhook URL'}.`,
+      `Begin it with ${secure}// or ${plain}//.`,
+    )
+  if (/^[^?]*[,;]https?:\/\/|\shttps?:\/\//i.test(text.trim()))
+    return fail('invalid-input', 'A webhook has one URL.', 'Add a receiver for each.')
+  if (kind === 'ntfy' && url.pathname === '/')
+    return fail('invalid-input', 'The URL has no topic.', 'Append it, as in https://ntfy.example/alerts.')
+  return ok(url)
+}
+
+/** The part of a URL that is no secret. */
+export const destinationOf = ({ protocol, host }: URL): string => `${protocol}//${host}`
+
+/** Returns the first setting that is missing, or that the kind does not have. */
+export function settingsMistake({ kind, user, secret, headers, from, to = [], everyMs }: Service): string | null {
+  const takes = KIND_TRAITS[kind].secret
+  const mistakes: [boolean, string][] = [
+    [takes === null && secret !== undefined, `The kind ${kind} has no secret besides its URL.`],
+    [takes === 'routingKey' && secret === undefined, 'PagerDuty needs the routing key of an integration.'],
+    [user !== undefined && takes !== 'login' && takes !== 'password', `The kind ${kind} has no user.`],
+    [user !== undefined && secret === undefined, 'A user needs a password.'],
+    [takes === 'password' && secret !== undefined && user === undefined, 'A password needs a user.'],
+    [kind === 'email' && (from === undefined || to.length === 0), 'E-mail needs a sender and a recipient.'],
+    [kind === 'email' && headers !== undefined, 'E-mail has no HTTP headers.'],
+    [kind !== 'email' && (from !== undefined || to.length > 0), 'Only e-mail has a sender and recipients.'],
+    [kind !== 'heartbeat' && everyMs !== undefined, 'Only a heartbeat has an interval.'],
+  ]
+  return mistakes.find(([applies]) => applies)?.[1] ?? null
+}
+
+export const hasReferences = ({ url, secret, headers = {}, ca }: Service): boolean =>
+  [url, secret, ca, ...Object.values(headers)].some((each) => typeof each === 'object')
+
+/** Maps the values that may be secret. */
+async function mapSecrets<Value>(
+  { url, secret, headers }: Service,
+  map: (given: ValueOrReference) => Promise<Value>,
+): Promise<{ url: Value; secret?: Value; headers?: Record<string, Value> }> {
+  const mapped: [string, Value][] = []
+  for (const [name, value] of Object.entries(headers ?? {})) mapped.push([name, await map(value)])
+  return {
+    url: await map(url),
+    ...(secret !== undefined && { secret: await map(secret) }),
+    ...(headers !== undefined && { headers: Object.fromEntries(mapped) }),
+  }
+}
+
+class Unusable extends Error {}
+
+function unusable(reason: string): never {
+  throw new Unusable(reason)
+}
+
+async function readFile(file: string): Promise<string> {
+  if (/:\/\//.test(file) || !path.isAbsolute(file) || PER_PROCESS_PATH.test(file))
+    unusable('A reference must be the absolute path of a regular file.')
+  const read = await readTextFile(file, { bytesMax: FILE_BYTES_MAX, isRegular: true })
+  return read.ok ? read.value : unusable(read.error.message)
+}
+
+async function readReference(reference: Exclude<ValueOrReference, string>): Promise<string> {
+  if ('file' in reference) {
+    const text = (await readFile(reference.file)).replace(/^\s*\n|\n\s*$/g, '')
+    return /^.+$/.test(text) ? text : unusable(`${reference.file} must have one line of text.`)
+  }
+  // Any other spelling may be the secret itself.
+  const shown = /^[A-Z_][A-Z\d_]*$/.test(reference.env) ? ` ${reference.env}` : ''
+  const value = Object.hasOwn(process.env, reference.env) ? process.env[reference.env] : undefined
+  return value === undefined || value === ''
+    ? unusable(`The environment variable${shown} is not set for the console.`)
+    : value
+}
+
+/** Reads the references anew, so that a rotated secret needs no restart. */
+export async function resolveEndpoint(service: StoredService, store: SecretStore): Promise<Checked<Endpoint>> {
+  const unseal = async (sealed: string): Promise<string> =>
+    (await store.unseal(sealed).catch(() => null)) ?? unusable('The secret store cannot decrypt the address.')
+  try {
+    const { url, secret, headers } = await mapSecrets(service, (given) =>
+      typeof given !== 'string' ? readReference(given) : service.isSealed ? unseal(given) : Promise.resolve(given),
+    )
+    const ca = typeof service.ca === 'object' ? await readFile(service.ca.file) : service.ca
+    const mistakes = [...Object.values(headers ?? {}).map(headerMistake), ca === undefined ? null : caMistake(ca)]
+    for (const mistake of mistakes) if (mistake !== null) unusable(mistake)
+    const parsed = parseUrl(service.kind, url)
+    return parsed.ok ? ok({ ...service, url: parsed.value, secret, headers, ca }) : parsed
+  } catch (error) {
+    if (error instanceof Unusable) return fail('invalid-input', error.message)
+    throw error
+  }
+}
+
+function holdsCredentials({ url, secret, headers = {} }: Service): boolean {
+  const literal = typeof url === 'string' ? new URL(url) : null
+  return (
+    typeof secret === 'string' ||
+    Object.entries(headers).some(([name, value]) => typeof value === 'string' && isCredentialHeader(name)) ||
+    (literal !== null &&
+      (literal.username + literal.password !== '' ||
+        [...literal.searchParams.keys()].some((name) => !PLAIN_PARAMETERS.includes(name))))
+  )
+}
+
+/** Without a secret store, only a service that holds no evident credentials is stored. Its URL must be valid. */
+export async function sealService(service: Service, store: SecretStore): Promise<Checked<StoredService>> {
+  try {
+    const sealed = await mapSecrets(service, async (given) =>
+      typeof given === 'string' ? ((await store.seal(given)) ?? unusable('')) : given,
+    )
+    return ok({ ...service, ...sealed, isSealed: true })
+  } catch (error) {
+    if (!(error instanceof Unusable)) throw error
+  }
+  return holdsCredentials(service)
+    ? fail(
+        'invalid-input',
+        'These settings may hold a secret, and there is no secret store.',
+        'Give the secret in a file: `quorate alerts receivers add` takes --url-file, --secret-file and --header-file.',
+      )
+    : ok({ ...service, isSealed: false })
+}

@@ -1,0 +1,130 @@
+/** What is queued about an alert or an incident, and its form for webhooks and commands. */
+import { createHash } from 'node:crypto'
+import * as v from 'valibot'
+import { timeMs } from '../../../../../contract/fields'
+import { alertMembersOf, type AlertState } from '../../../../../contract/health'
+import { titledMessagesOf, type Incident, type ReportLanguage } from '../../../../../contract/incidents'
+import { SEVERITIES, type Severity } from '../../../../../contract/receivers'
+import type { LocalizedMessage } from '../../../../../core/observe'
+import { notificationText } from '../../../platform/messages'
+
+/** Go's zero time, used as `endsAt` of an unresolved alert. */
+const NO_END = '0001-01-01T00:00:00Z'
+/** Limited to the latest time that a Date can hold. */
+export const dateMs = v.pipe(timeMs, v.maxValue(8.64e15))
+const texts = v.record(v.string(), v.string())
+
+/** An alert or an incident as it is sent to receivers. */
+export const letterSchema = v.object({
+  labels: texts,
+  annotations: texts,
+  startsAtMs: dateMs,
+  fingerprint: v.string(),
+  /** The cluster name and issue key of its alerts, by which other servers recognize it. Absent if it is not shared. */
+  keys: v.exactOptional(v.array(v.string())),
+})
+export type Letter = v.InferOutput<typeof letterSchema>
+
+export interface Notification {
+  readonly letter: Letter
+  /** Null for the message that it fires. */
+  readonly resolvedAtMs: number | null
+  /** The severity that was last delivered, if any was. */
+  readonly heard: string | null
+  /** Null if the console has no address. */
+  readonly link: string | null
+}
+
+export interface Wording {
+  readonly language: ReportLanguage
+  /** The cluster's name, and its summary if it has been observed. */
+  readonly cluster: string
+  readonly situation?: LocalizedMessage | undefined
+}
+
+export const fingerprintOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16)
+
+export const severityOf = ({ labels }: Letter): Severity =>
+  SEVERITIES.find((each) => each === labels['severity']) ?? 'info'
+
+function annotationsOf(
+  [sentence, ...details]: readonly LocalizedMessage[],
+  explanation: readonly string[],
+  { language, situation }: Wording,
+): Letter['annotations'] {
+  const format = (...messages: LocalizedMessage[]): string => notificationText(messages, language)
+  return {
+    summary: sentence ? format(sentence) : '',
+    description: format(...explanation.map((key) => ({ key, parameters: sentence?.parameters ?? {} }))),
+    ...(situation && { situation: format(situation) }),
+    ...(details.length > 0 && { details: format(...details) }),
+  }
+}
+
+export function alertLetter(alert: AlertState, wording: Wording): Letter {
+  const { code, clusterId, issueKey, severity, sentence, cause, advice } = alert
+  const member = alertMembersOf(alert)
+    .map(({ name }) => name)
+    .join(',')
+  return {
+    labels: {
+      alertname: code,
+      cluster: wording.cluster,
+      cluster_id: clusterId,
+      issue: issueKey,
+      severity,
+      ...(member !== '' && { member }),
+    },
+    annotations: annotationsOf([sentence], [cause, advice], wording),
+    startsAtMs: Math.round(alert.firedAtMs ?? alert.sinceMs),
+    fingerprint: fingerprintOf(`${clusterId}/${issueKey}`),
+  }
+}
+
+export const incidentAnnotations = (incident: Incident, wording: Wording): Letter['annotations'] =>
+  annotationsOf(titledMessagesOf(incident), [incident.likelyCause, incident.advice], wording)
+
+/** `site` tells apart the clusters of one name at different sites. Servers of one site derive the same fingerprint. */
+export const incidentLetter = (incident: Incident, severity: Severity, site: string, wording: Wording): Letter => ({
+  labels: { alertname: incident.cause, cluster: wording.cluster, cluster_id: incident.clusterId, severity },
+  annotations: incidentAnnotations(incident, wording),
+  startsAtMs: Math.round(incident.sinceMs),
+  fingerprint: fingerprintOf(JSON.stringify([site, wording.cluster, incident.cause, incident.nodeIds])),
+})
+
+const TEST_ANNOTATIONS = {
+  en: { summary: 'A test from Quorate.', description: 'Nothing is wrong.' },
+  'zh-CN': { summary: '来自 Quorate 的测试。', description: '一切正常。' },
+} as const
+
+export const testLetter = (nowMs: number, language: ReportLanguage): Letter => ({
+  labels: { alertname: 'test', cluster: 'test', cluster_id: 'test', issue: 'test', severity: 'info' },
+  annotations: TEST_ANNOTATIONS[language],
+  startsAtMs: nowMs,
+  fingerprint: fingerprintOf('test'),
+})
+
+/** The Alertmanager webhook format, version 4. Each alert forms its own group, so a message has its alert's status. */
+export function toWebhookMessage({ letter, resolvedAtMs }: Notification): string {
+  const { labels, annotations, startsAtMs, fingerprint } = letter
+  const status = resolvedAtMs === null ? 'firing' : 'resolved'
+  const groupLabels = Object.fromEntries(['alertname', 'cluster_id', 'issue'].map((name) => [name, labels[name] ?? '']))
+  const times = {
+    startsAt: new Date(startsAtMs).toISOString(),
+    endsAt: resolvedAtMs === null ? NO_END : new Date(resolvedAtMs).toISOString(),
+  }
+  return `${JSON.stringify({
+    version: '4',
+    groupKey: `{}:{${Object.entries(groupLabels)
+      .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
+      .join(', ')}}`,
+    truncatedAlerts: 0,
+    status,
+    receiver: 'quorate',
+    groupLabels,
+    commonLabels: labels,
+    commonAnnotations: annotations,
+    externalURL: '',
+    alerts: [{ status, labels, annotations, ...times, generatorURL: '', fingerprint }],
+  })}\n`
+}

@@ -1,0 +1,240 @@
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { CONSOLE_ALERTS_ID, type AlertState } from '../../../../../contract/health'
+import type { Incident } from '../../../../../contract/incidents'
+import type { ServiceKind } from '../../../../../contract/receivers'
+import { ok } from '../../../../../core/base'
+import type { Attempt } from './deliver'
+import { notDelivered } from './delivery'
+import type { Election } from './dispatcher'
+import type { ReceiversPorts } from './receivers'
+import { alert, closeAll, incident, receiversOf } from './receivers.fixture'
+import type { DeclaredReceiver } from './settings'
+import { SHARED_LIMITS } from './shared-record'
+
+const network = vi.hoisted(() => ({ isDown: false, attempts: [] as Attempt[] }))
+vi.mock('./deliver', () => ({
+  deliver: (attempt: Attempt) => {
+    if (!network.isDown) network.attempts.push(attempt)
+    return Promise.resolve(network.isDown ? notDelivered('Down.') : null)
+  },
+}))
+beforeEach(() => {
+  vi.useFakeTimers({ now: 1_000_000 })
+  Object.assign(network, { isDown: false, attempts: [] })
+})
+afterEach(() => {
+  closeAll()
+  vi.useRealTimers()
+})
+
+const sent = () => network.attempts.flatMap(({ notifications }) => notifications)
+const heard = (): string[] =>
+  sent().map(({ letter, resolvedAtMs }) => (resolvedAtMs === null ? (letter.labels['severity'] ?? '') : 'resolved'))
+const wait = (ms: number): Promise<unknown> => vi.advanceTimersByTimeAsync(ms)
+const CRITICAL = { severity: 'critical' } as const
+const ended = (open: Incident): Incident => ({ ...open, untilMs: Date.now() })
+
+interface Options extends Partial<Omit<DeclaredReceiver, 'target'>> {
+  readonly files?: Map<string, unknown[]>
+  readonly election?: Election
+  readonly ports?: Partial<ReceiversPorts>
+}
+
+function serverOf(kind: ServiceKind, { files, election, ports, ...route }: Options = {}) {
+  const server = receiversOf({ nowMs: Date.now, ...ports }, files)
+  const receiver = { name: 'pager', target: { kind, url: 'https://pager.test/x' }, ...route }
+  const declare = (receivers: DeclaredReceiver[] = [receiver]): void =>
+    server.receivers.declare({ file: 'q.yaml', server: { url: 'https://ops.test/q/' }, receivers }, election ?? null)
+  declare()
+  const see = async (alerts: AlertState[], ...changed: Incident[]): Promise<void> => {
+    server.observe(alerts, ...changed)
+    await wait(0)
+  }
+  return { ...server, declare, see }
+}
+
+describe('people', () => {
+  test.each<[ServiceKind, Options, string[]]>([
+    ['slack', {}, ['warning', 'resolved']],
+    ['slack', CRITICAL, ['critical', 'resolved']],
+    ['pagerduty', {}, ['warning', 'critical', 'resolved']],
+    ['slack', { clusters: ['Orders'] }, ['warning', 'resolved']],
+    ['slack', { clusters: ['cache'] }, []],
+  ])('on %s with %j hear of an incident that escalates: %j', async (kind, options, expected) => {
+    const { see } = serverOf(kind, options)
+    const open = incident('i1', ['n1', 'lag', 'quorum'])
+    await see([alert('n1', { phase: 'pending' })], open)
+    await see([alert('n1'), alert('lag')])
+    await see([alert('n1'), alert('lag'), alert('quorum', CRITICAL)])
+    await see([])
+    expect(heard()).not.toContain('resolved')
+    await see([], ended(open))
+    expect(heard()).toEqual(expected)
+    for (const { link } of sent()) expect(link).toBe('https://ops.test/q/#/clusters/c1/alerts?incident=i1')
+  })
+
+  test('hear nothing of what is silenced, until the silence ends', async () => {
+    const { see } = serverOf('slack')
+    const [first, second] = [incident('i1', ['n1']), incident('i2', ['n2'])]
+    await see([alert('n1', { silencedUntilMs: 1 }), alert('n2', { silencedUntilMs: 1 })], first, second)
+    await see([alert('n2', { silencedUntilMs: 1 })], ended(first))
+    expect(heard()).toEqual([])
+    await see([alert('n2')])
+    expect(heard()).toEqual(['warning'])
+  })
+
+  test('hear once of an incident that becomes part of another', async () => {
+    const { see } = serverOf('slack')
+    const [part, whole] = [incident('part', ['n1']), incident('whole', ['store', 'n1'], { clusterId: 'c2' })]
+    await see([alert('n1')], part)
+    await see([alert('n1'), alert('store', { clusterId: 'c2' })], { ...part, partOf: 'whole' }, whole)
+    expect(heard()).toEqual(['warning'])
+    await see([], ended(whole))
+    expect(heard()).toEqual(['warning', 'resolved'])
+  })
+
+  test('hear of an alert of the console itself, whatever their clusters', async () => {
+    const { see } = serverOf('slack', { clusters: ['cache'] })
+    await see([alert('file', { clusterId: CONSOLE_ALERTS_ID, ...CRITICAL })])
+    await see([])
+    expect([heard(), sent()[0]?.letter.labels['cluster']]).toEqual([['critical', 'resolved'], 'Quorate'])
+  })
+
+  test('get nothing twice and miss nothing across crashes, reloads and a long outage', async () => {
+    const [one, two] = [incident('i1', ['n1']), incident('i2', ['n2'])]
+    const first = serverOf('slack')
+    await first.see([alert('n1')], one)
+    first.declare()
+    network.isDown = true
+    await first.see([alert('n1'), alert('n2', CRITICAL)], two)
+    const files = structuredClone(first.files)
+    closeAll()
+    const second = serverOf('slack', { files })
+    await second.see([alert('n1')], one, ended(two))
+    for (let minutes = 0; minutes < 70; minutes += 1) await wait(60_000)
+    network.isDown = false
+    await wait(60_000)
+    expect(heard()).toEqual(['warning', 'critical', 'resolved'])
+    expect(JSON.stringify([...files])).not.toContain('pager.test')
+  })
+})
+
+test('a declared receiver is removed only in its file', () => {
+  const { receivers, declare } = serverOf('slack')
+  expect(receivers.handlers['receivers.remove']({ receiverId: 'pager' })).toMatchObject({ error: { code: 'declared' } })
+  declare([])
+  expect(receivers.handlers['receivers.list']()).toEqual(ok([]))
+})
+
+test('Alertmanager gets what is open again, in one message', async () => {
+  const { see } = serverOf('alertmanager')
+  await see([alert('n1'), alert('n2')])
+  await wait(60_000)
+  await see([])
+  await wait(60_000)
+  expect(network.attempts.map(({ notifications }) => notifications.length)).toEqual([1, 1, 2, 2, 1, 1])
+})
+
+test('a heartbeat stops when polling does', async () => {
+  let polledUntilMs = Date.now() + 90_000
+  const { see } = serverOf('heartbeat', { ports: { hasPolledSince: (atMs) => polledUntilMs > atMs } })
+  await see([alert('n1')])
+  await wait(10 * 60_000)
+  expect([network.attempts.length, sent()]).toEqual([3, []])
+  polledUntilMs = Infinity
+  await wait(1_000)
+  expect(network.attempts).toHaveLength(4)
+})
+
+describe('of two servers', () => {
+  function groupOf(kind: ServiceKind = 'pagerduty') {
+    const state = { active: 'a', entries: [] as never[] }
+    const join = (name: string) => {
+      const list = {
+        isNew: true,
+        get: () => structuredClone(state.entries),
+        set: (entries: unknown[]) => ok(void (state.entries = entries as never[]) ?? null),
+        onChange: () => () => undefined,
+      }
+      const election = { mayNotify: () => state.active === name, onChange: list.onChange, openList: () => list }
+      const { see, receivers } = serverOf(kind, { election })
+      let [open, count] = [incident('', []), 0]
+      return {
+        receivers,
+        see,
+        /** Each server has its own ids and times, and may name another cause. */
+        async fail() {
+          const id = `${name}-${++count}`
+          open = incident(`i-${id}`, [id], { cause: name })
+          await see([alert(id, { issueKey: 'node-failed:n1', firedAtMs: Date.now() })], open)
+          await wait(700)
+        },
+        async recover() {
+          await see([], ended(open))
+          await wait(700)
+        },
+      }
+    }
+    const [a, b] = [join('a'), join('b')]
+    const takeOver = async (): Promise<void> => {
+      state.active = 'b'
+      await wait(250)
+    }
+    return { a, b, join, takeOver }
+  }
+  const PAGE = ['warning', 'resolved']
+
+  test.each<[string, string, string[]]>([
+    ['the successor ends the page', 'a+ b+ ! b-', PAGE],
+    ['the successor pages what was not paged', 'b+ ! b-', PAGE],
+    ['the successor tells what began and ended while nobody was active', 'b+ b- !', PAGE],
+    ['what the active server has ended is over', 'b+ a+ b- a- !', PAGE],
+    ['an end that the successor sees late is not paged again', 'a+ b+ a- ! b-', PAGE],
+    ['an end that only the successor has seen is sent', 'a+ b+ b- !', PAGE],
+    ['what stays open on the successor is paged again', 'a+ b+ a- ! . b-', [...PAGE, ...PAGE]],
+    ['a recurrence is a new page', 'a+ b+ a- b- . b+ ! b-', [...PAGE, ...PAGE]],
+    ['what only the standby saw long ago is dropped', 'b+ b- . . . . . !', []],
+  ])('%s', async (_name, story, expected) => {
+    for (const kind of ['pagerduty', 'webhook'] as const) {
+      network.attempts = []
+      const { a, b, takeOver } = groupOf(kind)
+      const steps: Record<string, () => Promise<unknown>> = {
+        'a+': () => a.fail(),
+        'a-': () => a.recover(),
+        'b+': () => b.fail(),
+        'b-': () => b.recover(),
+        '!': takeOver,
+        '.': () => wait(15_000),
+      }
+      for (const step of story.split(' ')) await steps[step]?.()
+      await wait(30_000)
+      expect(heard(), kind).toEqual(expected)
+      const fingerprints = sent().map(({ letter }) => letter.fingerprint)
+      expect([fingerprints[1], fingerprints[3]]).toEqual([fingerprints[0], fingerprints[2]])
+      closeAll()
+    }
+  })
+
+  test('one that starts later ends a page that it never saw, but not while its alert is pending', async () => {
+    const { a, b, takeOver } = groupOf()
+    await a.fail()
+    await takeOver()
+    await b.see([alert('late', { issueKey: 'node-failed:n1', phase: 'pending' })])
+    await wait(4 * SHARED_LIMITS.orphanMs)
+    expect(heard()).toEqual(['warning'])
+    await b.see([])
+    await wait(4 * SHARED_LIMITS.orphanMs)
+    expect(heard()).toEqual(PAGE)
+  })
+
+  test('the successor takes up the repeats', async () => {
+    const { a, b, takeOver } = groupOf('alertmanager')
+    await Promise.all([a.see([]), b.see([])])
+    await a.fail()
+    await b.fail()
+    await takeOver()
+    await wait(30_000)
+    expect(heard()).toEqual(['warning', 'warning'])
+    expect(sent()[1]?.letter.labels).toEqual(sent()[0]?.letter.labels)
+  })
+})

@@ -1,0 +1,133 @@
+/** A receiver's settings: as they are stored, as the configuration file declares them, and as they are shown. */
+import * as v from 'valibot'
+import type { SecretStore } from '../../../../../contract/ports'
+import {
+  commandLine,
+  commandTargetSchema,
+  KIND_TRAITS,
+  RECEIVER_KINDS,
+  RECEIVER_LIMITS,
+  routeFields,
+  serviceSchema,
+  type NewReceiver,
+  type Receiver,
+  type Target,
+  type TargetOutline,
+} from '../../../../../contract/receivers'
+import { fail, nameKey, ok, type Result } from '../../../../../core/base'
+import type { StoredTarget } from './deliver'
+import { destinationOf, resolveEndpoint, sealService, settingsMistake } from './endpoint'
+import { entrySchema } from './entry'
+import { fingerprintOf } from './message'
+
+/** Encryption makes a value longer than its limit. */
+const storedValue = v.union([v.string(), v.object({ file: v.string() }), v.object({ env: v.string() })])
+const queue = v.fallback(v.array(entrySchema), [])
+
+export const storedReceiverSchema = v.object({
+  id: v.string(),
+  clusterId: v.nullable(v.string()),
+  name: v.string(),
+  /** Absent if it equals the name. */
+  destination: v.exactOptional(v.string()),
+  ...routeFields,
+  alerts: queue,
+  target: v.variant('kind', [
+    v.object({
+      ...serviceSchema.entries,
+      url: storedValue,
+      secret: v.exactOptional(storedValue),
+      headers: v.exactOptional(v.record(v.string(), storedValue)),
+      isSealed: v.boolean(),
+    }),
+    commandTargetSchema,
+  ]),
+})
+export type StoredReceiver = v.InferOutput<typeof storedReceiverSchema>
+
+/** Of a declared receiver, only the queue is stored. */
+export const storedOutboxSchema = v.object({ id: v.string(), kind: v.picklist(RECEIVER_KINDS), alerts: queue })
+export type StoredOutbox = v.InferOutput<typeof storedOutboxSchema>
+
+/** Its target holds values, not references. */
+export interface DeclaredReceiver extends Pick<NewReceiver, 'severity' | 'language' | 'target'> {
+  readonly name: string
+  readonly clusters?: readonly string[]
+}
+
+export interface Settings extends Omit<StoredReceiver, 'alerts'> {
+  /** Set for a declared receiver alone; null for all clusters. */
+  readonly clusters?: readonly string[] | null
+}
+
+export const isDeclared = ({ clusters }: Settings): boolean => clusters !== undefined
+
+export function declaredSettings({ target, clusters, ...rest }: DeclaredReceiver): Settings {
+  const isCommand = target.kind === 'command'
+  return {
+    ...rest,
+    // A heartbeat is not in the list whose names are unique.
+    id: fingerprintOf(target.kind === 'heartbeat' ? '' : nameKey(rest.name)).slice(0, 12),
+    clusterId: null,
+    clusters: clusters ?? null,
+    destination: isCommand
+      ? commandLine(target.command)
+      : destinationOf(new URL(typeof target.url === 'string' ? target.url : '')),
+    target: isCommand ? target : { ...target, isSealed: false },
+  }
+}
+
+/** Checks a new target, and returns it as it is stored. */
+export async function toStoredTarget(
+  target: Target,
+  secrets: SecretStore,
+): Promise<Result<{ target: StoredTarget; destination: string }, 'invalid-input'>> {
+  if (target.kind === 'command') return ok({ target, destination: commandLine(target.command) })
+  const mistake = settingsMistake(target)
+  if (mistake !== null) return fail('invalid-input', mistake)
+  const endpoint = await resolveEndpoint({ ...target, isSealed: false }, secrets)
+  if (!endpoint.ok) return endpoint
+  const { url } = endpoint.value
+  const sealed = await sealService({ ...target, ...(typeof target.url === 'string' && { url: url.href }) }, secrets)
+  return sealed.ok ? ok({ target: sealed.value, destination: destinationOf(url) }) : sealed
+}
+
+function outlineOf(target: StoredTarget): TargetOutline {
+  if (target.kind === 'command') return { command: target.command }
+  const { kind, user, from, to, headers, secret, ca, everyMs = RECEIVER_LIMITS.heartbeatMs.default } = target
+  return {
+    ...(user !== undefined && { user }),
+    ...(from !== undefined && to !== undefined && { from, to }),
+    ...(KIND_TRAITS[kind].gets === 'beats' && { everyMs }),
+    ...(headers !== undefined && { headerNames: Object.keys(headers) }),
+    ...(secret !== undefined && { hasSecret: true }),
+    ...(ca !== undefined && { hasCa: true }),
+  }
+}
+
+export type ShownSettings = Omit<Receiver, 'failure' | 'deliveredAtMs' | 'waiting' | 'givenUp'>
+
+export function show(settings: Settings): ShownSettings {
+  const {
+    id,
+    clusterId,
+    clusters = null,
+    name,
+    destination = name,
+    target,
+    severity = 'info',
+    language = 'en',
+  } = settings
+  return {
+    id,
+    clusterId,
+    clusters,
+    kind: target.kind,
+    name,
+    destination,
+    target: outlineOf(target),
+    severity,
+    language,
+    isDeclared: isDeclared(settings),
+  }
+}

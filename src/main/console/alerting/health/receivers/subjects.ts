@@ -1,0 +1,81 @@
+/** Routing: which open alerts or incidents concern a receiver, and how they are worded for it. */
+import { CONSOLE_ALERTS_ID, isFiringUnsilenced, type AlertState } from '../../../../../contract/health'
+import { affectedClusterIds, type Incident, type ReportLanguage } from '../../../../../contract/incidents'
+import { KIND_TRAITS, SEVERITIES, type ReceiverKind, type Severity } from '../../../../../contract/receivers'
+import { isSameName } from '../../../../../core/base'
+import { alertLetter, incidentLetter, type Wording } from './message'
+import type { Subject } from './outbox'
+
+export interface Route {
+  readonly kind: ReceiverKind
+  readonly clusterId: string | null
+  readonly clusters: readonly string[] | null
+  readonly severity: Severity
+  readonly language: ReportLanguage
+}
+
+/** The console's present state. */
+export interface Situation {
+  /** Pending and firing, by id. */
+  readonly alerts: ReadonlyMap<string, AlertState>
+  readonly incidents: readonly Incident[]
+  readonly site: string
+  readonly nameOf: (clusterId: string) => string
+  readonly wordingOf: (clusterId: string, language: ReportLanguage) => Wording
+  /** Whether other servers send this cluster's notifications to the same receiver. */
+  readonly isShared: (clusterId: string) => boolean
+}
+
+/** What all servers derive alike for an alert. */
+export const sharedKey = (cluster: string, { issueKey }: AlertState): string => `${cluster}/${issueKey}`
+
+const rank = (severity: Severity): number => SEVERITIES.indexOf(severity)
+
+/** An alert of the console belongs to no incident. Lost writes are found after theirs was sent, and outlast it. */
+const standsAlone = ({ clusterId, needsAcknowledgement }: AlertState): boolean =>
+  clusterId === CONSOLE_ALERTS_ID || needsAcknowledgement === true
+
+export function subjectsFor(route: Route, situation: Situation): Subject[] {
+  const { alerts, incidents, site, nameOf, wordingOf, isShared } = situation
+  const concerns = (clusterId: string): boolean =>
+    clusterId === CONSOLE_ALERTS_ID ||
+    ((route.clusterId ?? clusterId) === clusterId &&
+      (route.clusters?.some((name) => isSameName(name, nameOf(clusterId))) ?? true))
+  const subjectOf = (id: string, clusterId: string, parts: readonly AlertState[]): Omit<Subject, 'letter'> => {
+    const audible = parts.filter(isFiringUnsilenced)
+    const severity = SEVERITIES.findLast((each) => audible.some((alert) => alert.severity === each)) ?? 'info'
+    const isWanted = audible.length > 0 && rank(severity) >= rank(route.severity)
+    const isSilenced = audible.length === 0 && parts.some(({ phase }) => phase === 'firing')
+    return {
+      id,
+      severity,
+      state: isWanted ? 'firing' : isSilenced ? 'silenced' : 'idle',
+      keys: isShared(clusterId) ? parts.map((alert) => sharedKey(nameOf(alert.clusterId), alert)) : undefined,
+    }
+  }
+  const ofAlert = (alert: AlertState): Subject => ({
+    ...subjectOf(alert.id, alert.clusterId, [alert]),
+    letter: () => alertLetter(alert, wordingOf(alert.clusterId, route.language)),
+  })
+  const ofIncident = (incident: Incident): Subject => {
+    const { id, clusterId, alertIds } = incident
+    const parts = alertIds.flatMap((alertId) => alerts.get(alertId) ?? []).filter((each) => !standsAlone(each))
+    const subject = subjectOf(id, clusterId, parts)
+    return {
+      ...subject,
+      letter: () => incidentLetter(incident, subject.severity, site, wordingOf(clusterId, route.language)),
+    }
+  }
+  const open = [...alerts.values()]
+  switch (KIND_TRAITS[route.kind].gets) {
+    case 'beats':
+      return []
+    case 'alerts':
+      return open.filter(({ clusterId }) => concerns(clusterId)).map(ofAlert)
+    case 'incidents':
+      return [
+        ...incidents.filter((incident) => affectedClusterIds(incident).some(concerns)).map(ofIncident),
+        ...open.filter((alert) => standsAlone(alert) && concerns(alert.clusterId)).map(ofAlert),
+      ]
+  }
+}

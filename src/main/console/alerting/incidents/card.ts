@@ -1,0 +1,195 @@
+/** Builds the card of an incident from its record. */
+import { INCIDENT_PART_KINDS, type Incident, type IncidentCost } from '../../../../contract/incidents'
+import { withoutManagerName, type LocalizedMessage } from '../../../../core/observe'
+import { adviceOnLoss, hasLostWrites } from './failovers'
+import { incidentMessage, isOutage, type IncidentRecord, type BaseIncidentRecord } from './incident-record'
+import { INCIDENT_LIMITS } from './limits'
+
+/** The durations of an open incident are rounded to these steps, so that its card does not change constantly. */
+const DURATION_ROUNDING_MS = { below: 120_000, fine: 10_000, coarse: 60_000 } as const
+
+function describeRequests({ requests }: IncidentRecord['cost']): LocalizedMessage | null {
+  if (requests === null) return null
+  const { writesWaited: count, writesFailed: failed } = requests
+  return incidentMessage(
+    failed > 0 ? 'incident.cost.failed' : count > 0 ? 'incident.cost.waited' : 'incident.cost.none',
+    { count, failed },
+  )
+}
+
+function describeRefusal({ refusal, head }: BaseIncidentRecord): (LocalizedMessage | null)[] {
+  if (refusal === undefined) return []
+  const { sentence, sinceMs, forMs, isWhole } = refusal
+  const key = `incident.refusal.${isWhole ? 'all' : 'some'}` as const
+  return [
+    head.stopsWrites ? null : sentence,
+    sinceMs === null ? incidentMessage(`${key}.over`, { forMs }) : incidentMessage(key),
+  ]
+}
+
+function describeUnobservedTime({ blindness: unobserved, wellSinceMs }: BaseIncidentRecord): LocalizedMessage | null {
+  if (unobserved === undefined) return null
+  const stepMs =
+    wellSinceMs !== null
+      ? 1
+      : unobserved.forMs < DURATION_ROUNDING_MS.below
+        ? DURATION_ROUNDING_MS.fine
+        : DURATION_ROUNDING_MS.coarse
+  const forMs = unobserved.forMs - (unobserved.forMs % stepMs)
+  return forMs === 0
+    ? null
+    : unobserved.isWhole
+      ? incidentMessage('incident.not-observed', { forMs })
+      : incidentMessage('incident.not-observed.members', { ...unobserved.members, forMs })
+}
+
+/** Describes the impact on writes, in chronological order. */
+function describeWrites(record: BaseIncidentRecord): (LocalizedMessage | null)[] {
+  const { cost, outcome, laterOutcomes = [], losses = [] } = record
+  const isLeaderless = cost.leaderlessSinceMs !== null
+  return [
+    (!isLeaderless || outcome !== null) && cost.leaderlessMs >= INCIDENT_LIMITS.needMs
+      ? incidentMessage('incident.outage')
+      : null,
+    outcome,
+    ...laterOutcomes,
+    isLeaderless
+      ? incidentMessage(
+          cost.hasNoElections
+            ? 'incident.waiting'
+            : cost.hasPrimary
+              ? 'incident.leaderless.primary'
+              : 'incident.leaderless',
+        )
+      : null,
+    ...describeRefusal(record),
+    ...losses.flatMap(({ sentence, isIdle }) => [sentence, isIdle ? incidentMessage('incident.loss.idle') : null]),
+  ]
+}
+
+function costOf({ cost, refusal }: BaseIncidentRecord): IncidentCost {
+  const copy = { ...cost, requests: cost.requests && { ...cost.requests } }
+  if (refusal?.isWhole !== true) return copy
+  return {
+    ...copy,
+    hasNoElections: true,
+    leaderlessMs: cost.leaderlessMs + refusal.forMs,
+    leaderlessSinceMs: cost.leaderlessSinceMs ?? refusal.sinceMs,
+  }
+}
+
+function impactOf(record: BaseIncidentRecord): LocalizedMessage | null {
+  const { faultIds, failover, losses, stoppedGroups, outcome, cost } = record
+  if (faultIds.length > 0) return null
+  const { leaderlessMs: forMs, leaderlessSinceMs } = costOf(record)
+  if (leaderlessSinceMs !== null) return { key: 'writes.stopped', parameters: {} }
+  const wasDown = forMs >= INCIDENT_LIMITS.needMs
+  const { name: from, leader: to } = losses?.find(hasLostWrites)?.sentence.parameters ?? {}
+  if (from !== undefined && to !== undefined)
+    return incidentMessage(wasDown ? 'incident.title.lost-down' : 'incident.title.lost', { from, to, forMs })
+  // A quick election has cost too little to displace its cause.
+  if (failover !== undefined && failover.from !== failover.to && (wasDown || cost.hasPrimary))
+    return incidentMessage(wasDown ? 'incident.title.down' : 'incident.title.failover', { ...failover, forMs })
+  if (stoppedGroups !== undefined) return outcome
+  return wasDown ? incidentMessage('incident.title.stopped', { forMs }) : (describeRefusal(record)[1] ?? null)
+}
+
+/** Saving lost writes comes before all but an outage. */
+function adviceOf(record: BaseIncidentRecord): string {
+  const { losses, current, head, manager } = record
+  const loss = losses?.findLast(hasLostWrites)
+  if (loss !== undefined && !isOutage(record) && head.cause !== 'two-primaries') return adviceOnLoss(loss)
+  const { advice } = current ?? head
+  return manager !== undefined && advice === 'advice.promote' ? 'advice.manager.unnamed' : withoutManagerName(advice)
+}
+
+const lostWritesOf = ({ losses }: BaseIncidentRecord): Pick<Incident, 'lostWrites'> =>
+  losses === undefined ? {} : { lostWrites: losses.map(({ finding }) => finding) }
+
+const dependentsByCluster = ({ dependents = [] }: IncidentRecord) =>
+  [...new Set(dependents.map(({ kept: record }) => record.clusterId))].map(
+    (id) => [id, dependents.filter(({ kept: record }) => record.clusterId === id)] as const,
+  )
+
+function describeDependents(owner: IncidentRecord): LocalizedMessage[] {
+  return dependentsByCluster(owner).flatMap(([, all]) => {
+    const names = { cluster: all[0]?.name ?? '', store: all[0]?.storeName ?? '' }
+    const [first, ...rest] = all.flatMap(({ kept: record }) => describeWrites(record)).filter((each) => each !== null)
+    return first === undefined
+      ? [incidentMessage('incident.dependent', names)]
+      : [incidentMessage('incident.dependent.struck', { ...first.parameters, ...names, firstKey: first.key }), ...rest]
+  })
+}
+
+function dependentsOf(owner: IncidentRecord): Pick<Incident, 'dependents'> {
+  const entries = dependentsByCluster(owner).map(([clusterId, all]) => {
+    const costs = all.map(({ kept: record }) => costOf(record))
+    const leaderlessSinceMs = costs.find((each) => each.leaderlessSinceMs !== null)?.leaderlessSinceMs ?? null
+    const lostWrites = all.flatMap(({ kept: record }) => lostWritesOf(record).lostWrites ?? [])
+    return {
+      clusterId,
+      ...(all[0] && { incidentId: all[0].kept.id }),
+      leaderlessMs: costs.reduce((sum, each) => sum + each.leaderlessMs, 0),
+      leaderlessSinceMs,
+      ...(lostWrites.length > 0 && { lostWrites }),
+    }
+  })
+  return entries.length === 0 ? {} : { dependents: entries }
+}
+
+/**
+ * A record is mutated in place, so the card gets copies of its mutable fields. The incident stays open as long as any
+ * of its dependents does.
+ */
+export function toIncidentCard(record: IncidentRecord): Incident {
+  const { id, clusterId, head, faultIds, cost, times, unseenMs, partOf, manager } = record
+  const impact = impactOf(record)
+  const others = record.dependents?.map((each) => each.kept) ?? []
+  const all = [record, ...others]
+  const what = [
+    head.sentence,
+    times > 1
+      ? incidentMessage(head.family === 'network' ? 'incident.flaps' : 'incident.repeats', { count: times })
+      : null,
+    record.isOverdue ? incidentMessage('incident.switchover-overdue') : null,
+    ...describeWrites(record),
+    describeRequests(cost),
+    manager === undefined ? null : { key: 'manager.present', parameters: { manager } },
+    describeUnobservedTime(record),
+    ...describeDependents(record),
+    unseenMs > 0 ? incidentMessage('incident.unseen', { forMs: unseenMs }) : null,
+    record.isCutShort && record.untilMs !== null ? incidentMessage('incident.cut-short') : null,
+    record.isDetached ? incidentMessage('incident.detached') : null,
+  ]
+  const untilMs = Math.max(...all.map((each) => each.untilMs ?? Infinity))
+  const parts = [
+    ...record.parts,
+    ...others.flatMap((each) => each.parts.map((part) => ({ ...part, clusterId: each.clusterId }))),
+  ]
+  return {
+    id,
+    clusterId,
+    sinceMs: Math.min(...all.map(({ sinceMs }) => sinceMs)),
+    untilMs: untilMs === Infinity ? null : untilMs,
+    need: all.some(({ needsYou }) => needsYou) ? 'needs-you' : 'watch',
+    cause: head.cause,
+    nodeIds: [...head.nodeIds],
+    faultIds: [...faultIds],
+    alertIds: all.flatMap(({ alertIds }) => alertIds),
+    what: what.filter((each) => each !== null),
+    ...(impact !== null && { impact }),
+    ...(record.untilMs === null && record.recovery?.areBack && !isOutage(record) && { isRecovering: true }),
+    likelyCause: (record.current ?? head).likelyCause,
+    advice: adviceOf(record),
+    cost: costOf(record),
+    parts: parts.sort((one, other) => one.atMs - other.atMs),
+    isSilenced: all.every(({ isSilenced }) => isSilenced),
+    counts: Object.fromEntries(
+      INCIDENT_PART_KINDS.map((kind) => [kind, all.reduce((sum, { counts }) => sum + counts[kind], 0)]),
+    ) as Incident['counts'],
+    ...(record.changedFirst && { changedFirst: record.changedFirst }),
+    ...lostWritesOf(record),
+    ...dependentsOf(record),
+    ...(partOf !== undefined && { partOf }),
+  }
+}

@@ -1,0 +1,55 @@
+import { expect, test } from 'vitest'
+import type { GroupObservation, NodeObservation, Position } from '../../../../core/observation'
+import { derive } from '../../../../core/observe'
+import { responding, expectedMembers, momentOf, NOW, unreachable } from '../../../../core/observe/cluster.fixture'
+import { IncidentTracker } from './incident-tracker'
+import { toIncidentCard } from './card'
+import { lostAmount } from './failovers'
+
+const gtids = (counts: Record<string, bigint>): Position => ({
+  unit: 'entries',
+  lineage: 'gtid',
+  value: Object.values(counts).reduce((sum, each) => sum + each),
+  streams: { counts, label: '' },
+})
+
+test('what is missing is summed by stream', () => {
+  expect(lostAmount(gtids({ 0: 7n, 1: 50n }), gtids({ 0: 10n, 1: 20n, 2: 4n }))).toBe(7n)
+  expect(lostAmount({ ...gtids({ 0: 7n }), unit: 'bytes' }, gtids({ 0: 10n }))).toBeNull()
+})
+
+test('each shard has its own failover', () => {
+  const at = (value: bigint): Position => ({ unit: 'entries', lineage: 'c1', value })
+  const member = (id: string, primary: string, more: Partial<GroupObservation> = {}): NodeObservation => {
+    const said = responding(id, {
+      groupId: id[0] ?? '',
+      rule: 'primary',
+      role: id === primary ? 'primary' : 'replica',
+      leader: primary,
+      voters: [`${id[0]}1`, `${id[0]}2`],
+    })
+    return { ...said, groups: said.groups.map((group) => ({ ...group, kind: 'shard', ...more })) }
+  }
+  const others = [member('b1', 'b1'), member('b2', 'b1')]
+  const book = new IncidentTracker('c1')
+  for (const step of [
+    [member('a1', 'a1'), member('a2', 'a1')],
+    [unreachable('a1', 'refused'), member('a2', 'a2', { forkedAt: at(97n) })],
+  ]) {
+    const moment = momentOf([...step, ...others], expectedMembers(['a1', 'a2', 'b1', 'b2']))
+    const derivation = derive(moment, NOW)
+    const alerts = derivation.issues.map((issue) => ({
+      ...issue,
+      id: issue.key,
+      issueKey: issue.key,
+      nodeId: issue.nodeId ?? null,
+      peerId: null,
+      phase: 'firing',
+      sinceMs: NOW,
+    }))
+    book.step({ moment, derivation, events: [], alerts: alerts as never, lab: null })
+  }
+  expect(book.incidents.map(({ record }) => toIncidentCard(record).lostWrites)).toMatchObject([
+    [{ groupId: 'a', formerPrimaryId: 'a1', newPrimaryId: 'a2', verdict: 'lost', atLeast: 3 }],
+  ])
+})

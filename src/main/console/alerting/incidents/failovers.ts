@@ -1,0 +1,217 @@
+/**
+ * Determines whether a failover lost writes, by comparing the last seen position of the former primary with the fork
+ * point of the new one. Pure.
+ */
+import {
+  isUnknown,
+  knownOr,
+  type GroupObservation,
+  type NodeObservation,
+  type Position,
+} from '../../../../core/observation'
+import { formatBytes, isWritableKind, type HealthIssue } from '../../../../core/observe'
+import { incidentMessage, type RecordedLoss } from './incident-record'
+import { INCIDENT_LIMITS as LIMITS } from './limits'
+import { memberName, type IncidentSnapshot } from './symptoms'
+
+/** A member as it was last seen while it was primary. */
+interface Primary {
+  readonly nodeId: string
+  position: Position | null
+  /** Its position when a client may last have written. Heartbeats move only `position`. */
+  written: Position | null
+  showsCommits?: boolean
+  seenAtMs: number
+  /** When it was first seen unreachable or demoted; null while it responds as primary. */
+  failedAtMs: number | null
+}
+
+export interface Failover {
+  readonly groupId: string
+  /** The former primary; null if the console never saw it. */
+  readonly from: Primary | null
+  readonly toId: string
+  readonly atMs: number
+  forkedAt: Position | null
+  /** An operation other than a failover made it, and has checked that nothing is lost. */
+  readonly isGuarded: boolean
+  /** An incident has its finding. */
+  isRecorded?: true
+}
+
+interface Group {
+  /** The member that most recently became primary. */
+  primary: Primary | null
+  readonly standbys: Set<string>
+}
+
+/**
+ * Returns how far `lastPosition` is beyond the fork point; null if they are not comparable. A stream in which the new
+ * primary is ahead does not offset another.
+ */
+export function lostAmount(fork: Position, lastPosition: Position): bigint | null {
+  if (
+    fork.unit !== lastPosition.unit ||
+    fork.lineage !== lastPosition.lineage ||
+    (fork.streams === undefined) !== (lastPosition.streams === undefined)
+  )
+    return null
+  const gaps =
+    lastPosition.streams === undefined
+      ? [lastPosition.value - fork.value]
+      : Object.entries(lastPosition.streams.counts).map(
+          ([stream, count]) => count - (fork.streams?.counts[stream] ?? 0n),
+        )
+  return gaps.reduce((sum, gap) => (gap > 0n ? sum + gap : sum), 0n)
+}
+
+const positionIn = ({ log }: GroupObservation): Position | null =>
+  isUnknown(log.committed) ? knownOr(log.last, null) : log.committed
+const hasPrimary = ({ rule, kind = 'data', route }: GroupObservation): boolean =>
+  rule === 'primary' && route === undefined && isWritableKind(kind)
+
+export class FailoverTracker {
+  /**
+   * The failovers whose fork point may still be reported, or whose former primary still accepts writes. Oldest first.
+   */
+  recent: Failover[] = []
+  private readonly groups = new Map<string, Group>()
+
+  step({ moment: { observations }, derivation: { atMs, rule } }: IncidentSnapshot, isGuarded: boolean): void {
+    if (rule !== 'primary' && this.groups.size === 0) return
+    this.recent = this.recent.filter(
+      ({ from, atMs: promotedAtMs }) =>
+        atMs - Math.max(promotedAtMs, from === null ? 0 : (from.failedAtMs ?? atMs)) < LIMITS.forkWaitMs,
+    )
+    for (const [groupId, { primary }] of this.groups)
+      if (primary !== null) updatePrimary(primary, groupId, observations)
+    for (const { from, groupId } of this.recent) if (from !== null) updatePrimary(from, groupId, observations)
+    for (const observation of observations)
+      for (const group of observation.groups) if (hasPrimary(group)) this.recordRole(observation, group, isGuarded)
+  }
+
+  private recordRole({ nodeId, atMs }: NodeObservation, group: GroupObservation, isGuarded: boolean): void {
+    const { groupId, role, forkedAt } = group
+    const known = this.groups.get(groupId) ?? { primary: null, standbys: new Set() }
+    this.groups.set(groupId, known)
+    if (role === 'standby' || role === 'replica') known.standbys.add(nodeId)
+    if (role !== 'primary') return
+    const from = known.primary
+    const isPromoted = known.standbys.delete(nodeId) && from?.nodeId !== nodeId
+    if (isPromoted) this.recent.push({ groupId, from, toId: nodeId, atMs, forkedAt: null, isGuarded })
+    // A former primary that returns alongside the new one is not a promotion.
+    if (isPromoted || from === null || (from.failedAtMs !== null && from.failedAtMs <= atMs)) {
+      known.primary = {
+        nodeId,
+        position: positionIn(group),
+        written: positionIn(group),
+        seenAtMs: atMs,
+        failedAtMs: null,
+      }
+    }
+    // It has joined the other primary in a ring, and not replaced it.
+    this.recent = this.recent.filter(
+      (each) => !(each.toId === nodeId && each.from?.failedAtMs === null && group.sources?.includes(each.from.nodeId)),
+    )
+    const failover = this.recent.findLast((each) => each.groupId === groupId)
+    if (failover?.toId === nodeId && forkedAt !== undefined) failover.forkedAt = forkedAt
+  }
+}
+
+/**
+ * Freezes the position at the first failure: what a member writes after a restart, such as a checkpoint, is not a lost
+ * write.
+ */
+function updatePrimary(primary: Primary, groupId: string, observations: readonly NodeObservation[]): void {
+  const observation = observations.find(({ nodeId }) => nodeId === primary.nodeId)
+  if (observation === undefined || primary.failedAtMs !== null) return
+  const group = observation.groups.find((each) => each.groupId === groupId)
+  if (group?.role !== 'primary') return void (primary.failedAtMs = observation.atMs)
+  const position = positionIn(group)
+  if (position === null) return
+  const committedAtMs = observation.progress?.committedAtMs
+  const showsCommits = committedAtMs !== undefined
+  // That time is rounded down to the second.
+  if (!showsCommits || (committedAtMs ?? -Infinity) > primary.seenAtMs - 1_000) primary.written = position
+  Object.assign(primary, { position, showsCommits, seenAtMs: observation.atMs })
+}
+
+/**
+ * Returns null while it is too early to decide: the fork point is still expected, or the former primary still accepts
+ * writes and has lost none yet.
+ */
+export function assessLostWrites(
+  snapshot: IncidentSnapshot,
+  { groupId, from, toId, atMs, forkedAt }: Failover,
+): Pick<RecordedLoss, 'finding' | 'sentence' | 'isIdle'> | null {
+  const lastPosition = from?.position ?? null
+  const missing = lastPosition && forkedAt && lostAmount(forkedAt, lastPosition)
+  if (missing === null && lastPosition !== null && snapshot.derivation.atMs - atMs < LIMITS.forkExpectedMs) return null
+  const ids = { groupId, formerPrimaryId: from?.nodeId ?? null, newPrimaryId: toId }
+  const leader = memberName(snapshot, toId)
+  if (from === null || lastPosition === null || missing === null) {
+    const finding = { ...ids, verdict: 'unknown', atLeast: null, unit: null, seenBeforeMs: null } as const
+    return {
+      finding,
+      sentence: incidentMessage(
+        lastPosition === null ? 'incident.loss.unknown.position' : 'incident.loss.unknown.fork',
+        { leader },
+      ),
+    }
+  }
+  // A hung primary may be replaced before the console's request times out.
+  const beforeMs = Math.round(
+    Math.min(from.failedAtMs ?? Math.max(atMs, from.seenAtMs), from.seenAtMs > atMs ? Infinity : atMs) - from.seenAtMs,
+  )
+  const [count, name] = [Number(missing), memberName(snapshot, from.nodeId)]
+  const finding = {
+    ...ids,
+    verdict: count > 0 ? 'lost' : 'none-known',
+    atLeast: count,
+    unit: lastPosition.unit,
+    seenBeforeMs: beforeMs,
+  } as const
+  if (count === 0)
+    return from.failedAtMs === null
+      ? null
+      : { finding, sentence: incidentMessage('incident.loss.none', { leader, name, beforeMs }) }
+  const seenKey = from.seenAtMs > atMs ? 'incident.loss.seen-after' : 'incident.loss.seen-before'
+  const amount = lastPosition.unit === 'bytes' ? { amount: formatBytes(count) } : { count }
+  return {
+    finding,
+    isIdle: (forkedAt && from.written && lostAmount(forkedAt, from.written)) === 0n,
+    sentence: incidentMessage(`incident.loss.${lastPosition.unit}`, { ...amount, leader, name, seenKey, beforeMs }),
+  }
+}
+
+export const hasLostWrites = ({ finding, isIdle }: Pick<RecordedLoss, 'finding' | 'isIdle'>): boolean =>
+  finding.verdict === 'lost' && isIdle !== true
+
+export const adviceOnLoss = ({ formerPrimary }: RecordedLoss): string =>
+  formerPrimary === undefined ? 'advice.save-former-primary' : `advice.loss-${formerPrimary}`
+
+/** It is about the cluster, so a silence of the failed member does not cover it. All servers derive the same key. */
+export const issueOfLoss = (clusterId: string, loss: RecordedLoss): HealthIssue => ({
+  key: `data-lost:${loss.finding.groupId}:${loss.finding.formerPrimaryId}>${loss.finding.newPrimaryId}`,
+  code: 'data-lost',
+  severity: 'critical',
+  clusterId,
+  by: [loss.finding.newPrimaryId],
+  sentence: loss.sentence,
+  cause: 'cause.failover-loss',
+  advice: adviceOnLoss(loss),
+})
+
+export function noteRejoin(loss: RecordedLoss, { moment }: IncidentSnapshot): void {
+  if (loss.formerPrimary === 'rejoined') return
+  const { groupId, formerPrimaryId, newPrimaryId } = loss.finding
+  const groupAt = (id: string | null): GroupObservation | undefined =>
+    moment.observations.find(({ nodeId }) => nodeId === id)?.groups.find((each) => each.groupId === groupId)
+  if (
+    groupAt(formerPrimaryId)?.leaderId === newPrimaryId ||
+    groupAt(newPrimaryId)?.peers.some(({ id }) => id === formerPrimaryId)
+  )
+    loss.formerPrimary = 'rejoined'
+  else if (groupAt(formerPrimaryId) !== undefined) loss.formerPrimary = 'running'
+  else delete loss.formerPrimary
+}

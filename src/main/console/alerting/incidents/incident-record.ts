@@ -1,0 +1,210 @@
+/** The record of an incident, in memory and in the history. */
+import * as v from 'valibot'
+import { INCIDENT_PART_KINDS, type IncidentPart } from '../../../../contract/incidents'
+import type { ConsoleMessageKey } from '../../../../contract/console-messages'
+import type { LocalizedMessage } from '../../../../core/observe'
+import { INCIDENT_LIMITS } from './limits'
+
+/**
+ * The kinds of failure. If two affect one member at the same time, the earlier one in this list is taken as the cause.
+ * `lie` is Byzantine misbehaviour. `effect` follows from any other, and is the cause only if no other is present.
+ * `planned` is a member that the user stopped or is starting.
+ */
+export const FAMILIES = [
+  'space',
+  'member',
+  'lie',
+  'network',
+  'disk',
+  'clock',
+  'certificate',
+  'other',
+  'effect',
+  'planned',
+] as const
+export type Family = (typeof FAMILIES)[number]
+
+const number = v.pipe(v.number(), v.finite())
+const texts = v.array(v.string())
+const sentence = v.object({ key: v.string(), parameters: v.record(v.string(), v.union([v.string(), number])) })
+
+const flag = v.exactOptional(v.literal(true))
+const lostWrites = v.object({
+  groupId: v.string(),
+  formerPrimaryId: v.nullable(v.string()),
+  newPrimaryId: v.string(),
+  verdict: v.picklist(['lost', 'none-known', 'unknown']),
+  atLeast: v.nullable(number),
+  unit: v.nullable(v.picklist(['bytes', 'entries'])),
+  seenBeforeMs: v.nullable(number),
+})
+
+const loss = v.object({
+  atMs: number,
+  finding: lostWrites,
+  sentence,
+  /** The missing log holds only the engine's own records, such as heartbeats. */
+  isIdle: v.exactOptional(v.boolean()),
+  /** What has become of the former primary. Omitted while it is down. */
+  formerPrimary: v.exactOptional(v.picklist(['running', 'rejoined'])),
+  /** Set once the loss is reported; null if the rule was disabled. */
+  alertId: v.exactOptional(v.nullable(v.string())),
+})
+export type RecordedLoss = v.InferOutput<typeof loss>
+
+const baseRecordSchema = v.object({
+  id: v.string(),
+  clusterId: v.string(),
+  sinceMs: number,
+  untilMs: v.nullable(number),
+  /** A draft is not published. It is discarded unless one of its symptoms is confirmed. */
+  isDraft: v.boolean(),
+  /** The best diagnosis so far. A lower rank is better. */
+  head: v.object({
+    rank: number,
+    family: v.picklist(FAMILIES),
+    cause: v.string(),
+    nodeIds: texts,
+    sentence,
+    likelyCause: v.string(),
+    advice: v.string(),
+    stopsWrites: flag,
+  }),
+  /** The name of the cluster's manager, if it has a primary. */
+  manager: v.optional(v.string()),
+  /** The symptom keys, alerts and faults that the incident has had. */
+  keys: texts,
+  alertIds: texts,
+  faultIds: texts,
+  /** When a cause last started, and when one was last seen. */
+  struckAtMs: number,
+  causeAtMs: number,
+  /** When it last had a symptom more severe than a warning-level effect. */
+  graveAtMs: v.exactOptional(number),
+  /** Since when it has been healthy; null while any symptom holds it open. */
+  wellSinceMs: v.nullable(number),
+  /** How often its cause has occurred, and the longest interval between two occurrences. */
+  times: number,
+  pauseMs: number,
+  outcome: v.nullable(sentence),
+  laterOutcomes: v.exactOptional(v.array(sentence)),
+  /** The number of groups in which writes stopped, according to the outcome. */
+  stoppedGroups: v.exactOptional(number),
+  /**
+   * Writes that a leader refused: the reason, since when (null if it has ended), the earlier duration, and whether all
+   * writes were refused.
+   */
+  refusal: v.exactOptional(v.object({ sentence, sinceMs: v.nullable(number), forMs: number, isWhole: v.boolean() })),
+  /** How long members were unobserved, and whether all of them were. */
+  blindness: v.exactOptional(v.object({ forMs: number, isWhole: v.boolean(), members: sentence.entries.parameters })),
+  /** The lost writes of each failover. `atMs` is when the new primary was first seen. */
+  losses: v.exactOptional(v.array(loss)),
+  /** The names of the first leader that was replaced, and of the latest one that took over. */
+  failover: v.exactOptional(v.object({ from: v.string(), to: v.string() })),
+  /** Its failed members that have not caught up, and whether all of those are back. */
+  recovery: v.optional(v.object({ nodeIds: texts, areBack: v.boolean() })),
+  /** What is wrong now, where that is no longer what `head` says. */
+  current: v.optional(v.object({ advice: v.string(), likelyCause: v.string() })),
+  /** The incident started as a planned switchover that became overdue. */
+  isOverdue: flag,
+  cost: v.object({
+    leaderlessMs: number,
+    leaderlessSinceMs: v.nullable(number),
+    hasNoElections: flag,
+    hasPrimary: flag,
+    requests: v.nullable(v.object({ waited: number, failed: number, writesWaited: number, writesFailed: number })),
+  }),
+  unseenMs: number,
+  /** It ended because the user stopped the cluster. */
+  isCutShort: v.boolean(),
+  /** It ended because the user detached the cluster. */
+  isDetached: flag,
+  parts: v.array(
+    v.object({ atMs: number, kind: v.picklist(INCIDENT_PART_KINDS), sentence, alertId: v.exactOptional(v.string()) }),
+  ),
+  counts: v.object(v.entriesFromList(INCIDENT_PART_KINDS, number)),
+  changedFirst: v.exactOptional(
+    v.array(v.object({ atMs: number, kind: v.string(), metric: v.string(), nodeId: v.nullable(v.string()), sentence })),
+  ),
+  needsYou: v.boolean(),
+  isSilenced: v.boolean(),
+  isNotified: v.boolean(),
+  /** Its last notification reported that writes continue. */
+  hasReassured: v.boolean(),
+  /**
+   * The id of the parent incident, whose card includes this one. It belongs to the coordination store that this cluster
+   * depends on.
+   */
+  partOf: v.exactOptional(v.string()),
+})
+export const incidentRecordSchema = v.object({
+  ...baseRecordSchema.entries,
+  /**
+   * The child incidents. `name` is the name of their cluster, `storeName` that of this cluster, and `kept` their
+   * record.
+   */
+  dependents: v.exactOptional(v.array(v.object({ name: v.string(), storeName: v.string(), kept: baseRecordSchema }))),
+})
+export type BaseIncidentRecord = v.InferOutput<typeof baseRecordSchema>
+export type IncidentRecord = v.InferOutput<typeof incidentRecordSchema>
+export type IncidentDiagnosis = IncidentRecord['head']
+
+export const incidentMessage = (
+  key: ConsoleMessageKey,
+  parameters: LocalizedMessage['parameters'] = {},
+): LocalizedMessage => ({ key, parameters })
+
+export const createDraftRecord = (
+  id: string,
+  clusterId: string,
+  sinceMs: number,
+  head: IncidentDiagnosis,
+): IncidentRecord => ({
+  id,
+  clusterId,
+  sinceMs,
+  untilMs: null,
+  isDraft: true,
+  head,
+  keys: [],
+  alertIds: [],
+  faultIds: [],
+  struckAtMs: sinceMs,
+  causeAtMs: sinceMs,
+  wellSinceMs: null,
+  times: 1,
+  pauseMs: 0,
+  outcome: null,
+  cost: { leaderlessMs: 0, leaderlessSinceMs: null, requests: null },
+  unseenMs: 0,
+  isCutShort: false,
+  parts: [],
+  counts: { fault: 0, member: 0, election: 0, link: 0, alert: 0, unseen: 0 },
+  needsYou: false,
+  isSilenced: false,
+  isNotified: false,
+  hasReassured: false,
+})
+
+/** Returns false if the list already has the item. Evicts the oldest item if the list is full. */
+export function addUnique(list: string[], item: string): boolean {
+  if (list.includes(item)) return false
+  if (list.push(item) > INCIDENT_LIMITS.keysMax) list.shift()
+  return true
+}
+
+export function addPart({ parts, counts }: IncidentRecord, part: IncidentPart): void {
+  counts[part.kind] += 1
+  if (part.kind === 'link' && counts.link > INCIDENT_LIMITS.linkPartsMax) return
+  if (parts.push(part) > INCIDENT_LIMITS.partsMax) parts.splice(INCIDENT_LIMITS.partsMax / 2, 1)
+}
+
+/** True if writes are stopped now, because there is no leader or because they are refused. */
+export const isOutage = ({ cost, refusal }: BaseIncidentRecord): boolean =>
+  (cost.leaderlessSinceMs ?? refusal?.sinceMs ?? null) !== null
+
+/** Appends an outcome. The first one is never overwritten. */
+export function addOutcome(record: IncidentRecord, outcome: LocalizedMessage): void {
+  if (record.outcome === null) record.outcome = outcome
+  else record.laterOutcomes = [...(record.laterOutcomes ?? []), outcome].slice(0, INCIDENT_LIMITS.laterOutcomesMax)
+}

@@ -1,0 +1,520 @@
+/**
+ * Tracks the incidents of one cluster. Each step supplies the time, so a recording replays exactly as it ran live.
+ *
+ * Each symptom is assigned to its incident, or opens a draft. A draft becomes an incident once one of its symptoms is
+ * confirmed. Until then it collects related symptoms, so that the cause comes first even if an effect is detected
+ * earlier. An incident ends when no symptom holds it open.
+ */
+import type { IncidentPartKind } from '../../../../contract/incidents'
+import type { LoadSample } from '../../../../contract/load'
+import { isOperationInProgress } from '../../../../contract/managed-change'
+import { managerOf } from '../../../../core/observation'
+import { formatGroupNames, leaderOf, WRITABLE_GROUPS_SUFFIX, type ClusterEvent } from '../../../../core/observe'
+import {
+  disruptsQuorum,
+  hasActiveCause,
+  findIncidentFor,
+  involvesMembers,
+  isUnobserved,
+  type TrackedIncident,
+} from './correlation'
+import {
+  addOutcome,
+  addPart,
+  createDraftRecord,
+  addUnique,
+  incidentMessage,
+  type IncidentRecord,
+  type RecordedLoss,
+} from './incident-record'
+import { refreshDiagnosis } from './diagnosis'
+import { findRecoveryFor, RecoveryTracker } from './recovery'
+import { FailoverTracker, assessLostWrites, hasLostWrites, issueOfLoss, noteRejoin, type Failover } from './failovers'
+import { INCIDENT_LIMITS as LIMITS } from './limits'
+import { describeOutcome, LeaderTermTracker, countWritableGroups } from './leader-terms'
+import { endOutage, endLeaderlessPeriod, recordUnobservedTime, recordWriteRefusal } from './outages'
+import {
+  findOutageSymptom,
+  memberName,
+  toDiagnosis,
+  isCause,
+  isWarning,
+  PARTITION_KEY_PREFIX,
+  rankOf,
+  collectSymptoms,
+  startingMemberIds,
+  stopsWrites,
+  unobservedMemberIds,
+  extendDiagnosis,
+  type IncidentSnapshot,
+  type Symptom,
+} from './symptoms'
+
+const PART_KIND_BY_EVENT: Partial<Record<ClusterEvent['kind'], IncidentPartKind>> = {
+  'node-down': 'member',
+  'node-up': 'member',
+  'leader-elected': 'election',
+  'link-down': 'link',
+  'link-up': 'link',
+}
+
+const isStopped = ({ lab }: IncidentSnapshot): boolean => lab?.phase === 'stopped' || lab?.phase === 'stopping'
+
+/** True while Quorate itself is starting, stopping or changing something. */
+const isBeingChanged = ({ lab, derivation }: IncidentSnapshot): boolean =>
+  lab !== null &&
+  (lab.phase !== 'running' ||
+    isOperationInProgress(lab.operation) ||
+    startingMemberIds(lab).length > 0 ||
+    lab.faults.some(({ fault, sinceMs }) => fault.kind === 'stopped' && derivation.atMs - sinceMs < LIMITS.togetherMs))
+
+export class IncidentTracker {
+  /** Drafts, open incidents, and recently ended ones whose cause may recur. Oldest first. */
+  incidents: TrackedIncident[]
+  private readonly clusterId: string
+  private readonly leaderTerms = new LeaderTermTracker()
+  private readonly failovers = new FailoverTracker()
+  private readonly recoveries = new RecoveryTracker()
+  /** The incident of the last leader change. */
+  private takeover: {
+    readonly record: IncidentRecord
+    readonly leaderId: string | null
+    readonly atMs: number
+  } | null = null
+  private lastStepMs: number | null
+  private isResumed: boolean
+  private settledAtMs = 0
+  private plannedAtMs: number | null = null
+  /** Since when the cluster has needed attention, and whether its margin is exactly zero; null if it needs none. */
+  private attentionState: { readonly isAtEdge: boolean; readonly sinceMs: number } | null = null
+  private draftCount = 0
+
+  /**
+   * `open` holds the incidents left open by the previous console run, which observed the cluster until `seenUntilMs`.
+   */
+  constructor(clusterId: string, open: readonly IncidentRecord[] = [], seenUntilMs: number | null = null) {
+    this.clusterId = clusterId
+    this.incidents = open.map((record) => ({ record, symptoms: [] }))
+    this.isResumed = open.length > 0
+    this.lastStepMs = this.isResumed ? Math.max(seenUntilMs ?? 0, ...open.map(({ causeAtMs }) => causeAtMs)) : null
+  }
+
+  /** Records that the user has changed the cluster through Quorate. */
+  recordPlannedChange(atMs: number): void {
+    this.plannedAtMs = atMs
+  }
+
+  /**
+   * Adds the load's delayed and failed requests to the newest disruptive incident, and to each draft, since any draft
+   * may turn out to be the cause.
+   */
+  recordLoadSample({ waited, writesWaited, writesFailed, errors, unknownOutcomes }: LoadSample): void {
+    const open = this.open().filter((each) => disruptsQuorum(each) || each.record.head.family === 'disk')
+    const newest = open.findLast(({ record }) => !record.isDraft)
+    for (const {
+      record: { cost },
+    } of open.filter((each) => each === newest || each.record.isDraft)) {
+      const sum = (cost.requests ??= { waited: 0, failed: 0, writesWaited: 0, writesFailed: 0 })
+      sum.waited += waited
+      sum.failed += errors + unknownOutcomes
+      sum.writesWaited += writesWaited
+      sum.writesFailed += writesFailed
+    }
+  }
+
+  step(snapshot: IncidentSnapshot): void {
+    const { atMs } = snapshot.derivation
+    const previousMs = this.handleObservationGap(atMs)
+    const isPlanned = this.isPlanned(snapshot)
+    this.incidents = this.incidents.flatMap(({ record }) =>
+      record.untilMs === null ||
+      (atMs - record.untilMs < LIMITS.flapMs && (!record.isDraft || (record.head.family === 'network' && !isPlanned)))
+        ? [{ record, symptoms: [] }]
+        : [],
+    )
+    if (isStopped(snapshot)) this.leaderTerms.reset()
+    else {
+      // The effects of a planned change are expected. A member failure during it is not.
+      for (const symptom of collectSymptoms(snapshot))
+        this.assignSymptom(
+          isPlanned && symptom.alert && ['effect', 'network'].includes(symptom.family)
+            ? { ...symptom, isConfirmed: false }
+            : symptom,
+          snapshot,
+        )
+      if (snapshot.isHandingOver) this.leaderTerms.reset()
+      else this.trackLeader(snapshot, isPlanned || snapshot.switchover === 'on-time')
+      for (const event of snapshot.events) this.attachEvent(event)
+    }
+    for (const incident of this.open()) this.updateLifecycle(incident, snapshot, previousMs)
+    this.failovers.step(snapshot, isPlanned || snapshot.isHandingOver === true)
+    for (const failover of this.failovers.recent) this.recordLostWrites(failover, snapshot)
+    for (const { record } of this.incidents) for (const loss of record.losses ?? []) noteRejoin(loss, snapshot)
+    this.updateAttention(snapshot)
+  }
+
+  /** Ends the open incidents, and returns them. */
+  detach(atMs: number): IncidentRecord[] {
+    const open = this.open().flatMap(({ record }) => (record.isDraft ? [] : [record]))
+    for (const record of open) {
+      endOutage(record, atMs)
+      if (record.wellSinceMs === null) record.isDetached = true
+      record.untilMs = Math.max(record.sinceMs, record.wellSinceMs ?? atMs)
+    }
+    return open
+  }
+
+  private open(): TrackedIncident[] {
+    return this.incidents.filter(({ record }) => record.untilMs === null)
+  }
+
+  /**
+   * Returns the time of the last step. After a gap in observation, records the gap in the open incidents and returns
+   * null.
+   */
+  private handleObservationGap(atMs: number): number | null {
+    const { lastStepMs, isResumed } = this
+    this.lastStepMs = atMs
+    this.isResumed = false
+    if (lastStepMs === null || (!isResumed && Math.abs(atMs - lastStepMs) <= LIMITS.gapMs)) return lastStepMs
+    const forMs = Math.max(0, atMs - lastStepMs)
+    this.leaderTerms.reset()
+    this.attentionState = null
+    this.settledAtMs = atMs + LIMITS.settleMs
+    for (const { record } of this.open()) {
+      endOutage(record, lastStepMs)
+      if (record.graveAtMs !== undefined) record.graveAtMs += forMs
+      else record.graveAtMs = atMs
+      record.unseenMs += forMs
+      addPart(record, { atMs: lastStepMs, kind: 'unseen', sentence: incidentMessage('incident.unseen', { forMs }) })
+    }
+    return null
+  }
+
+  private isPlanned(snapshot: IncidentSnapshot): boolean {
+    const { atMs, state } = snapshot.derivation
+    if (isBeingChanged(snapshot)) this.plannedAtMs = atMs
+    else if (
+      this.plannedAtMs !== null &&
+      Math.abs(atMs - this.plannedAtMs) > (state === 'quorate' ? LIMITS.plannedMinMs : LIMITS.plannedMaxMs)
+    )
+      this.plannedAtMs = null
+    return this.plannedAtMs !== null
+  }
+
+  private assignSymptom(found: Symptom, snapshot: IncidentSnapshot): TrackedIncident | undefined {
+    const recovering = findRecoveryFor(this.open(), found, snapshot)
+    const symptom: Symptom = recovering ? { ...found, family: 'effect' } : found
+    const incident =
+      recovering ?? findIncidentFor(this.incidents, symptom) ?? this.openDraft(symptom, snapshot.derivation.atMs)
+    if (incident === undefined) return undefined
+    const { record, symptoms } = incident
+    const { alert, faultId, sinceMs, sentence } = symptom
+    symptoms.push(symptom)
+    record.untilMs = null
+    if (addUnique(record.keys, symptom.key) && symptom.cause === record.head.cause)
+      record.struckAtMs = Math.max(record.struckAtMs, sinceMs)
+    if (faultId !== undefined && addUnique(record.faultIds, faultId))
+      addPart(record, { atMs: sinceMs, kind: 'fault', sentence })
+    if (alert?.phase === 'firing' && addUnique(record.alertIds, alert.id))
+      addPart(record, { atMs: alert.firedAtMs ?? sinceMs, kind: 'alert', sentence: alert.sentence, alertId: alert.id })
+    if (!symptom.isPresent || record.head.family === 'planned') return incident
+    // An unobserved member turned out to have failed. Later symptoms belong to that failure.
+    if (isUnobserved(record.head) && symptom.family === 'member')
+      Object.assign(record, { head: toDiagnosis(symptom), struckAtMs: sinceMs })
+    else if (rankOf(symptom) < record.head.rank) record.head = toDiagnosis(symptom)
+    else if (
+      rankOf(symptom) === record.head.rank &&
+      (symptom.cause === record.head.cause || symptom.family === 'member')
+    )
+      record.head = extendDiagnosis(snapshot, record.head, symptom)
+    return incident
+  }
+
+  private openDraft(symptom: Symptom, atMs: number): TrackedIncident | undefined {
+    if (!symptom.isPresent || this.open().length >= LIMITS.openMax) return undefined
+    // An alert may come from an earlier incident and predate this one, so its start time is not used.
+    const sinceMs = Math.round(symptom.alert ? atMs : symptom.sinceMs)
+    const incident = {
+      record: createDraftRecord(
+        `${this.clusterId}-${sinceMs.toString(36)}-${++this.draftCount}`,
+        this.clusterId,
+        sinceMs,
+        toDiagnosis(symptom),
+      ),
+      symptoms: [],
+    }
+    this.incidents.push(incident)
+    return incident
+  }
+
+  private trackLeader(snapshot: IncidentSnapshot, isPlanned: boolean): void {
+    const { atMs } = snapshot.derivation
+    const symptom = this.leaderTerms.step(snapshot, isPlanned)
+    const { leaderlessPeriod: leaderless } = this.leaderTerms
+    if (snapshot.derivation.state === 'unknown') for (const { record } of this.open()) endLeaderlessPeriod(record, atMs)
+    if (symptom === null || leaderless === null) return
+    const incident = this.assignSymptom(symptom, snapshot)
+    if (incident === undefined) return this.leaderTerms.reset()
+    const { record } = incident
+    for (const other of this.incidents) other.record.cost.leaderlessSinceMs = null
+    // The exact time of a lab fault is known. Use it, unless the next leader was seen before that time.
+    const hasDirectCause =
+      record.outcome === null &&
+      record.cost.leaderlessMs === 0 &&
+      !leaderless.isPartlySeen &&
+      record.faultIds.length > 0 &&
+      involvesMembers(incident, [leaderless.from?.leaderId ?? '']) &&
+      leaderless.sinceMs - record.struckAtMs <= LIMITS.aftermathMs
+    const sinceMs =
+      hasDirectCause && record.struckAtMs < (leaderless.filled?.atMs ?? Infinity)
+        ? Math.min(record.struckAtMs, leaderless.sinceMs)
+        : leaderless.missedSinceMs
+    if (snapshot.switchover === 'overdue') record.isOverdue = true
+    if (leaderless.filled === null) return void (record.cost.leaderlessSinceMs = sinceMs)
+    if (addUnique(record.keys, `${symptom.key}:filled`)) {
+      record.cost.leaderlessSinceMs = sinceMs
+      endLeaderlessPeriod(record, leaderless.filled.atMs)
+      const [{ by }, afterMs] = [
+        leaderless.filled,
+        leaderless.isPartlySeen ? 0 : Math.round(leaderless.countedMs + leaderless.filled.atMs - sinceMs),
+      ]
+      // A returning member may force an election that changes nothing.
+      if (record.outcome === null || by.leaderId !== leaderless.from?.leaderId || afterMs >= LIMITS.needMs)
+        addOutcome(record, describeOutcome(snapshot, leaderless, by, afterMs))
+      if (by.leaderId !== leaderless.from?.leaderId) this.takeover = { record, leaderId: by.leaderId, atMs }
+      const fromId = leaderless.from?.leaderId
+      if (fromId && by.leaderId && fromId !== by.leaderId)
+        record.failover = {
+          from: record.failover?.from ?? memberName(snapshot, fromId),
+          to: memberName(snapshot, by.leaderId),
+        }
+    }
+    // The leaderless period is over. Its symptom remains only to wait for the cause.
+    incident.symptoms.splice(-1, 1, {
+      ...symptom,
+      isPresent: false,
+      isConfirmed: symptom.isConfirmed || (!leaderless.isPlanned && record.counts.election > 1),
+    })
+    if (!record.isDraft || leaderless.isPlanned || atMs - leaderless.sinceMs >= LIMITS.causeWaitMs)
+      this.leaderTerms.leaderlessPeriod = null
+  }
+
+  /**
+   * Records the lost writes of a failover. A finding only grows. While two primaries accept writes, it is updated each
+   * time it doubles.
+   */
+  private recordLostWrites(failover: Failover, snapshot: IncidentSnapshot): void {
+    const { groupId, from, toId, atMs } = failover
+    const isSameFailover = (loss: RecordedLoss): boolean => loss.atMs === atMs && loss.finding.groupId === groupId
+    const incidents = this.incidents.filter(
+      ({ record }) => !record.isDraft && (record.untilMs ?? Infinity) >= atMs - LIMITS.togetherMs,
+    )
+    const takeover =
+      this.takeover?.leaderId === toId && this.takeover.atMs >= atMs - LIMITS.togetherMs ? this.takeover.record : null
+    // With several groups, leaderless periods are not tracked, so the failover belongs to the failure of the former
+    // primary.
+    const involvesFormerPrimary = (each: TrackedIncident): boolean =>
+      countWritableGroups(snapshot.derivation) > 1 &&
+      each.record.sinceMs <= atMs + LIMITS.causeWaitMs &&
+      ['member', 'network'].includes(each.record.head.family) &&
+      involvesMembers(each, [from?.nodeId ?? ''])
+    const isSplit = (each: TrackedIncident): boolean =>
+      each.record.head.cause === 'two-primaries' && involvesMembers(each, [from?.nodeId ?? ''])
+    const isLatest = this.failovers.recent.findLast((each) => each.groupId === groupId) === failover
+    const loss = assessLostWrites(snapshot, failover)
+    if (loss === null) return
+    const { record } =
+      incidents.findLast(
+        (each) =>
+          each.record.losses?.some(isSameFailover) === true ||
+          (isLatest && (each.record === takeover || involvesFormerPrimary(each) || isSplit(each))),
+      ) ??
+      this.openForLoss(failover, { atMs, ...loss }, snapshot) ??
+      {}
+    if (record === undefined) return
+    failover.isRecorded = true
+    const known = record.losses?.find(isSameFailover)
+    if (known === undefined) record.losses = [...(record.losses ?? []), { atMs, ...loss }].slice(0, LIMITS.lossesMax)
+    else if (
+      (hasLostWrites(loss) && !hasLostWrites(known)) ||
+      (loss.finding.atLeast ?? -1) > (known.finding.atLeast ?? -1) * (from?.failedAtMs === null ? 2 : 1)
+    )
+      Object.assign(known, loss)
+  }
+
+  /** A switchover is no incident, unless it loses the writes of clients. */
+  private openForLoss(
+    { from, isGuarded, isRecorded }: Failover,
+    loss: RecordedLoss,
+    snapshot: IncidentSnapshot,
+  ): TrackedIncident | undefined {
+    const { atMs } = snapshot.derivation
+    if (
+      isGuarded ||
+      isRecorded ||
+      !from?.showsCommits ||
+      !hasLostWrites(loss) ||
+      atMs - loss.atMs < LIMITS.forkExpectedMs
+    )
+      return undefined
+    const { key, code, cause, advice } = issueOfLoss(this.clusterId, loss)
+    const sentence = incidentMessage('incident.stepped-down.primary', { name: memberName(snapshot, from.nodeId) })
+    const incident = this.openDraft(
+      {
+        key,
+        family: 'other',
+        cause: code,
+        nodeIds: [from.nodeId],
+        sentence,
+        likelyCause: cause,
+        advice,
+        sinceMs: loss.atMs,
+        isConfirmed: true,
+        isPresent: true,
+      },
+      atMs,
+    )
+    if (incident !== undefined) incident.record.isDraft = false
+    return incident
+  }
+
+  private attachEvent({ kind, atMs, nodeId, sentence }: ClusterEvent): void {
+    const part = PART_KIND_BY_EVENT[kind]
+    if (part === undefined) return
+    const open = this.open().filter(disruptsQuorum)
+    const incident =
+      part === 'member'
+        ? open.findLast((each) => involvesMembers(each, [nodeId ?? '']))
+        : (open.find(({ symptoms }) => part === 'election' && symptoms.some(({ cause }) => cause === 'stepped-down')) ??
+          open.findLast(({ record }) => !record.isDraft) ??
+          open.at(-1))
+    if (incident !== undefined) addPart(incident.record, { atMs, kind: part, sentence })
+  }
+
+  /** Promotes a draft to an incident, or ends either. */
+  private updateLifecycle(incident: TrackedIncident, snapshot: IncidentSnapshot, previousMs: number | null): void {
+    const { record, symptoms } = incident
+    const { atMs } = snapshot.derivation
+    const isSettled = atMs >= this.settledAtMs
+    const hasDirectCause = symptoms.some(
+      (symptom) =>
+        symptom.isPresent &&
+        symptom.family === record.head.family &&
+        isCause(symptom) &&
+        (record.faultIds.length === 0 || symptom.faultId !== undefined),
+    )
+    if (
+      hasDirectCause &&
+      isSettled &&
+      previousMs !== null &&
+      record.causeAtMs < previousMs &&
+      record.sinceMs < record.causeAtMs &&
+      (record.wellSinceMs !== null || record.faultIds.length > 0)
+    ) {
+      record.times += 1
+      record.pauseMs = Math.max(record.pauseMs, atMs - record.causeAtMs)
+    }
+    if (hasDirectCause) record.causeAtMs = Math.max(atMs, record.sinceMs + 1)
+    if (record.isDraft && record.head.family !== 'planned')
+      record.isDraft =
+        record.times < LIMITS.flapsSure &&
+        !symptoms.some((symptom) => symptom.isConfirmed && (symptom.isPresent || !symptom.alert))
+    if (stallsWithoutElection(snapshot)) record.cost.hasNoElections = true
+    if (snapshot.derivation.rule === 'primary') record.cost.hasPrimary = true
+    if (record.cost.hasPrimary) record.manager = managerOf(snapshot.moment.observations)?.name
+    if (isStopped(snapshot)) record.recovery = undefined
+    else this.recoveries.step(incident, snapshot)
+    refreshDiagnosis(incident, Math.floor(atMs / LIMITS.refreshMs) !== Math.floor((previousMs ?? 0) / LIMITS.refreshMs))
+    recordStoppedGroups(incident, snapshot)
+    recordWriteRefusal(incident, snapshot, this.leaderTerms.leaderlessPeriod?.filled === null)
+    recordUnobservedTime(incident, snapshot, previousMs)
+    const present = symptoms.filter(({ isPresent }) => isPresent)
+    const isMasked = !record.isDraft && isRecoveryUnknown(record, snapshot)
+    if (isMasked || !present.every(isWarning)) record.graveAtMs = atMs
+    if (isMasked || record.recovery?.areBack || present.some((symptom) => holdsOpen(record, symptom)))
+      return void (record.wellSinceMs = null)
+    if (record.wellSinceMs === null) record.isCutShort = isStopped(snapshot)
+    record.wellSinceMs ??= atMs
+    const quietPeriodMs = Math.min(LIMITS.flapMs, LIMITS.calmMs + 2 * record.pauseMs)
+    const healthyForMs = Math.abs(atMs - record.wellSinceMs)
+    const isClear = symptoms.every((symptom) => !holdsOpen(record, symptom) && healthyForMs >= LIMITS.aftermathMs)
+    const mayEnd = record.isDraft
+      ? symptoms.every(({ alert }) => alert)
+      : isClear && isSettled && healthyForMs >= quietPeriodMs
+    if (!mayEnd) return
+    endOutage(record, record.wellSinceMs)
+    record.untilMs = Math.max(record.sinceMs, record.wellSinceMs)
+  }
+
+  /**
+   * Marks the incidents that need attention. Of several, the newest is the one that used up the margin or lost the
+   * quorum.
+   */
+  private updateAttention({ derivation: { atMs, need, margin, state } }: IncidentSnapshot): void {
+    const open = this.open().filter(({ record }) => !record.isDraft)
+    for (const { record, symptoms } of open)
+      record.needsYou ||= symptoms.some(
+        (symptom) =>
+          stopsWrites(symptom) ||
+          (symptom.isPresent && symptom.alert?.phase === 'firing' && symptom.alert.severity === 'critical'),
+      )
+    const hasNoMargin = margin.canLose === 0
+    const isClusterUnobserved = state === 'unknown' && this.open().some(({ symptoms }) => symptoms.some(isUnobserved))
+    if (need !== 'needs-you' || isClusterUnobserved || (margin.canLose ?? 0) > 0) this.attentionState = null
+    else if (this.attentionState?.isAtEdge !== hasNoMargin)
+      this.attentionState = { isAtEdge: hasNoMargin, sinceMs: atMs }
+    if (this.attentionState === null || atMs - this.attentionState.sinceMs < LIMITS.needMs) return
+    const ongoing = open.filter((each) => disruptsQuorum(each) && each.record.wellSinceMs === null)
+    const newest = ongoing.findLast(hasActiveCause) ?? ongoing.at(-1)
+    if (newest !== undefined && (!hasNoMargin || !ongoing.some(({ record }) => record.needsYou)))
+      newest.record.needsYou = true
+  }
+}
+
+/**
+ * A warning that outlasts an outage or its cause becomes a separate incident. Warnings about the failed member stay
+ * with its failure only if writes never stopped.
+ */
+function holdsOpen({ head, isDraft, outcome, refusal, cost }: IncidentRecord, symptom: Symptom): boolean {
+  if (isDraft || !isWarning(symptom)) return true
+  if (outcome !== null || refusal !== undefined || cost.leaderlessMs > 0) return false
+  return isCause(head)
+    ? symptom.nodeIds.some((id) => head.nodeIds.includes(id))
+    : head.cause !== 'quorum-lost' && head.cause !== 'no-leader'
+}
+
+/** True if the cluster has no elections, or its writes have stopped while the primary remains. */
+const stallsWithoutElection = ({ moment, derivation }: IncidentSnapshot): boolean =>
+  (derivation.configuration ?? derivation.store) !== undefined ||
+  moment.observations.some(({ groups }) => groups[0]?.rule === 'last-view') ||
+  (derivation.state === 'no-quorum' && leaderOf(derivation) !== null)
+
+/**
+ * `LeaderTermTracker` tracks a single group. With several, the alert identifies the groups in which writes have
+ * stopped.
+ */
+function recordStoppedGroups({ record, symptoms }: TrackedIncident, { derivation }: IncidentSnapshot): void {
+  if (countWritableGroups(derivation) < 2 || !isCause(record.head)) return
+  const outage = findOutageSymptom(
+    symptoms.filter(({ key, isConfirmed }) => isConfirmed && key.endsWith(WRITABLE_GROUPS_SUFFIX)),
+  )
+  const groups = derivation.issues.find(({ key }) => key === outage?.key)?.groups
+  if (groups === undefined || groups.count <= (record.stoppedGroups ?? 0)) return
+  record.stoppedGroups = groups.count
+  record.outcome = incidentMessage('incident.outage.groups', { groups: formatGroupNames(groups.worst, groups.count) })
+}
+
+/** Missing data is not a recovery: an unreachable member or a partition hides whether the cause has ended. */
+function isRecoveryUnknown({ head, faultIds }: IncidentRecord, snapshot: IncidentSnapshot): boolean {
+  const { state, topology, issues } = snapshot.derivation
+  if (isStopped(snapshot) || isUnobserved(head)) return false
+  const members = topology.nodes.filter(({ id }) => head.nodeIds.includes(id))
+  if (state === 'unknown' || members.some(({ id, stale }) => stale || unobservedMemberIds(snapshot).includes(id)))
+    return true
+  if (faultIds.length > 0 || !['network', 'disk', 'clock'].includes(head.family)) return false
+  return (
+    members.some(({ reachability }) => reachability !== 'ok') ||
+    (head.family === 'network' && issues.some(({ key }) => key.startsWith(PARTITION_KEY_PREFIX)))
+  )
+}

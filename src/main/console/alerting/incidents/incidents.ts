@@ -1,0 +1,338 @@
+/** The incidents of all clusters: a tracker for each, the contract handlers, persistence and notifications. */
+import * as v from 'valibot'
+import type { InputOf } from '../../../../contract/define'
+import { affectedClusterIds, type Incident, type incidentsContract } from '../../../../contract/incidents'
+import { isFiringUnsilenced, type AlertState } from '../../../../contract/health'
+import type { LoadSample } from '../../../../contract/load'
+import { fail, ok, type Result } from '../../../../core/base'
+import type { HealthIssue, LocalizedMessage } from '../../../../core/observe'
+import type { Handlers } from '../../../../wire/handlers'
+import type { TrackedIncident } from './correlation'
+import { IncidentTracker } from './incident-tracker'
+import { toIncidentCard } from './card'
+import { hasLostWrites, issueOfLoss } from './failovers'
+import { addPart, addUnique, incidentRecordSchema, incidentMessage, type IncidentRecord } from './incident-record'
+import { INCIDENT_LIMITS } from './limits'
+import { isCause, stopsWrites, type IncidentSnapshot } from './symptoms'
+import { DependencyCorrelator } from './dependency-correlator'
+
+type Query = InputOf<(typeof incidentsContract)['incidents.list']>
+
+export interface IncidentPorts {
+  /** Null if there is no history. */
+  readonly store: {
+    open(): readonly unknown[]
+    list(query: Query): readonly unknown[]
+    get?(id: string): unknown
+    save(record: IncidentRecord): unknown
+  } | null
+  /** Returns when the previous console run last recorded anything for the cluster. */
+  readonly seenUntilMs: (clusterId: string) => number | null
+  readonly nameOf?: (clusterId: string) => string | undefined
+  readonly isSilenced: (clusterId: string, nodeId: string | null) => boolean
+  /** Whether the rule with this code has notifications enabled. */
+  readonly notifies: (clusterId: string, code: string) => boolean
+  readonly losses?: {
+    /** Called once for each failover that lost writes. Returns its alert, or null if the rule is disabled. */
+    report(issue: HealthIssue, formerPrimaryId: string | null): AlertState | null
+    amend(alertId: string, issue: HealthIssue): void
+  }
+  /** Called when an incident needs attention, and when such an incident ends. */
+  readonly notify: (incident: Incident, sentences: readonly LocalizedMessage[]) => void
+}
+
+/** Skips corrupt rows. */
+const parseRecords = (rows: readonly unknown[] = []): IncidentRecord[] =>
+  rows.filter((row) => v.is(incidentRecordSchema, row))
+
+/** For a record whose parent was deleted with the history of its coordination store. */
+const withoutParent = ({ partOf: _partOf, ...record }: IncidentRecord): IncidentRecord => record
+
+/** Drops the details of the older incidents in a long list, so that it fits into one message. */
+function fitIntoMessage(newestFirst: readonly Incident[]): Incident[] {
+  let bytes = 0
+  return newestFirst.map((incident) => {
+    bytes += Buffer.byteLength(JSON.stringify(incident))
+    return bytes <= INCIDENT_LIMITS.detailedBytesMax
+      ? incident
+      : { ...incident, parts: [], changedFirst: [], alertIds: [], faultIds: incident.faultIds.slice(0, 1) }
+  })
+}
+
+export class Incidents {
+  private readonly ports: IncidentPorts
+  private readonly trackers = new Map<string, IncidentTracker>()
+  /** The last published state of each incident, serialized. */
+  private readonly lastPublished = new WeakMap<IncidentRecord, string>()
+  private ended: IncidentRecord[] = []
+  private readonly dependencies = new DependencyCorrelator()
+  /** The parent of each incident that is part of another. */
+  private readonly parents = new WeakMap<IncidentRecord, IncidentRecord>()
+  /** The latest summary of each cluster. */
+  private readonly summaries = new Map<string, LocalizedMessage>()
+  private readonly listeners = new Set<(incident: Incident) => void>()
+
+  /** Restores the incidents that were open when the console last ran. */
+  constructor(ports: IncidentPorts) {
+    this.ports = ports
+    const open = parseRecords(ports.store?.open())
+    for (const id of new Set(open.map(({ clusterId }) => clusterId)))
+      this.trackers.set(
+        id,
+        new IncidentTracker(
+          id,
+          open.filter(({ clusterId }) => clusterId === id),
+          ports.seenUntilMs(id),
+        ),
+      )
+    for (const record of open) this.lastPublished.set(record, '')
+    for (const record of open) {
+      const parent =
+        this.recordsInMemory().find(({ id }) => id === record.partOf) ?? this.loadRecord(record.partOf ?? '')
+      const entry = parent?.dependents?.find((each) => each.kept.id === record.id)
+      if (parent === undefined || entry === undefined) delete record.partOf
+      else this.parents.set((entry.kept = record), parent)
+    }
+  }
+
+  readonly handlers = {
+    'incidents.list': (query) => ok(fitIntoMessage(this.list(query))),
+    'incidents.get': ({ incidentId }) => this.find(incidentId),
+    'incidents.watch': (_input, sink) => ok(this.watch((incident) => sink.push(incident, incident.id))),
+  } satisfies Partial<Handlers<typeof incidentsContract>>
+
+  /** Sends the listener each open incident, then each change. Returns the unsubscribe function. */
+  watch(listener: (incident: Incident) => void): () => void {
+    for (const record of new Set(this.open().map((each) => this.parents.get(each) ?? each)))
+      listener(toIncidentCard(record))
+    this.listeners.add(listener)
+    return () => void this.listeners.delete(listener)
+  }
+
+  /** An incident that is part of another is listed as its parent. */
+  list(query: Query): Incident[] {
+    const { clusterId, fromMs, toMs, limit } = query
+    const latest = new Map(
+      [...parseRecords(this.ports.store?.list(query)), ...this.recordsInMemory()].map((record) => [record.id, record]),
+    )
+    const parentRecords = [...latest.values()].map((record) =>
+      record.partOf === undefined
+        ? record
+        : (latest.get(record.partOf) ?? this.loadRecord(record.partOf) ?? withoutParent(record)),
+    )
+    return [...new Map(parentRecords.map((record) => [record.id, record])).values()]
+      .map(toIncidentCard)
+      .filter(
+        (card) =>
+          (clusterId === null || affectedClusterIds(card).includes(clusterId)) &&
+          (card.untilMs ?? Infinity) >= fromMs &&
+          card.sinceMs <= (toMs ?? Infinity),
+      )
+      .sort((one, other) => other.sinceMs - one.sinceMs)
+      .slice(0, limit)
+  }
+
+  find(id: string): Result<Incident, 'not-found'> {
+    const byId = (recordId?: string): IncidentRecord | undefined =>
+      this.recordsInMemory().findLast((each) => each.id === recordId) ?? this.loadRecord(recordId ?? '')
+    const record = byId(id)
+    if (record === undefined)
+      return fail(
+        'not-found',
+        'There is no incident with this id.',
+        '`quorate incidents` lists them. Old ones expire with the history.',
+      )
+    return ok(toIncidentCard(byId(record.partOf) ?? withoutParent(record)))
+  }
+
+  observe(snapshot: IncidentSnapshot): void {
+    const { clusterId, atMs } = snapshot.derivation
+    const tracker = this.trackers.get(clusterId) ?? new IncidentTracker(clusterId)
+    this.trackers.set(clusterId, tracker)
+    this.summaries.set(clusterId, snapshot.derivation.sentence)
+    tracker.step(snapshot)
+    this.dependencies.step(snapshot, tracker.incidents)
+    for (const id of [clusterId, ...this.dependencies.dependentsOf(clusterId)])
+      for (const { record } of this.trackers.get(id)?.incidents ?? []) this.link(record, atMs)
+    for (const tracked of tracker.incidents) {
+      const { record } = tracked
+      this.reportLosses(record, atMs)
+      const changes = snapshot.changesOf?.(record.sinceMs, record.untilMs) ?? []
+      // The list never shrinks, although the detectors forget.
+      if (changes.length >= (record.changedFirst?.length ?? 1)) record.changedFirst = changes
+      if (
+        !record.isDraft &&
+        (this.lastPublished.has(record) || this.parents.has(record) || !this.dependencies.awaitsCause(record, atMs))
+      )
+        this.publish(tracked, snapshot)
+    }
+  }
+
+  /**
+   * Records that the user has changed the cluster through Quorate, so that the resulting election is not an incident.
+   */
+  recordPlannedChange(clusterId: string, atMs: number): void {
+    this.trackers.get(clusterId)?.recordPlannedChange(atMs)
+  }
+
+  recordLoadSample(clusterId: string, sample: LoadSample): void {
+    this.trackers.get(clusterId)?.recordLoadSample(sample)
+  }
+
+  /** Ends the incidents of all other clusters. */
+  retainOnly(clusterIds: readonly string[], nowMs: number): void {
+    for (const clusterId of [...this.trackers.keys()])
+      if (!clusterIds.includes(clusterId)) this.detach(clusterId, nowMs)
+  }
+
+  /** Ends the open incidents of a cluster, without a notification. */
+  detach(clusterId: string, nowMs: number): void {
+    for (const record of this.trackers.get(clusterId)?.detach(nowMs) ?? []) {
+      record.isNotified = false
+      this.saveAndPublish(record)
+      const parent = this.parents.get(record)
+      if (parent !== undefined) this.saveAndPublish(parent)
+    }
+    this.trackers.delete(clusterId)
+    this.summaries.delete(clusterId)
+    this.dependencies.forget(clusterId)
+  }
+
+  /** Call it before the history of the cluster is deleted. */
+  forget(clusterId: string, nowMs: number): void {
+    this.detach(clusterId, nowMs)
+    for (const record of this.open()) if (this.parents.get(record)?.clusterId === clusterId) this.unlink(record, nowMs)
+    this.ended = this.ended.filter((record) => record.clusterId !== clusterId)
+  }
+
+  private reportLosses(record: IncidentRecord, atMs: number): void {
+    for (const loss of record.losses?.filter(hasLostWrites) ?? []) {
+      const issue = issueOfLoss(record.clusterId, loss)
+      if (loss.alertId) this.ports.losses?.amend(loss.alertId, issue)
+      if (loss.alertId !== undefined) continue
+      const alert = this.ports.losses?.report(issue, loss.finding.formerPrimaryId)
+      loss.alertId = alert?.id ?? null
+      record.needsYou = true
+      if (!alert) continue
+      addUnique(record.alertIds, alert.id)
+      addPart(record, { atMs, kind: 'alert', sentence: alert.sentence, alertId: alert.id })
+      if (isFiringUnsilenced(alert) && this.ports.notifies(record.clusterId, alert.code))
+        this.ports.notify({ ...toIncidentCard(record), untilMs: null }, [
+          alert.sentence,
+          { key: alert.advice, parameters: {} },
+        ])
+    }
+  }
+
+  private open(): IncidentRecord[] {
+    return [...this.trackers.values()].flatMap(({ incidents: trackedIncidents }) =>
+      trackedIncidents.flatMap(({ record }) =>
+        record.untilMs === null && this.lastPublished.has(record) ? [record] : [],
+      ),
+    )
+  }
+
+  /** Of two records with the same id, the later in the list is the newer. */
+  private recordsInMemory(): IncidentRecord[] {
+    return [...this.ended, ...this.open().flatMap((record) => [record, this.parents.get(record) ?? record])]
+  }
+
+  private loadRecord(id: string): IncidentRecord | undefined {
+    return parseRecords([this.ports.store?.get?.(id)])[0]
+  }
+
+  /** Links an incident to that of its coordination store, for as long as it results from that one. */
+  private link(record: IncidentRecord, atMs: number): void {
+    if (record.isDraft || record.untilMs !== null || record.dependents !== undefined) return
+    const linked = this.parents.get(record)
+    if (linked !== undefined)
+      return this.dependencies.outlasts(record, linked, atMs) ? this.unlink(record, atMs) : undefined
+    const cause = this.dependencies.causeOf(record)
+    if (cause === null) return
+    const parent = this.parents.get(cause.record) ?? cause.record
+    const { dependents = [] } = parent
+    if (
+      parent.clusterId === record.clusterId ||
+      dependents.length >= INCIDENT_LIMITS.dependentsMax ||
+      dependents.some((each) => each.kept.id === record.id)
+    )
+      return
+    parent.dependents = [
+      ...dependents,
+      { name: this.ports.nameOf?.(record.clusterId) ?? record.clusterId, storeName: cause.storeName, kept: record },
+    ]
+    parent.isNotified ||= record.isNotified
+    Object.assign(record, { partOf: parent.id, isNotified: false })
+    this.parents.set(record, parent)
+    this.saveAndPublish(record)
+    this.saveAndPublish(parent)
+  }
+
+  /** The parent's card retains a copy of what it has shown so far. */
+  private unlink(record: IncidentRecord, atMs: number): void {
+    const parent = this.parents.get(record)
+    for (const each of parent?.dependents ?? [])
+      if (each.kept === record) each.kept = { ...structuredClone(record), untilMs: atMs }
+    this.parents.delete(record)
+    delete record.partOf
+    if (parent !== undefined) this.saveAndPublish(parent)
+  }
+
+  private publish(tracked: TrackedIncident, { derivation }: IncidentSnapshot): void {
+    const { record, symptoms } = tracked
+    const parent = this.parents.get(record) ?? record
+    if (symptoms.length > 0) record.isSilenced = this.isSilenced(tracked, derivation.atMs)
+    // A user who was notified that writes continue must be notified when they stop.
+    const hasWorsened =
+      record.hasReassured &&
+      (derivation.atMs - (record.cost.leaderlessSinceMs ?? Infinity) >= INCIDENT_LIMITS.aftermathMs ||
+        symptoms.some((symptom) => symptom.stopsWrites && stopsWrites(symptom)))
+    const shouldNotify =
+      record.untilMs === null &&
+      record.needsYou &&
+      (!parent.isNotified || hasWorsened) &&
+      !record.isSilenced &&
+      symptoms.some(
+        ({ alert, isPresent }) =>
+          isPresent && alert?.phase === 'firing' && this.ports.notifies(record.clusterId, alert.code),
+      )
+    const hasStopped =
+      derivation.state === 'no-quorum' || symptoms.some((symptom) => symptom.isPresent && symptom.stopsWrites)
+    if (shouldNotify) Object.assign(parent, { isNotified: true, hasReassured: !hasWorsened && !hasStopped })
+    if (parent !== record) this.saveAndPublish(record)
+    this.saveAndPublish(parent, shouldNotify)
+  }
+
+  /**
+   * Saves and publishes a changed record. Notifies if `shouldNotify` is set, or if an incident that was notified has
+   * ended.
+   */
+  private saveAndPublish(record: IncidentRecord, shouldNotify = false): void {
+    const incident = toIncidentCard(record)
+    const { sinceMs, untilMs } = incident
+    const isOver = untilMs !== null && record.isNotified
+    if (isOver) record.isNotified = false
+    const text = JSON.stringify([incident, record.isNotified, record.hasReassured, record.keys.length, record.untilMs])
+    if (text === this.lastPublished.get(record)) return
+    this.lastPublished.set(record, text)
+    this.ports.store?.save(record)
+    if (record.untilMs !== null)
+      this.ended = [...this.ended.filter((each) => each !== record).slice(1 - INCIDENT_LIMITS.rememberedMax), record]
+    for (const listener of this.listeners) listener(incident)
+    const sentences = [record.head.sentence, this.summaries.get(record.clusterId)].filter((each) => each !== undefined)
+    if (shouldNotify) this.ports.notify(incident, sentences)
+    if (isOver && !incident.isSilenced)
+      this.ports.notify(incident, [incidentMessage('incident.over', { forMs: untilMs - sinceMs }), ...sentences])
+  }
+
+  /** Pending effects are ignored, because they would interrupt the silence during each election. */
+  private isSilenced({ record: { clusterId, head }, symptoms }: TrackedIncident, atMs: number): boolean {
+    const alerts = symptoms.flatMap((symptom) =>
+      symptom.alert && (symptom.alert.phase === 'firing' || (isCause(symptom) && symptom.family === head.family))
+        ? [symptom.alert]
+        : [],
+    )
+    if (alerts.length > 0) return alerts.every(({ silencedUntilMs }) => (silencedUntilMs ?? 0) > atMs)
+    return (head.nodeIds.length > 0 ? head.nodeIds : [null]).every((nodeId) => this.ports.isSilenced(clusterId, nodeId))
+  }
+}

@@ -1,0 +1,178 @@
+import { expect, test } from 'vitest'
+import { CONSOLE_MESSAGES } from '../../../../contract/console-messages'
+import type { AlertState } from '../../../../contract/health'
+import {
+  knownOr,
+  unknown,
+  type Epoch,
+  type GroupObservation,
+  type Measured,
+  type NodeObservation,
+} from '../../../../core/observation'
+import { derive, eventsBetween, renderMessage, type HealthIssue } from '../../../../core/observe'
+import { responding, expectedMembers, momentOf, NOW, unreachable } from '../../../../core/observe/cluster.fixture'
+import { broker, BROKERS, queueReport } from '../../../../core/observe/groups.fixture'
+import { IncidentTracker } from './incident-tracker'
+import { toIncidentCard } from './card'
+
+const UNTOLD = unknown('not-reported')
+const epoch = (value: bigint): Epoch => ({ kind: 'redis-epoch', value })
+const writer = (value: bigint): Epoch => ({ kind: 'writer', value })
+
+function member(
+  id: string,
+  follows: string,
+  fence: Measured<Epoch>,
+  more: Partial<GroupObservation> = {},
+): NodeObservation {
+  const said = responding(id, { rule: 'primary', role: follows === id ? 'primary' : 'standby', leader: follows })
+  return { ...said, groups: said.groups.map((group) => ({ ...group, members: UNTOLD, fence, ...more })) }
+}
+
+/** How each incident ended that these moments have opened. */
+function outcomesOf(...steps: NodeObservation[][]): (string | null)[] {
+  const book = new IncidentTracker('c')
+  for (const moment of steps.map((step) => momentOf(step)))
+    book.step({ moment, derivation: derive(moment, NOW), events: [], alerts: [], lab: null })
+  return book.incidents.map(({ record }) => record.outcome && renderMessage(record.outcome, CONSOLE_MESSAGES))
+}
+
+const allIn = (fence: Measured<Epoch>) => ['n1', 'n2', 'n3'].map((id) => member(id, 'n1', fence))
+
+test('a primary has not stepped down because its epoch becomes known, or because it writes for the first time', () => {
+  expect(outcomesOf(allIn(UNTOLD), allIn(epoch(0n)), allIn(UNTOLD))).toEqual([])
+  expect(outcomesOf(allIn(writer(7n)), allIn(writer(1n)))).toEqual([])
+  expect(outcomesOf(allIn(epoch(0n)), allIn(epoch(1n)))).toEqual(['n1 became leader again in epoch 1.'])
+})
+
+test('a new primary that does not know its epoch yet is not given that of a standby', () => {
+  expect(
+    outcomesOf(allIn(epoch(0n)), [
+      unreachable('n1', 'refused'),
+      member('n2', 'n2', UNTOLD),
+      member('n3', 'n1', epoch(0n)),
+    ]),
+  ).toEqual(['n2 took over.'])
+})
+
+const firing = ({ key, code, severity, nodeId, sentence, cause, advice }: HealthIssue): AlertState =>
+  ({
+    id: key,
+    issueKey: key,
+    code,
+    severity,
+    nodeId: nodeId ?? null,
+    peerId: null,
+    sentence,
+    cause,
+    advice,
+    phase: 'firing',
+    sinceMs: NOW,
+    firedAtMs: NOW,
+  }) as AlertState
+
+/** The first card after each step but the first. Each issue fires at once. */
+function cardsOf(...steps: NodeObservation[][]) {
+  const book = new IncidentTracker('c')
+  return steps
+    .map((step) => {
+      const moment = momentOf(step, expectedMembers(step.map(({ nodeId }) => nodeId)))
+      const derivation = derive(moment, NOW)
+      book.step({ moment, derivation, events: [], alerts: derivation.issues.map(firing), lab: null })
+      return book.incidents
+        .map(({ record }) => toIncidentCard(record))
+        .map(({ what, advice }) => [what.map((each) => renderMessage(each, CONSOLE_MESSAGES)).join(' '), advice])[0]
+    })
+    .slice(1)
+}
+
+test('a card does not say that there is no primary while its commits wait for a standby', () => {
+  const primary = (...among: string[]) => member('n1', 'n1', epoch(1n), { waitsFor: { count: 1, among } })
+  const [n2, n3] = [member('n2', 'n1', epoch(1n)), member('n3', 'n1', epoch(1n))]
+  const [during, after] = cardsOf(
+    [primary('n2'), n2, n3],
+    [primary(), unreachable('n2', 'timeout'), n3],
+    [primary('n2'), n2, n3],
+  )
+  expect(during).toEqual(['n2 became unreachable. Writes are blocked.', 'advice.restore-standbys'])
+  expect(after?.[0]).toMatch(/^n2 became unreachable\. Writes resumed after/)
+})
+
+test('a card advises a promotion while there is no primary, and warns against the old one afterwards', () => {
+  const manual = (id: string, follows: string, fence: bigint) =>
+    member(id, follows, epoch(fence), { failover: 'manual' })
+  const gone = unreachable('n1', 'refused')
+  expect(
+    cardsOf(
+      [manual('n1', 'n1', 1n), manual('n2', 'n1', 1n)],
+      [gone, manual('n2', 'n1', 1n)],
+      [gone, manual('n2', 'n2', 2n)],
+    ),
+  ).toEqual([
+    ['n1 began to refuse connections. No member is primary.', 'advice.promote'],
+    ['n1 began to refuse connections. n2 took over in epoch 2.', 'advice.check-old-primary'],
+  ])
+})
+
+test('a card names the groups whose writes a failed member has stopped', () => {
+  // Only mq1 and mq2 hold q0.
+  const wordsOf = (id: string) =>
+    [0, 1, 2]
+      .map((at) => queueReport(id, at))
+      .flatMap((word, at) =>
+        at > 0 ? [word] : id === 'mq3' ? [] : [{ ...word, members: knownOr(word.members, []).slice(0, 2) }],
+      )
+  const all = BROKERS.map((id) => broker(id, wordsOf(id)))
+  expect(cardsOf(all, [unreachable('mq1', 'refused'), ...all.slice(1)])[0]?.[0]).toBe(
+    'mq1 began to refuse connections. Writes stopped in q0.',
+  )
+})
+
+test('a primary of one group among several that learns its epoch late has taken over once', () => {
+  const withWatchers = (...data: NodeObservation[]) =>
+    momentOf(
+      [...data, broker('s1', [{ ...queueReport('s1', 0), groupId: 'sentinels', kind: 'watchers', members: UNTOLD }])],
+      expectedMembers(['n1', 'n2', 's1']),
+    )
+  const ledBy = (id: string, fence: Measured<Epoch>) =>
+    withWatchers(member('n1', id, id === 'n1' ? fence : epoch(0n)), member('n2', id, fence))
+  const [first, unfenced, fenced] = [ledBy('n1', epoch(0n)), ledBy('n2', UNTOLD), ledBy('n2', epoch(1n))]
+  expect(
+    [...eventsBetween(first, unfenced), ...eventsBetween(unfenced, fenced)].filter(
+      ({ kind, sentence }) => kind === 'leader-elected' && sentence.parameters['leader'] === 'n2',
+    ),
+  ).toHaveLength(1)
+})
+
+test.each([
+  [6, 4_000],
+  [600, 0],
+])(
+  'a leader that hangs after 1 s and is replaced after %i s counts as missing for %i ms',
+  (replacedAt, leaderlessMs) => {
+    const book = new IncidentTracker('c')
+    for (let second = 0; second <= replacedAt; second++) {
+      const atMs = NOW + second * 1_000
+      const [leader, term] = second < replacedAt ? ['n1', 1] : ['n2', 2]
+      const observations = ['n1', 'n2', 'n3'].map((id) =>
+        id === 'n1' && second > 1
+          ? unreachable(id, 'timeout', atMs)
+          : responding(id, { role: id === leader ? 'leader' : 'follower', leader, term, atMs }),
+      )
+      const moment = momentOf(
+        observations.map((each) => ({ ...each, source: { ...each.source, path: 'direct' } })),
+        undefined,
+        atMs,
+      )
+      book.step({
+        moment,
+        derivation: { ...derive(moment, atMs), ...(second === 4 && { state: 'unknown' }) },
+        events: [],
+        alerts: [],
+        lab: null,
+        pollIntervalMs: 1_000,
+      })
+    }
+    expect(book.incidents.map(({ record }) => record.cost.leaderlessMs)).toEqual([leaderlessMs])
+  },
+)

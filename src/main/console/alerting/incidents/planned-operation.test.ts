@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest'
+import type { Run } from '../../../../contract/plans'
+import type { HealthIssue } from '../../../../core/observe'
+import { explainsIssues, isHandingOver, unexpectedIssues } from './planned-operation'
+
+const failed = (nodeId: string) => ({ key: nodeId, code: 'node-failed', nodeId }) as HealthIssue
+const restart = (state: Run['state'], host: object = { host: 'db1' }) =>
+  ({
+    state,
+    steps: ['done', 'pending'],
+    plan: { risk: 'none', tolerates: { now: 1, during: 1 }, steps: [{ memberId: 'n1', ...host }, { memberId: 'n2' }] },
+  }) as unknown as Run
+
+test.each([
+  ['its own member is down', restart('running'), 1_000, 'n1', true],
+  ['it has just ended', restart('done'), 1_000, 'n1', true],
+  ['another member is down', restart('running'), 1_000, 'n2', false],
+  ['it is stuck', restart('running'), 61_000, 'n1', false],
+  ['it is long over', restart('done'), 11_000, 'n1', false],
+  ['it has failed', restart('halted'), 0, 'n1', false],
+  ['it disrupts nothing', restart('running', {}), 0, 'n1', false],
+])('whether a run explains the issues if %s', (_name, run, atMs, nodeId, explains) => {
+  expect(explainsIssues({ run, changedAtMs: 0 }, { atMs, issues: [failed(nodeId)] }, new Set())).toBe(explains)
+})
+
+test('lost data, and alerts that already fire, are never expected', () => {
+  const lost = { key: 'lost', code: 'data-lost' } as HealthIssue
+  expect(unexpectedIssues([failed('n1'), failed('n2'), lost], new Set(['n2']))).toEqual([failed('n2'), lost])
+})
+
+test('a switchover accounts for the new leader until shortly after its end', () => {
+  const run = { state: 'done', plan: { verb: 'switchover' } } as Run
+  expect([1_000, 11_000].map((atMs) => isHandingOver({ run, changedAtMs: 0 }, atMs))).toEqual([true, false])
+})

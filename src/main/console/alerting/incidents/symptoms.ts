@@ -1,0 +1,355 @@
+/** A symptom is one current problem of a cluster: a lab fault or an open alert. Pure. */
+import type { AlertState } from '../../../../contract/health'
+import type { IncidentChange } from '../../../../contract/incidents'
+import type { ActiveFault, ManagedClusterState } from '../../../../contract/managed'
+import { FINDING_CODES, type ClusterMoment } from '../../../../core/observation'
+import type { ClusterDerivation, ClusterEvent, LocalizedMessage } from '../../../../core/observe'
+import { FAMILIES, incidentMessage, type Family, type IncidentDiagnosis } from './incident-record'
+import { INCIDENT_LIMITS } from './limits'
+
+/** The state of a cluster at one moment, as input to incident tracking. */
+export interface IncidentSnapshot {
+  readonly moment: ClusterMoment
+  readonly derivation: ClusterDerivation
+  readonly events: readonly ClusterEvent[]
+  /** Pending and firing. */
+  readonly alerts: readonly AlertState[]
+  /** Null for an attached cluster. */
+  readonly lab: Pick<ManagedClusterState, 'phase' | 'nodes' | 'faults' | 'operation' | 'options'> | null
+  /** Of an attached cluster. */
+  readonly pollIntervalMs?: number
+  /** The phase of a switchover that the engine marks as planned. */
+  readonly switchover?: 'on-time' | 'overdue' | null
+  /** An operation is moving the leadership, so a new leader belongs to no incident. */
+  readonly isHandingOver?: boolean
+  /** Returns what changed first around an incident, as far as the detectors remember. */
+  readonly changesOf?: (sinceMs: number, untilMs: number | null) => IncidentChange[]
+}
+
+export interface Symptom extends Omit<IncidentDiagnosis, 'rank'> {
+  /** Stable while the symptom lasts, and across recurrences. */
+  readonly key: string
+  readonly sinceMs: number
+  /** The symptom is confirmed, which is enough to open an incident. */
+  readonly isConfirmed: boolean
+  /** False if the issue is gone and its alert has not resolved yet. */
+  readonly isPresent: boolean
+  readonly alert?: AlertState
+  readonly faultId?: string
+  /** A member makes no progress, which says more than the lag or the waiting writes that follow. */
+  readonly isStall?: boolean
+  /** The keys of the issue that explains it, and of those that it explains. */
+  readonly relatedKeys?: readonly string[]
+}
+
+/** `*` stands for any engine. */
+const FAMILY_OF: Readonly<Record<string, Family>> = {
+  'node-failed': 'member',
+  'other-cluster': 'member',
+  'member-damaged': 'member',
+  'host-away': 'member',
+  'k8s.not-ready': 'member',
+  '*.not-running': 'member',
+  'link-failed': 'network',
+  'link-unstable': 'effect',
+  misbehaviour: 'lie',
+  'slow-disk': 'disk',
+  quota: 'space',
+  'host-disk': 'space',
+  'clock-offset': 'clock',
+  'host-clock': 'clock',
+  'certificate-expiry': 'certificate',
+  'no-leader': 'effect',
+  'quorum-lost': 'effect',
+  'quorum-at-risk': 'effect',
+  'low-availability': 'effect',
+  'members-disagree': 'effect',
+  'replication-lag': 'effect',
+  'high-latency': 'effect',
+  anomaly: 'effect',
+  'primary-unconfirmed': 'effect',
+  'standby-astray': 'effect',
+  'cannot-take-over': 'effect',
+  'canary-refused': 'effect',
+  'writes-stalled': 'effect',
+  'writes-failing': 'effect',
+  'member-stalled': 'effect',
+  'request-failing': 'effect',
+}
+/** The key prefix of partition issues. */
+export const PARTITION_KEY_PREFIX = 'link-failed:partition'
+const NO_SPACE = /^(no-?space|disk-nearly-full)$/i
+
+export const isCause = ({ family }: Pick<Symptom, 'family'>): boolean => family !== 'effect'
+
+export const NOT_OBSERVED = 'not-observed'
+
+/** True for an effect that does not stop writes, such as lag. */
+export const isWarning = (symptom: Symptom): boolean =>
+  !isCause(symptom) && symptom.alert !== undefined && symptom.alert.severity !== 'critical' && !symptom.stopsWrites
+
+/** True if the symptom's alert is firing and means that writes have stopped. */
+export const stopsWrites = ({ alert, isPresent, stopsWrites: refuses }: Symptom): boolean =>
+  isPresent &&
+  alert?.phase === 'firing' &&
+  (refuses === true || alert.code === 'quorum-lost' || alert.code === 'no-leader')
+
+export const findOutageSymptom = (symptoms: readonly Symptom[]): Symptom | undefined =>
+  symptoms.find(({ alert, isPresent }) => isPresent && (alert?.code === 'quorum-lost' || alert?.code === 'no-leader'))
+
+export const unobservedMemberIds = ({ derivation }: IncidentSnapshot): readonly string[] =>
+  derivation.issues.find(({ code }) => code === NOT_OBSERVED)?.nodeIds ?? []
+
+/** Returns the members that are starting and have had no error. */
+export const startingMemberIds = (lab: IncidentSnapshot['lab']): string[] =>
+  (lab?.nodes ?? []).flatMap(({ nodeId, state, reason }) =>
+    state === 'starting' && reason === undefined ? [nodeId] : [],
+  )
+
+export const memberName = ({ derivation }: IncidentSnapshot, nodeId: string): string =>
+  derivation.topology.nodes.find(({ id }) => id === nodeId)?.name ?? nodeId
+
+export function memberNameParameters(
+  snapshot: IncidentSnapshot,
+  nodeIds: readonly string[],
+): LocalizedMessage['parameters'] {
+  const { namesShownMax } = INCIDENT_LIMITS
+  const names = nodeIds
+    .slice(0, namesShownMax)
+    .map((id) => memberName(snapshot, id))
+    .sort()
+  return { names: [...names, ...(nodeIds.length > namesShownMax ? ['…'] : [])].join(', '), count: nodeIds.length }
+}
+
+function describeFault(
+  snapshot: IncidentSnapshot,
+  { fault }: ActiveFault,
+): Pick<Symptom, 'family' | 'cause' | 'nodeIds' | 'sentence'> | null {
+  if (fault.kind === 'link') {
+    const cause = fault.cut ? 'link-cut' : 'link-degraded'
+    return {
+      family: 'network',
+      cause,
+      nodeIds: [fault.from, fault.to].sort(),
+      sentence: incidentMessage(`incident.lab.${cause}.${fault.bothWays ? 'both' : 'one'}`, {
+        from: fault.from,
+        to: fault.to,
+      }),
+    }
+  }
+  if (fault.kind === 'partition') {
+    const alone = snapshot.moment.expected.flatMap(({ id }) => (fault.groups.flat().includes(id) ? [] : [[id]]))
+    const [most = [], ...others] = [...fault.groups, ...alone].sort((one, other) => other.length - one.length)
+    const nodeIds = others.flat().sort()
+    return nodeIds.length === 0
+      ? null
+      : {
+          family: 'network',
+          cause: 'partition',
+          nodeIds,
+          sentence: incidentMessage('incident.lab.partition', { cut: nodeIds.join(', '), rest: most.join(', ') }),
+        }
+  }
+  // A process that exited without a lab fault has a reason, and an alert reports it.
+  if (
+    fault.kind === 'stopped' ||
+    (fault.kind === 'killed' && snapshot.lab?.nodes.find(({ nodeId }) => nodeId === fault.nodeId)?.reason !== undefined)
+  )
+    return null
+  return {
+    family: fault.kind === 'lying' ? 'lie' : 'member',
+    cause: fault.kind,
+    nodeIds: [fault.nodeId],
+    sentence: incidentMessage(`incident.lab.${fault.kind}`, memberNameParameters(snapshot, [fault.nodeId])),
+  }
+}
+
+function faultSymptoms(snapshot: IncidentSnapshot): Symptom[] {
+  return (snapshot.lab?.faults ?? []).flatMap((each) => {
+    const described = describeFault(snapshot, each)
+    return described === null
+      ? []
+      : [
+          {
+            ...described,
+            key: `lab:${described.cause}:${described.nodeIds.join()}`,
+            faultId: each.id,
+            sinceMs: each.sinceMs,
+            isConfirmed: true,
+            isPresent: true,
+            likelyCause: 'cause.lab',
+            advice: 'advice.undo',
+          },
+        ]
+  })
+}
+
+/** Classifies a member failure. A member that is known not to run is confirmed immediately. */
+function memberSymptom(snapshot: IncidentSnapshot, symptom: Symptom, nodeId: string): Symptom {
+  const observation = snapshot.moment.observations.find((each) => each.nodeId === nodeId)
+  const process = snapshot.lab?.nodes.find((each) => each.nodeId === nodeId)
+  const withCause = (cause: 'killed' | 'ended' | 'refused' | 'silent', isConfirmed: boolean): Symptom => ({
+    ...symptom,
+    cause,
+    isConfirmed,
+    sentence: incidentMessage(`incident.${cause}`, {
+      ...memberNameParameters(snapshot, [nodeId]),
+      ...(cause === 'ended' && { reason: observation?.reason ?? '' }),
+    }),
+  })
+  if (!symptom.isPresent) return symptom
+  const isAwaited = observation?.reachability === 'unknown' && process !== undefined && process.reason === undefined
+  if (observation?.reachability === 'stopped' || isAwaited)
+    return { ...symptom, key: `planned:${nodeId}`, family: 'planned', isConfirmed: false }
+  if (observation?.reachability === 'ended') return withCause(process?.state === 'killed' ? 'killed' : 'ended', true)
+  if (observation?.reachability === 'refused') return withCause('refused', true)
+  return observation?.reachability === 'timeout' ? withCause('silent', symptom.isConfirmed) : symptom
+}
+
+/** If members report no links, a partition shows only as members that respond but do not follow the leader. */
+const looksPartitioned = ({ moment }: IncidentSnapshot, { nodeIds }: Symptom): boolean =>
+  nodeIds.length > 0 && moment.observations.every(({ links }) => links.length === 0)
+
+/**
+ * Each leader change already has its own incident, and members disagree briefly after each. Informational alerts are
+ * not symptoms, nor are those about the past.
+ */
+const isSymptom = (
+  { moment }: IncidentSnapshot,
+  { code, severity, sinceMs, needsAcknowledgement }: AlertState,
+): boolean =>
+  needsAcknowledgement !== true &&
+  severity !== 'info' &&
+  code !== 'leader-changes' &&
+  (code !== 'members-disagree' || moment.atMs - sinceMs >= INCIDENT_LIMITS.newsMs)
+
+function alertSymptom(snapshot: IncidentSnapshot, alert: AlertState): Symptom {
+  const { code, issueKey: key, nodeId, peerId, sentence, sinceMs, advice } = alert
+  const issue = snapshot.derivation.issues.find((each) => each.key === key)
+  const onHost = code.startsWith('host-')
+    ? snapshot.moment.expected.filter(({ host }) => host === sentence.parameters['name']).map(({ id }) => id)
+    : null
+  const isFull =
+    (code === 'engine-alarm' && NO_SPACE.test(String(sentence.parameters['alarm']))) ||
+    (code === 'quota' && issue?.severity === 'critical')
+  const isStall =
+    code === 'member-stalled' ||
+    snapshot.moment.observations.some(({ progress }) =>
+      progress?.findings?.some(({ kind, rule }) => rule === code && FINDING_CODES[kind] === 'member-stalled'),
+    )
+  const symptom: Symptom = {
+    isStall,
+    key,
+    alert,
+    sentence: issue?.sentence ?? sentence,
+    sinceMs,
+    advice,
+    likelyCause: alert.cause,
+    family: isFull
+      ? 'space'
+      : issue?.isEffect || isStall
+        ? 'effect'
+        : (FAMILY_OF[code] ?? FAMILY_OF[code.replace(/^\w+\./, '*.')] ?? 'other'),
+    cause: isFull ? 'disk-full' : key.startsWith(PARTITION_KEY_PREFIX) ? 'partition' : code,
+    nodeIds: [...(onHost ?? issue?.nodeIds ?? [nodeId, peerId].filter((id) => id !== null))],
+    isConfirmed: alert.phase === 'firing',
+    isPresent: issue !== undefined,
+    relatedKeys: snapshot.derivation.issues.flatMap((each) =>
+      each.explainedBy === key || each.key === issue?.explainedBy ? [each.key] : [],
+    ),
+    ...((issue?.stopsWrites ?? (issue?.stopsSomeWrites && issue.severity === 'critical')) && { stopsWrites: true }),
+  }
+  if (code === 'host-away' && symptom.nodeIds.some((id) => unobservedMemberIds(snapshot).includes(id)))
+    return { ...symptom, family: 'other', cause: NOT_OBSERVED }
+  if (code === 'members-disagree' && looksPartitioned(snapshot, symptom)) {
+    return {
+      ...symptom,
+      family: 'network',
+      cause: 'partition',
+      sentence: incidentMessage(
+        snapshot.derivation.rule === 'primary' ? 'incident.left-out.primary' : 'incident.left-out',
+        memberNameParameters(snapshot, symptom.nodeIds),
+      ),
+      likelyCause: 'cause.network-cut-both',
+      advice: 'advice.check-network',
+    }
+  }
+  return code === 'node-failed' && nodeId !== null ? memberSymptom(snapshot, symptom, nodeId) : symptom
+}
+
+/** Returns the symptoms, causes before effects. */
+export function collectSymptoms(snapshot: IncidentSnapshot): Symptom[] {
+  const alerts = snapshot.alerts
+    .filter((alert) => isSymptom(snapshot, alert))
+    .map((alert) => alertSymptom(snapshot, alert))
+  const order = ({ family, alert }: Symptom): number => (alert?.code === NOT_OBSERVED ? -1 : FAMILIES.indexOf(family))
+  return [...faultSymptoms(snapshot), ...alerts.sort((one, other) => order(one) - order(other))]
+}
+
+/** Causes that are more specific than the others of their family. */
+const SPECIFIC_CAUSES = [
+  'disk-full',
+  'member-damaged',
+  'other-cluster',
+  'host-away',
+  'partition',
+  'stepped-down',
+  'dependency-down',
+]
+
+export function rankOf({ faultId, family, cause, isConfirmed, isStall = false }: Symptom): number {
+  if (faultId !== undefined) return 0
+  const isWeak = !isConfirmed || family === 'effect'
+  return (
+    2 * (1 + FAMILIES.indexOf(family) + (isWeak ? FAMILIES.length : 0)) -
+    Number(isStall || SPECIFIC_CAUSES.includes(cause))
+  )
+}
+
+export function toDiagnosis(symptom: Symptom): IncidentDiagnosis {
+  const { family, cause, nodeIds, sentence, likelyCause, advice } = symptom
+  return {
+    rank: rankOf(symptom),
+    family,
+    cause,
+    nodeIds,
+    sentence,
+    likelyCause,
+    advice,
+    ...(symptom.stopsWrites && { stopsWrites: true }),
+  }
+}
+
+/**
+ * Adds further members that failed together with the first. If they make up a whole failure domain, the message names
+ * it.
+ */
+export function extendDiagnosis(
+  snapshot: IncidentSnapshot,
+  head: IncidentDiagnosis,
+  { nodeIds: more, cause }: Symptom,
+): IncidentDiagnosis {
+  const nodeIds = [...new Set([...head.nodeIds, ...more])].sort()
+  if (nodeIds.length === head.nodeIds.length) return head
+  if (!head.sentence.key.startsWith('incident.') || !('names' in head.sentence.parameters)) return { ...head, nodeIds }
+  const { expected } = snapshot.moment
+  const place = (['host', 'rack', 'domain', 'region'] as const).flatMap((kind) => {
+    const name = expected.find(({ id }) => id === nodeIds[0])?.[kind]
+    return name !== undefined && expected.every((member) => (member[kind] === name) === nodeIds.includes(member.id))
+      ? [name]
+      : []
+  })[0]
+  const parameters = { ...head.sentence.parameters, ...memberNameParameters(snapshot, nodeIds) }
+  if (cause !== head.cause)
+    return { ...head, nodeIds, sentence: incidentMessage('incident.gone', parameters), advice: 'advice.check-shared' }
+  if (head.cause !== 'silent') return { ...head, nodeIds, sentence: { key: head.sentence.key, parameters } }
+  return {
+    ...head,
+    nodeIds,
+    sentence:
+      place === undefined
+        ? incidentMessage('incident.silent', parameters)
+        : incidentMessage('incident.silent-place', { ...parameters, place }),
+    advice: 'advice.check-shared',
+  }
+}

@@ -1,0 +1,172 @@
+/** Renders an incident as one self-contained HTML file. */
+import { titledMessagesOf, type Incident, type ReportLanguage } from '../../../../contract/incidents'
+import { CHINESE } from '../../../../contract/zh-CN'
+import { formatDuration, formatTimeOfDay, type LocalizedMessage } from '../../../../core/observe'
+import { drawChart, drawLanes, drawLegend, MEMBERS_DRAWN_MAX, drawTopology, type Canvas } from './svg'
+import { chartsOf, samplesOf, spanOf, type RecordedCluster, type Sample } from './evidence'
+import { html, type Markup } from './html'
+import { STYLE } from './style'
+import { REPORT_MESSAGES } from './messages'
+
+export type { RecordedCluster } from './evidence'
+
+export interface ReportInput {
+  readonly incident: Incident
+  /** The incident's own cluster first, then those that depend on it. */
+  readonly clusters: readonly RecordedCluster[]
+  readonly language: ReportLanguage
+  readonly formatMessages: (sentences: readonly LocalizedMessage[]) => string
+  readonly version: string
+  readonly nowMs: number
+}
+
+interface Section {
+  readonly cluster: RecordedCluster
+  readonly samples: readonly Sample[]
+  readonly canvas: Canvas
+}
+
+const CLUSTERS_DRAWN_MAX = 4
+const MINUTE_MS = 60_000
+
+const formatDateTime = (atMs: number): string =>
+  new Date(atMs - new Date(atMs).getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 19).replace('T', ' ')
+const zoneAt = (atMs: number): string =>
+  `UTC${new Date(atMs)
+    .toTimeString()
+    .slice(12, 17)
+    .replace(/(\d\d)$/, ':$1')}`
+const formatSpan = (ms: number, language: ReportLanguage): string =>
+  formatDuration(ms, language === 'en' ? undefined : CHINESE.units)
+
+function sectionOf(cluster: RecordedCluster, { incident, language, formatMessages, nowMs }: ReportInput): Section {
+  const span = spanOf(incident, nowMs)
+  const samples = samplesOf(cluster, incident, span)
+  const all = [
+    ...new Map(samples.flatMap(({ derivation }) => derivation.topology.nodes).map((node) => [node.id, node])).values(),
+  ]
+  // In a large cluster, prefer the members involved in the incident and those that were leader.
+  const leaders = new Set(samples.flatMap(({ derivation: { leader } }) => ('value' in leader ? [leader.value] : [])))
+  const weight = (id: string): number => 2 * Number(incident.nodeIds.includes(id)) + Number(leaders.has(id))
+  const drawn = new Set(all.toSorted((one, other) => weight(other.id) - weight(one.id)).slice(0, MEMBERS_DRAWN_MAX))
+  const canvas = {
+    messages: REPORT_MESSAGES[language],
+    formatMessages: (sentence: LocalizedMessage) => formatMessages([sentence]),
+    span,
+    members: all.filter((node) => drawn.has(node)),
+    incident: { fromMs: incident.sinceMs, toMs: incident.untilMs ?? span.toMs },
+  }
+  return { cluster, samples, canvas }
+}
+
+function renderFacts({ incident, clusters, language, formatMessages }: ReportInput): Markup {
+  const { sinceMs, untilMs, cost, likelyCause, advice, dependents = [] } = incident
+  const words = REPORT_MESSAGES[language]
+  const outages = [{ clusterId: incident.clusterId, ...cost }, ...dependents].filter(
+    ({ leaderlessMs, leaderlessSinceMs }) => leaderlessMs > 0 && leaderlessSinceMs === null,
+  )
+  const nameOf = (id: string): string =>
+    clusters.length > 1 ? `${clusters.find((each) => each.id === id)?.name ?? id}: ` : ''
+  const rows: [string, string][] = [
+    [words.cluster, clusters.map(({ name, engine }) => `${name} (${engine})`).join(', ')],
+    [words.began, `${formatDateTime(sinceMs)} ${zoneAt(sinceMs)}`],
+    [
+      words.ended,
+      untilMs === null ? words.open : `${formatDateTime(untilMs)} (${formatSpan(untilMs - sinceMs, language)})`,
+    ],
+    [
+      words.withoutWrites,
+      outages.map(({ clusterId, leaderlessMs }) => nameOf(clusterId) + formatSpan(leaderlessMs, language)).join(', '),
+    ],
+    [words.cause, formatMessages([{ key: likelyCause, parameters: {} }])],
+    [words.advice, formatMessages([{ key: advice, parameters: {} }])],
+  ]
+  return html`<dl>${rows.map(([name, text]) => text !== '' && html`<dt>${name}</dt><dd>${text}</dd>`)}</dl>`
+}
+
+function renderEventTable({
+  incident: { parts, counts, clusterId },
+  clusters,
+  language,
+  formatMessages,
+}: ReportInput): Markup | null {
+  const words = REPORT_MESSAGES[language]
+  const omitted = Object.values(counts).reduce((sum, count) => sum + count, 0) - parts.length
+  const hasDependents = clusters.length > 1
+  const rows = parts.map(
+    (part) => html`<tr><td>${formatTimeOfDay(part.atMs)}.${Math.floor((part.atMs % 1_000) / 100)}</td>
+    ${hasDependents && html`<td>${clusters.find(({ id }) => id === (part.clusterId ?? clusterId))?.name ?? ''}</td>`}<td>${formatMessages([part.sentence])}</td></tr>`,
+  )
+  return parts.length === 0
+    ? null
+    : html`<table><thead><tr><th>${words.time}</th>${hasDependents && html`<th>${words.cluster}</th>`}<th>${words.what}</th></tr></thead><tbody>${rows}</tbody></table>
+    ${omitted > 0 && html`<p class="note">${words.leftOut}${omitted}</p>`}`
+}
+
+function renderChanges({ incident: { changedFirst = [] }, language, formatMessages }: ReportInput): Markup {
+  const rows = changedFirst.map(
+    ({ atMs, sentence }) => html`<tr><td>${formatTimeOfDay(atMs)}</td><td>${formatMessages([sentence])}</td></tr>`,
+  )
+  return rows.length === 0
+    ? html`<p class="note">${REPORT_MESSAGES[language].unchanged}</p>`
+    : html`<table><tbody>${rows}</tbody></table>`
+}
+
+function renderTimeline({ samples, canvas }: Section, language: ReportLanguage): Markup {
+  const stepMs = Math.max(0, ...samples.slice(1).map(({ moment }, at) => moment.atMs - (samples[at]?.moment.atMs ?? 0)))
+  const hidden = Math.max(...samples.map(({ derivation }) => derivation.topology.nodes.length)) - canvas.members.length
+  return html`${drawLanes(samples, canvas)}<p class="note">${canvas.messages.resolution}${formatSpan(stepMs, language)}${hidden > 0 && html` · ${canvas.messages.moreMembers}${hidden}`}</p>`
+}
+
+const severityOf = ({ derivation: { writes, issues } }: Sample): number =>
+  ['accepted', 'unknown', 'partial', 'refused'].indexOf(writes) * 2 + Math.min(1, issues.length)
+
+function renderTopologies({ samples, canvas }: Section, isOver: boolean): Markup {
+  const { messages, incident, formatMessages } = canvas
+  const within = samples.filter(({ moment: { atMs } }) => atMs >= incident.fromMs && atMs <= incident.toMs)
+  const maxSeverity = Math.max(...within.map(severityOf))
+  const worst = within.filter((each) => severityOf(each) === maxSeverity)
+  // Members stop responding some time before this is detected.
+  const before = samples.filter(({ moment }) => moment.atMs < incident.fromMs)
+  const shown = [
+    [messages.before, before[Math.floor(before.length / 2)]],
+    [messages.during, worst[Math.floor(worst.length / 2)]],
+    [isOver ? messages.after : messages.latest, samples.at(-1)],
+  ] as const
+  return html`<div class="figures topologies">${shown.map(
+    ([label, sample]) =>
+      sample !== undefined &&
+      html`<figure><figcaption>${label} · ${formatTimeOfDay(sample.moment.atMs)}</figcaption>${drawTopology(sample, canvas, label)}<p>${formatMessages(sample.derivation.sentence)}</p></figure>`,
+  )}</div>`
+}
+
+function renderCharts({ cluster, samples, canvas }: Section, language: ReportLanguage): Markup {
+  const figures = chartsOf(cluster, samples, canvas.span).map((each) => {
+    const title = typeof each.title === 'string' ? canvas.messages[each.title] : each.title[language].title
+    return html`<figure><figcaption>${title}</figcaption>${drawChart(each, canvas, title)}</figure>`
+  })
+  return html`${drawLegend(canvas)}<div class="figures charts">${figures}</div>`
+}
+
+export function renderIncidentReport(input: ReportInput): string {
+  const { incident, clusters, language, formatMessages, version } = input
+  const words = REPORT_MESSAGES[language]
+  const sections = clusters.slice(0, CLUSTERS_DRAWN_MAX).map((cluster) => sectionOf(cluster, input))
+  const forEach = (draw: (section: Section) => Markup): Markup[] =>
+    sections.map(
+      (section) =>
+        html`${sections.length > 1 && html`<h3>${section.cluster.name}</h3>`}${section.samples.length === 0 ? html`<p class="note">${words.notRecorded}</p>` : draw(section)}`,
+    )
+  const headline = formatMessages(titledMessagesOf(incident).slice(0, 1))
+  return html`<!doctype html>
+<html lang="${language}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+<title>${clusters[0]?.name ?? ''}: ${headline}</title><style>${STYLE}</style></head>
+<body><main><p class="note">${words.title} · ${incident.id}</p><h1>${headline}</h1><p class="summary">${formatMessages(titledMessagesOf(incident).slice(1))}</p>${renderFacts(input)}
+<h2>${words.changedFirst}</h2>${renderChanges(input)}
+<h2>${words.timeline}</h2>${forEach((section) => renderTimeline(section, language))}${renderEventTable(input)}
+<h2>${words.topology}</h2><p class="note">${words.arrows}</p>${forEach((section) => renderTopologies(section, incident.untilMs !== null))}
+<h2>${words.charts}</h2><p class="note">${words.shaded}</p>${forEach((section) => renderCharts(section, language))}</main>
+<footer>${words.made} ${version} · ${words.zone} ${zoneAt(incident.sinceMs)}</footer></body></html>
+`.text
+}

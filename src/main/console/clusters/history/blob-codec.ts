@@ -1,0 +1,41 @@
+/**
+ * Checksums and compression for blobs. SQLite does not detect a flipped bit inside a blob. The checksum is CRC-32 (IEEE
+ * 802.3).
+ */
+import zlib from 'node:zlib'
+import { crc32 } from '../../../../core/base'
+
+/** Node's implementation is many times faster, but is missing before version 20.15. */
+const checksum: (bytes: Uint8Array) => number = typeof zlib.crc32 === 'function' ? (bytes) => zlib.crc32(bytes) : crc32
+
+export function addChecksum(bytes: Uint8Array): Buffer {
+  const blob = Buffer.allocUnsafe(bytes.length + 4)
+  blob.writeUInt32LE(checksum(bytes), 0)
+  blob.set(bytes, 4)
+  return blob
+}
+
+/** Returns the payload, or null if the checksum does not match. */
+export function verifyChecksum(blob: unknown): Uint8Array | null {
+  if (!(blob instanceof Uint8Array) || blob.length < 4) return null
+  const bytes = blob.subarray(4)
+  return Buffer.from(blob.buffer, blob.byteOffset, 4).readUInt32LE(0) === checksum(bytes) ? bytes : null
+}
+
+const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024
+
+/** With default settings zlib clears 256 KiB per call, which takes longer than compressing a short record. */
+const SHORT = { bytesMax: 2_048, options: { level: 1, windowBits: 11, memLevel: 4, chunkSize: 1_024 } } as const
+
+/** Compresses at the fastest level. zlib's checksum protects the result. */
+export const compress = (bytes: Uint8Array | string): Buffer =>
+  zlib.deflateSync(bytes, bytes.length <= SHORT.bytesMax ? SHORT.options : { level: 1 })
+
+/** Returns null if the data is corrupt. */
+export function decompress(compressed: Uint8Array): Buffer | null {
+  try {
+    return zlib.inflateSync(compressed, { maxOutputLength: DECOMPRESSED_BYTES_MAX })
+  } catch {
+    return null
+  }
+}

@@ -1,0 +1,63 @@
+/** Small named documents, cached in memory with write-through. */
+import { fromJson, toJson } from '../../../../core/base'
+import type { Sqlite } from './database'
+
+export interface Documents {
+  get(key: string): unknown
+  keys(): readonly string[]
+  /** Returns false if a disk error leaves the value only in memory for now; it is written as soon as possible. */
+  put(key: string, value: unknown): boolean
+  remove(key: string): boolean
+}
+
+export class DocumentCache {
+  /** Documents by scope and key. Null marks a deleted document that may still be in the file. */
+  private readonly scopes = new Map<string, Map<string, string | null>>()
+
+  set(scope: string, key: string, value: string | null): void {
+    this.scope(scope).set(key, value)
+  }
+
+  keys(scope: string): string[] {
+    return [...this.scope(scope)].flatMap(([key, value]) => (value === null ? [] : [key]))
+  }
+
+  /** Loads the documents from the file. Values already in memory are newer and take precedence. */
+  load(db: Sqlite): void {
+    for (const { scope, key, value } of db
+      .prepare<[], { scope: string; key: string; value: string }>('SELECT scope, key, value FROM document')
+      .all()) {
+      const known = this.scope(scope)
+      if (!known.has(key)) known.set(key, value)
+    }
+  }
+
+  /** Writes all documents to a newly created file. */
+  saveAll(db: Sqlite): void {
+    for (const [scope, documents] of this.scopes)
+      for (const [key, value] of documents) saveDocument(db, scope, key, value)
+  }
+
+  read(scope: string, key: string): unknown {
+    const text = this.scope(scope).get(key)
+    if (text === undefined || text === null) return undefined
+    try {
+      return fromJson(text)
+    } catch {
+      return undefined
+    }
+  }
+
+  private scope(name: string): Map<string, string | null> {
+    const scope = this.scopes.get(name) ?? new Map<string, string | null>()
+    this.scopes.set(name, scope)
+    return scope
+  }
+}
+
+export function saveDocument(db: Sqlite, scope: string, key: string, value: string | null): void {
+  if (value === null) db.prepare('DELETE FROM document WHERE scope = ? AND key = ?').run(scope, key)
+  else db.prepare('INSERT OR REPLACE INTO document (scope, key, value) VALUES (?, ?, ?)').run(scope, key, value)
+}
+
+export { toJson as documentText }

@@ -1,0 +1,112 @@
+/**
+ * Compacts the observations of members with many groups. History retains the role, leader, epoch and members of every
+ * group, but metrics for only a few: the metrics of thousands of groups change with every poll and would fill the disk.
+ */
+import { FULLY_RECORDED_GROUPS_MAX } from '../../../../contract/history'
+import { isUnknown, type GroupObservation, type NodeObservation } from '../../../../core/observation'
+import {
+  differsOnlyInPositions,
+  createSignatureEncoder,
+  reportFactoryOfSignature,
+  type ClusterDerivation,
+} from '../../../../core/observe'
+
+/** Epoch values by outline, then by bucket, then by group key. A change copies one bucket, not all groups. */
+type CompactGroups = Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, string>>>>>>
+
+/**
+ * An observation as stored. If `crowd` (the compacted groups) is present, `groups` holds only the groups whose metrics
+ * are retained. A sharded cluster has at most a few dozen groups, and retains all.
+ */
+export type RecordedObservation = NodeObservation & { readonly crowd?: CompactGroups }
+
+const BUCKET_COUNT = 16
+
+function bucketOf(groupId: string): number {
+  let sum = 0
+  for (let at = 0; at < groupId.length; at += 1) sum += groupId.charCodeAt(at)
+  return sum % BUCKET_COUNT
+}
+
+/** The prefix prevents names such as `__proto__` and `$bigint` from being interpreted. */
+const keyOf = (groupId: string): string => `:${groupId}`
+
+function compactGroups(reports: readonly GroupObservation[]): CompactGroups {
+  const crowd: Record<string, Record<string, Record<string, string>>> = {}
+  const signatureOf = createSignatureEncoder()
+  for (const report of reports)
+    ((crowd[signatureOf(report)] ??= {})[bucketOf(report.groupId)] ??= {})[keyOf(report.groupId)] = isUnknown(
+      report.fence,
+    )
+      ? '0'
+      : String(report.fence.value)
+  return crowd
+}
+
+/** Returns the groups whose metrics are retained: the first few, and the unhealthy ones among the worst. */
+export const groupsWithMetrics = ({ groups }: ClusterDerivation): ReadonlySet<string> =>
+  new Set(
+    groups.flatMap(({ groupId, need }, at) => (at < FULLY_RECORDED_GROUPS_MAX || need !== 'well' ? [groupId] : [])),
+  )
+
+/** Compacts the observations of one cluster's members. */
+export class GroupCompactor {
+  private readonly last = new Map<
+    string,
+    { readonly reports: readonly GroupObservation[]; readonly crowd: CompactGroups }
+  >()
+
+  compact(observation: NodeObservation, withMetrics: ReadonlySet<string>): RecordedObservation {
+    const { nodeId, groups: reports } = observation
+    const before = this.last.get(nodeId)
+    this.last.delete(nodeId)
+    if (reports.length <= FULLY_RECORDED_GROUPS_MAX) return observation
+    const isUnchanged = (report: GroupObservation, previous: GroupObservation | undefined): boolean =>
+      report.groupId === previous?.groupId && differsOnlyInPositions(previous, report)
+    const crowd =
+      before?.reports.length === reports.length &&
+      reports.every((report, at) => isUnchanged(report, before.reports[at]))
+        ? before.crowd
+        : compactGroups(reports)
+    this.last.set(nodeId, { reports, crowd })
+    return {
+      ...observation,
+      groups: reports.filter(
+        ({ groupId, shard, placement }) => withMetrics.has(groupId) || shard !== undefined || placement !== undefined,
+      ),
+      crowd,
+    }
+  }
+}
+
+/** Returns the observation with all of its groups expanded. */
+export function expandAllGroups({ crowd, ...observation }: RecordedObservation): NodeObservation {
+  if (crowd === undefined) return observation
+  const detailed = new Map(observation.groups.map((report) => [keyOf(report.groupId), report]))
+  const groups = Object.entries(crowd).flatMap(([outline, buckets]) => {
+    const reportOf = reportFactoryOfSignature(outline)
+    return Object.values(buckets).flatMap((bucket) =>
+      Object.entries(bucket).map(([key, epoch]) => detailed.get(key) ?? reportOf(key.slice(1), BigInt(epoch))),
+    )
+  })
+  return { ...observation, groups }
+}
+
+function expandGroup(crowd: CompactGroups, groupId: string): GroupObservation[] {
+  return Object.entries(crowd).flatMap(([outline, buckets]) => {
+    const epoch = buckets[bucketOf(groupId)]?.[keyOf(groupId)]
+    return epoch === undefined ? [] : [reportFactoryOfSignature(outline)(groupId, BigInt(epoch))]
+  })
+}
+
+/**
+ * Returns an observation small enough for a message: with only the given group or, without `groupId`, with no groups if
+ * they are compacted.
+ */
+export function narrowToGroup(recorded: RecordedObservation, groupId: string | undefined): NodeObservation {
+  if (recorded.crowd === undefined && groupId === undefined) return recorded
+  const { crowd, ...observation } = recorded
+  if (groupId === undefined) return { ...observation, groups: [], hasMoreGroups: true }
+  const detailed = observation.groups.filter((report) => report.groupId === groupId)
+  return { ...observation, groups: detailed.length > 0 || crowd === undefined ? detailed : expandGroup(crowd, groupId) }
+}

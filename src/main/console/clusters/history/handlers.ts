@@ -1,0 +1,23 @@
+/** Handlers of contract/history.ts. Without a history, queries fail with `unavailable`. */
+import type { historyContract } from '../../../../contract/history'
+import { fail, ok } from '../../../../core/base'
+import type { Handlers } from '../../../../wire/handlers'
+import type { History } from './history'
+
+const unavailable = fail('unavailable', 'No history is being recorded.', 'See the notices for the cause.')
+
+export function historyHandlers(history: History | null): Handlers<typeof historyContract> {
+  return {
+    'history.extent': ({ clusterId }) => history?.extent(clusterId) ?? unavailable,
+    'history.series': (query) => {
+      const series = history?.series(query) ?? unavailable
+      return series.ok ? ok({ series: series.value }) : series
+    },
+    'history.moment': ({ clusterId, atMs }) => history?.moment(clusterId, atMs) ?? unavailable,
+    'history.recording': ({ clusterId, fromMs, toMs, changesMax, groupId }) =>
+      history?.recording(clusterId, fromMs, toMs, changesMax, groupId) ?? unavailable,
+    'history.events': ({ filter, beforeId, limit }) => history?.events(filter, beforeId, limit) ?? unavailable,
+    'history.exportEvents': ({ filter, format }) => history?.exportEvents(filter, format) ?? unavailable,
+    'history.tail': ({ filter }, sink) => ok(history?.tail(filter, (event) => sink.push(event)) ?? (() => undefined)),
+  }
+}

@@ -1,0 +1,315 @@
+/**
+ * The console's history: records observations, samples, events, alerts and incidents, and serves queries about the
+ * past.
+ */
+import { CONSOLE_MESSAGES } from '../../../../contract/console-messages'
+import { statSync } from 'node:fs'
+import type { AlertState } from '../../../../contract/health'
+import type { EventFilter, HistoryExtent, RecordedEvent, SeriesPoints } from '../../../../contract/history'
+import { diff, ok, type Result } from '../../../../core/base'
+import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../../core/observation'
+import { renderMessage, samplesOf, type Sample, type LocalizedMessage } from '../../../../core/observe'
+import { GroupCompactor, narrowToGroup, expandAllGroups } from './group-compaction'
+import { checkNativeModule } from './database'
+import { documentText, saveDocument, type Documents } from './documents'
+import { matches, type MessageFormatter } from './event-store'
+import { exportEvents } from './export'
+import type { IncidentQuery, StoredIncident } from './incident-store'
+import { HistoryWriter, type HistoryLog } from './writer'
+import { HISTORY_LIMITS } from './limits'
+import { momentAt, recordingOf, type Recording } from './observation-reader'
+import type { SeriesQuery } from './sample-store'
+
+export interface HistoryOptions {
+  readonly file: string
+  /** Path of a database module built for this runtime, or null for the package's own. */
+  readonly nativeBinding?: string | null
+  /** Returns milliseconds since the Unix epoch. */
+  readonly now: () => number
+  readonly log: HistoryLog
+  /** Renders a message as text. The default has no messages for engine rules. */
+  readonly formatMessage?: MessageFormatter
+  /** Flush interval. If null, the caller must call `tick`. */
+  readonly flushEveryMs?: number | null
+}
+
+export interface HistoryStatus {
+  readonly recording: boolean
+  /** Notices for the user: why nothing is being recorded, and that a file was moved aside. */
+  readonly notices: readonly LocalizedMessage[]
+}
+
+export type NewEvent = Omit<RecordedEvent, 'id'>
+
+/** The alert storage of the history, used by the health domain. */
+export interface AlertHistory {
+  open(): readonly AlertState[]
+  /** Saves the current state of each alert, and the transition to it. Returns true if they are on disk. */
+  save(alerts: readonly AlertState[], atMs: number): boolean
+  resolved(clusterId: string | null, sinceMs: number, limit: number): readonly AlertState[]
+  at(clusterId: string | null, atMs: number): readonly AlertState[]
+}
+
+const DAY_MS = 24 * 3_600_000
+const EVENT_IDS_PER_MS = 8
+
+export class History {
+  private readonly options: HistoryOptions
+  private readonly formatMessage: MessageFormatter
+  private readonly writer: HistoryWriter
+  private readonly statusListeners = new Set<() => void>()
+  private readonly eventListeners = new Set<(event: RecordedEvent) => void>()
+  private readonly expected = new Map<string, readonly ExpectedMember[]>()
+  private readonly compactors = new Map<string, GroupCompactor>()
+  private readonly timer: NodeJS.Timeout | null
+  private lastEventId = 0
+  private retentionDays: number | null = null
+  private nextRetentionAtMs = Number.NEGATIVE_INFINITY
+
+  constructor(options: HistoryOptions) {
+    this.formatMessage = options.formatMessage ?? ((sentence) => renderMessage(sentence, CONSOLE_MESSAGES))
+    this.options = options
+    const { file, now, log } = options
+    this.writer = new HistoryWriter({
+      file,
+      now,
+      log,
+      nativeBinding: options.nativeBinding ?? null,
+      onChange: () => this.statusListeners.forEach((each) => each()),
+      onNewFile: () => this.expected.clear(),
+    })
+    const intervalMs = options.flushEveryMs === undefined ? HISTORY_LIMITS.flushEveryMs : options.flushEveryMs
+    this.timer = intervalMs === null ? null : setInterval(() => this.writer.isFlushDue() && this.tick(), intervalMs)
+    this.timer?.unref()
+  }
+
+  readonly alerts: AlertHistory = {
+    open: () => this.readOr([], (stores) => stores.alerts.open()),
+    save: (alerts, atMs) =>
+      this.writer.writeDurably((stores) => alerts.forEach((alert) => stores.alerts.save(alert, atMs))),
+    resolved: (clusterId, sinceMs, limit) =>
+      this.readOr([], (stores) => stores.alerts.resolved(clusterId, sinceMs, limit)),
+    at: (clusterId, atMs) => this.readOr([], (stores) => stores.alerts.at(clusterId, atMs)),
+  }
+
+  readonly incidents = {
+    open: () => this.readOr([], (stores) => stores.incidents.open()),
+    list: (query: IncidentQuery) => this.readOr([], (stores) => stores.incidents.list(query)),
+    get: (id: string) => this.readOr(undefined, (stores) => stores.incidents.get(id)),
+    save: (incident: StoredIncident) => this.writer.writeDurably((stores) => stores.incidents.save(incident)),
+  }
+
+  status(): HistoryStatus {
+    const { diskError, replacedFileNotice } = this.writer
+    const notices = replacedFileNotice === null ? [] : [replacedFileNotice]
+    if (diskError === 'full') notices.push({ key: 'notice.history.disk-full', parameters: {} })
+    else if (diskError !== null)
+      notices.push({ key: 'notice.history.not-writable', parameters: { file: this.options.file } })
+    return { recording: diskError === null, notices }
+  }
+
+  /** Subscribes to status changes. */
+  onStatus(listener: () => void): () => void {
+    this.statusListeners.add(listener)
+    return () => this.statusListeners.delete(listener)
+  }
+
+  /** Commits the events, alerts and incidents that `work` records in one transaction, before returning. */
+  batch(work: () => void): void {
+    this.writer.batch(work)
+  }
+
+  /**
+   * Records an observation and its samples. For a member with many groups, only the groups in `withMetrics` retain
+   * their metrics.
+   */
+  record(observation: NodeObservation, withMetrics: ReadonlySet<string> = new Set()): void {
+    const compactor = this.compactors.get(observation.clusterId) ?? new GroupCompactor()
+    this.compactors.set(observation.clusterId, compactor)
+    this.writer.append(observation.clusterId, compactor.compact(observation, withMetrics), samplesOf(observation))
+  }
+
+  /**
+   * Closes the open segments of a cluster, so that `recordPast` can later fill the gap between them and the next
+   * observation.
+   */
+  closeSegments(clusterId: string): void {
+    this.writer.writeDurably((stores) => stores.observations.closeSegments(clusterId))
+    this.writer.flush()
+  }
+
+  /** Records observations, oldest first, for a gap that follows `closeSegments`. */
+  recordPast(clusterId: string, observations: readonly NodeObservation[]): void {
+    this.writer.writeDurably((stores) => stores.observations.insert(clusterId, observations))
+    this.recordSamples(
+      clusterId,
+      observations.flatMap((each) => samplesOf(each)),
+    )
+  }
+
+  /** Records additional samples, such as load and computed lag. */
+  recordSamples(clusterId: string, samples: readonly Sample[]): void {
+    this.writer.append(clusterId, null, samples)
+  }
+
+  /** Records the expected members of a cluster from now on. Cheap if they are unchanged. */
+  recordExpected(clusterId: string, atMs: number, expected: readonly ExpectedMember[]): void {
+    if (diff(this.expected.get(clusterId), expected) === undefined) return
+    this.expected.set(clusterId, expected)
+    this.writer.writeDurably((stores) => stores.observations.recordExpected(clusterId, atMs, expected))
+  }
+
+  /** Records events. They are on disk when this returns or, after a disk error, as soon as possible. */
+  recordEvents(events: readonly NewEvent[]): readonly RecordedEvent[] {
+    if (events.length === 0) return []
+    if (this.lastEventId === 0) this.lastEventId = this.firstEventId()
+    const recorded = events.map((event) => ({ id: ++this.lastEventId, ...event }))
+    this.writer.writeDurably((stores) => recorded.forEach((event) => stores.events.insert(event, this.formatMessage)))
+    for (const event of recorded) this.eventListeners.forEach((listener) => listener(event))
+    return recorded
+  }
+
+  extent(clusterId: string | null): Result<HistoryExtent, 'unavailable'> {
+    return this.writer.read((stores) => stores.observations.extent(clusterId))
+  }
+
+  series(query: SeriesQuery): Result<readonly SeriesPoints[], 'unavailable'> {
+    return this.writer.read((stores) => stores.samples.query(query))
+  }
+
+  moment(clusterId: string, atMs: number): Result<ClusterMoment, 'unavailable'> {
+    return this.writer.read((stores) =>
+      momentAt(stores.observations, clusterId, atMs, (stored) => narrowToGroup(stored, undefined)),
+    )
+  }
+
+  /** Returns the moment with all groups, which may be too large for a message. */
+  fullMoment(clusterId: string, atMs: number): Result<ClusterMoment, 'unavailable'> {
+    return this.writer.read((stores) => momentAt(stores.observations, clusterId, atMs, expandAllGroups))
+  }
+
+  recording(
+    clusterId: string,
+    fromMs: number,
+    toMs: number,
+    changesMax: number,
+    groupId?: string,
+  ): Result<Recording, 'unavailable'> {
+    return this.writer.read((stores) => recordingOf(stores.observations, clusterId, fromMs, toMs, changesMax, groupId))
+  }
+
+  events(
+    filter: EventFilter,
+    beforeId: number | null,
+    limit: number,
+  ): Result<{ events: readonly RecordedEvent[]; more: boolean }, 'unavailable'> {
+    return this.writer.read((stores) => stores.events.list(filter, beforeId, limit))
+  }
+
+  exportEvents(
+    filter: EventFilter,
+    format: 'csv' | 'ndjson',
+  ): Result<{ text: string; rows: number; truncated: boolean }, 'unavailable'> {
+    return this.writer.read((stores) => {
+      const { events, more } = stores.events.list(filter, null, HISTORY_LIMITS.exportRowsMax)
+      return exportEvents(events, more, format, this.formatMessage)
+    })
+  }
+
+  /** Subscribes to events as they are recorded. Returns the unsubscribe function. */
+  tail(filter: EventFilter, listener: (event: RecordedEvent) => void): () => void {
+    const filtered = (event: RecordedEvent): void => {
+      if (matches(event, filter, this.formatMessage)) listener(event)
+    }
+    this.eventListeners.add(filtered)
+    return () => this.eventListeners.delete(filtered)
+  }
+
+  documents(scope: string): Documents {
+    const memory = this.writer.documents
+    const write = (key: string, value: string | null): boolean =>
+      this.writer.writeDurably((stores) => saveDocument(stores.db, scope, key, value))
+    return {
+      get: (key) => memory.read(scope, key),
+      keys: () => memory.keys(scope),
+      put: (key, value) => {
+        const text = documentText(value)
+        memory.set(scope, key, text)
+        return write(key, text)
+      },
+      remove: (key) => {
+        memory.set(scope, key, null)
+        return write(key, null)
+      },
+    }
+  }
+
+  /** Sets the number of days after which samples, observations, events and resolved alerts are deleted. */
+  setRetention(days: number): void {
+    this.retentionDays = days
+    this.nextRetentionAtMs = Number.NEGATIVE_INFINITY
+    this.writer.needsFlush = true
+  }
+
+  /** Sets the maximum file size, or null for no limit. */
+  limitBytes(bytesMax: number | null): void {
+    this.writer.limitBytes(bytesMax)
+  }
+
+  /** Deletes all data of a cluster. */
+  forget(clusterId: string): void {
+    this.expected.delete(clusterId)
+    this.compactors.delete(clusterId)
+    this.writer.writeDurably((stores) => stores.forget(clusterId))
+  }
+
+  /** Returns the size of the file and its WAL, or null while nothing is being recorded. */
+  bytes(): number | null {
+    if (this.writer.diskError !== null) return null
+    return ['', '-wal'].reduce(
+      (sum, suffix) => sum + (statSync(this.options.file + suffix, { throwIfNoEntry: false })?.size ?? 0),
+      0,
+    )
+  }
+
+  /**
+   * Flushes buffered data, retries after disk errors and applies retention. Runs automatically every second, or less
+   * often while idle.
+   */
+  tick(): void {
+    this.writer.flush()
+    const nowMs = this.options.now()
+    if (this.retentionDays === null || nowMs < this.nextRetentionAtMs) return
+    const more = this.writer.dropBefore(nowMs - this.retentionDays * DAY_MS)
+    this.writer.needsFlush ||= more
+    this.nextRetentionAtMs = more ? nowMs : nowMs + HISTORY_LIMITS.retainEveryMs
+  }
+
+  close(): void {
+    if (this.timer !== null) clearInterval(this.timer)
+    this.writer.close()
+  }
+
+  /**
+   * Returns a base for new event IDs: the highest ID in the file or, if that is unreadable, a clock-based value above
+   * all earlier IDs, provided that the clock only moves forward.
+   */
+  private firstEventId(): number {
+    const last = this.readOr(null, (stores) => stores.events.lastId())
+    return last ?? Math.floor(this.options.now()) * EVENT_IDS_PER_MS
+  }
+
+  private readOr<Value>(fallback: Value, work: Parameters<typeof this.writer.read<Value>>[0]): Value {
+    const result = this.writer.read(work)
+    return result.ok ? result.value : fallback
+  }
+}
+
+/**
+ * Opens the history, or a new one if the file is unusable (see `status().notices`). A disk error is not a failure: the
+ * history then records nothing, reports that, and retries. Fails only if the database module cannot be loaded.
+ */
+export function openHistory(options: HistoryOptions): Result<History, 'no-database'> {
+  const loaded = checkNativeModule(options.nativeBinding ?? null)
+  return loaded.ok ? ok(new History(options)) : loaded
+}

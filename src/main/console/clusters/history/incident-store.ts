@@ -1,0 +1,55 @@
+/** Stores the current state of each incident. The caller validates the rows that it reads. */
+import type { InputOf } from '../../../../contract/define'
+import type { Incident, incidentsContract } from '../../../../contract/incidents'
+import type { Sqlite } from './database'
+
+export type StoredIncident = Pick<Incident, 'id' | 'clusterId' | 'sinceMs' | 'untilMs'>
+export type IncidentQuery = InputOf<(typeof incidentsContract)['incidents.list']>
+
+export class IncidentStore {
+  private readonly db: Sqlite
+
+  constructor(db: Sqlite) {
+    this.db = db
+  }
+
+  /** Returns the open incidents, oldest first. */
+  open(): unknown[] {
+    return this.select('until_ms IS NULL ORDER BY since_ms', {})
+  }
+
+  /** Returns the matching incidents, newest first. */
+  list(query: IncidentQuery): unknown[] {
+    return this.select(
+      `(@clusterId IS NULL OR cluster_id = @clusterId) AND (until_ms IS NULL OR until_ms >= @fromMs) AND (@toMs IS NULL OR since_ms <= @toMs)
+       ORDER BY since_ms DESC LIMIT @limit`,
+      query,
+    )
+  }
+
+  get(id: string): unknown {
+    return this.select('id = @id', { id })[0]
+  }
+
+  save(incident: StoredIncident): void {
+    this.db
+      .prepare('INSERT OR REPLACE INTO incident (id, cluster_id, since_ms, until_ms, state) VALUES (?, ?, ?, ?, ?)')
+      .run(incident.id, incident.clusterId, incident.sinceMs, incident.untilMs, JSON.stringify(incident))
+  }
+
+  dropBefore(cutoffMs: number, rowsMax: number): boolean {
+    return (
+      this.db
+        .prepare('DELETE FROM incident WHERE id IN (SELECT id FROM incident WHERE until_ms < ? LIMIT ?)')
+        .run(cutoffMs, rowsMax).changes === rowsMax
+    )
+  }
+
+  private select(where: string, parameters: object): unknown[] {
+    return this.db
+      .prepare(`SELECT json(state) FROM incident WHERE json_valid(state) AND ${where}`)
+      .pluck()
+      .all(parameters)
+      .map((text): unknown => JSON.parse(String(text)))
+  }
+}

@@ -1,0 +1,164 @@
+/** Encodes and decodes the observations of one member, as stored in segments and head rows. */
+import { deflateSync, inflateSync } from 'node:zlib'
+import { applyPatch, fromJson, type Patch } from '../../../../core/base'
+import type { GroupObservation, NodeObservation } from '../../../../core/observation'
+import type { RecordedObservation } from './group-compaction'
+import { compress, addChecksum, decompress, verifyChecksum } from './blob-codec'
+
+/** One record: its timestamp, and its delta from the previous record ('' if unchanged). */
+export interface StoredRecord {
+  readonly atMs: number
+  readonly patch: string
+}
+
+/** An observation without identity and timestamp, which the stream and the record supply. */
+export type ObservationBody = Omit<NodeObservation, 'clusterId' | 'nodeId' | 'atMs'>
+
+export function bodyOf({ clusterId: _cluster, nodeId: _node, atMs: _at, ...body }: NodeObservation): ObservationBody {
+  return body
+}
+
+const SEGMENT_BYTES_MAX = 64 * 1024 * 1024
+
+/** Encodes a segment. zlib's checksum protects it. */
+export function encodeSegment(records: readonly StoredRecord[]): Buffer {
+  let before = 0
+  const items = records.map(({ atMs, patch }) => {
+    const item = patch === '' ? `[${atMs - before}]` : `[${atMs - before},${patch}]`
+    before = atMs
+    return item
+  })
+  return deflateSync(`[${items.join(',')}]`)
+}
+
+/** A single record up to this length is not worth compressing. */
+const SHORT_CHARACTERS_MAX = 512
+
+/** Encodes a head row: the records of one flush. The first record's timestamp is stored in a column of the row. */
+export function encodeHead(records: readonly StoredRecord[]): Buffer {
+  const [only] = records
+  if (records.length === 1 && only !== undefined && only.patch.length <= SHORT_CHARACTERS_MAX)
+    return addChecksum(Buffer.from(only.patch))
+  return compress(records.map(({ atMs, patch }) => `${atMs} ${patch}`).join('\n'))
+}
+
+/** Returns null if the row is corrupt. */
+export function decodeHead(atMs: number, data: Uint8Array): readonly StoredRecord[] | null {
+  const single = verifyChecksum(data)
+  if (single !== null) return [{ atMs, patch: Buffer.from(single).toString() }]
+  return (
+    decompress(data)
+      ?.toString()
+      .split('\n')
+      .map((line) => ({ atMs: Number.parseInt(line), patch: line.slice(line.indexOf(' ') + 1) })) ?? null
+  )
+}
+
+const INTEGER = /^-?\d{1,40}$/
+
+/**
+ * Equivalent to `fromJson` of core/base, but in place and without a callback per value, which would dominate the read
+ * time.
+ */
+function revive(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value
+  const holder = value as Record<string, unknown>
+  const keys = Object.keys(holder)
+  const [only] = keys
+  if (keys.length === 1 && only === '$bigint' && typeof holder[only] === 'string' && INTEGER.test(holder[only]))
+    return BigInt(holder[only])
+  if (keys.length === 1 && only === '$bytes') return fromJson(JSON.stringify(value))
+  for (const key of keys) {
+    const inner = holder[key]
+    if (typeof inner === 'object' && inner !== null) holder[key] = revive(inner)
+  }
+  return value
+}
+
+/** A shallow check is enough, because the data has passed a checksum. */
+function isBody(value: unknown): value is ObservationBody {
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    'reachability' in value &&
+    'groups' in value &&
+    Array.isArray(value.groups)
+  )
+}
+
+/** Older records have no quorum rule. In those, groups with views are Byzantine, and all others use a majority. */
+const withDefaultQuorumRule = (group: GroupObservation): GroupObservation =>
+  group.rule === undefined && 'kind' in group.fence && group.fence.kind === 'view'
+    ? { ...group, rule: 'byzantine' }
+    : group
+
+export class DeltaDecoder {
+  private readonly clusterId: string
+  private readonly nodeId: string
+  private body: ObservationBody | null
+
+  constructor(clusterId: string, nodeId: string, body: ObservationBody | null = null) {
+    this.clusterId = clusterId
+    this.nodeId = nodeId
+    this.body = body
+  }
+
+  /** Applies one record and returns the observation, or null if there is no valid base. */
+  next(atMs: number, patch: Patch | null): NodeObservation | null {
+    const body: unknown = patch === null ? this.body : applyPatch(this.body, patch)
+    this.body = isBody(body) ? body : null
+    return this.body === null
+      ? null
+      : {
+          clusterId: this.clusterId,
+          nodeId: this.nodeId,
+          atMs,
+          ...this.body,
+          groups: this.body.groups.map(withDefaultQuorumRule),
+        }
+  }
+}
+
+/** Returns the valid observations of a segment, oldest first. */
+export function decodeSegment(clusterId: string, nodeId: string, data: unknown): NodeObservation[] {
+  if (!(data instanceof Uint8Array)) return []
+  let items: unknown
+  try {
+    items = revive(JSON.parse(inflateSync(data, { maxOutputLength: SEGMENT_BYTES_MAX }).toString('utf8')))
+  } catch {
+    return []
+  }
+  if (!Array.isArray(items)) return []
+  const replay = new DeltaDecoder(clusterId, nodeId)
+  let atMs = 0
+  return (items as unknown[]).flatMap((item) => {
+    if (!Array.isArray(item) || typeof item[0] !== 'number') return []
+    atMs += item[0]
+    return replay.next(atMs, item.length > 1 ? (item[1] as Patch) : null) ?? []
+  })
+}
+
+/**
+ * Returns true if more than metrics changed, in which case downsampling must retain the observation. Compares by
+ * identity, because decoding shares unchanged parts.
+ */
+export function isStateChange(before: RecordedObservation, after: RecordedObservation): boolean {
+  if (before.crowd !== after.crowd || before.progress?.findings?.length !== after.progress?.findings?.length)
+    return true
+  if (before.reachability !== after.reachability || before.alarms !== after.alarms || before.version !== after.version)
+    return true
+  if (before.groups.length !== after.groups.length || before.links.length !== after.links.length) return true
+  const groups = after.groups.some((group, i) => {
+    const previous = before.groups[i]
+    if (previous === undefined || previous === group) return previous === undefined
+    return (
+      previous.role !== group.role ||
+      previous.fence !== group.fence ||
+      previous.leaderId !== group.leaderId ||
+      previous.members !== group.members ||
+      previous.placement?.table !== group.placement?.table ||
+      previous.shard?.preparedCount !== group.shard?.preparedCount
+    )
+  })
+  return groups || after.links.some((link, i) => link.connected !== before.links[i]?.connected)
+}

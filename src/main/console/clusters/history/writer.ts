@@ -1,0 +1,289 @@
+/**
+ * The history writer mediates all disk access: it opens the file, retries after disk errors, replaces a corrupt file at
+ * runtime, and buffers data in memory until it can be written. Disk errors never throw.
+ */
+import { fail, ok, type Result } from '../../../../core/base'
+import type { NodeObservation } from '../../../../core/observation'
+import type { Sample, LocalizedMessage } from '../../../../core/observe'
+import { fileIdentity, openDatabase, quarantineFile, classifyDiskError, type DiskError } from './database'
+import { DocumentCache } from './documents'
+import { HISTORY_LIMITS } from './limits'
+import { Stores } from './stores'
+
+export interface HistoryLog {
+  info(text: string): void
+  warn(text: string): void
+  error(text: string): void
+}
+
+export interface HistoryWriterOptions {
+  readonly file: string
+  readonly nativeBinding: string | null
+  readonly now: () => number
+  readonly log: HistoryLog
+  /** Called when recording stops or resumes, or a file is moved aside. */
+  readonly onChange: () => void
+  /** Called when a different file is opened, which holds none of the earlier data. */
+  readonly onNewFile: () => void
+}
+
+type Write = (stores: Stores) => void
+
+export const UNAVAILABLE_HINT = 'Check the data directory: its permissions, and the space left.'
+
+const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error))
+
+export class HistoryWriter {
+  readonly documents = new DocumentCache()
+  private readonly options: HistoryWriterOptions
+  private stores: Stores | null = null
+  private pendingWrites: Write[] = []
+  private pendingObservations: {
+    clusterId: string
+    observation: NodeObservation | null
+    samples: readonly Sample[]
+  }[] = []
+  private retryAtMs = Number.NEGATIVE_INFINITY
+  private closed = false
+  private replacing = false
+  private isBatching = false
+  private bytesMax: number | null = null
+  private identity: string | null = null
+  private flushedAtMs = Number.NEGATIVE_INFINITY
+  /** True if more than routine metric changes is waiting for the next flush. */
+  needsFlush = false
+  diskError: DiskError | null = null
+  replacedFileNotice: LocalizedMessage | null = null
+
+  constructor(options: HistoryWriterOptions) {
+    this.options = options
+    this.open()
+  }
+
+  append(clusterId: string, observation: NodeObservation | null, samples: readonly Sample[]): void {
+    if (this.closed) return
+    if (this.stores !== null) {
+      if (observation !== null && this.stores.observations.append(observation)) this.needsFlush = true
+      this.stores.samples.append(clusterId, samples)
+      return
+    }
+    this.pendingObservations.push({ clusterId, observation, samples })
+    if (this.pendingObservations.length > HISTORY_LIMITS.pendingObservationsMax) this.pendingObservations.shift()
+  }
+
+  /** Returns true if the write is on disk, or false if it is queued in memory. Writes must be idempotent. */
+  writeDurably(write: Write): boolean {
+    if (this.closed) return false
+    this.needsFlush = true
+    this.pendingWrites.push(write)
+    if (this.pendingWrites.length > HISTORY_LIMITS.pendingWritesMax) this.pendingWrites.shift()
+    return !this.isBatching && !this.isBackingOff() && this.attempt(() => this.drain())
+  }
+
+  /** Batches the durable writes of `work` into one transaction, which is on disk when this returns. */
+  batch(work: () => void): void {
+    if (this.isBatching) return work()
+    this.isBatching = true
+    try {
+      work()
+    } finally {
+      this.isBatching = false
+      if (this.pendingWrites.length > 0 && !this.closed && !this.isBackingOff()) this.attempt(() => this.drain())
+    }
+  }
+
+  read<Value>(work: (stores: Stores) => Value): Result<Value, 'unavailable'> {
+    if (!this.closed && this.stores === null && !this.isBackingOff()) this.open()
+    if (this.closed || this.stores === null)
+      return fail('unavailable', 'The history cannot be read now.', UNAVAILABLE_HINT)
+    try {
+      return ok(work(this.stores))
+    } catch (error) {
+      this.handleError(error)
+      return fail('unavailable', `The history could not be read: ${errorMessage(error)}`, UNAVAILABLE_HINT)
+    }
+  }
+
+  /** Returns whether a flush is worth its I/O now. */
+  isFlushDue(): boolean {
+    const { file, now } = this.options
+    return (
+      this.needsFlush ||
+      this.diskError !== null ||
+      Math.abs(now() - this.flushedAtMs) >= HISTORY_LIMITS.quietFlushEveryMs ||
+      fileIdentity(file) !== this.identity
+    )
+  }
+
+  /** Writes all buffered data to the file, unless backing off after a disk error. */
+  flush(): void {
+    if (this.closed || this.isBackingOff()) return
+    this.needsFlush = false
+    this.flushedAtMs = this.options.now()
+    this.recreateIfDeleted()
+    this.attempt(() => {
+      this.drain()
+      this.stores?.flush(this.options.now())
+    })
+  }
+
+  /** Deletes a batch of data older than the cutoff. Returns true if there is more to delete. */
+  dropBefore(cutoffMs: number): boolean {
+    let more = false
+    if (!this.closed && !this.isBackingOff()) this.attempt(() => (more = this.stores?.dropBefore(cutoffMs) ?? false))
+    return more
+  }
+
+  /** Sets the maximum file size, or null for no limit. */
+  limitBytes(bytesMax: number | null): void {
+    this.bytesMax = bytesMax
+    this.attempt(() => this.applyLimit())
+  }
+
+  close(): void {
+    if (this.closed) return
+    this.flush()
+    this.closed = true
+    try {
+      this.stores?.close()
+    } catch (error) {
+      this.options.log.warn(`history: the file was not closed cleanly: ${errorMessage(error)}`)
+    }
+    this.stores = null
+  }
+
+  private isBackingOff(): boolean {
+    return this.diskError !== null && this.options.now() < this.retryAtMs
+  }
+
+  private attempt(work: () => void): boolean {
+    try {
+      if (this.stores === null) this.open()
+      if (this.stores === null) return false
+      work()
+      this.setDiskError(null)
+      return true
+    } catch (error) {
+      this.handleError(error)
+      return false
+    }
+  }
+
+  private drain(): void {
+    if (this.pendingWrites.length === 0 || this.stores === null) return
+    try {
+      this.stores.writeDurably(this.pendingWrites)
+      this.pendingWrites = []
+      return
+    } catch (error) {
+      if (classifyDiskError(error) !== null) throw error
+    }
+    // Not a disk error: retry one by one, so that the faulty write does not block the others.
+    for (let write = this.pendingWrites[0]; write !== undefined; write = this.pendingWrites[0]) {
+      try {
+        this.stores.writeDurably([write])
+      } catch (error) {
+        if (classifyDiskError(error) !== null) throw error
+        this.options.log.error(`history: a record could not be written: ${errorMessage(error)}`)
+      }
+      this.pendingWrites.shift()
+    }
+  }
+
+  private open(): void {
+    const { file, nativeBinding, now, log } = this.options
+    const opened = openDatabase(file, nativeBinding, now())
+    if (!opened.ok) {
+      log.warn(`history: ${opened.error.message}`)
+      this.setDiskError(opened.error.code)
+      return
+    }
+    const { db, notice } = opened.value
+    this.identity = fileIdentity(file)
+    this.options.onNewFile()
+    try {
+      this.stores = new Stores(db)
+      this.documents.load(db)
+      if (notice !== null) this.replacedFileNotice = notice
+      for (const { clusterId, observation, samples } of this.pendingObservations.splice(0))
+        this.append(clusterId, observation, samples)
+      this.applyLimit()
+      this.setDiskError(null)
+      if (notice !== null) this.options.onChange()
+    } catch (error) {
+      db.close()
+      this.stores = null
+      this.handleError(error)
+      if (classifyDiskError(error) === null) this.setDiskError('unwritable')
+    }
+  }
+
+  private applyLimit(): void {
+    if (this.stores === null) return
+    const pageBytes = Number(this.stores.db.pragma('page_size', { simple: true }))
+    const pages = this.bytesMax === null ? 0xfffffffe : Math.max(1, Math.floor(this.bytesMax / pageBytes))
+    this.stores.db.pragma(`max_page_count = ${pages}`)
+  }
+
+  private handleError(error: unknown): void {
+    const diskError = classifyDiskError(error)
+    if (diskError === 'corrupt') this.replaceCorruptFile(error)
+    else if (diskError === null) this.options.log.error(`history: ${errorMessage(error)}`)
+    else this.setDiskError(diskError)
+  }
+
+  /** Creates a new file if the open one was deleted. Writes to a deleted file succeed but are lost. */
+  private recreateIfDeleted(): void {
+    const { file, log, onChange } = this.options
+    if (this.stores === null || fileIdentity(file) === this.identity) return
+    log.error(`history: ${file} was removed while it was in use`)
+    try {
+      this.stores.db.close()
+    } catch (error) {
+      log.warn(`history: the removed file was not closed cleanly: ${errorMessage(error)}`)
+    }
+    this.stores = null
+    this.replacedFileNotice = { key: 'notice.history.removed', parameters: { file } }
+    this.pendingWrites.unshift((stores) => this.documents.saveAll(stores.db))
+    this.open()
+    onChange()
+  }
+
+  /** Replaces a file that is found to be corrupt while in use. */
+  private replaceCorruptFile(error: unknown): void {
+    const { file, now, log } = this.options
+    log.error(`history: the file is damaged and is set aside: ${errorMessage(error)}`)
+    const isRepeated = this.replacing
+    this.replacing = true
+    try {
+      this.stores?.db.close()
+    } catch {
+      // Closing a corrupt file may fail too; the rename below proceeds regardless.
+    }
+    this.stores = null
+    try {
+      this.replacedFileNotice = {
+        key: 'notice.history.set-aside-corrupt',
+        parameters: { file: quarantineFile(file, now()) },
+      }
+    } catch (renameError) {
+      log.error(`history: it could not be set aside: ${errorMessage(renameError)}`)
+      this.replacing = false
+      this.setDiskError('unwritable')
+      return
+    }
+    this.pendingWrites.unshift((stores) => this.documents.saveAll(stores.db))
+    // If the new file is corrupt too, wait for the next retry.
+    if (isRepeated) this.setDiskError('corrupt')
+    else this.open()
+    this.replacing = false
+    this.options.onChange()
+  }
+
+  private setDiskError(diskError: DiskError | null): void {
+    if (diskError !== null) this.retryAtMs = this.options.now() + HISTORY_LIMITS.retryAfterMs
+    if (diskError === this.diskError) return
+    this.diskError = diskError
+    this.options.onChange()
+  }
+}

@@ -1,0 +1,74 @@
+import { expect, test } from 'vitest'
+import { ok } from '../../../../core/base'
+import { locationOf } from '../../../../core/observe'
+import { responding, unreachable } from '../../../../core/observe/cluster.fixture'
+import { Placements, type PlacementPorts } from './placements'
+
+const MEMBERS = ['127.0.0.1:1', 'db2:1'].map((endpoint, at) => ({
+  id: `n${at + 1}`,
+  name: `m${at + 1}`,
+  endpoint,
+  voter: true,
+}))
+
+function open(ports: Partial<PlacementPorts> = {}) {
+  let content: ReturnType<PlacementPorts['stored']['get']> = []
+  const placements = new Placements({
+    stored: { get: () => content, set: (all) => ((content = all), ok(null)) },
+    listedZonesOf: () => new Map(),
+    hostZones: () => ({}),
+    viaOf: () => undefined,
+    loaded: () => Promise.resolve(),
+    onPlaced: () => {},
+    ...ports,
+  })
+  placements.expect('c1', MEMBERS)
+  const set = (nodeId: string, changes: object) =>
+    placements.handlers['placement.set']({ clusterId: 'c1', nodeId, ...changes })
+  return { placements, set, locations: () => placements.membersOf('c1').map(locationOf) }
+}
+
+test('an assignment overrides tags, which override the zone of the host and the address', async () => {
+  const { placements, set, locations } = open({
+    viaOf: () => 'ops@db1',
+    hostZones: () => ({ 'ops@db1': 'a', db2: 'b' }),
+  })
+  expect(locations()).toEqual([
+    { host: 'db1', zone: 'a' },
+    { host: 'db2', zone: 'b' },
+  ])
+  placements.observe({ ...responding('n2'), location: { zone: 'tagged', region: 'eu' } })
+  placements.observe(unreachable('n2'))
+  await set('n2', { host: 'big' })
+  await set('n2', { zone: 'mine' })
+  expect(locations()[1]).toEqual({ host: 'big', zone: 'mine', region: 'eu' })
+  await set('n2', { zone: null })
+  expect(locations()[1]).toEqual({ host: 'big', zone: 'tagged', region: 'eu' })
+  expect(await set('n9', { zone: 'a' })).toMatchObject({ error: { code: 'not-found' } })
+})
+
+test('a zone in the list of clusters holds until it is changed', async () => {
+  const { set, locations } = open({ listedZonesOf: () => new Map([['n1', 'rack b']]) })
+  await set('n1', { host: 'db1' })
+  expect(locations()[0]).toEqual({ host: 'db1', zone: 'rack b' })
+  await set('n1', { zone: null })
+  expect(locations()[0]).toEqual({ host: 'db1' })
+})
+
+test('declared locations replace the stored ones', async () => {
+  const { placements, set, locations } = open()
+  await set('n1', { zone: 'stored' })
+  placements.declare(new Map([['c1', [['m2', { zone: 'declared' }]]]]))
+  expect(locations()).toEqual([{}, { host: 'db2', zone: 'declared' }])
+})
+
+test.each([
+  [true, { zone: 'a' }],
+  [false, {}],
+])('assignments go with the history (kept: %s)', async (keepsHistory, location) => {
+  const { placements, set, locations } = open()
+  await set('n1', { zone: 'a' })
+  placements.forget('c1', keepsHistory)
+  placements.expect('c1', MEMBERS)
+  expect(locations()[0]).toEqual(location)
+})

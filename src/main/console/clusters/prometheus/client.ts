@@ -1,0 +1,215 @@
+/** Client for the HTTP API of one Prometheus server. Its responses are as untrusted as those of a member. */
+import * as v from 'valibot'
+import type { PrometheusCode, PrometheusSource } from '../../../../contract/prometheus'
+import { fail, ok, type Result } from '../../../../core/base'
+import { HttpClient, type HttpResponse } from '../../engines/connection/http-client'
+import { loadTls } from '../../engines/connection/tls'
+import type { Tunnel, Tunnels } from '../../engines/ports'
+import { splitEndpoint } from '../../engines/connection/transport'
+import { DriverError } from '../../engines/connection/errors'
+import { LIMITS } from './limits'
+
+export interface Row {
+  readonly labels: Readonly<Record<string, string>>
+  /** Times in milliseconds, each with a finite value. */
+  readonly points: readonly (readonly [atMs: number, value: number])[]
+}
+export type Rows = Result<readonly Row[], PrometheusCode>
+
+const responseSchema = v.variant('status', [
+  v.object({ status: v.literal('error'), error: v.string() }),
+  v.object({
+    status: v.literal('success'),
+    data: v.object({
+      result: v.pipe(
+        v.array(
+          v.object({
+            metric: v.record(v.string(), v.string()),
+            values: v.pipe(v.array(v.tuple([v.number(), v.string()])), v.maxLength(LIMITS.tilePoints)),
+          }),
+        ),
+        v.maxLength(LIMITS.seriesPerAnswerMax),
+      ),
+    }),
+  }),
+])
+const parsedSchema = v.pipe(v.string(), v.parseJson(), responseSchema)
+
+interface Tile {
+  readonly rows: Promise<Rows>
+  untilMs: number
+  points: number
+}
+
+export class PrometheusClient {
+  readonly #source: PrometheusSource
+  readonly #url: URL
+  readonly #secret: string
+  readonly #nowMs: () => number
+  readonly #tunnels: Tunnels | null
+  /** An LRU cache by query and time. The most recently used tile is last. */
+  readonly #tiles = new Map<string, Tile>()
+  #connection: { readonly pages: HttpClient; readonly tunnel: Tunnel | null } | null = null
+  #isClosed = false
+
+  constructor(source: PrometheusSource, secret: string, tunnels: Tunnels | null, nowMs: () => number) {
+    this.#source = source
+    this.#url = new URL(source.url)
+    this.#secret = secret
+    this.#tunnels = tunnels
+    this.#nowMs = nowMs
+  }
+
+  /** Returns at least the points from `fromMs` to `toMs`, at multiples of `stepMs`. A series may span several rows. */
+  async queryRangeCached(query: string, fromMs: number, toMs: number, stepMs: number): Promise<Rows> {
+    const lengthMs = stepMs * LIMITS.tilePoints
+    const first = Math.floor(fromMs / lengthMs)
+    const tiles = await Promise.all(
+      Array.from({ length: Math.floor(toMs / lengthMs) - first + 1 }, (_, i) =>
+        this.#tile(query, (first + i) * lengthMs, stepMs),
+      ),
+    )
+    return tiles.find((tile) => !tile.ok) ?? ok(tiles.flatMap((tile) => (tile.ok ? tile.value : [])))
+  }
+
+  /** Never rejects. */
+  async queryRange(query: string, fromMs: number, toMs: number, stepMs: number): Promise<Rows> {
+    const { host, pathname, protocol } = this.#url
+    const seconds = (ms: number): string => String(ms / 1_000)
+    const parameters = new URLSearchParams({
+      query,
+      start: seconds(fromMs),
+      end: seconds(toMs),
+      step: seconds(stepMs),
+      timeout: seconds(LIMITS.queryTimeoutMs),
+    })
+    if (this.#connection === null) {
+      const tls = await loadTls(
+        protocol === 'https:' ? { ca: this.#source.ca || null, certificate: null, key: null, serverName: null } : null,
+        this.#nowMs(),
+      )
+      if (!tls.ok) return fail('prometheus-unreachable', tls.error.message, tls.error.hint)
+      if (!this.#isClosed) this.#connection ??= this.#open(tls.value)
+    }
+    const connection = this.#connection
+    if (connection === null) return fail('prometheus-unreachable', `${host} is no longer queried.`)
+    try {
+      return this.#parseResponse(
+        await connection.pages.get(
+          `${pathname.replace(/\/+$/, '')}/api/v1/query_range?${parameters.toString()}`,
+          LIMITS.queryTimeoutMs,
+        ),
+      )
+    } catch (error) {
+      const { code = 'the connection ended', name } = error as NodeJS.ErrnoException
+      if (connection.tunnel?.failure)
+        return fail('prometheus-unreachable', connection.tunnel.failure.message, connection.tunnel.failure.hint)
+      if (error instanceof DriverError || code === 'ERR_BUFFER_TOO_LARGE')
+        return fail('prometheus-strange', `The response of ${host} is too large.`, 'Narrow the label selector.')
+      if (code === 'ERR_INVALID_CHAR')
+        return fail('prometheus-refused', 'The token contains characters that HTTP cannot carry.', 'Paste it again.')
+      if (name === 'AbortError')
+        return fail(
+          'prometheus-unreachable',
+          `${host} did not respond within ${seconds(LIMITS.queryTimeoutMs)} s.`,
+          'Choose a shorter time, or narrow the label selector.',
+        )
+      return fail(
+        'prometheus-unreachable',
+        `${host} cannot be reached (${code}).`,
+        /CERT|SIGN|SSL|EPROTO/.test(code)
+          ? 'Check that it uses TLS, and specify the CA of its certificate.'
+          : 'Check the address, and whether Prometheus runs.',
+      )
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#connection?.pages.close()
+    this.#connection?.tunnel?.close()
+    this.#connection = null
+  }
+
+  #open(tls: ConstructorParameters<typeof HttpClient>[1]['tls']) {
+    const endpoint = `${this.#url.hostname}:${this.#url.port || (tls === null ? 80 : 443)}`
+    const tunnel = this.#tunnels?.open(splitEndpoint(endpoint)) ?? null
+    const { user } = this.#source
+    const login =
+      user !== '' ? { auth: { user, password: this.#secret } } : this.#secret === '' ? {} : { token: this.#secret }
+    return { tunnel, pages: new HttpClient(endpoint, { tls, tunnel }, { bytesMax: LIMITS.answerBytesMax, ...login }) }
+  }
+
+  #parseResponse({ status, text }: HttpResponse): Rows {
+    const { host } = this.#url
+    if (status === 401 || status === 403)
+      return fail(
+        'prometheus-refused',
+        `${host} refuses the login (status ${status}).`,
+        'Check the token, or the user and the password.',
+      )
+    const parsed = v.safeParse(parsedSchema, text, { abortEarly: true })
+    if (!parsed.success)
+      return fail(
+        'prometheus-strange',
+        `${host} does not respond as Prometheus does (status ${status}).`,
+        'Specify the address of its web page, with the path if it has one.',
+      )
+    if (parsed.output.status === 'error') {
+      const errorText = this.#secret === '' ? parsed.output.error : parsed.output.error.replaceAll(this.#secret, '…')
+      return fail(
+        'prometheus-strange',
+        `${host} reports: ${errorText.slice(0, LIMITS.textCharactersMax)}`,
+        'Check the label selector, or choose a shorter time.',
+      )
+    }
+    return ok(
+      parsed.output.data.result.map(({ metric, values }) => ({
+        labels: metric,
+        points: values
+          .map(([seconds, digits]) => [Math.round(seconds * 1_000), Number.parseFloat(digits)] as const)
+          .filter(([, value]) => Number.isFinite(value)),
+      })),
+    )
+  }
+
+  #tile(query: string, fromMs: number, stepMs: number): Promise<Rows> {
+    const [key, nowMs, lastMs] = [
+      `${fromMs} ${stepMs} ${query}`,
+      this.#nowMs(),
+      fromMs + (LIMITS.tilePoints - 1) * stepMs,
+    ]
+    const cached = this.#tiles.get(key)
+    const tile =
+      cached !== undefined && nowMs < cached.untilMs
+        ? cached
+        : {
+            rows: this.queryRange(query, fromMs, Math.max(fromMs, Math.min(lastMs, nowMs)), stepMs),
+            untilMs: Infinity,
+            points: 0,
+          }
+    this.#tiles.delete(key)
+    this.#tiles.set(key, tile)
+    if (tile !== cached)
+      void tile.rows.then((rows) => {
+        tile.untilMs =
+          this.#nowMs() +
+          (rows.ok && lastMs < nowMs
+            ? LIMITS.tileKeptMs
+            : Math.max(LIMITS.openTileKeptMs, rows.ok ? Math.min(stepMs, LIMITS.tileKeptMs) : 0))
+        tile.points = rows.ok ? rows.value.reduce((sum, { points }) => sum + points.length, 0) : 0
+        this.#evictTiles()
+      })
+    return tile.rows
+  }
+
+  #evictTiles(): void {
+    let points = [...this.#tiles.values()].reduce((sum, tile) => sum + tile.points, 0)
+    for (const [key, tile] of this.#tiles) {
+      if (this.#tiles.size <= LIMITS.tilesKeptMax && points <= LIMITS.pointsKeptMax && this.#nowMs() < tile.untilMs)
+        return
+      points -= tile.points
+      this.#tiles.delete(key)
+    }
+  }
+}

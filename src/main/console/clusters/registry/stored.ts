@@ -1,0 +1,54 @@
+/** The stored lists of clusters. */
+import * as v from 'valibot'
+import { clusterId, clusterName, nodeId } from '../../../../contract/fields'
+import { zoneName } from '../../../../contract/system'
+import type { Result } from '../../../../core/base'
+
+/** Storage for the cluster list. A data directory document satisfies it. */
+export interface RegistryDocument<Content = RegistryContent> {
+  get(): Content
+  set(content: Content): Result<null, string>
+}
+
+export const ENGINE_CHARACTERS_MAX = 100
+
+export const clusterFields = {
+  id: clusterId,
+  name: clusterName,
+  kind: v.pipe(v.string(), v.maxLength(40)),
+  engine: v.pipe(v.string(), v.maxLength(ENGINE_CHARACTERS_MAX)),
+  critical: v.boolean(),
+  approval: v.exactOptional(v.boolean()),
+  group: v.nullable(v.pipe(v.string(), v.maxLength(60))),
+  createdAtMs: v.number(),
+  /** Zones of members. Only read: new assignments go to `placements.json`. */
+  zones: v.exactOptional(v.array(v.tuple([nodeId, zoneName]))),
+}
+
+export const registrySchema = v.object({
+  version: v.literal(2),
+  clusters: v.pipe(
+    v.array(
+      v.object({
+        ...clusterFields,
+        /** The engine's own record of the cluster, which the engine parses. */
+        record: v.exactOptional(v.unknown()),
+      }),
+    ),
+    v.maxLength(1_000),
+  ),
+})
+/** `detached.json`: detached clusters whose history is retained in case they are attached again. */
+export const detachedSchema = v.array(
+  v.object({
+    ...clusterFields,
+    identity: v.object({
+      engineClusterId: v.nullable(v.string()),
+      via: v.exactOptional(v.string()),
+      addresses: v.pipe(v.array(v.string()), v.readonly()),
+    }),
+  }),
+)
+export type Detached = v.InferOutput<typeof detachedSchema>[number]
+export type RegistryContent = v.InferOutput<typeof registrySchema>
+export type StoredCluster = RegistryContent['clusters'][number]

@@ -1,0 +1,81 @@
+/** Runs a shell script on an SSH host, and returns its exit code and the end of its output. */
+import { randomBytes } from 'node:crypto'
+import type { Failure } from '../../../../core/base'
+import { shellQuote, type Connection, type RemoteProcess } from '../../../ssh'
+import type { ShellResult } from '../verb'
+
+export const OUTPUT_CHARACTERS_MAX = 16_384
+/** Room for a marker that is split between two chunks. */
+const MARKER_CHARACTERS_MAX = 64
+
+/**
+ * Frames the script's output with markers that carry the process group and the exit code, because a daemon that the
+ * script starts may keep the output open. The second `cat` discards what such a daemon writes once the channel is
+ * closed, so that it gets no SIGPIPE. `eval` keeps the script, which may hold a secret, out of the process list.
+ */
+const frame = (script: string, marker: string): string =>
+  [
+    `echo "${marker} began $$"`,
+    `{ (eval ${shellQuote(script)}) </dev/null 2>&1; echo "${marker} ended $?"; } |`,
+    `{ exec 3<&0; { trap '' PIPE HUP TERM; cat; exec cat >/dev/null; } <&3 2>/dev/null & }`,
+  ].join('\n')
+
+export const sshError = ({ message, hint }: Failure): Error => new Error(`${message} ${hint ?? ''}`.trim())
+
+/** The SSH server starts each command in a process group of its own. */
+async function terminate(connection: Pick<Connection, 'run'>, processGroup: string): Promise<void> {
+  const started = await connection.run(`kill -s TERM -- -${processGroup}`)
+  if (started.ok) started.value.stream.resume()
+}
+
+function lostError({ stderrTail }: RemoteProcess): Error {
+  return new Error(`The connection was lost before the command ended. ${stderrTail()}`.trim())
+}
+
+/** Throws if the connection is lost. An abort throws at once, and terminates the script unless it `isSpared`. */
+export async function runScript(
+  connection: Pick<Connection, 'run'>,
+  script: string,
+  signal: AbortSignal,
+  { isSpared = false } = {},
+): Promise<ShellResult> {
+  signal.throwIfAborted()
+  const marker = randomBytes(12).toString('hex')
+  const [began, ended] = [new RegExp(`${marker} began (\\d+)\n`), new RegExp(`${marker} ended (\\d+)\n`)]
+  const started = await connection.run(frame(script, marker))
+  if (!started.ok) throw sshError(started.error)
+  const { stream } = started.value
+  return new Promise((resolve, reject) => {
+    let output = ''
+    let processGroup: string | undefined
+    const close = (): void => {
+      signal.removeEventListener('abort', abort)
+      stream.destroy()
+    }
+    const abort = (): void => {
+      reject(new Error('The command did not end in time.'))
+      if (isSpared) return close()
+      if (processGroup === undefined) return
+      void terminate(connection, processGroup)
+      close()
+    }
+    stream.setEncoding('utf8').on('data', (text: string) => {
+      output += text
+      const start = began.exec(output)
+      // What precedes the marker comes from the login shell.
+      if (start) [processGroup, output] = [start[1], output.slice(start.index + start[0].length)]
+      const end = ended.exec(output)
+      if (end) {
+        resolve({ exitCode: Number(end[1]), output: output.slice(0, end.index).slice(-OUTPUT_CHARACTERS_MAX) })
+        close()
+      } else if (start && signal.aborted) abort()
+      output = output.slice(-OUTPUT_CHARACTERS_MAX - MARKER_CHARACTERS_MAX)
+    })
+    stream.once('close', () => {
+      reject(lostError(started.value))
+      close()
+    })
+    if (signal.aborted) abort()
+    else signal.addEventListener('abort', abort, { once: true })
+  })
+}

@@ -1,0 +1,175 @@
+/** Describes a console as a configuration file: what its file declares, and the attached clusters that it stores. */
+import path from 'node:path'
+import * as v from 'valibot'
+import type { ExportedConfig } from '../../../../contract/config'
+import { storedFunctionsSchema } from '../../../../contract/functions'
+import type { Receiver } from '../../../../contract/receivers'
+import type { Route } from '../../../../contract/routes'
+import { SETTINGS_DEFAULTS, type Settings } from '../../../../contract/system'
+import { formatExactly, isSameName, UNIT_MS } from '../../../../core/base'
+import type { Config } from '../../../config'
+import { exportPublishing, exportServices } from '../../../config/discovery'
+import { exportFunction } from '../../../config/functions'
+import { isMapping } from '../../../config/keys'
+import { exportReceivers } from '../../../config/receivers'
+import { exportRoute } from '../../../config/routes'
+import {
+  compact,
+  relativeFilesIn,
+  Variables,
+  withAbsolutePaths,
+  writeConfig,
+  type Mapping,
+} from '../../../config/write'
+import { canariesSchema } from '../../clusters/canary'
+import type { OpenDocument } from '../data-directory'
+import { dependenciesSchema } from '../../clusters/dependencies'
+import { NOTHING_PUBLISHED, storedInstancesSchema, storedPublishingSchema } from '../../traffic/discovery'
+import { engineOf } from '../../engines'
+import { recordSchema } from '../../engines/attach/stored-record'
+import { entrySchema } from '../../alerting/health/rule-registry'
+import { operationSettingsSchema } from '../../operations/settings'
+import type { Placements } from '../../clusters/placement'
+import { sourcesSchema } from '../../clusters/prometheus'
+import type { Registry } from '../../clusters/registry'
+import { exportCluster, exportRules, type StoredCluster } from './export-cluster'
+import type { MeshRule } from '../../../../core/mesh'
+
+export interface ExportSources {
+  readonly config: Config | undefined
+  readonly registry: Pick<Registry, 'list' | 'recordOf'>
+  readonly placements: Pick<Placements, 'assignedIn'>
+  readonly document: OpenDocument
+  readonly settings: Settings
+  readonly receivers: readonly Receiver[]
+  readonly routes: readonly Route[]
+  /** Declared and stored. */
+  readonly meshRules: readonly MeshRule[]
+}
+
+const mappingsIn = (list: unknown): Mapping[] => (Array.isArray(list) ? list.filter(isMapping) : [])
+
+function exportSettings(settings: Settings): Mapping {
+  const isSet = (field: keyof Settings): boolean => settings[field] !== SETTINGS_DEFAULTS[field]
+  return compact({
+    pollInterval: isSet('pollIntervalMs') ? formatExactly(settings.pollIntervalMs) : null,
+    retention: isSet('retentionDays') ? formatExactly(settings.retentionDays * UNIT_MS.d) : null,
+    language: isSet('language') ? settings.language : null,
+    requirePostQuantum: isSet('requirePostQuantum') ? settings.requirePostQuantum : null,
+  })
+}
+
+function storedClusters(
+  { registry, placements, document }: ExportSources,
+  rules: StoredCluster['rules'],
+): StoredCluster[] {
+  const attached = registry.list().filter(({ isManaged }) => !isManaged)
+  const operations = document('operation-settings.json', operationSettingsSchema, []).get()
+  const canaries = document('canaries.json', canariesSchema, []).get()
+  const sources = document('prometheus.json', sourcesSchema, []).get()
+  const dependencies = document('dependencies.json', dependenciesSchema, []).get()
+  return attached.flatMap((info) => {
+    const record = v.safeParse(recordSchema, info.isDeclared ? null : registry.recordOf(info.id))
+    const engine = record.success ? engineOf(record.output.target) : null
+    if (!record.success || engine === null) return []
+    const isOwn = ({ clusterId }: { readonly clusterId: string | null }): boolean => clusterId === info.id
+    return {
+      info,
+      engine,
+      record: record.output,
+      locations: placements.assignedIn(info.id),
+      dependsOn: attached.find(({ id }) => id === dependencies.find(isOwn)?.on)?.name,
+      operations: operations.find(isOwn),
+      canary: canaries.find(isOwn),
+      prometheus: sources.find(isOwn),
+      rules: rules.filter(isOwn),
+    }
+  })
+}
+
+/** The path or query of a webhook's address is often its secret. */
+function withoutSecretUrl(entries: Mapping, owner: string, variables: Variables): Mapping {
+  const { url, ...others } = entries
+  return typeof url === 'string' && !/^\w+:\/\/[^/?#@]+\/?$/.test(url)
+    ? { ...others, ...variables.reference('url', owner) }
+    : entries
+}
+
+/** Leaves out the receivers of a managed cluster, like that cluster. */
+function storedReceivers({ registry, receivers }: ExportSources): ReturnType<typeof exportReceivers> {
+  const names = new Map(registry.list().flatMap(({ id, name, isManaged }) => (isManaged ? [] : [[id, name] as const])))
+  return exportReceivers(
+    receivers.filter(({ isDeclared, clusterId }) => !isDeclared && (clusterId === null || names.has(clusterId))),
+    (clusterId) => names.get(clusterId) ?? clusterId,
+  )
+}
+
+/** Leaves out the routes of a cluster that the file does not declare. */
+const storedRoutes = ({ registry, routes }: ExportSources): object[] =>
+  routes.flatMap((route) => {
+    const cluster = registry.list().find(({ id, isManaged }) => id === route.clusterId && !isManaged)
+    return route.clusterId !== null && cluster === undefined ? [] : exportRoute(route, cluster?.name ?? null)
+  })
+/** Leaves out the functions of a managed cluster, like that cluster. */
+function exportFunctions({ registry, document, config }: ExportSources, written: Mapping): Mapping {
+  const { functions, settings } = document('functions.json', storedFunctionsSchema, { functions: [] }).get()
+  const declared = mappingsIn(written['functions']).map((each, i) => ({
+    ...each,
+    command: config?.functions?.[i]?.command,
+  }))
+  const added = functions.flatMap((each) => {
+    const cluster = registry.list().find(({ id, isManaged }) => id === each.clusterId && !isManaged)
+    const isHidden = config?.functions?.some(({ name }) => isSameName(name, each.name))
+    return isHidden || (each.clusterId !== null && !cluster) ? [] : [exportFunction(each, cluster?.name)]
+  })
+  return {
+    functions: [...declared, ...added],
+    functionSettings: written['functionSettings'] ?? compact({ ...settings }),
+  }
+}
+
+function discoverySections({ document, config }: ExportSources, written: Mapping, variables: Variables): Mapping {
+  const stored = document('discovery.json', storedPublishingSchema, NOTHING_PUBLISHED).get()
+  const isDeclared = (name: string): boolean => config?.services?.some((each) => each.name === name) === true
+  const instances = document('services.json', storedInstancesSchema, []).get()
+  const declared = isMapping(written['discovery']) ? written['discovery'] : {}
+  return {
+    services: [
+      ...mappingsIn(written['services']),
+      ...exportServices(instances.filter(({ name }) => !isDeclared(name))),
+    ],
+    discovery: { ...exportPublishing(stored, Object.keys(declared), variables), ...declared },
+  }
+}
+
+export function exportConfig(sources: ExportSources): ExportedConfig {
+  const { config, document, settings } = sources
+  const variables = new Variables()
+  const written = (config ? withAbsolutePaths(config.written, path.dirname(config.file)) : {}) as Mapping
+  const { clusters, rules, receivers, heartbeat } = written
+  const storedRules = document('alert-rules.json', v.array(entrySchema), []).get()
+  const stored = storedReceivers(sources)
+  const sections = {
+    ...written,
+    settings: exportSettings(settings),
+    clusters: [
+      ...mappingsIn(clusters),
+      ...storedClusters(sources, storedRules).map((each) => exportCluster(each, variables)),
+    ],
+    rules: {
+      ...exportRules(storedRules.filter(({ clusterId }) => clusterId === null)),
+      ...(isMapping(rules) && rules),
+    },
+    ...discoverySections(sources, written, variables),
+    receivers: [
+      ...mappingsIn(receivers).map((each) => withoutSecretUrl(each, String(each['name']), variables)),
+      ...(stored.receivers ?? []),
+    ],
+    routes: [...mappingsIn(written['routes']), ...storedRoutes(sources)],
+    mesh: sources.meshRules.length > 0 ? { rules: sources.meshRules } : undefined,
+    heartbeat: isMapping(heartbeat) ? withoutSecretUrl(heartbeat, 'heartbeat', variables) : stored.heartbeat,
+    ...exportFunctions(sources, written),
+  }
+  const missing = { variables: [...variables.names], files: relativeFilesIn(stored) }
+  return { text: writeConfig(sections, missing), ...missing }
+}

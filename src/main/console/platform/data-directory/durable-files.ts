@@ -1,0 +1,49 @@
+/** File writes that survive a crash. */
+import fs from 'node:fs'
+import { fail, ok, type Result } from '../../../../core/base'
+
+export type WriteCode = 'no-space' | 'write-failed'
+
+export const errorCode = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown'
+export const isDiskFull = (error: unknown): boolean => ['ENOSPC', 'EDQUOT'].includes(errorCode(error))
+
+/** Writes and syncs a file with owner-only permissions. Throws on a disk error. */
+export function writeDurably(file: string, text: string, flags: 'w' | 'a' = 'w'): void {
+  const descriptor = fs.openSync(file, flags, 0o600)
+  try {
+    // Not writeSync: on a nearly full disk it writes only part of the text, without an error.
+    fs.writeFileSync(descriptor, text)
+    fs.fsyncSync(descriptor)
+  } finally {
+    fs.closeSync(descriptor)
+  }
+}
+
+/** Makes the renames in a directory durable. Windows and some network file systems cannot sync a directory. */
+export function flushDirectory(directory: string): void {
+  if (process.platform === 'win32') return
+  const descriptor = fs.openSync(directory, 'r')
+  try {
+    fs.fsyncSync(descriptor)
+  } catch (error) {
+    if (!['EINVAL', 'ENOTSUP'].includes(errorCode(error))) throw error
+  } finally {
+    fs.closeSync(descriptor)
+  }
+}
+
+/** Replaces a file atomically and durably, with owner-only permissions. */
+export function replaceFile(file: string, text: string): Result<null, WriteCode> {
+  try {
+    writeDurably(`${file}.new`, text)
+    fs.renameSync(`${file}.new`, file)
+    return ok(null)
+  } catch (error) {
+    if (isDiskFull(error)) return fail('no-space', `The disk with ${file} is full.`, 'Free some space and try again.')
+    return fail(
+      'write-failed',
+      `${file} could not be written (${errorCode(error)}).`,
+      'Check that the directory belongs to you and is not read-only.',
+    )
+  }
+}

@@ -1,0 +1,219 @@
+/**
+ * Ensures one console per data directory. Ownership never depends on wall clocks, which jump and differ between hosts.
+ * A local holder is identified by its PID and start time. Any other holder is considered alive while its heartbeat
+ * updates the file's mtime.
+ */
+import { randomBytes } from 'node:crypto'
+import { linkSync, readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+import { hostname } from 'node:os'
+import path from 'node:path'
+import * as v from 'valibot'
+import type { Failure, Result } from '../../../../core/base'
+import { fail, ok } from '../../../../core/base'
+import { isDiskFull } from './durable-files'
+import { bootId, isAlive, processStartTime } from './process-identity'
+import { waitUntil } from '../time/wait'
+
+const FILE = 'console.lock'
+const ATTEMPTS_MAX = 5
+/** A short-lived holder that others wait for: reading the history must not prevent a console from starting. */
+export const READ_ONLY_HOLDER = 'a quorate command that reads the records'
+/** A long-running console waits for this holder too. Another command does not: it connects to the holder's console. */
+export const COMMAND_HOLDER = 'a quorate command'
+const READ_ONLY_WAIT_MS_MAX = 15_000
+/** A command may be waiting for unresponsive hosts, and for the commands connected to its console. */
+const COMMAND_WAIT_MS_MAX = 120_000
+const WAIT_POLL_MS = 20
+const LONG_WAIT_MS = 3_000
+
+export interface LockTiming {
+  /** Heartbeat interval: how often the holder touches the lock file. */
+  readonly touchEveryMs: number
+  /** A holder known only by its heartbeat is considered dead after this long without one. */
+  readonly silentForMs: number
+  /** Poll interval while waiting for a heartbeat. */
+  readonly pollIntervalMs: number
+}
+const TIMING: LockTiming = { touchEveryMs: 10_000, silentForMs: 45_000, pollIntervalMs: 250 }
+
+const schema = v.object({
+  pid: v.number(),
+  mark: v.nullable(v.string()),
+  host: v.string(),
+  what: v.string(),
+  /** The boot ID that `mark` belongs to. Absent in locks of older versions. */
+  boot: v.exactOptional(v.nullable(v.string())),
+  /** When the lock was acquired. Unused, but older versions reject a lock without it. */
+  atMs: v.number(),
+})
+type Holder = v.InferOutput<typeof schema>
+
+export interface Lock {
+  release(): void
+}
+
+/** Returns how long `what` waits for the holder to exit. */
+function waitTimeoutMs(holder: Holder | null | undefined, what: string): number {
+  if (holder?.host !== hostname() || isRunningHere(holder) === false) return 0
+  if (holder.what === READ_ONLY_HOLDER) return READ_ONLY_WAIT_MS_MAX
+  return holder.what === COMMAND_HOLDER && what !== COMMAND_HOLDER && what !== READ_ONLY_HOLDER
+    ? COMMAND_WAIT_MS_MAX
+    : 0
+}
+
+/**
+ * Acquires the lock. Returns immediately, unless a command holds it or only the heartbeat can show whether the holder
+ * is alive.
+ */
+export async function acquireLock(
+  directory: string,
+  what: string,
+  nowMs: () => number,
+  timing: LockTiming = TIMING,
+  onLongWait?: (text: string) => void,
+): Promise<Result<Lock, 'in-use'>> {
+  const file = path.join(directory, FILE)
+  const self: Holder = {
+    pid: process.pid,
+    mark: processStartTime(process.pid),
+    boot: bootId(),
+    host: hostname(),
+    what,
+    atMs: nowMs(),
+  }
+  const sinceMs = performance.now()
+  const mustWait = (holder?: Holder | null): boolean => performance.now() - sinceMs < waitTimeoutMs(holder, what)
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
+    const longWaitTimer = setTimeout(
+      () => onLongWait?.(`A quorate command uses the data directory ${directory}. Waiting for it to finish.`),
+      LONG_WAIT_MS,
+    )
+    await waitUntil(() => !mustWait(read(file)?.holder), { timeoutMs: Infinity, intervalMs: WAIT_POLL_MS })
+    clearTimeout(longWaitTimer)
+    if (tryCreateLock(file, self)) return ok(startHeartbeat(file, self, timing.touchEveryMs))
+    const found = read(file)
+    // Another command acquired the lock first.
+    if (mustWait(found?.holder)) continue
+    if (found?.holder && (isRunningHere(found.holder) ?? (await hasHeartbeat(file, timing))))
+      return inUse(directory, found.holder)
+    if (found) removeStale(file, found.text)
+  }
+  return fail(
+    'in-use',
+    `The lock ${file} keeps changing its owner.`,
+    'Another Quorate is starting on the same data directory; wait for it.',
+  )
+}
+
+/** Fails if a process on this host holds the lock. Changes nothing. */
+export function checkUnlocked(directory: string): Result<null, 'in-use'> {
+  const holder = read(path.join(directory, FILE))?.holder
+  return holder && isRunningHere(holder) === true ? inUse(directory, holder) : ok(null)
+}
+
+/** Creates the lock file with its content atomically, so that no reader sees a partial file. */
+function tryCreateLock(file: string, self: Holder): boolean {
+  const temporary = `${file}.${process.pid}.${randomBytes(4).toString('hex')}`
+  try {
+    writeFileSync(temporary, JSON.stringify(self), { mode: 0o600 })
+    linkSync(temporary, file)
+    return true
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false
+    if (isDiskFull(error)) throw error
+    return tryCreateWithoutLink(file, self)
+  } finally {
+    rmSync(temporary, { force: true })
+  }
+}
+
+/** Fallback for file systems without hard links. */
+function tryCreateWithoutLink(file: string, self: Holder): boolean {
+  try {
+    writeFileSync(file, JSON.stringify(self), { mode: 0o600, flag: 'wx' })
+    return true
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false
+    throw error
+  }
+}
+
+function read(file: string): { readonly text: string; readonly holder: Holder | null } | null {
+  try {
+    const text = readFileSync(file, 'utf8')
+    return { text, holder: parse(text) }
+  } catch {
+    return null
+  }
+}
+
+function parse(text: string): Holder | null {
+  try {
+    const parsed = v.safeParse(schema, JSON.parse(text))
+    return parsed.success ? parsed.output : null
+  } catch {
+    return null
+  }
+}
+
+/** Returns whether the holder is a running process on this host, or null if its PID cannot decide that. */
+function isRunningHere({ pid, mark, boot, host }: Holder): boolean | null {
+  if (host !== hostname()) return null
+  if (!isAlive(pid) || (boot !== undefined && boot !== bootId())) return false
+  const now = processStartTime(pid)
+  // Without a start time, the PID may have been reused.
+  return mark === null || now === null ? null : mark === now
+}
+
+/** Returns whether the file's mtime changes. Compares mtimes only with each other, never with this host's clock. */
+async function hasHeartbeat(file: string, { silentForMs, pollIntervalMs }: LockTiming): Promise<boolean> {
+  const touchedAt = (): number | undefined => statSync(file, { throwIfNoEntry: false })?.mtimeMs
+  const before = touchedAt()
+  await waitUntil(() => before === undefined || touchedAt() !== before, {
+    timeoutMs: silentForMs,
+    intervalMs: pollIntervalMs,
+  })
+  const now = touchedAt()
+  return now !== undefined && now !== before
+}
+
+/** Removes a stale lock, unless another process has acquired it in the meantime. */
+function removeStale(file: string, staleText: string): void {
+  const aside = `${file}.stale.${randomBytes(4).toString('hex')}`
+  try {
+    renameSync(file, aside)
+    if (readFileSync(aside, 'utf8') !== staleText) linkSync(aside, file)
+  } catch {
+    // Another console removed it first; the next attempt finds the new holder.
+  } finally {
+    rmSync(aside, { force: true })
+  }
+}
+
+function inUse(directory: string, holder: Holder): { readonly ok: false; readonly error: Failure<'in-use'> } {
+  const where = holder.host === hostname() ? '' : ` on ${holder.host}`
+  return fail(
+    'in-use',
+    `The data directory ${directory} is in use by ${holder.what} (process ${holder.pid}${where}).`,
+    'Use that one, stop it, or choose another directory with --data.',
+  )
+}
+
+function startHeartbeat(file: string, self: Holder, touchEveryMs: number): Lock {
+  const own = JSON.stringify(self)
+  const isMine = (): boolean => read(file)?.text === own
+  const timer = setInterval(() => {
+    try {
+      if (isMine()) utimesSync(file, new Date(), new Date())
+    } catch {
+      // The folder was deleted while the console was running; there is nothing left to protect.
+    }
+  }, touchEveryMs)
+  timer.unref()
+  return {
+    release: () => {
+      clearInterval(timer)
+      if (isMine()) rmSync(file, { force: true })
+    },
+  }
+}

@@ -1,0 +1,246 @@
+/**
+ * The shared lists. etcd holds one key for each entry, and a local file caches each list. A server sends only its own
+ * changes, each once, so its stale cache cannot bring back what another has removed.
+ */
+import { randomBytes } from 'node:crypto'
+import * as v from 'valibot'
+import type { OpenSharedList, SharedList, SharedListName } from '../../../../contract/ha'
+import type { Log } from '../../../../contract/ports'
+import { ok, toJson, type Result } from '../../../../core/base'
+import { createTopic, type Topic } from '../../../../wire/topic'
+import type { Replica } from './replica'
+import { decode, encode } from './values'
+
+const LISTS = 'lists/'
+/** For each server, the number of its last change that etcd has applied. */
+const WRITERS = 'writers/'
+/** For each list. Beyond it, the oldest changes are dropped. */
+const PENDING_MAX = 5_000
+
+const changeSchema = v.object({
+  number: v.number(),
+  key: v.string(),
+  /** Null removes the entry. */
+  entry: v.unknown(),
+  isNew: v.boolean(),
+})
+type Change = v.InferOutput<typeof changeSchema>
+
+/** `writer` is null until the server first reaches etcd. */
+export const haStateSchema = v.object({ writer: v.nullable(v.string()), pending: v.array(changeSchema) })
+type State = v.InferOutput<typeof haStateSchema>
+
+interface Stored<Content> {
+  readonly isNew: boolean
+  get(): Content
+  set(content: Content): Result<null>
+}
+
+/** A declared cluster has the same name on every server, but its id may differ. Null for any other cluster. */
+export interface ClusterNames {
+  nameOf(clusterId: string): string | null
+  idOf(name: string): string | null
+}
+
+/** `cluster` is the name that the entry's `clusterId` stands for. */
+const valueSchema = v.object({ entry: v.record(v.string(), v.unknown()), cluster: v.nullable(v.string()) })
+
+export interface ListsPorts {
+  readonly replica: Replica
+  readonly serverName: string
+  readonly state: Stored<State>
+  readonly openFile: <Entry>(name: SharedListName, schema: v.GenericSchema<unknown, Entry[]>) => Stored<Entry[]>
+  readonly log: Log
+  readonly clusters: ClusterNames
+}
+
+type Identified = { readonly id: string }
+
+interface List<Entry extends Identified = Identified> {
+  /** Of its keys. */
+  readonly prefix: string
+  readonly schema: v.GenericSchema<unknown, Entry[]>
+  readonly file: Stored<Entry[]>
+  readonly changes: Topic<void>
+  entries: readonly Entry[]
+}
+
+const keyOf = (prefix: string, { id }: Identified): string =>
+  // A lone surrogate would throw; the round trip replaces it.
+  prefix + encodeURIComponent(Buffer.from(id).toString())
+const byKey = (prefix: string, entries: readonly Identified[]): Map<string, Identified> =>
+  new Map(entries.map((each) => [keyOf(prefix, each), each]))
+const isEqual = (one: unknown, other: unknown): boolean => one === other || toJson(one) === toJson(other)
+
+export class SharedLists {
+  readonly #ports: ListsPorts
+  readonly #lists: List[] = []
+  #writer: string | null
+  /** By key, oldest first. */
+  #pending: Map<string, Change>
+  #lastNumber: number
+  #flushing: Promise<void> | null = null
+
+  constructor(ports: ListsPorts) {
+    this.#ports = ports
+    const { writer, pending } = ports.state.get()
+    this.#writer = writer
+    this.#pending = new Map(pending.map((each) => [each.key, each]))
+    this.#lastNumber = pending.at(-1)?.number ?? 0
+    ports.replica.attached.subscribe(() => this.#join())
+    ports.replica.changes.subscribe((keys) => this.#refresh(keys))
+  }
+
+  readonly open: OpenSharedList = <Entry extends Identified>(
+    name: SharedListName,
+    schema: v.GenericSchema<unknown, Entry[]>,
+  ): SharedList<Entry> => {
+    const file = this.#ports.openFile(name, schema)
+    const list: List<Entry> = { prefix: `${LISTS}${name}/`, schema, file, changes: createTopic(), entries: file.get() }
+    this.#lists.push(list)
+    return {
+      isNew: file.isNew,
+      get: () => list.entries,
+      set: (entries) => this.#set(list, entries),
+      onChange: (listener) => list.changes.subscribe(listener),
+    }
+  }
+
+  /** The name tells the copies of a data directory apart. */
+  get #writerKey(): string {
+    return keyOf(WRITERS, { id: `${this.#writer ?? ''} ${this.#ports.serverName}` })
+  }
+
+  /** Reconciles the lists and the pending changes with etcd. */
+  #join(): void {
+    const { replica } = this.#ports
+    const applied = decode(replica.get(this.#writerKey)?.value)
+    if (typeof applied === 'number') {
+      this.#lastNumber = Math.max(this.#lastNumber, applied)
+      this.#pending = new Map([...this.#pending].filter(([, { number }]) => number > applied))
+    }
+    // A new server contributes what it has, and so does the first one to find etcd empty.
+    if (this.#writer === null || replica.under(WRITERS).length === 0)
+      for (const { prefix, entries } of this.#lists)
+        for (const [key, entry] of byKey(prefix, entries)) if (!replica.get(key)) this.#enqueue(key, entry, true)
+    this.#writer ??= randomBytes(8).toString('hex')
+    this.#saveState()
+    const cached = this.#lists.flatMap(({ prefix, entries }) => [...byKey(prefix, entries).keys()])
+    this.#refresh([...cached, ...replica.under(LISTS).map(({ key }) => key)])
+    void this.flush()
+  }
+
+  /** Resolves when all changes are sent, or sending has failed. The next connection retries. */
+  flush(): Promise<void> {
+    if (!this.#ports.replica.isCurrent || this.#pending.size === 0) return Promise.resolve()
+    this.#flushing ??= this.#sendPending().finally(() => {
+      this.#flushing = null
+      void this.flush()
+    })
+    return this.#flushing
+  }
+
+  #set(list: List, entries: Identified[]): Result<null> {
+    const saved = this.#writer === null ? ok(null) : this.#enqueueDifferences(list, entries)
+    if (!saved.ok) return saved
+    const cached = list.file.set(entries)
+    // A change that is queued takes effect, even if it cannot be cached.
+    if (cached.ok || this.#writer !== null) list.entries = entries
+    void this.flush()
+    return cached
+  }
+
+  /** Changes are queued from the first join on, so a command also queues them while the server is stopped. */
+  #enqueueDifferences({ prefix, entries: old }: List, entries: readonly Identified[]): Result<null> {
+    const [before, after, pending] = [byKey(prefix, old), byKey(prefix, entries), new Map(this.#pending)]
+    const changed = [...new Set([...before.keys(), ...after.keys()])].filter(
+      (key) => !isEqual(before.get(key), after.get(key)),
+    )
+    if (changed.length === 0) return ok(null)
+    for (const key of changed) this.#enqueue(key, after.get(key) ?? null, !before.has(key))
+    const queued = [...this.#pending.keys()].filter((key) => key.startsWith(prefix))
+    for (const key of queued.slice(0, -PENDING_MAX)) this.#pending.delete(key)
+    const saved = this.#saveState()
+    if (!saved.ok) this.#pending = pending
+    return saved
+  }
+
+  #enqueue(key: string, entry: Identified | null, isNew: boolean): void {
+    const replaced = this.#pending.get(key)
+    // By the clock, so that numbers still grow after a restart.
+    this.#lastNumber = Math.max(this.#lastNumber + 1, Date.now())
+    this.#pending.delete(key)
+    this.#pending.set(key, { number: this.#lastNumber, key, entry, isNew: isNew || replaced?.isNew === true })
+  }
+
+  async #sendPending(): Promise<void> {
+    const { replica, log } = this.#ports
+    try {
+      for (let [change] = this.#pending.values(); change !== undefined; [change] = this.#pending.values()) {
+        const { number, key, entry, isNew } = change
+        const value = entry === null ? null : this.#encode(entry)
+        const applied = { key: this.#writerKey, value: Buffer.from(String(number)) }
+        if (value === undefined) log.warn(`${key} is too large to be shared with the other servers.`)
+        else
+          await replica.transact({
+            when: isNew ? [] : [{ key, revision: 'any' }],
+            writes: [{ key, value }, applied],
+            otherwise: [applied],
+          })
+        if (this.#pending.get(key) === change) this.#pending.delete(key)
+        if (value !== undefined) this.#refresh([key])
+      }
+      this.#saveState()
+    } catch {
+      // The connection has ended. The next join finds out whether the change was applied.
+    }
+  }
+
+  /** Takes these keys from the replica, except those with a pending change. */
+  #refresh(keys: readonly string[]): void {
+    for (const list of this.#lists) {
+      const own = keys.filter((key) => key.startsWith(list.prefix) && !this.#pending.has(key))
+      if (own.length === 0) continue
+      const entries = byKey(list.prefix, list.entries)
+      let hasChanged = false
+      for (const key of new Set(own)) {
+        const entry = this.#read(list, key)
+        if (isEqual(entry, entries.get(key))) continue
+        hasChanged = true
+        if (entry === undefined) entries.delete(key)
+        else entries.set(key, entry)
+      }
+      if (!hasChanged) continue
+      list.entries = [...entries.values()]
+      const cached = list.file.set([...list.entries])
+      if (!cached.ok) this.#ports.log.warn(cached.error.message)
+      list.changes.publish()
+    }
+  }
+
+  #read({ prefix, schema }: List, key: string): Identified | undefined {
+    const stored = this.#ports.replica.get(key)
+    if (stored === undefined) return undefined
+    const parsed = v.safeParse(schema, [this.#decode(stored.value)])
+    const entry = parsed.success ? parsed.output[0] : undefined
+    if (entry !== undefined && keyOf(prefix, entry) === key) return entry
+    this.#ports.log.warn(`The entry ${JSON.stringify(key.slice(0, 200))} in etcd is invalid, and is ignored.`)
+    return undefined
+  }
+
+  #encode(entry: unknown): Buffer | undefined {
+    const clusterId: unknown = Reflect.get(Object(entry), 'clusterId')
+    return encode({ entry, cluster: typeof clusterId === 'string' ? this.#ports.clusters.nameOf(clusterId) : null })
+  }
+
+  #decode(bytes: Buffer | null): unknown {
+    const value = decode(bytes)
+    if (!v.is(valueSchema, value)) return undefined
+    const clusterId = value.cluster === null ? null : this.#ports.clusters.idOf(value.cluster)
+    return clusterId === null ? value.entry : { ...value.entry, clusterId }
+  }
+
+  #saveState(): Result<null> {
+    return this.#ports.state.set({ writer: this.#writer, pending: [...this.#pending.values()] })
+  }
+}

@@ -1,0 +1,80 @@
+/** Joins discovery to the domains that observe and record. */
+import { CONSOLE_ALERTS_ID } from '../../../../contract/health'
+import type { Run } from '../../../../contract/plans'
+import type { Recorder } from '../../clusters'
+import { pastDerivationInput } from '../../clusters/group-handlers'
+import type { OpenDocument } from '../../platform/data-directory'
+import type { Ha } from '../../platform/ha'
+import type { Live } from '../../clusters/live'
+import { isReadOnly, runsForCommand, type ConsoleOptions } from '../../options'
+import type { Registry } from '../../clusters/registry'
+import type { Notices } from '../../platform/system'
+import { Discovery, NOTHING_PUBLISHED, storedInstancesSchema, storedPublishingSchema } from '.'
+import { incumbentsSchema } from './incumbents'
+import { SERVICE_DOWN, serviceDown } from './issues'
+import { probe } from './probe'
+
+export type { Discovery }
+
+interface Parts {
+  readonly options: ConsoleOptions
+  readonly document: OpenDocument
+  readonly registry: Registry
+  readonly live: Live
+  readonly recorder: Recorder
+  readonly ha: Ha
+  readonly notices: Notices
+  readonly viaOf: (clusterId: string) => string | undefined
+  readonly latestRun: (clusterId: string) => Run | null
+}
+
+export const openDiscovery = ({
+  options,
+  document,
+  registry,
+  live,
+  recorder,
+  ha,
+  notices,
+  ...ports
+}: Parts): Discovery =>
+  new Discovery({
+    ...options,
+    notices,
+    ...ports,
+    probe,
+    flags: options.discovery ?? {},
+    isResident: !runsForCommand(options.mode),
+    shared: ha,
+    isActive: () => [null, 'active'].includes(ha.role()),
+    clusters: registry.list,
+    storedInstances: ha.openList('services', storedInstancesSchema),
+    storedIncumbents: ha.openList('primaries', incumbentsSchema),
+    sharedNameOf: (clusterId) => ha.nameOf(clusterId),
+    isJoining: () => ha.role() === 'electing',
+    onUnsaved: (clusterId, reason) =>
+      reason === null
+        ? notices.withdraw(`primary-unsaved-${clusterId}`)
+        : notices.raise(`primary-unsaved-${clusterId}`, 'warning', 'notice.primary-unsaved', { reason }),
+    downServices: () =>
+      recorder.health
+        .open(CONSOLE_ALERTS_ID)
+        .flatMap(({ code, sentence }) => (code === SERVICE_DOWN ? String(sentence.parameters['name']) : [])),
+    setServiceDown: (name, isDown) => {
+      const [key, issue] = [`${SERVICE_DOWN}:${name}`, serviceDown(name)]
+      recorder.health.setConsoleIssue(SERVICE_DOWN, isDown ? issue : null, key)
+      // The window shows alerts by cluster, and this one has none.
+      if (isDown) notices.raise(key, issue.severity, issue.sentence.key, { name })
+      else notices.withdraw(key)
+    },
+    storedPublishing: document('discovery.json', storedPublishingSchema, NOTHING_PUBLISHED),
+    inputOf: (clusterId) => {
+      const cluster = registry.get(clusterId)
+      return cluster && { ...live.whole(clusterId), isManaged: cluster.isManaged }
+    },
+    past: (clusterId, atMs) => pastDerivationInput(recorder.past, clusterId, atMs, live.whole(clusterId).thresholds),
+    events: (filter, limit) => recorder.events(filter, limit),
+    record: (event) => {
+      if (!isReadOnly(options.mode)) recorder.event(event)
+    },
+  })
