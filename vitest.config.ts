@@ -9,7 +9,7 @@ preferCurrentEngines()
 
 const UNIT = [
   'src/{core,contract,wire,runtime,main,preload,sim,theory}/**/*.test.ts',
-  'test/{scenarios,bed}/**/*.test.ts',
+  'test/{scenarios,bed,scripts}/**/*.test.ts',
 ]
 /**
  * Unit tests share a process, so that each module is loaded once. A file that replaces a module needs a process of its

@@ -1,5 +1,5 @@
 // npm run e2e [-- Playwright's options]: the real window under Xvfb, and Chromium against the loopback server.
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { ensureDependencies } from './setup/dependencies.mjs'
@@ -93,7 +93,8 @@ if (process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.a
     const missing = await prepareTests()
     const electron = await prepareDesktop().catch((error) => (warn(error), null))
     await prepareBuild()
-    const { code } = await runEndToEnd({ electron, missing, extra: process.argv.slice(2) })
+    const { code, ...counts } = await runEndToEnd({ electron, missing, extra: process.argv.slice(2) })
+    if (process.env.TEST_COUNTS_FILE) writeFileSync(process.env.TEST_COUNTS_FILE, JSON.stringify(counts))
     process.exit(code)
   })
 }

@@ -9,12 +9,18 @@ const PARENT_POLL_MS = 1_000
  * Resolves with the exit code; a signal counts as 128 plus its number, as shells have it. An app that was stopped as it
  * was asked to ends well; with `isCommand` that too counts as the signal, since a command that did not finish has no
  * answer. `isPatient`: every signal is passed on as it is, and however long the program takes to end, it is waited for.
+ * The AbortSignal `stop` acts like a SIGTERM. `onStopping` gets each signal and the program's pid beforehand.
  */
-export function runInForeground(command, args, { cwd, env = process.env, isCommand = false, isPatient = false } = {}) {
+export function runInForeground(
+  command,
+  args,
+  { cwd, env = process.env, isCommand = false, isPatient = false, stop, onStopping } = {},
+) {
   return new Promise((resolve) => {
     const child = spawn(command, args, { cwd, env, stdio: 'inherit' })
     let asked = false
     const onSignal = (signal) => {
+      onStopping?.(signal, child.pid)
       if (isPatient) return child.kill(signal)
       // Ctrl-C reaches the whole group of the terminal by itself; a signal to this process alone has to be passed on.
       // Asked twice, or not done in time: it is ended.
@@ -25,12 +31,15 @@ export function runInForeground(command, args, { cwd, env = process.env, isComma
     }
     const signals = ['SIGINT', 'SIGTERM', 'SIGHUP']
     for (const signal of signals) process.on(signal, onSignal)
+    const onStop = () => onSignal('SIGTERM')
+    stop?.addEventListener('abort', onStop)
     // npm that is ended takes its shell along and leaves us behind: what nobody waits for any more is stopped as well.
     const parent = process.ppid
     const watch = setInterval(() => process.ppid !== parent && !asked && onSignal('SIGTERM'), PARENT_POLL_MS)
     if (process.env.npm_lifecycle_event === undefined) clearInterval(watch)
     const end = (code) => {
       clearInterval(watch)
+      stop?.removeEventListener('abort', onStop)
       for (const signal of signals) process.off(signal, onSignal)
       resolve(code)
     }

@@ -1,0 +1,78 @@
+// The ledger: by entry, its last complete run, and under `interrupted` a later attempt that did not finish.
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { SetupFailure } from '../setup/failure.mjs'
+
+const RESULTS = ['passed', 'failed', 'skipped']
+const PART_MINUTES_MAX = 20
+/** An interrupted entry gets this much more time, so that it does not use up the same budget again and again. */
+const RETRY_FACTOR = 1.5
+
+const isRun = (run) =>
+  Number.isFinite(run?.seconds) && typeof run.date === 'string' && !Number.isNaN(Date.parse(run.date))
+const isRecord = (record) =>
+  record?.result === undefined
+    ? isRun(record?.interrupted)
+    : RESULTS.includes(record.result) && isRun(record) && isRun(record.interrupted ?? record)
+
+export function readLedger(file) {
+  try {
+    const ledger = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {}
+    if (ledger?.constructor !== Object) throw new Error('It is no JSON object.')
+    const invalid = Object.keys(ledger).find((name) => !isRecord(ledger[name]))
+    if (invalid !== undefined) throw new Error(`The entry ${invalid} is invalid.`)
+    return ledger
+  } catch (error) {
+    throw new SetupFailure(`${file} cannot be read: ${error.message}`, 'correct it, or restore it from git.')
+  }
+}
+
+/** Reads the file again, since another run may have written it. One line for each entry keeps merges simple. */
+export function recordRun(file, name, { result, ...run }) {
+  const ledger = readLedger(file)
+  ledger[name] = result === 'interrupted' ? { ...ledger[name], interrupted: run } : { result, ...run }
+  const lines = Object.keys(ledger)
+    .sort()
+    .map((key) => `  ${JSON.stringify(key)}: ${JSON.stringify(ledger[key])}`)
+  writeFileSync(`${file}.${process.pid}`, `{\n${lines.join(',\n')}\n}\n`)
+  renameSync(`${file}.${process.pid}`, file)
+}
+
+export function oldestFirst(entries, ledger) {
+  const lastMs = ({ name }) => Date.parse(ledger[name]?.date) || 0
+  return entries.toSorted((one, other) => lastMs(one) - lastMs(other))
+}
+
+/** Returns 0 if nothing is known, so that the entry is tried. */
+export const secondsNeeded = ({ name, expectedSeconds = 0 }, ledger) =>
+  Math.max(ledger[name]?.seconds ?? expectedSeconds, (ledger[name]?.interrupted?.seconds ?? 0) * RETRY_FACTOR)
+
+export const formatSeconds = (seconds) => (seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`)
+
+function rowOf(name, { result = 'never run', seconds, date = '', commit, isDirty, tests, interrupted } = {}) {
+  const notes = [
+    isDirty && 'dirty',
+    tests?.skipped > 0 && `${tests.skipped} of ${tests.passed + tests.failed + tests.skipped} tests skipped`,
+    seconds > PART_MINUTES_MAX * 60 && `over ${PART_MINUTES_MAX} min`,
+    interrupted && `interrupted after ${formatSeconds(interrupted.seconds)} on ${interrupted.date.slice(0, 10)}`,
+  ]
+  const duration = seconds === undefined ? '' : formatSeconds(seconds)
+  return [name, result, duration, date.slice(0, 10), String(commit ?? ''), notes.filter(Boolean).join('; ')]
+}
+
+export function formatLedger(entries, ledger) {
+  const rows = [
+    ['PART', 'RESULT', 'DURATION', 'DATE', 'COMMIT', 'NOTES'],
+    ...entries.map(({ name }) => rowOf(name, ledger[name])),
+  ]
+  const widths = rows[0].map((_title, column) => Math.max(...rows.map((row) => row[column].length)))
+  const lines = rows.map((row) =>
+    row
+      .map((cell, column) => cell.padEnd(widths[column]))
+      .join('  ')
+      .trimEnd(),
+  )
+  const totals = [...RESULTS, 'never run'].map(
+    (result) => `${rows.filter((row) => row[1] === result).length} ${result}`,
+  )
+  return [...lines, '', totals.join(', ')].join('\n')
+}

@@ -1,0 +1,74 @@
+// The command line of `npm run nightly`.
+import { parseArgs } from 'node:util'
+
+export const USAGE = `Usage: npm run nightly -- [PART [ENGINE ...] ...] [OPTION ...]
+  --ledger             Print the last results, and run nothing
+  --stale --minutes N  Run what has never run, then the oldest, within N minutes
+  --seed N,N           Repeat these rounds of the part nemesis`
+
+const OPTIONS = {
+  help: { type: 'boolean', short: 'h' },
+  ledger: { type: 'boolean' },
+  stale: { type: 'boolean' },
+  minutes: { type: 'string' },
+  seed: { type: 'string' },
+}
+const MINUTES_MAX = 7 * 24 * 60
+/** The variables that make tests run fewer cases, other ones, or other code. */
+const NARROWING =
+  /^(AGREEMENT_(SHARE|PATIENCE_MS)|ENGINE_VERSIONS|ETCD_BINARY|PAGES|SCENARIOS|RUNS|QUORATE_TEST_CHECKOUT|(CONFIG|DAMAGE|HISTORY|LOST_DATA|NEMESIS|THEORY)_(SEEDS?|CASES|ROUNDS))$/
+
+export const listParts = (entries) =>
+  [...new Set(entries.map(({ part }) => part))]
+    .map((name) => {
+      const engines = entries.flatMap(({ part, engine }) => (part === name ? (engine ?? []) : []))
+      return `  ${name}${engines.length > 0 ? `: ${engines.join(', ')}` : ''}`
+    })
+    .join('\n')
+
+/** A word is a part, an entry, or an engine that narrows the named parts. */
+function select(words, entries) {
+  const ofPart = (word) => entries.filter(({ part }) => part === word || (word === 'agreement' && part === 'faults'))
+  const engines = words.filter((word) => words.flatMap(ofPart).some(({ engine }) => engine === word))
+  const isChosen = ({ engine }) => engine === undefined || engines.length === 0 || engines.includes(engine)
+  const selected = words
+    .filter((word) => !engines.includes(word))
+    .flatMap((word) => {
+      const found = [...entries.filter(({ name }) => name === word), ...ofPart(word).filter(isChosen)]
+      if (found.length > 0) return found
+      const mistake =
+        ofPart(word).length > 0 ? `The part ${word} has no ${engines.join(' or ')}` : `There is no part "${word}"`
+      throw new Error(`${mistake}. The parts and their engines:\n${listParts(entries)}`)
+    })
+  return words.length === 0 ? entries : [...new Set(selected)]
+}
+
+/** Throws an error that can be shown. `narrowedBy` names what keeps the run out of the ledger. */
+export function parseOptions(args, entries, env) {
+  const { values, positionals, tokens } = parseArgs({ args, options: OPTIONS, strict: false, tokens: true })
+  for (const { name, rawName, value } of tokens.filter(({ kind }) => kind === 'option')) {
+    if (!Object.hasOwn(OPTIONS, name)) throw new Error(`There is no option ${rawName}.`)
+    if ((OPTIONS[name].type === 'string') !== (value !== undefined))
+      throw new Error(`${rawName} ${value === undefined ? 'needs a' : 'takes no'} value.`)
+  }
+  const { help = false, ledger = false, stale = false, minutes, seed } = values
+  if (minutes !== undefined && !(/^\d*\.?\d+$/.test(minutes) && Number(minutes) > 0 && Number(minutes) <= MINUTES_MAX))
+    throw new Error(`--minutes takes a number above 0 and up to ${MINUTES_MAX}, not "${minutes}".`)
+  if (stale !== (minutes !== undefined)) throw new Error('--stale and --minutes go together: --stale --minutes 30')
+  if (ledger && (stale || seed !== undefined)) throw new Error('--ledger runs nothing, and takes no other option.')
+  if (
+    seed !== undefined &&
+    !(positionals.some((word) => word.startsWith('nemesis')) && /^\d{1,9}(,\d{1,9})*$/.test(seed))
+  )
+    throw new Error(
+      '--seed belongs to the part nemesis, and takes whole numbers of up to 9 digits: nemesis etcd --seed 7,8',
+    )
+  const narrowedBy = [
+    ...(seed === undefined ? [] : ['--seed']),
+    ...Object.keys(env).filter((name) => NARROWING.test(name)),
+  ]
+  if (stale && narrowedBy.length > 0)
+    throw new Error(`--stale runs whole parts. Run it without ${narrowedBy.join(', ')}.`)
+  const budgetSeconds = stale ? Number(minutes) * 60 : null
+  return { help, ledger, budgetSeconds, seed, narrowedBy, entries: select(positionals, entries) }
+}

@@ -1,0 +1,112 @@
+// The parts of `npm run nightly`. Each is one entry of the ledger, or one for each of its engines.
+import { readdirSync, readFileSync } from 'node:fs'
+import { ensureCurrentEngines, requirePreviousEngines } from '../setup/engines.mjs'
+import { inRoot } from '../setup/places.mjs'
+import { ensureContainerRuntimes } from '../setup/unpacked.mjs'
+import { AGREEMENT_REPORT } from './agreement.mjs'
+
+export const VITEST = inRoot('node_modules', 'vitest', 'vitest.mjs')
+const vitest = (...files) => [VITEST, 'run', ...files]
+const testsIn = (folder, recursive = false) =>
+  readdirSync(inRoot(folder), { recursive })
+    .filter((file) => file.endsWith('.test.ts'))
+    .sort()
+
+const CURRENT = { ENGINE_VERSIONS: process.env.ENGINE_VERSIONS ?? 'current' }
+/** See test/variants.ts. */
+const VARIANTS = { VARIANTS: 'all' }
+const withVariants = (folder, recursive) =>
+  testsIn(folder, recursive)
+    .map((file) => `${folder}/${file}`)
+    .filter((file) => readFileSync(inRoot(file), 'utf8').includes("/variants'"))
+
+const enginesIn = (folder) => testsIn(`test/nightly/${folder}`).map((file) => file.replace('.test.ts', ''))
+/** A part with one file for each engine in its folder. */
+const byEngine = (folder, rest = {}) => ({
+  engines: enginesIn(folder),
+  of: (engine) => ({ argv: vitest('--project=nightly', `test/nightly/${folder}/${engine}.test.ts`), env: {}, ...rest }),
+})
+const ensurePlatforms = () => ensureCurrentEngines().then(ensureContainerRuntimes)
+
+/** A new part is a line here: what Node runs, and the environment that makes it long. */
+const PARTS = {
+  agreement: byEngine('agreement', { env: { ...CURRENT, AGREEMENT_REPORT }, before: ensurePlatforms }),
+  faults: {
+    // An engine that stores no users' data has no generic faults.
+    engines: enginesIn('agreement').filter((engine) => !['docker', 'k8s'].includes(engine)),
+    of: (engine) => ({
+      argv: vitest('--project=nightly', 'test/nightly/agreement/generic/'),
+      env: { ...CURRENT, AGREEMENT_REPORT, BED_DRIVERS: engine },
+      before: ensureCurrentEngines,
+    }),
+  },
+  operations: byEngine('operations'),
+  verbs: byEngine('verbs'),
+  nemesis: byEngine('nemesis', { env: { TEST_CONCURRENCY: '4' }, reporter: 'verbose' }),
+  cases: { argv: vitest('--project=nightly', 'test/nightly/cases'), env: {} },
+  'current-engines': { argv: vitest('--project=engines'), env: CURRENT, before: ensureCurrentEngines },
+  'old-engines': {
+    argv: vitest('--project=engines', '--project=integration', '--project=together', 'etcd', 'nats', 'patroni'),
+    env: { ENGINE_VERSIONS: 'debian' },
+  },
+  damage: { argv: vitest('test/integration/damage.test.ts'), env: { DAMAGE_CASES: '1000' } },
+  properties: { argv: vitest('src/', 'test/integration/wal'), env: { PROPERTY_SEED: String(Date.now() % 2 ** 31) } },
+  disturbances: { argv: vitest('--project=nightly', 'disturbances'), env: {} },
+  engines: byEngine('engines'),
+  platforms: byEngine('platforms', { before: ensurePlatforms }),
+  routing: { argv: vitest('--project=nightly', 'test/nightly/routing'), env: {} },
+  service: { argv: vitest('--project=nightly', 'test/nightly/service'), env: {} },
+  functions: { argv: vitest('--project=nightly', 'test/nightly/functions'), env: {} },
+  shards: { argv: vitest('--project=nightly', 'test/nightly/shards'), env: {} },
+  tuning: { argv: vitest('--project=nightly', 'test/nightly/tuning'), env: {} },
+  crashes: { argv: vitest('test/integration/crash.test.ts'), env: { CRASHES: '500' } },
+  kills: {
+    argv: vitest('test/integration/history-crash.test.ts', 'test/integration/wal-release.test.ts'),
+    env: { KILLS: '100' },
+  },
+  histories: { argv: vitest('test/integration/histories.test.ts'), env: { ...VARIANTS, HISTORY_ROUNDS: '3' } },
+  probes: {
+    argv: vitest('test/integration/probe-kinds.test.ts', 'test/integration/hosts/probe.test.ts'),
+    env: { PROBE_SECONDS: '60' },
+  },
+  'shard-probes': { argv: vitest('--project=nightly', 'shard-probes'), env: { PROBE_SECONDS: '60' } },
+  strangers: { argv: vitest('test/integration/strangers'), env: { STRANGERS_SECONDS: '600' } },
+  hosts: { argv: vitest('test/integration/hosts/histories.test.ts'), env: { HOSTS_ROUNDS: '20' } },
+  'lost-hosts': { argv: vitest('--project=nightly', 'test/nightly/hosts'), env: {} },
+  package: { argv: vitest('--project=package', 'npm.test'), env: VARIANTS },
+  kinds: { argv: vitest('test/integration/kinds.test.ts', 'test/integration/hosts/kinds.test.ts'), env: VARIANTS },
+  variants: {
+    argv: vitest(...withVariants('test/integration', true).filter((file) => !file.endsWith('kinds.test.ts'))),
+    env: VARIANTS,
+  },
+  'simulation-variants': { argv: vitest(...withVariants('test/simulation')), env: VARIANTS },
+  'known-hosts': { argv: vitest('src/main/ssh/known-hosts/add-key.test.ts'), env: { KNOWN_HOSTS_KILLS: '200' } },
+  rekey: { argv: vitest('src/main/ssh/transport/rekey.test.ts'), env: { REKEY_MEBIBYTES: '3200' } },
+  keeper: { argv: vitest('src/main/console/hosts/remote/hostile.test.ts'), env: { KEEPER_FRAMES: '10000000' } },
+  simulator: { argv: [inRoot('scripts', 'sim.mjs'), '--nightly'], env: {}, expectedSeconds: 6 * 3600 },
+  theory: {
+    argv: vitest('test/simulation/theory', 'test/integration/theory'),
+    env: { THEORY_SEEDS: process.env.THEORY_SEEDS ?? '100', THEORY_ROUNDS: process.env.THEORY_ROUNDS ?? '5' },
+  },
+  explore: { argv: vitest('test/simulation/explore.test.ts'), env: { ...VARIANTS, EXPLORE: 'whole' } },
+  'window-variants': { argv: [inRoot('scripts', 'e2e.mjs'), '--grep=@variant'], env: {} },
+  pictures: { argv: [inRoot('scripts', 'e2e.mjs'), '--grep=@pictures'], env: {} },
+  planted: { argv: [inRoot('scripts', 'sim.mjs'), '--planted'], env: {} },
+  'previous-engines': {
+    engines: ['etcd', 'mysql'],
+    of: (engine) => ({
+      argv: vitest('--project=nightly', ...['agreement', 'verbs', 'platforms'].map((folder) => `${folder}/${engine}`)),
+      env: { ENGINE_VERSIONS: 'previous' },
+      before: requirePreviousEngines,
+    }),
+  },
+}
+
+export const ENTRIES = Object.entries(PARTS).flatMap(
+  ([part, { engines, of, ...whole }]) =>
+    engines?.map((engine) => ({ name: `${part}/${engine}`, part, engine, ...of(engine) })) ?? {
+      name: part,
+      part,
+      ...whole,
+    },
+)

@@ -1,0 +1,107 @@
+// Runs entries one after another, and records each in the ledger.
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import os from 'node:os'
+import path from 'node:path'
+import { familyOf, processes } from '../package/processes.mjs'
+import { warn } from '../setup/failure.mjs'
+import { runInForeground } from '../setup/launch.mjs'
+import { say } from '../setup/say.mjs'
+import { formatSeconds, oldestFirst, readLedger, recordRun, secondsNeeded } from './ledger.mjs'
+import { VITEST } from './parts.mjs'
+
+export const LEDGER = 'test/nightly/ledger.json'
+
+/** Outside a repository, the commit is null and the tree counts as dirty. */
+function checkoutOf(cwd) {
+  const git = (...args) => {
+    const { status, stdout } = spawnSync('git', args, { cwd, encoding: 'utf8' })
+    return status === 0 ? stdout.trim() : null
+  }
+  return {
+    commit: git('rev-parse', '--short=8', 'HEAD'),
+    isDirty: git('status', '--porcelain', '--untracked-files=all', '--', '.', `:!${LEDGER}`) !== '',
+  }
+}
+
+/** Reads Vitest's report, or plain counts. Undefined if the program wrote neither. */
+function readCounts(file) {
+  try {
+    const report = JSON.parse(readFileSync(file, 'utf8'))
+    const { numTotalTests: total, numPassedTests: passed, numFailedTests: failed } = report
+    return total === undefined ? report : { passed, failed, skipped: total - passed - failed }
+  } catch {
+    return undefined
+  }
+}
+
+/** A test that is stopped skips its clean-up, and would leave its servers running. */
+function killSurvivors(family) {
+  for (const { pid } of processes().filter(({ id }) => family.some((each) => each.id === id)))
+    try {
+      process.kill(pid, 'SIGKILL')
+    } catch {
+      // It has ended meanwhile.
+    }
+}
+
+/** `signal` is the one that this process received meanwhile, if any. */
+async function runProgram({ argv, env, reporter = 'default' }, cwd, secondsLeft) {
+  const folder = mkdtempSync(path.join(os.tmpdir(), 'quorate-nightly-'))
+  const countsFile = path.join(folder, 'counts.json')
+  const reporters =
+    argv[0] === VITEST ? [`--reporter=${reporter}`, '--reporter=json', `--outputFile.json=${countsFile}`] : []
+  const stop = Number.isFinite(secondsLeft) ? AbortSignal.timeout(Math.ceil(secondsLeft * 1000)) : undefined
+  const family = []
+  let signal
+  const code = await runInForeground(process.execPath, [...argv, ...reporters], {
+    cwd,
+    env: { ...process.env, ...env, TEST_COUNTS_FILE: countsFile },
+    isCommand: true,
+    stop,
+    onStopping(received, pid) {
+      if (!stop?.aborted) signal = received
+      if (process.platform === 'linux') family.push(...familyOf(pid))
+    },
+  })
+  if (family.length > 0) killSurvivors(family)
+  const tests = readCounts(countsFile)
+  rmSync(folder, { recursive: true, force: true })
+  if (signal !== undefined || stop?.aborted) return { result: 'interrupted', signal }
+  return { result: code !== 0 ? 'failed' : tests?.passed === 0 ? 'skipped' : 'passed', tests }
+}
+
+/** Returns the exit code. With a budget, the oldest run first, and those that do not fit are left out. */
+export async function runEntries({ entries, budgetSeconds, narrowedBy }, root) {
+  const file = path.join(root, LEDGER)
+  const ledger = readLedger(file)
+  const deadlineMs = performance.now() + (budgetSeconds ?? Infinity) * 1000
+  const secondsLeft = () => (deadlineMs - performance.now()) / 1000
+  const fits = (entry) => secondsNeeded(entry, ledger) < secondsLeft()
+  const [finished, failed] = [[], []]
+  for (const entry of budgetSeconds === null ? entries : oldestFirst(entries, ledger)) {
+    if (!fits(entry)) continue
+    say.step(entry.name)
+    const failedSetup = await entry.before?.().then(
+      () => undefined,
+      (error) => (warn(error), { result: 'failed' }),
+    )
+    const [before, startedAtMs] = [checkoutOf(root), performance.now()]
+    if (!failedSetup && !fits(entry)) continue
+    const { result, tests, signal } = failedSetup ?? (await runProgram(entry, root, Math.max(0, secondsLeft())))
+    const [seconds, after] = [Math.ceil((performance.now() - startedAtMs) / 1000), checkoutOf(root)]
+    const isDirty = before.isDirty || after.isDirty || before.commit !== after.commit
+    const run = { result, seconds, commit: before.commit, isDirty, date: new Date().toISOString(), tests }
+    say.done(`${result === 'failed' ? 'FAILED' : result}: ${entry.name}, after ${formatSeconds(seconds)}`)
+    if (narrowedBy.length === 0) recordRun(file, entry.name, run)
+    else say.note(`Not recorded in the ledger, because of ${narrowedBy.join(', ')}.`)
+    if (signal !== undefined) return 128 + os.constants.signals[signal]
+    if (result === 'interrupted') break
+    finished.push(entry.name)
+    if (result === 'failed') failed.push(entry.name)
+  }
+  if (finished.length < entries.length)
+    say.note(`${finished.length} of ${entries.length} entries fitted into the budget.`)
+  if (failed.length > 0) say.note(`FAILED: ${failed.join(', ')}`)
+  return failed.length === 0 ? 0 : 1
+}
