@@ -1,7 +1,8 @@
 /** Who may use the console: roles, the caller's identity, and tokens. */
 import * as v from 'valibot'
-import { ACCESS_LEVELS, ADMIN_VIEW, call, type Access } from './define'
+import { ACCESS_LEVELS, ADMIN_VIEW, call, notForwarded, type Access } from './define'
 import { clusterName, timeMs } from './fields'
+import { marked } from './marks'
 
 /** The names that users know the access levels by, in the same order. */
 export const ROLES = ['viewer', 'operator', 'admin'] as const
@@ -16,15 +17,17 @@ export const SCOPE_CLUSTERS_MAX = 1_000
 export const USER_NAME = /^[\p{L}\p{N}][\p{L}\p{N}._@+-]{0,63}$/u
 export const USER_NAME_RULE =
   'A name has up to 64 letters, digits or any of . _ @ + -, and starts with a letter or digit.'
-export const userName = v.pipe(v.string(), v.regex(USER_NAME))
+export const userName = marked(v.pipe(v.string(), v.regex(USER_NAME)), 'audited')
 
 export const tokenFields = {
   name: userName,
-  role: v.picklist(ROLES),
+  role: marked(v.picklist(ROLES), 'audited'),
   /** Cluster names. Null: all clusters. */
-  clusters: v.nullable(v.pipe(v.array(clusterName), v.minLength(1), v.maxLength(SCOPE_CLUSTERS_MAX), v.readonly())),
+  clusters: v.nullable(
+    marked(v.pipe(v.array(clusterName), v.minLength(1), v.maxLength(SCOPE_CLUSTERS_MAX), v.readonly()), 'audited'),
+  ),
   /** Null: never. */
-  expiresAtMs: v.nullable(timeMs),
+  expiresAtMs: v.nullable(marked(timeMs, 'audited')),
 }
 const newTokenSchema = v.object(tokenFields)
 export type NewToken = Readonly<v.InferOutput<typeof newTokenSchema>>
@@ -46,11 +49,11 @@ export interface Identity extends Pick<NewToken, 'name' | 'role' | 'clusters'> {
 /** Tokens concern the whole console, so that an admin of some clusters cannot widen its scope with one. */
 const tokensCall = <Output>() => call<Output>('admin', { scope: 'console' })
 
-export const accessContract = {
+export const accessContract = notForwarded({
   'access.caller': call<Identity>('read', { scope: 'public' })(v.object({}), []),
   'tokens.list': call<readonly TokenInfo[]>('admin', ADMIN_VIEW)(v.object({}), []),
   /** The only time that `token` is shown. */
   'tokens.create': tokensCall<TokenInfo & { readonly token: string }>()(newTokenSchema, []),
   /** Revokes the token with this id, or else every token with this name, and ends their sessions. */
   'tokens.revoke': tokensCall<readonly TokenInfo[]>()(v.object({ name: userName }), []),
-} as const
+})

@@ -11,6 +11,7 @@ import {
   type Verification,
 } from './engines'
 import { PORT_MAX } from './fields'
+import { marked } from './marks'
 
 /** The connection settings parsed from a text. Any of them may be missing. */
 export interface TargetDraft extends Readonly<Partial<Record<TargetField, string>>> {
@@ -124,12 +125,16 @@ export interface DiscoveredWorkload {
 export const VIA_SSH_TIMEOUT_MS = 3 * 60_000
 
 const { via, sshConfig, kubeconfig, tls } = targetSchema.entries
-const text = v.pipe(v.string(), v.maxLength(PASTED_CHARACTERS_MAX))
-const hostOrEndpoint = v.pipe(
-  v.string(),
-  v.maxLength(300),
-  v.regex(/^(\[[0-9a-fA-F:.%]+\]|[^\s:/@]+)(:\d{1,5})?$/),
-  v.check((each) => Number(/:(\d+)$/.exec(each)?.[1] ?? 0) <= PORT_MAX),
+const text = marked(v.pipe(v.string(), v.maxLength(PASTED_CHARACTERS_MAX)), 'secret')
+const hostOrEndpoint = marked(
+  v.pipe(
+    v.string(),
+    v.maxLength(300),
+    v.regex(/^(\[[0-9a-fA-F:.%]+\]|[^\s:/@]+)(:\d{1,5})?$/),
+    v.check((each) => Number(/:(\d+)$/.exec(each)?.[1] ?? 0) <= PORT_MAX),
+  ),
+  'audited',
+  'address',
 )
 
 export const attachingContract = {

@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import { call, visibleEntries } from './define'
 import { clusterId } from './fields'
+import { marked } from './marks'
 
 export interface AuditRecord {
   readonly caller: string
@@ -42,7 +43,7 @@ export const auditContract = {
   ),
   /** `head` is a hash that was noted earlier. The log must still contain it. */
   'audit.verify': call<AuditVerdict>('read', { scope: 'console' })(
-    v.object({ head: v.exactOptional(v.pipe(v.string(), v.hexadecimal())) }),
+    v.object({ head: v.exactOptional(marked(v.pipe(v.string(), v.hexadecimal()), 'text')) }),
     [],
   ),
 } as const

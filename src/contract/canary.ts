@@ -22,10 +22,10 @@ export const CANARY_TIMEOUT_MS = 30_000
 export const canaryContract = {
   'canary.status': call<CanaryStatus>('read')(v.object({ clusterId }), ['no-canary']),
   /** Writes once immediately, if there is a leader. If the login or grant fails, nothing changes. */
-  'canary.start': call<CanaryStatus>('admin', { operation: WRITES_DATA.operation })(
+  'canary.start': call<CanaryStatus>('admin', { operation: WRITES_DATA.operation, configuresCluster: true })(
     v.object({ clusterId, auth: v.nullable(loginSchema), passwordFile }),
     ['no-canary', 'canary-failed'],
     CANARY_TIMEOUT_MS,
   ),
-  'canary.stop': call<CanaryStatus>('admin')(v.object({ clusterId }), ['no-canary']),
+  'canary.stop': call<CanaryStatus>('admin', { configuresCluster: true })(v.object({ clusterId }), ['no-canary']),
 } as const

@@ -6,6 +6,7 @@ import type { ClusterDerivation, Thresholds } from '../core/observe'
 import type { Role } from './access'
 import { call, stream, visibleItem, type Sees } from './define'
 import { clusterId, clusterName } from './fields'
+import { marked } from './marks'
 
 export interface ClusterInfo {
   readonly id: string
@@ -91,16 +92,27 @@ const visibleClusters = (clusters: readonly ClusterInfo[], sees: Sees): readonly
 
 export const clustersContract = {
   'clusters.list': call<readonly ClusterInfo[]>('read', { scope: visibleClusters })(v.object({}), []),
-  'clusters.rename': call<null>('admin', { scope: 'console' })(v.object({ clusterId, name: clusterName }), [
-    'name-taken',
-  ]),
+  'clusters.rename': call<null>('admin', { scope: 'console', configuresCluster: true })(
+    v.object({ clusterId, name: clusterName }),
+    ['name-taken'],
+  ),
   /** An omitted `approval` is unchanged while the cluster stays critical. */
-  'clusters.mark': call<null>('admin')(
-    v.object({ clusterId, critical: v.boolean(), approval: v.exactOptional(v.boolean()) }),
+  'clusters.mark': call<null>('admin', {
+    configuresCluster: true,
+    approval: ({ critical, approval }) => critical === false || approval === false,
+  })(
+    v.object({
+      clusterId,
+      critical: marked(v.boolean(), 'audited'),
+      approval: v.exactOptional(marked(v.boolean(), 'audited')),
+    }),
     [],
   ),
   /** Null removes the cluster from its group. */
-  'clusters.group': call<null>('admin')(v.object({ clusterId, group: v.nullable(clusterName) }), []),
+  'clusters.group': call<null>('admin', { configuresCluster: true })(
+    v.object({ clusterId, group: v.nullable(clusterName) }),
+    [],
+  ),
   /** Sorts clusters in the given order. Omitted ids follow, in their existing order. */
   'clusters.order': call<null>('admin', { scope: 'console' })(v.object({ clusterIds: v.array(clusterId) }), []),
   /** Returns the current view once. */
@@ -117,7 +129,7 @@ export const clustersContract = {
    * Streams the views of all clusters: a snapshot, then changes. A subscriber that misses a change must reopen the
    * stream.
    */
-  'clusters.views': stream<ViewChange>('read', { scope: visibleItem })(v.object({}), {
+  'clusters.views': stream<ViewChange>('read', { scope: visibleItem, carriesViews: true })(v.object({}), {
     policy: 'drop-oldest',
     itemsMax: 4_096,
     inFlightMax: 128,

@@ -1,7 +1,8 @@
 /** Concurrent writes to one key in leaderless clusters. Values pass through the console and are never recorded. */
 import * as v from 'valibot'
-import { call, WRITES_DATA } from './define'
+import { call, NEEDS_NO_APPROVAL, WRITES_DATA } from './define'
 import { clusterId, nodeId } from './fields'
+import { marked } from './marks'
 
 /**
  * The maximum number of open conflicts listed (and as many resolved ones), and the size limits for shown or typed
@@ -64,7 +65,7 @@ export interface Siblings {
   readonly more: boolean
 }
 
-const text = (charactersMax: number) => v.pipe(v.string(), v.maxLength(charactersMax))
+const text = (charactersMax: number) => marked(v.pipe(v.string(), v.maxLength(charactersMax)), 'text')
 const key = text(CONFLICT_LIMITS.keyCharactersMax)
 const choice = v.union([v.object({ keep: key }), v.object({ text: text(CONFLICT_LIMITS.valueBytesMax) })])
 /** The id of the version to keep, or a new value. */
@@ -75,7 +76,7 @@ const UNAVAILABLE_ERRORS = ['protocol-unsupported', 'not-running'] as const
 export const conflictsContract = {
   'conflicts.list': call<ConflictList>('read')(v.object({ clusterId, prefix: key }), UNAVAILABLE_ERRORS),
   'conflicts.siblings': call<Siblings>('read')(v.object({ clusterId, nodeId, key }), UNAVAILABLE_ERRORS),
-  'conflicts.merge': call<null>('operate', WRITES_DATA)(
+  'conflicts.merge': call<null>('operate', { ...WRITES_DATA, ...NEEDS_NO_APPROVAL })(
     v.object({ clusterId, nodeId, key, context: text(CONFLICT_LIMITS.contextCharactersMax), choice }),
     [...UNAVAILABLE_ERRORS, 'group-refused', 'unknown-outcome'],
   ),

@@ -3,6 +3,7 @@ import * as v from 'valibot'
 import { LEVELS, type Level } from '../core/machine'
 import { call, INJECTS_FAULTS, stream } from './define'
 import { clusterId } from './fields'
+import { marked } from './marks'
 
 export const CONSISTENCY_TEST_LIMITS = {
   secondsMax: 3_600,
@@ -167,7 +168,7 @@ export const checkCommandOf = (file: string, { check }: ConsistencyTestFinding, 
   `quorate check ${/^[\w./-]+$/.test(file) ? file : `'${file.replaceAll("'", "'\\''")}'`} --model ${model} --consistency ${check}${model === 'bank' ? ` --total ${BANK.total}` : ''}`
 
 /** `isConfirmed`: the user has agreed to faults on remote hosts. */
-const startInput = v.object({ clusterId, settings, isConfirmed: v.boolean() })
+const startInput = v.object({ clusterId, settings: marked(settings, 'audited'), isConfirmed: v.boolean() })
 export type ConsistencyTestInput = v.InferOutput<typeof startInput>
 const START_ERRORS = [
   'not-a-sandbox',

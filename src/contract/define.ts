@@ -1,7 +1,7 @@
 /**
  * Helpers to define a contract: calls and streams, each with an input schema, a result type and a closed list of
- * errors. The binder (main/console/binder) and the bridge (renderer/src/bridge) derive their types from it, so a
- * missing handler is a compile error.
+ * errors. Handlers (wire/handlers.ts) and clients derive their types from it, so a missing handler is a compile error.
+ * A call declares its policy here, and a field with its marks (marks.ts).
  */
 import type { GenericSchema, InferOutput } from 'valibot'
 
@@ -61,20 +61,42 @@ function scopeOf<Value>(declared: Scope<Value> | undefined, input: GenericSchema
   return (declared as Scope | undefined) ?? (entries?.['clusterId']?.type === 'string' ? 'cluster' : null)
 }
 
-export interface CallDefinition<
-  Schema extends GenericSchema = GenericSchema,
-  Output = unknown,
-  Code extends string = string,
-> {
-  readonly kind: 'call'
-  readonly access: Access
-  readonly scope: Scope | null
+interface Policy {
   /** False for an `ADMIN_VIEW`. */
   readonly isAudited: boolean
+  /** False: it concerns this console, even where it names a cluster of a site. */
+  readonly isForwarded: boolean
+}
+
+interface CallPolicy extends Policy {
   /** It changes the cluster of its `clusterId`, which the mode `read-only` forbids. */
   readonly changesCluster: boolean
   /** For a call that changes a cluster: the verbs that it runs, or why it is no operation. */
   readonly operation?: { readonly verbs: readonly string[] } | { readonly whyNot: string }
+  /** It changes a setting of the cluster of its `clusterId`, so it is refused for a declared one. */
+  readonly configuresCluster?: boolean
+  /**
+   * Whether a second person must approve this input, where the cluster requires approval. Default: `changesCluster`.
+   * Any way to drop that requirement needs approval too.
+   */
+  readonly approval?: (input: Readonly<Record<string, unknown>>) => boolean
+  /** Its result is `{ html }`, which is opened as a local file. */
+  readonly returnsPage?: boolean
+}
+
+interface StreamPolicy extends Policy {
+  /** Each item mentions no cluster but that of its `clusterId` and its dependency, so few need masking. */
+  readonly carriesViews?: boolean
+}
+
+export interface CallDefinition<
+  Schema extends GenericSchema = GenericSchema,
+  Output = unknown,
+  Code extends string = string,
+> extends CallPolicy {
+  readonly kind: 'call'
+  readonly access: Access
+  readonly scope: Scope | null
   readonly input: Schema
   readonly errors: readonly Code[]
   /** The timeout of a long-running call. Default: that of the contract's server. */
@@ -83,11 +105,13 @@ export interface CallDefinition<
   readonly output?: Output
 }
 
-export interface StreamDefinition<Schema extends GenericSchema = GenericSchema, Payload = unknown> {
+export interface StreamDefinition<
+  Schema extends GenericSchema = GenericSchema,
+  Payload = unknown,
+> extends StreamPolicy {
   readonly kind: 'stream'
   readonly access: Access
   readonly scope: Scope | null
-  readonly isAudited: boolean
   readonly input: Schema
   readonly queue: {
     /**
@@ -114,16 +138,20 @@ export const INJECTS_FAULTS = withoutOperation('Faults are injected and healed a
 /** It changes nothing, but only an admin of the whole console may see its result. */
 export const ADMIN_VIEW = { scope: 'console', isAudited: false } as const
 
-interface Options<Value> {
-  readonly isAudited?: boolean
-  readonly scope?: Scope<Value>
-  readonly changesCluster?: boolean
-  readonly operation?: NonNullable<CallDefinition['operation']>
-}
+/** It restores service, or writes data as any client can. */
+export const NEEDS_NO_APPROVAL = { approval: (): boolean => false } as const
+
+/** Sets `isForwarded: false` on all of these. */
+export const notForwarded = <const Calls extends Contract>(calls: Calls): Calls =>
+  Object.fromEntries(Object.entries(calls).map(([name, each]) => [name, { ...each, isForwarded: false }])) as Calls
+
+type Options<Declared, Value> = Partial<Declared> & { readonly scope?: Scope<Value> }
+
+const DEFAULTS: Policy = { isAudited: true, isForwarded: true }
 
 /** `call<Output>(access, { scope })(schema, ['code', ...], timeoutMs)` */
 export const call =
-  <Output>(access: Access, { scope, isAudited = true, changesCluster = false, operation }: Options<Output> = {}) =>
+  <Output>(access: Access, { scope, ...policy }: Options<CallPolicy, Output> = {}) =>
   <Schema extends GenericSchema, const Codes extends readonly string[]>(
     input: Schema,
     errors: Codes,
@@ -132,9 +160,9 @@ export const call =
     kind: 'call',
     access,
     scope: scopeOf(scope, input),
-    isAudited,
-    changesCluster,
-    ...(operation && { operation }),
+    ...DEFAULTS,
+    changesCluster: false,
+    ...policy,
     input,
     errors,
     ...(timeoutMs !== undefined && { timeoutMs }),
@@ -142,7 +170,7 @@ export const call =
 
 /** `stream<Payload>(access, { scope })(schema, { policy, itemsMax })` */
 export const stream =
-  <Payload>(access: Access, { scope, isAudited = true }: Omit<Options<Payload>, 'changesCluster' | 'operation'> = {}) =>
+  <Payload>(access: Access, { scope, ...policy }: Options<StreamPolicy, Payload> = {}) =>
   <Schema extends GenericSchema>(
     input: Schema,
     queue: StreamDefinition['queue'],
@@ -150,7 +178,8 @@ export const stream =
     kind: 'stream',
     access,
     scope: scopeOf(scope, input),
-    isAudited,
+    ...DEFAULTS,
+    ...policy,
     input,
     queue,
   })

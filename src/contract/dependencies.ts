@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import { call } from './define'
 import { clusterId } from './fields'
+import { marked } from './marks'
 
 export interface Dependency {
   /** The id of the cluster that it depends on; null if there is none. */
@@ -14,5 +15,8 @@ export const dependenciesContract = {
   'dependencies.get': call<Dependency>('read', {
     scope: ({ on, suggested }, sees) => ({ on, suggested: sees(suggested) ? suggested : null }),
   })(v.object({ clusterId }), []),
-  'dependencies.set': call<null>('admin')(v.object({ clusterId, on: v.nullable(clusterId) }), ['circular-dependency']),
+  'dependencies.set': call<null>('admin', { configuresCluster: true })(
+    v.object({ clusterId, on: v.nullable(marked(clusterId, 'audited')) }),
+    ['circular-dependency'],
+  ),
 } as const

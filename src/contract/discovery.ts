@@ -5,6 +5,7 @@ import { SERVICE_ROLES, type Answer, type LagLimit, type ServiceRole } from '../
 import { call, stream, visibleEntries } from './define'
 import { clusterId, groupId, PORT_MAX, timeMs } from './fields'
 import { formatAddress } from './loopback'
+import { marked } from './marks'
 
 export const DNS_ZONE = 'quorate'
 /** The kind of the event that records where a name points from now on. */
@@ -15,7 +16,7 @@ export const SERVICE_INSTANCES_MAX = 256
 /** One DNS label. It is also safe in a path, a tag and a proxy's configuration. */
 export const DNS_LABEL = /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/i
 export const LABEL_RULE = 'Use 1 to 63 of the letters a-z, digits and inner hyphens.'
-const label = v.pipe(v.string(), v.regex(DNS_LABEL, LABEL_RULE), v.toLowerCase())
+const label = marked(v.pipe(v.string(), v.regex(DNS_LABEL, LABEL_RULE), v.toLowerCase()), 'audited')
 export const serviceName = label
 export const isServiceRole = (text: string): text is ServiceRole => SERVICE_ROLES.some((each) => each === text)
 export const serviceTag = v.pipe(
@@ -43,22 +44,28 @@ export function parseHostPort(text: string): HostPort | null {
 export const isUnspecifiedHost = (host: string): boolean => /^[0:.]+$/.test(host)
 
 export const ADDRESS_RULE = 'Give a host and a port, such as 10.0.0.5:8080.'
-export const instanceAddress = v.pipe(
-  v.string(),
-  v.rawTransform(({ dataset, addIssue, NEVER }) => {
-    const parsed = parseHostPort(dataset.value)
-    if (parsed !== null && !isUnspecifiedHost(parsed.host)) return formatAddress(parsed.host, parsed.port)
-    addIssue({ message: ADDRESS_RULE })
-    return NEVER
-  }),
+export const instanceAddress = marked(
+  v.pipe(
+    v.string(),
+    v.rawTransform(({ dataset, addIssue, NEVER }) => {
+      const parsed = parseHostPort(dataset.value)
+      if (parsed !== null && !isUnspecifiedHost(parsed.host)) return formatAddress(parsed.host, parsed.port)
+      addIssue({ message: ADDRESS_RULE })
+      return NEVER
+    }),
+  ),
+  'text',
 )
 
 export const HTTP_URL_RULE = 'Give an http:// or https:// address without a login.'
-export const httpUrl = v.pipe(
-  v.string(),
-  v.maxLength(2_048),
-  v.regex(/^https?:\/\/[^\s/?#@]+([/?][!-~]*)?$/i, HTTP_URL_RULE),
-  v.url(HTTP_URL_RULE),
+export const httpUrl = marked(
+  v.pipe(
+    v.string(),
+    v.maxLength(2_048),
+    v.regex(/^https?:\/\/[^\s/?#@]+([/?][!-~]*)?$/i, HTTP_URL_RULE),
+    v.url(HTTP_URL_RULE),
+  ),
+  'address',
 )
 
 export const CHECK_DEFAULTS = { intervalMs: 2_000, timeoutMs: 2_000, rise: 2, fall: 2 } as const
@@ -79,16 +86,16 @@ export const checkThreshold = v.pipe(
 /** `rise` successes in a row make a failing instance healthy, and `fall` failures the reverse. */
 const probing = { intervalMs: checkMs, timeoutMs: checkMs, rise: checkThreshold, fall: checkThreshold }
 const checkSchema = v.variant('kind', [
-  v.object({ kind: v.literal('none') }),
-  v.object({ kind: v.literal('ttl'), ttlMs: checkMs }),
-  v.object({ kind: v.literal('tcp'), address: instanceAddress, ...probing }),
-  v.object({ kind: v.literal('http'), url: httpUrl, ...probing }),
+  v.object({ kind: marked(v.literal('none'), 'audited') }),
+  v.object({ kind: marked(v.literal('ttl'), 'audited'), ttlMs: checkMs }),
+  v.object({ kind: marked(v.literal('tcp'), 'audited'), address: marked(instanceAddress, 'address'), ...probing }),
+  v.object({ kind: marked(v.literal('http'), 'audited'), url: httpUrl, ...probing }),
 ])
 export type ServiceCheck = v.InferOutput<typeof checkSchema>
 
 export const instanceSchema = v.object({
   name: serviceName,
-  address: instanceAddress,
+  address: marked(instanceAddress, 'audited', 'address'),
   tags: v.pipe(v.array(serviceTag), v.maxLength(16, 'Give at most 16 tags.')),
   check: checkSchema,
 })
@@ -203,10 +210,13 @@ export interface InstanceStatus extends Instance {
 }
 
 export const LISTEN_RULE = 'Give a port, or an IP address and a port, such as 127.0.0.1:8600.'
-const listenSchema = v.object({
-  host: v.pipe(v.string(), v.check(isIpAddress, LISTEN_RULE)),
-  port: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(PORT_MAX)),
-})
+const listenSchema = marked(
+  v.object({
+    host: v.pipe(v.string(), v.check(isIpAddress, LISTEN_RULE)),
+    port: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(PORT_MAX)),
+  }),
+  'audited',
+)
 
 /** Parses `IP:PORT`, or a port on loopback. */
 export function parseListenAddress(text: string): Result<HostPort, 'invalid-input'> {
@@ -261,7 +271,10 @@ export const discoveryContract = {
       checks: v.exactOptional(publishingSchema.entries.checks),
       consul: v.exactOptional(
         v.nullable(
-          v.object({ ...consulSchema.entries, token: v.exactOptional(v.pipe(v.string(), v.regex(/^[!-~]{1,1024}$/))) }),
+          v.object({
+            ...consulSchema.entries,
+            token: v.exactOptional(marked(v.pipe(v.string(), v.regex(/^[!-~]{1,1024}$/)), 'secret')),
+          }),
         ),
       ),
     }),
@@ -272,7 +285,7 @@ export const discoveryContract = {
   'services.register': call<InstanceStatus>('admin', { scope: 'console' })(instanceSchema, ['name-taken', 'too-many']),
   /** Without an address, all instances. Returns the addresses that were removed. */
   'services.deregister': call<readonly string[]>('admin', { scope: 'console' })(
-    v.object({ name: serviceName, address: v.exactOptional(instanceAddress) }),
+    v.object({ name: serviceName, address: v.exactOptional(marked(instanceAddress, 'audited')) }),
     [],
   ),
   /** Heartbeats are too frequent for the audit log. Their effects are events. */

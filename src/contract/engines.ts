@@ -7,6 +7,7 @@ import type { EngineLimit, IssueCode, LocalizedMessage } from '../core/observe'
 import type { ClusterInfo } from './clusters'
 import { call } from './define'
 import { clusterId, clusterName, nodeId } from './fields'
+import { localUnlessPem, marked, type Marker } from './marks'
 import { SSH_ERROR_CODES } from './ssh-connection'
 
 /** Connection settings that an engine may accept in addition to member addresses. */
@@ -164,9 +165,9 @@ export function addressOf(
 }
 
 const hostText = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(1_024))
-const pem = v.pipe(v.string(), v.maxLength(256 * 1024))
-const password = v.pipe(v.string(), v.maxLength(4096))
-export const engineId = v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]{0,30}$/))
+const pem = marked(v.pipe(v.string(), v.maxLength(256 * 1024)), localUnlessPem)
+const password = marked(v.pipe(v.string(), v.maxLength(4096)), 'secret')
+export const engineId = marked(v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]{0,30}$/)), 'audited')
 export const endpointSchema = v.pipe(
   v.string(),
   v.trim(),
@@ -176,15 +177,25 @@ export const endpointSchema = v.pipe(
 
 /** The kernel truncates a longer path, and an address cannot hold the excluded characters. */
 const socketFileSchema = v.pipe(v.string(), v.regex(/^\/[^\s\p{C},;?@]*[^\s\p{C},;?@/]$/u), v.maxBytes(107))
+/** A socket file is on the console's machine, unless it is reached through another host. */
+const localIfSocket: Marker = (value, { via }) => (!via && v.is(socketFileSchema, value) ? 'local' : null)
 /** Only the user may name a socket file. An address that a member announces must match `endpointSchema`. */
-export const givenEndpointSchema = v.union([endpointSchema, socketFileSchema])
+export const givenEndpointSchema = marked(
+  v.union([endpointSchema, socketFileSchema]),
+  'audited',
+  'address',
+  localIfSocket,
+)
 export const isSocketFile = (endpoint: string): boolean => endpoint.startsWith('/')
 
 /** The endpoint of a member on this machine, if its settings are the defaults. */
 export const localEndpointOf = ({ defaultSocket, defaultPort, addressOption }: EngineDescription): string =>
   defaultSocket ?? `${addressOption === undefined ? 'localhost' : UNNAMED}:${String(defaultPort)}`
 
-export const loginSchema = v.object({ user: v.pipe(v.string(), v.minLength(1), v.maxLength(256)), password })
+export const loginSchema = v.object({
+  user: marked(v.pipe(v.string(), v.minLength(1), v.maxLength(256)), 'audited'),
+  password,
+})
 export type Login = v.InferOutput<typeof loginSchema>
 /** The user of a login that is a token. It is never sent. */
 export const TOKEN_USER = 'token'
@@ -193,7 +204,7 @@ export const TOKEN_USER = 'token'
  * The absolute path that a password was read from. A console without a secret store reads it again at its next start.
  * It is ignored unless the caller is a terminal.
  */
-export const passwordFile = v.exactOptional(v.pipe(v.string(), v.maxLength(4_096)))
+export const passwordFile = v.exactOptional(marked(v.pipe(v.string(), v.maxLength(4_096)), 'secret'))
 const passwordFilesSchema = v.object({ password: passwordFile, secondPassword: passwordFile, dbPassword: passwordFile })
 export type PasswordFiles = v.InferOutput<typeof passwordFilesSchema>
 const passwordFiles = v.exactOptional(passwordFilesSchema)
@@ -207,29 +218,31 @@ export const targetSchema = v.object({
   tls: v.nullable(
     v.object({
       /** null: the system's certificate authorities. */
-      ca: v.nullable(pem),
+      ca: v.nullable(marked(pem, 'address')),
       certificate: v.nullable(pem),
-      key: v.nullable(pem),
+      key: v.nullable(marked(pem, 'secret')),
       /** The name to verify if it differs from the host. */
-      serverName: v.nullable(v.pipe(v.string(), v.maxLength(253))),
+      serverName: v.nullable(marked(v.pipe(v.string(), v.maxLength(253)), 'address')),
       /** Default: 'full'. */
-      verify: v.exactOptional(v.picklist(VERIFICATIONS)),
+      verify: v.exactOptional(marked(v.picklist(VERIFICATIONS), 'address')),
     }),
   ),
   auth: v.nullable(v.object({ ...loginSchema.entries, secondPassword: v.exactOptional(password) })),
   /** The login to the databases that the members manage, if the engine is not the database itself. */
   dbAuth: v.exactOptional(loginSchema),
   /** Values of the engine's options, by name. */
-  options: v.exactOptional(v.pipe(v.record(engineId, v.pipe(v.string(), v.maxLength(256))), v.maxEntries(16))),
+  options: v.exactOptional(
+    marked(v.pipe(v.record(engineId, v.pipe(v.string(), v.maxLength(256))), v.maxEntries(16)), 'text'),
+  ),
   /**
    * The SSH host through which all members are reached, as `ssh` knows it, or `k8s://CONTEXT/NAMESPACE`. Member
    * addresses are resolved there. Omitted for direct connections.
    */
-  via: v.exactOptional(hostText),
+  via: v.exactOptional(marked(hostText, 'audited', 'address')),
   /** An SSH configuration file other than the user's own, as in `ssh -F`. */
-  sshConfig: v.exactOptional(hostText),
+  sshConfig: v.exactOptional(marked(hostText, 'local')),
   /** Kubeconfig files other than the console's own, separated as in KUBECONFIG. */
-  kubeconfig: v.exactOptional(v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(16 * 1024))),
+  kubeconfig: v.exactOptional(marked(v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(16 * 1024)), 'local')),
 })
 export type Target = v.InferOutput<typeof targetSchema>
 
@@ -249,7 +262,7 @@ export const usesKubeconfig = (route: Route): boolean => kubernetesAddressesOf(r
 /**
  * The id of pasted secrets that the console has cached. Sent with a target, their password overrides the target's own.
  */
-export const heldSecretsId = v.exactOptional(v.pipe(v.string(), v.maxLength(64)))
+export const heldSecretsId = v.exactOptional(marked(v.pipe(v.string(), v.maxLength(64)), 'secret'))
 
 export const CONNECTION_ERROR_CODES = [
   'unreachable',
@@ -306,12 +319,12 @@ export const enginesContract = {
     ['name-taken', 'already-attached', ...CONNECTION_ERROR_CODES],
   ),
   /** Supplies the secrets again if they could not be stored. */
-  'engines.authenticate': call<null>('admin', { scope: 'console' })(
+  'engines.authenticate': call<null>('admin', { scope: 'console', configuresCluster: true })(
     v.object({ clusterId, target: targetSchema, held: heldSecretsId, passwordFiles }),
     [...CONNECTION_ERROR_CODES],
   ),
   /** Adds the address of a member that the others do not report. */
-  'engines.addEndpoint': call<null>('admin', { scope: 'console' })(
+  'engines.addEndpoint': call<null>('admin', { scope: 'console', configuresCluster: true })(
     v.object({ clusterId, endpoint: givenEndpointSchema }),
     [...CONNECTION_ERROR_CODES],
   ),
@@ -321,7 +334,10 @@ export const enginesContract = {
    * History, incidents and rules are retained unless `deleteHistory` is set, which also works on an already detached
    * cluster.
    */
-  'engines.detach': call<null>('admin')(v.object({ clusterId, deleteHistory: v.exactOptional(v.boolean()) }), []),
+  'engines.detach': call<null>('admin', { configuresCluster: true, approval: () => true })(
+    v.object({ clusterId, deleteHistory: v.exactOptional(marked(v.boolean(), 'audited')) }),
+    [],
+  ),
   /** Lists the detached clusters whose history was retained, oldest first. */
   'engines.detached': call<readonly Pick<ClusterInfo, 'id' | 'name' | 'engine'>[]>('read', {
     scope: (clusters, sees) => clusters.filter(({ id }) => sees(id)),

@@ -2,20 +2,24 @@
 import * as v from 'valibot'
 import type { OptionDescription, OptionValue } from '../core/machine'
 import { OPTIONS, type ProtocolOptions } from '../core/protocols'
+import { marked } from './marks'
 
 /** The pattern of a site's name. Ids from a site start with it and a tilde. */
 export const SITE_NAME = String.raw`[A-Za-z0-9][\w.-]{0,31}`
 const OWN_CLUSTER_ID = '[a-z0-9][a-z0-9-]{0,63}'
 /** `ID`, `SITE~ID`, or `SITE~` for all clusters of a site. */
-export const clusterId = v.pipe(
-  v.string(),
-  v.regex(new RegExp(`^(${OWN_CLUSTER_ID}|${SITE_NAME}~(${OWN_CLUSTER_ID})?)$`)),
+export const clusterId = marked(
+  v.pipe(v.string(), v.regex(new RegExp(`^(${OWN_CLUSTER_ID}|${SITE_NAME}~(${OWN_CLUSTER_ID})?)$`))),
+  'text',
 )
-export const nodeId = v.pipe(v.string(), v.minLength(1), v.maxLength(64))
+export const nodeId = marked(v.pipe(v.string(), v.minLength(1), v.maxLength(64)), 'audited')
 /** The id of a node in a managed cluster. */
-export const managedNodeId = v.pipe(v.string(), v.regex(/^n[1-9]\d{0,3}$/))
+export const managedNodeId = marked(v.pipe(v.string(), v.regex(/^n[1-9]\d{0,3}$/)), 'audited')
 export const CLUSTER_NAME_CHARACTERS_MAX = 60
-export const clusterName = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(CLUSTER_NAME_CHARACTERS_MAX))
+export const clusterName = marked(
+  v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(CLUSTER_NAME_CHARACTERS_MAX)),
+  'audited',
+)
 /** Lower ports need root. */
 export const PORT_MIN = 1_024
 export const PORT_MAX = 65_535
@@ -46,7 +50,7 @@ export const protocolOptions = v.object(
 ) as v.GenericSchema<unknown, unknown> as v.GenericSchema<unknown, ProtocolOptions>
 
 /** The operator accepts the loss of acknowledged writes that only this member holds. */
-export const acceptLoss = v.exactOptional(v.boolean())
+export const acceptLoss = v.exactOptional(marked(v.boolean(), 'audited'))
 
 /** The name of a replication group, such as a queue with its virtual host. */
-export const groupId = v.pipe(v.string(), v.maxLength(1_024))
+export const groupId = marked(v.pipe(v.string(), v.maxLength(1_024)), 'audited')

@@ -3,6 +3,7 @@ import * as v from 'valibot'
 import { formatExactly } from '../core/base'
 import { ADMIN_VIEW, call, stream } from './define'
 import { clusterId } from './fields'
+import { marked } from './marks'
 import { codeSchema, VERB_IDS } from './plans'
 import { commandSchema, RECEIVER_LIMITS } from './receivers'
 import { isStepTrigger, TRIGGER_NAMES, type Trigger } from './triggers'
@@ -38,25 +39,29 @@ const visible = (charactersMax: number) =>
   )
 
 export const FUNCTION_NAME = /^[A-Za-z\d][\w.-]{0,63}$/
-export const functionName = v.pipe(
-  v.string(),
-  v.regex(FUNCTION_NAME, 'A name has up to 64 letters, digits, dots, hyphens and underscores.'),
+export const functionName = marked(
+  v.pipe(v.string(), v.regex(FUNCTION_NAME, 'A name has up to 64 letters, digits, dots, hyphens and underscores.')),
+  'audited',
 )
 export const variableName = v.pipe(
   v.string(),
   v.regex(/^[A-Za-z_]\w{0,255}$/, 'This is not the name of an environment variable.'),
   v.check((name) => !/^QUORATE_(FUNCTION|EVENT_ID|RUN_ID|ATTEMPT)$/.test(name), 'Quorate sets this variable itself.'),
 )
-export const variableValue = visible(1_000)
-export const hostName = v.pipe(v.string(), v.regex(/^[^\s\p{C}-][^\s\p{C}]{0,254}$/u, 'This is not an SSH host.'))
-export const scheduleText = v.pipe(visible(200), v.minLength(1))
+export const variableValue = marked(visible(1_000), 'text')
+export const hostName = marked(
+  v.pipe(v.string(), v.regex(/^[^\s\p{C}-][^\s\p{C}]{0,254}$/u, 'This is not an SSH host.')),
+  'audited',
+  'address',
+)
+export const scheduleText = marked(v.pipe(visible(200), v.minLength(1)), 'text')
 export const FAILURE_POLICIES = ['stop', 'continue'] as const
 
 const newFunctionSchema = v.object({
   name: functionName,
   /** Null: all clusters. */
   clusterId: v.nullable(clusterId),
-  on: v.pipe(v.array(v.picklist(TRIGGER_NAMES)), v.maxLength(TRIGGER_NAMES.length)),
+  on: marked(v.pipe(v.array(v.picklist(TRIGGER_NAMES)), v.maxLength(TRIGGER_NAMES.length)), 'audited'),
   schedule: v.exactOptional(scheduleText),
   /** The verbs to which the triggers of operations are limited. */
   operations: v.exactOptional(v.pipe(v.array(codeSchema), v.minLength(1), v.maxLength(32))),
@@ -65,13 +70,17 @@ const newFunctionSchema = v.object({
   newestOnly: v.exactOptional(v.boolean()),
   command: commandSchema,
   host: v.exactOptional(hostName),
-  sshConfig: v.exactOptional(visible(4_096)),
+  sshConfig: v.exactOptional(marked(visible(4_096), 'local')),
   /** Text, or a secret that the console reads from a file or from its environment for each run. */
   env: v.exactOptional(
     v.pipe(
       v.record(
         variableName,
-        v.union([variableValue, v.object({ file: visible(4_096) }), v.object({ env: variableName })]),
+        v.union([
+          variableValue,
+          v.object({ file: marked(visible(4_096), 'local') }),
+          v.object({ env: marked(variableName, 'local') }),
+        ]),
       ),
       v.maxEntries(FUNCTION_LIMITS.variablesMax),
     ),
@@ -274,7 +283,7 @@ export const storedFunctionsSchema = v.object({
   settings: v.exactOptional(functionSettingsSchema),
 })
 
-const reference = v.pipe(v.string(), v.maxLength(256))
+const reference = marked(v.pipe(v.string(), v.maxLength(256)), 'text')
 const named = v.object({ name: reference })
 const failedEvents = v.object({ name: reference, eventId: v.exactOptional(reference) })
 const ofConsole = { scope: 'console' } as const
@@ -292,7 +301,7 @@ export const functionsContract = {
   /** Ends its runs, and drops its events. Runs and usage stay on record. */
   'functions.remove': call<null>('admin', ofConsole)(named, []),
   'functions.setSettings': call<FunctionSettings>('admin', ofConsole)(
-    v.object({ settings: functionSettingsSchema }),
+    v.object({ settings: marked(functionSettingsSchema, 'audited') }),
     [],
   ),
   /** Stores an event for a function with the trigger `http`. `input` is JSON; `causedBy` is the calling run's id. */
@@ -300,7 +309,7 @@ export const functionsContract = {
     v.object({
       name: reference,
       clusterId: v.nullable(clusterId),
-      input: v.pipe(v.string(), v.maxLength(FUNCTION_LIMITS.inputCharactersMax)),
+      input: marked(v.pipe(v.string(), v.maxLength(FUNCTION_LIMITS.inputCharactersMax)), 'text'),
       causedBy: v.exactOptional(reference),
     }),
     ['standby', 'backlog-full', 'loop', 'unavailable'],

@@ -3,6 +3,7 @@ import * as v from 'valibot'
 import type { LimitUnit } from '../core/observe'
 import { call, stream, visibleEntries } from './define'
 import { clusterId } from './fields'
+import { marked } from './marks'
 
 /** The `clusterId` of alerts about the console itself. They belong to no incident. */
 export const CONSOLE_ALERTS_ID = 'quorate-server'
@@ -77,13 +78,13 @@ export interface AlertRule {
   readonly source?: string
 }
 
-const durationMs = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(24 * 3600_000))
+const durationMs = marked(v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(24 * 3600_000)), 'audited')
 export const ruleFields = {
-  enabled: v.boolean(),
+  enabled: marked(v.boolean(), 'audited'),
   pendingForMs: durationMs,
   resolveAfterMs: durationMs,
-  notify: v.boolean(),
-  limit: v.nullable(v.pipe(v.number(), v.finite(), v.minValue(0))),
+  notify: marked(v.boolean(), 'audited'),
+  limit: v.nullable(marked(v.pipe(v.number(), v.finite(), v.minValue(0)), 'audited')),
 }
 export type RuleChange = v.InferOutput<v.ObjectSchema<typeof ruleFields, undefined>>
 
@@ -92,7 +93,7 @@ export type RuleSetName = (typeof RULE_SET_NAMES)[number]
 
 /** Without `clusterId`, the scope is the defaults for all clusters. */
 const ruleScope = { clusterId: v.exactOptional(clusterId) }
-const ruleCode = v.pipe(v.string(), v.maxLength(64))
+const ruleCode = marked(v.pipe(v.string(), v.maxLength(64)), 'audited')
 
 export const healthContract = {
   /** Lists pending and firing alerts, and those resolved in the requested range, newest first. */
@@ -110,19 +111,25 @@ export const healthContract = {
     [],
   ),
   'health.acknowledge': call<null>('operate', { scope: 'cluster' })(
-    v.object({ alertId: v.string(), note: v.pipe(v.string(), v.maxLength(500)) }),
+    v.object({ alertId: marked(v.string(), 'audited'), note: marked(v.pipe(v.string(), v.maxLength(500)), 'text') }),
     [],
   ),
   'health.rules': call<readonly AlertRule[]>('read', { scope: (rules) => rules })(v.object(ruleScope), []),
   /** Omitted fields are unchanged. */
-  'health.setRule': call<null>('admin', { scope: 'cluster' })(
+  'health.setRule': call<null>('admin', { scope: 'cluster', configuresCluster: true })(
     v.object({ ...ruleScope, code: ruleCode, ...v.partial(v.object(ruleFields)).entries }),
     [],
   ),
-  'health.resetRule': call<null>('admin', { scope: 'cluster' })(v.object({ ...ruleScope, code: ruleCode }), []),
+  'health.resetRule': call<null>('admin', { scope: 'cluster', configuresCluster: true })(
+    v.object({ ...ruleScope, code: ruleCode }),
+    [],
+  ),
   /** Returns the cluster's rule preset; null if it uses the defaults. */
   'health.ruleSet': call<RuleSetName | null>('read')(v.object({ clusterId }), []),
-  'health.useRuleSet': call<null>('admin')(v.object({ clusterId, set: v.nullable(v.picklist(RULE_SET_NAMES)) }), []),
+  'health.useRuleSet': call<null>('admin', { configuresCluster: true })(
+    v.object({ clusterId, set: v.nullable(marked(v.picklist(RULE_SET_NAMES), 'audited')) }),
+    [],
+  ),
   /** Publishes all pending and firing alerts of all clusters, whenever one changes. */
   'health.watch': stream<readonly AlertState[]>('read', { scope: visibleEntries })(v.object({}), {
     policy: 'coalesce',

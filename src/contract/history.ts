@@ -4,6 +4,7 @@ import type { ClusterMoment, EngineMetricName, NodeObservation } from '../core/o
 import { METRICS, type MetricName } from '../core/observe'
 import { call, stream, visibleEntries, visibleItem } from './define'
 import { clusterId, groupId, nodeId, timeMs } from './fields'
+import { marked } from './marks'
 
 /**
  * For a member with more groups than this, history stores the metrics of the worst groups only, and its moments and
@@ -30,8 +31,9 @@ export interface SeriesPoints {
   readonly stepMs: number
 }
 
-const engineMetric = v.custom<EngineMetricName>(
-  (name) => typeof name === 'string' && /^[a-z0-9-]{1,31}\.[a-z0-9-]{1,60}$/.test(name),
+const engineMetric = marked(
+  v.custom<EngineMetricName>((name) => typeof name === 'string' && /^[a-z0-9-]{1,31}\.[a-z0-9-]{1,60}$/.test(name)),
+  'text',
 )
 
 export const seriesQuerySchema = v.object({
@@ -63,9 +65,9 @@ export const eventFilterSchema = v.object({
   /** Only the events of these clusters. The guard sets it for a caller that is limited to them. */
   clusterIds: v.exactOptional(v.pipe(v.array(clusterId), v.maxLength(2_000))),
   nodeIds: v.array(nodeId),
-  kinds: v.array(v.pipe(v.string(), v.maxLength(64))),
+  kinds: marked(v.array(v.pipe(v.string(), v.maxLength(64))), 'text'),
   severities: v.array(v.picklist(['info', 'warning', 'critical'])),
-  text: v.pipe(v.string(), v.maxLength(200)),
+  text: marked(v.pipe(v.string(), v.maxLength(200)), 'text'),
   fromMs: v.nullable(timeMs),
   toMs: v.nullable(timeMs),
 })

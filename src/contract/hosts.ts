@@ -1,7 +1,8 @@
 /** SSH hosts: their list, the connection trace of each, and the prompts that a connection shows to the user. */
 import * as v from 'valibot'
 import type { HostFigures } from '../core/host'
-import { call, stream, ADMIN_VIEW, visibleEntries, type Sees } from './define'
+import { ADMIN_VIEW, call, notForwarded, stream, visibleEntries, type Sees } from './define'
+import { marked } from './marks'
 import type { SshConnectionStep } from './ssh-connection'
 
 /** A host of an SSH configuration, resolved without connecting. */
@@ -99,8 +100,10 @@ const sshConfig = v.exactOptional(hostText)
 const visibleHosts = (hosts: readonly UsedHost[], sees: Sees): readonly UsedHost[] =>
   hosts.map((host) => ({ ...host, runs: visibleEntries(host.runs, sees) })).filter(({ runs }) => runs.length > 0)
 
-export const hostsContract = {
-  'hosts.list': call<readonly KnownHost[]>('admin', ADMIN_VIEW)(v.object({ sshConfig }), ['config-unreadable']),
+export const hostsContract = notForwarded({
+  'hosts.list': call<readonly KnownHost[]>('admin', ADMIN_VIEW)(v.object({ sshConfig: marked(sshConfig, 'local') }), [
+    'config-unreadable',
+  ]),
   /** Publishes the connection trace of every host that this console has tried to reach. */
   'hosts.watch': stream<readonly HostConnectionTrace[]>('read', { scope: () => [] })(v.object({}), {
     policy: 'coalesce',
@@ -112,7 +115,11 @@ export const hostsContract = {
     itemsMax: 1,
   }),
   /** Reconnects immediately. `hosts.watch` reports the progress. */
-  'hosts.retry': call<null>('operate', { scope: 'console' })(v.object({ name: hostText, sshConfig }), []),
+  // Its `sshConfig` only identifies a host that is in use.
+  'hosts.retry': call<null>('operate', { scope: 'console' })(
+    v.object({ name: marked(hostText, 'audited'), sshConfig: marked(sshConfig, 'text') }),
+    [],
+  ),
   /** Publishes all pending prompts, oldest first. While no window is subscribed, every prompt is declined. */
   'hosts.questions': stream<readonly HostPrompt[]>('admin', ADMIN_VIEW)(v.object({}), {
     policy: 'coalesce',
@@ -124,10 +131,10 @@ export const hostsContract = {
    */
   'hosts.answer': call<null>('admin', { scope: 'console' })(
     v.object({
-      questionId: v.string(),
-      answer: v.nullable(v.pipe(v.string(), v.maxLength(RESPONSE_CHARACTERS_MAX))),
+      questionId: marked(v.string(), 'text'),
+      answer: v.nullable(marked(v.pipe(v.string(), v.maxLength(RESPONSE_CHARACTERS_MAX)), 'secret')),
       keep: v.exactOptional(v.boolean()),
     }),
     [],
   ),
-} as const
+})

@@ -4,6 +4,7 @@ import type { MetricAnomaly } from '../core/foresight'
 import type { ClusterDerivation, AttentionLevel, LocalizedMessage } from '../core/observe'
 import { call, stream, type Sees, visibleItem } from './define'
 import { clusterId, timeMs } from './fields'
+import { marked } from './marks'
 
 export const INCIDENT_PART_KINDS = ['fault', 'member', 'election', 'link', 'alert', 'unseen'] as const
 export type IncidentPartKind = (typeof INCIDENT_PART_KINDS)[number]
@@ -150,7 +151,7 @@ export const INCIDENTS_LISTED_MAX = 1_000
 
 export const REPORT_LANGUAGES = ['en', 'zh-CN'] as const
 export type ReportLanguage = (typeof REPORT_LANGUAGES)[number]
-const incidentId = v.pipe(v.string(), v.maxLength(256))
+const incidentId = marked(v.pipe(v.string(), v.maxLength(256)), 'text')
 
 /** An incident's id is that of its cluster, a time and a counter. */
 const clusterOfIncidentId = (id: string): string => id.replace(/(-[^-]+){2}$/, '')
@@ -224,7 +225,7 @@ export const incidentsContract = {
   ),
   'incidents.get': call<Incident>('read', { scope: visibleIncident })(v.object({ incidentId }), []),
   /** One self-contained file with summary, timeline, topology and charts. */
-  'incidents.report': call<{ readonly html: string }>('read', { scope: 'cluster' })(
+  'incidents.report': call<{ readonly html: string }>('read', { scope: 'cluster', returnsPage: true })(
     v.object({ incidentId, language: v.picklist(REPORT_LANGUAGES) }),
     [],
   ),

@@ -2,15 +2,19 @@
 import * as v from 'valibot'
 import { call, WRITES_DATA, stream } from './define'
 import { clusterId } from './fields'
+import { marked } from './marks'
 
-export const loadSettingsSchema = v.object({
-  /** Target operations per second, across all clients. Null: unthrottled. */
-  ratePerSecond: v.nullable(v.pipe(v.number(), v.minValue(1), v.maxValue(200_000))),
-  valueBytes: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_536)),
-  /** The fraction of operations that are reads. */
-  readShare: v.pipe(v.number(), v.minValue(0), v.maxValue(1)),
-  clients: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(512)),
-})
+export const loadSettingsSchema = marked(
+  v.object({
+    /** Target operations per second, across all clients. Null: unthrottled. */
+    ratePerSecond: v.nullable(v.pipe(v.number(), v.minValue(1), v.maxValue(200_000))),
+    valueBytes: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_536)),
+    /** The fraction of operations that are reads. */
+    readShare: v.pipe(v.number(), v.minValue(0), v.maxValue(1)),
+    clients: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(512)),
+  }),
+  'audited',
+)
 export type LoadSettings = v.InferOutput<typeof loadSettingsSchema>
 
 export const LOAD_DEFAULTS: LoadSettings = { ratePerSecond: 200, valueBytes: 256, readShare: 0.5, clients: 8 }

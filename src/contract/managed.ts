@@ -6,9 +6,10 @@ import type { ShardTable } from '../core/observation'
 import { PROTOCOL_NAMES, PROTOCOLS, type OptionChange, type ProtocolOptions } from '../core/protocols'
 import { BEHAVIOURS, type Behaviour, type NodeStart } from './agent'
 import type { ClusterInfo } from './clusters'
-import { asOperation, call, INJECTS_FAULTS, stream, withoutOperation } from './define'
+import { asOperation, call, INJECTS_FAULTS, NEEDS_NO_APPROVAL, stream, withoutOperation } from './define'
 import { acceptLoss, clusterId, clusterName, memberPort, nodeId, protocolOptions } from './fields'
 import { CANCELLABLE_OPERATIONS, CHANGE_CALL, type Operation } from './managed-change'
+import { marked } from './marks'
 import { BOOTSTRAP_ERROR_CODES, SSH_ERROR_CODES, SSH_REJECTED_CODES } from './ssh-connection'
 import { COMMIT_PROTOCOLS, shardGroupId, type RecoveryLosses } from './shards'
 
@@ -148,7 +149,7 @@ const hostText = v.pipe(v.string(), v.minLength(1), v.maxLength(1_024))
  * A host as `ssh` knows it. `address` is the one that hosts use among themselves; it defaults to the one that SSH
  * connects to.
  */
-const hostSchema = v.object({ name: hostText, address: v.exactOptional(hostText) })
+const hostSchema = marked(v.object({ name: hostText, address: v.exactOptional(hostText) }), 'audited', 'address')
 
 /**
  * A membership change. The console starts any new node. A voter joins as a learner and is promoted once it has caught
@@ -222,26 +223,26 @@ const HOSTS_MAX = 64
 /** SSH settings for hosts that are new to this console. */
 const sshEntries = {
   /** A configuration file other than the user's own, as in `ssh -F`. */
-  sshConfig: v.exactOptional(hostText),
+  sshConfig: v.exactOptional(marked(hostText, 'local')),
   /** Trusts the keys of unknown hosts from now on. */
-  acceptNew: v.exactOptional(v.boolean()),
+  acceptNew: v.exactOptional(marked(v.boolean(), (isAccepted) => (isAccepted === true ? 'address' : null))),
   /** Allows, from now on, the commands that the SSH configuration runs on the console's machine. */
-  allowCommands: v.exactOptional(v.boolean()),
+  allowCommands: v.exactOptional(marked(v.boolean(), 'local')),
 }
 
 const newClusterSchema = v.pipe(
   v.object({
     name: clusterName,
-    nodes: v.number(),
-    protocol: v.exactOptional(v.picklist(PROTOCOL_NAMES)),
-    options: v.exactOptional(protocolOptions),
+    nodes: marked(v.number(), 'audited'),
+    protocol: v.exactOptional(marked(v.picklist(PROTOCOL_NAMES), 'audited')),
+    options: v.exactOptional(marked(protocolOptions, 'audited')),
     /** Additional members that only vote in the configuration group. Default: 0. */
-    witnesses: v.exactOptional(v.number()),
+    witnesses: v.exactOptional(marked(v.number(), 'audited')),
     /**
      * The initial number of data groups. If omitted, the cluster permanently has one group. `checkShards` enforces the
      * range.
      */
-    shards: v.exactOptional(v.number()),
+    shards: v.exactOptional(marked(v.number(), 'audited')),
     commit: v.exactOptional(v.picklist(COMMIT_PROTOCOLS)),
     /** Members are assigned to these hosts round-robin. Default: this machine. */
     hosts: v.exactOptional(v.pipe(v.array(hostSchema), v.minLength(1), v.maxLength(HOSTS_MAX))),
@@ -277,7 +278,11 @@ export const managedContract = {
    * Adopts a cluster that runs on remote hosts, through any one of them. `name` is required if the host has several.
    */
   'sandbox.attach': call<ClusterInfo>('admin', { scope: 'console' })(
-    v.object({ host: hostText, name: v.exactOptional(v.string()), ...sshEntries }),
+    v.object({
+      host: marked(hostText, 'audited', 'address'),
+      name: v.exactOptional(marked(v.string(), 'audited')),
+      ...sshEntries,
+    }),
     ['name-taken', 'name-needed', 'too-few-hosts', ...SSH_ERROR_CODES, ...BOOTSTRAP_ERROR_CODES, ...LIFECYCLE_ERRORS],
     CREATE_TIMEOUT_MS,
   ),
@@ -291,23 +296,30 @@ export const managedContract = {
     CREATE_TIMEOUT_MS,
   ),
   /** For a sharded cluster, returns once its groups accept writes, like `sandbox.create`. */
-  'sandbox.start': call<null>('operate', LIFECYCLE)(v.object({ clusterId }), LIFECYCLE_ERRORS),
+  'sandbox.start': call<null>('operate', { ...LIFECYCLE, ...NEEDS_NO_APPROVAL })(
+    v.object({ clusterId }),
+    LIFECYCLE_ERRORS,
+  ),
   /** Checks on its hosts whether another console has started the cluster. Starts no member. */
   'sandbox.look': call<null>('read')(v.object({ clusterId }), ['not-a-sandbox']),
   'sandbox.stop': call<null>('operate', LIFECYCLE)(v.object({ clusterId }), LIFECYCLE_ERRORS),
   /** Stops the cluster and deletes its folder and history. `name` must match the cluster's name. */
-  'sandbox.delete': call<null>('admin', LIFECYCLE)(v.object({ clusterId, name: v.string() }), [
+  'sandbox.delete': call<null>('admin', LIFECYCLE)(v.object({ clusterId, name: marked(v.string(), 'audited') }), [
     'name-mismatch',
     ...LIFECYCLE_ERRORS,
   ]),
   'sandbox.state': call<ManagedClusterState>('read')(v.object({ clusterId }), ['not-a-sandbox']),
   'sandbox.node': call<null>('operate', INJECTS_FAULTS)(
-    v.object({ clusterId, nodeId, action: v.picklist(['kill', 'stop', 'start', 'restart', 'pause', 'resume']) }),
+    v.object({
+      clusterId,
+      nodeId,
+      action: marked(v.picklist(['kill', 'stop', 'start', 'restart', 'pause', 'resume']), 'audited'),
+    }),
     ['wrong-state', 'unsupported', ...LIFECYCLE_ERRORS],
   ),
   /** Sets or clears the Byzantine behaviour of a PBFT member. */
   'sandbox.lie': call<null>('operate', INJECTS_FAULTS)(
-    v.object({ clusterId, nodeId, behaviour: v.picklist(BEHAVIOURS) }),
+    v.object({ clusterId, nodeId, behaviour: marked(v.picklist(BEHAVIOURS), 'audited') }),
     ['wrong-state', 'protocol-unsupported', 'not-a-sandbox'],
   ),
   /** Clears the proofs of misbehaviour against a PBFT member, so that it counts towards the margin again. */
@@ -322,7 +334,7 @@ export const managedContract = {
     'operate',
     asOperation('add', 'add-learner', 'add-witness', 'promote', 'remove', 'replace', 'rebuild'),
   )(
-    v.object({ clusterId, change: memberChangeSchema, ...sshEntries }),
+    v.object({ clusterId, change: marked(memberChangeSchema, 'audited'), ...sshEntries }),
     [
       'too-many',
       'not-caught-up',
@@ -339,7 +351,7 @@ export const managedContract = {
    * applies to a sharded cluster; 0 or omitted is its configuration group.
    */
   'sandbox.transfer': call<null>('operate', asOperation('switchover'))(
-    v.object({ clusterId, to: v.nullable(nodeId), group: v.exactOptional(shardGroupId) }),
+    v.object({ clusterId, to: v.nullable(nodeId), group: v.exactOptional(marked(shardGroupId, 'audited')) }),
     CONTROL_ERRORS,
     CHANGE_CALL.timeoutMs,
   ),
@@ -348,7 +360,7 @@ export const managedContract = {
    * members held is lost. `name` must match the cluster's name.
    */
   'sandbox.recover': call<ClusterRecovered>('operate', asOperation('recover'))(
-    v.object({ clusterId, name: v.string() }),
+    v.object({ clusterId, name: marked(v.string(), 'audited') }),
     ['name-mismatch', 'still-quorate', ...CONTROL_ERRORS, ...LIFECYCLE_ERRORS],
     CREATE_TIMEOUT_MS,
   ),
@@ -357,7 +369,7 @@ export const managedContract = {
    * `name` must match the cluster's name.
    */
   'sandbox.restartTerms': call<null>('operate', asOperation('restart-terms'))(
-    v.object({ clusterId, name: v.string() }),
+    v.object({ clusterId, name: marked(v.string(), 'audited') }),
     [
       'name-mismatch',
       'nothing-to-do',
@@ -370,16 +382,16 @@ export const managedContract = {
     CHANGE_CALL.timeoutMs,
   ),
   /** A dry run of `sandbox.setOptions`. Omitted options keep their values. */
-  'sandbox.planOptions': call<OptionsPlan>('read')(v.object({ clusterId, options: protocolOptions }), [
-    'protocol-unsupported',
-    'not-a-sandbox',
-  ]),
+  'sandbox.planOptions': call<OptionsPlan>('read')(
+    v.object({ clusterId, options: marked(protocolOptions, 'audited') }),
+    ['protocol-unsupported', 'not-a-sandbox'],
+  ),
   /**
    * Saves the options. In a running cluster it then starts a rolling restart and returns; `sandbox.watch` reports the
    * progress. If no option changes, it resumes with the members that still run with older values.
    */
   'sandbox.setOptions': call<OptionsPlan>('operate', asOperation('options'))(
-    v.object({ clusterId, options: protocolOptions }),
+    v.object({ clusterId, options: marked(protocolOptions, 'audited') }),
     [...OPTIONS_ERRORS, 'protocol-unsupported', 'vetoed', ...LIFECYCLE_ERRORS],
     CHANGE_CALL.timeoutMs,
   ),
@@ -387,8 +399,8 @@ export const managedContract = {
    * Cancels a change of options or a replacement at the next safe point. Restarted members keep the new options, and so
    * does any member started later. A new node that is still catching up is rolled back, as are unfinished slot moves.
    */
-  'sandbox.cancel': call<null>('operate', withoutOperation('It ends an operation.'))(
-    v.object({ clusterId, kind: v.picklist(CANCELLABLE_OPERATIONS) }),
+  'sandbox.cancel': call<null>('operate', { ...withoutOperation('It ends an operation.'), ...NEEDS_NO_APPROVAL })(
+    v.object({ clusterId, kind: marked(v.picklist(CANCELLABLE_OPERATIONS), 'audited') }),
     ['wrong-state', 'not-a-sandbox'],
   ),
   /**
@@ -401,14 +413,17 @@ export const managedContract = {
     CHANGE_CALL.timeoutMs,
   ),
   'sandbox.addFault': call<{ readonly faultId: string }>('operate', INJECTS_FAULTS)(
-    v.object({ clusterId, fault: faultSchema }),
+    v.object({ clusterId, fault: marked(faultSchema, 'audited') }),
     ['not-a-sandbox', 'too-many'],
   ),
   /** Removes one fault: restores a link, starts a killed or stopped node, or resumes a paused one. */
-  'sandbox.removeFault': call<null>('operate', INJECTS_FAULTS)(
-    v.object({ clusterId, faultId: v.string() }),
+  'sandbox.removeFault': call<null>('operate', { ...INJECTS_FAULTS, ...NEEDS_NO_APPROVAL })(
+    v.object({ clusterId, faultId: marked(v.string(), 'audited') }),
     LIFECYCLE_ERRORS,
   ),
-  'sandbox.healAll': call<null>('operate', INJECTS_FAULTS)(v.object({ clusterId }), LIFECYCLE_ERRORS),
+  'sandbox.healAll': call<null>('operate', { ...INJECTS_FAULTS, ...NEEDS_NO_APPROVAL })(
+    v.object({ clusterId }),
+    LIFECYCLE_ERRORS,
+  ),
   'sandbox.watch': stream<ManagedClusterState>('read')(v.object({ clusterId }), { policy: 'coalesce', itemsMax: 1 }),
 } as const

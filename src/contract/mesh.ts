@@ -1,8 +1,9 @@
 /** The service mesh: mutual TLS between routes, and the rules for who may call whom. */
 import * as v from 'valibot'
 import { ANY_IDENTITY, type MeshRule, type Verdict } from '../core/mesh'
-import { call } from './define'
+import { call, notForwarded } from './define'
 import { LABEL_RULE, serviceName } from './discovery'
+import { marked } from './marks'
 import { ROUTE_LIMITS } from './routes'
 
 export const MESH_RULES_MAX = 1_000
@@ -12,12 +13,15 @@ export const isIdentity = (text: string): boolean => v.is(serviceName, text)
 export const isRuleEnd = (text: string): boolean => text === ANY_IDENTITY || isIdentity(text)
 
 /** The caller or the callee of a rule. */
-export const ruleEnd = v.pipe(v.string(RULE_END_RULE), v.check(isRuleEnd, RULE_END_RULE), v.toLowerCase())
+export const ruleEnd = marked(
+  v.pipe(v.string(RULE_END_RULE), v.check(isRuleEnd, RULE_END_RULE), v.toLowerCase()),
+  'audited',
+)
 const pair = { from: ruleEnd, to: ruleEnd }
 export const meshRuleSchema = v.object({
   ...pair,
-  action: v.picklist(['allow', 'deny']),
-  audit: v.optional(v.boolean(), false),
+  action: marked(v.picklist(['allow', 'deny']), 'audited'),
+  audit: v.optional(marked(v.boolean(), 'audited'), false),
 })
 
 export interface MeshIdentity {
@@ -60,7 +64,7 @@ export interface RuleChange {
 
 const OF_CONSOLE = { scope: 'console' } as const
 
-export const meshContract = {
+export const meshContract = notForwarded({
   'mesh.status': call<MeshStatus>('read', OF_CONSOLE)(v.object({}), []),
   /** An enforced rule replaces the rules of its pair. An audit rule stands beside the enforced one. */
   'mesh.setRule': call<RuleChange>('admin', OF_CONSOLE)(meshRuleSchema, ['standby'], ROUTE_LIMITS.changeTimeoutMs),
@@ -70,4 +74,4 @@ export const meshContract = {
     ['standby'],
     ROUTE_LIMITS.changeTimeoutMs,
   ),
-} as const
+})

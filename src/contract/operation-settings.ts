@@ -4,6 +4,7 @@ import type { Manager } from '../core/observation'
 import { call } from './define'
 import { loginSchema, passwordFile } from './engines'
 import { clusterId, nodeId } from './fields'
+import { marked } from './marks'
 import { RECEIVER_LIMITS } from './receivers'
 
 export const MODES = ['read-only', 'operate'] as const
@@ -12,12 +13,18 @@ export type Mode = (typeof MODES)[number]
 
 export const MANAGER_CHARACTERS_MAX = 64
 /** The name of a manager, `none` to ignore all marks, or `auto` to go by them. */
-export const managerSettingSchema = v.pipe(
-  v.string(),
-  v.trim(),
-  v.maxLength(MANAGER_CHARACTERS_MAX, `A manager's name has at most ${MANAGER_CHARACTERS_MAX} characters.`),
-  v.check((name) => /^[^\p{C}\p{Zl}\p{Zp}]+$/u.test(name), 'Give the name of a manager on one line, or none, or auto.'),
-  v.transform((name) => (/^(auto|none)$/i.test(name) ? name.toLowerCase() : name)),
+export const managerSettingSchema = marked(
+  v.pipe(
+    v.string(),
+    v.trim(),
+    v.maxLength(MANAGER_CHARACTERS_MAX, `A manager's name has at most ${MANAGER_CHARACTERS_MAX} characters.`),
+    v.check(
+      (name) => /^[^\p{C}\p{Zl}\p{Zp}]+$/u.test(name),
+      'Give the name of a manager on one line, or none, or auto.',
+    ),
+    v.transform((name) => (/^(auto|none)$/i.test(name) ? name.toLowerCase() : name)),
+  ),
+  'audited',
 )
 
 export interface ManagerStatus {
@@ -28,16 +35,19 @@ export interface ManagerStatus {
 const line = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(4_096))
 
 /** How a member's process is stopped and started: shell commands on an SSH host. */
-export const serviceSchema = v.object({
-  host: line,
-  sshConfig: v.exactOptional(line),
-  stop: line,
-  start: line,
-  /** PostgreSQL: the data directory, the directory of its programs, and the system user that owns the data. */
-  pgdata: v.exactOptional(line),
-  binDir: v.exactOptional(line),
-  runAs: v.exactOptional(line),
-})
+export const serviceSchema = marked(
+  v.object({
+    host: marked(line, 'audited', 'address'),
+    sshConfig: v.exactOptional(line),
+    stop: line,
+    start: line,
+    /** PostgreSQL: the data directory, the directory of its programs, and the system user that owns the data. */
+    pgdata: v.exactOptional(line),
+    binDir: v.exactOptional(line),
+    runAs: v.exactOptional(marked(line, 'audited')),
+  }),
+  'local',
+)
 export type Service = v.InferOutput<typeof serviceSchema>
 
 /** Returns the flags of `quorate cluster service`, each with its value. */
@@ -63,15 +73,18 @@ export interface OperationSettings {
   readonly services: Readonly<Record<string, Service>>
 }
 
-const settingsCall = call<OperationSettings>('admin')
+const settingsCall = call<OperationSettings>('admin', { configuresCluster: true })
 /** Omitted: unchanged. Null: removed. */
 const login = v.exactOptional(v.nullable(newLoginSchema))
 
 export const operationSettingsContract = {
   'operations.settings': call<OperationSettings>('read')(v.object({ clusterId }), []),
-  'operations.setMode': settingsCall(v.object({ clusterId, mode: v.picklist(MODES) }), []),
+  'operations.setMode': settingsCall(v.object({ clusterId, mode: marked(v.picklist(MODES), 'audited') }), []),
   'operations.manager': call<ManagerStatus>('read')(v.object({ clusterId }), []),
-  'operations.setManager': call<ManagerStatus>('admin')(v.object({ clusterId, manager: managerSettingSchema }), []),
+  'operations.setManager': call<ManagerStatus>('admin', { configuresCluster: true })(
+    v.object({ clusterId, manager: managerSettingSchema }),
+    [],
+  ),
   'operations.setLogins': settingsCall(v.object({ clusterId, operator: login, replication: login }), []),
   /** Null removes the member's commands. */
   'operations.setService': settingsCall(

@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import { call, stream, visibleEntries } from './define'
 import { clusterId } from './fields'
+import { marked } from './marks'
 import { codeSchema, planId, verbInputSchema, type Explanation, type OfferedVerb, type Plan, type Run } from './plans'
 
 /** Allows for members that hang, each of which costs a timeout. */
@@ -34,7 +35,7 @@ export type Refusable<Value> = Value | { readonly refusal: Refusal }
 
 const runCall = call<Refusable<{ readonly run: Run }>>('operate', { scope: 'cluster' })
 const id = v.object({ id: planId })
-const waive = v.pipe(v.array(codeSchema), v.maxLength(32))
+const waive = marked(v.pipe(v.array(codeSchema), v.maxLength(32)), 'audited')
 /** The only condition that is checked again is that of the election, with high availability. */
 const resumption = v.object({ id: planId, waive: v.exactOptional(waive) })
 
@@ -42,7 +43,7 @@ export const operationsContract = {
   'operations.verbs': call<readonly OfferedVerb[]>('read')(v.object({ clusterId }), []),
   /** Polls the members, makes a plan and checks its conditions. Changes nothing in the cluster. */
   'operations.plan': call<Refusable<{ readonly plan: Plan }>>('operate')(
-    v.object({ clusterId, verb: codeSchema, input: verbInputSchema, waive }),
+    v.object({ clusterId, verb: marked(codeSchema, 'audited'), input: verbInputSchema, waive }),
     [],
     PREFLIGHT_TIMEOUT_MS,
   ),
@@ -50,8 +51,8 @@ export const operationsContract = {
   'operations.apply': runCall(
     v.object({
       id: planId,
-      confirm: v.exactOptional(v.pipe(v.string(), v.maxLength(256))),
-      reason: v.exactOptional(v.pipe(v.string(), v.maxLength(1_000))),
+      confirm: v.exactOptional(marked(v.pipe(v.string(), v.maxLength(256)), 'text')),
+      reason: v.exactOptional(marked(v.pipe(v.string(), v.maxLength(1_000)), 'audited')),
     }),
     [],
     PREFLIGHT_TIMEOUT_MS,

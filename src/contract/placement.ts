@@ -4,16 +4,20 @@ import { DOMAIN_CHARACTERS_MAX, type MemberLocation } from '../core/observation'
 import type { ClusterDomain, ClusterImpact } from '../core/observe'
 import { call, visibleEntries } from './define'
 import { clusterId, nodeId } from './fields'
+import { marked } from './marks'
 
 export const IMPACT_NAMES_MAX = 1_000
 
 const NAME_RULE = `A name has 1 to ${DOMAIN_CHARACTERS_MAX} characters, and no control characters.`
-export const domainName = v.pipe(
-  v.string(),
-  v.trim(),
-  v.minLength(1, NAME_RULE),
-  v.maxLength(DOMAIN_CHARACTERS_MAX, NAME_RULE),
-  v.regex(/^\P{Cc}*$/u, NAME_RULE),
+export const domainName = marked(
+  v.pipe(
+    v.string(),
+    v.trim(),
+    v.minLength(1, NAME_RULE),
+    v.maxLength(DOMAIN_CHARACTERS_MAX, NAME_RULE),
+    v.regex(/^\P{Cc}*$/u, NAME_RULE),
+  ),
+  'audited',
 )
 
 export const byLevel = <Schema>(schema: Schema) => ({ host: schema, rack: schema, zone: schema, region: schema })
@@ -39,7 +43,7 @@ export interface Impact extends ClusterImpact {
 export const placementContract = {
   'placement.get': call<readonly MemberPlacement[]>('read')(v.object({ clusterId }), []),
   /** An omitted level stays as it is. Null restores its default. */
-  'placement.set': call<readonly MemberPlacement[]>('admin')(
+  'placement.set': call<readonly MemberPlacement[]>('admin', { configuresCluster: true })(
     v.object({ clusterId, nodeId, ...byLevel(v.exactOptional(v.nullable(domainName))) }),
     [],
   ),

@@ -2,14 +2,15 @@
 import * as v from 'valibot'
 import type { Translations } from './engines'
 import { groupId, nodeId, SITE_NAME } from './fields'
+import { marked } from './marks'
 
 /** A plan runs once, and only this long after it was made. */
 export const PLAN_LIFETIME_MS = 15 * 60_000
 
 const line = (charactersMax: number) => v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(charactersMax))
 /** The id of a verb or a condition. */
-export const codeSchema = v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]{0,63}$/))
-export const planId = v.pipe(v.string(), v.regex(new RegExp(`^(${SITE_NAME}~)?[0-9a-f]{8}$`)))
+export const codeSchema = marked(v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]{0,63}$/)), 'text')
+export const planId = marked(v.pipe(v.string(), v.regex(new RegExp(`^(${SITE_NAME}~)?[0-9a-f]{8}$`))), 'audited')
 
 /** The arguments of all verbs. Each verb takes some of them. */
 export const verbInputSchema = v.strictObject({
@@ -18,20 +19,20 @@ export const verbInputSchema = v.strictObject({
   /** The new leader, like `member`. */
   to: v.exactOptional(nodeId),
   group: v.exactOptional(groupId),
-  all: v.exactOptional(v.boolean()),
+  all: v.exactOptional(marked(v.boolean(), 'audited')),
   /** The budget of the write pause. */
-  maxPauseMs: v.exactOptional(v.pipe(v.number(), v.minValue(1), v.maxValue(600_000))),
-  acceptLoss: v.exactOptional(v.boolean()),
-  peerUrl: v.exactOptional(line(2_048)),
-  slot: v.exactOptional(line(256)),
+  maxPauseMs: v.exactOptional(marked(v.pipe(v.number(), v.minValue(1), v.maxValue(600_000)), 'audited')),
+  acceptLoss: v.exactOptional(marked(v.boolean(), 'audited')),
+  peerUrl: v.exactOptional(marked(line(2_048), 'address')),
+  slot: v.exactOptional(marked(line(256), 'audited')),
   /** An absolute path on the console's machine. */
-  file: v.exactOptional(line(4_096)),
+  file: v.exactOptional(marked(line(4_096), 'audited', 'local')),
   /** An SSH host, as `ssh` knows it. */
-  host: v.exactOptional(line(1_024)),
+  host: v.exactOptional(marked(line(1_024), 'address')),
   /** Options of a managed cluster: `forwarding=on snapshot-after=5000`. */
-  set: v.exactOptional(line(1_024)),
+  set: v.exactOptional(marked(line(1_024), 'audited')),
   /** A resharding: `add`, `remove 2`, `move 0-41,300 to 2`, `balance`, `continue` or `undo`. */
-  change: v.exactOptional(line(8_192)),
+  change: v.exactOptional(marked(line(8_192), 'audited')),
 })
 export type VerbInput = v.InferOutput<typeof verbInputSchema>
 export type InputName = keyof VerbInput

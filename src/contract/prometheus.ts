@@ -7,6 +7,7 @@ import type { Failure } from '../core/base'
 import { call, stream, visibleEntries } from './define'
 import { clusterId } from './fields'
 import { seriesQuerySchema, type Metric, type SeriesPoints } from './history'
+import { localUnlessPem, marked } from './marks'
 
 /** A URL without user, query or fragment. The secret has its own field. */
 export const PROMETHEUS_URL = /^https?:\/\/(\[[0-9a-f:.]{2,45}\]|[\w.-]{1,253})(:\d{1,5})?(\/[\w.~%/:-]{0,500})?$/i
@@ -15,20 +16,20 @@ const MATCHER = String.raw`\s*[a-zA-Z_]\w*\s*(=|!=|=~|!~)\s*"([^"\\\p{Cc}]|\\[^\
 export const LABEL_SELECTOR = new RegExp(String.raw`^(|${MATCHER}(,${MATCHER})*|\{${MATCHER}(,${MATCHER})*\})$`, 'u')
 
 export const prometheusSourceSchema = v.object({
-  url: v.pipe(v.string(), v.regex(PROMETHEUS_URL), v.url()),
+  url: marked(v.pipe(v.string(), v.regex(PROMETHEUS_URL), v.url()), 'address'),
   /** Distinguishes this cluster from others in the same Prometheus. */
-  selector: v.pipe(v.string(), v.maxLength(1_000), v.regex(LABEL_SELECTOR)),
+  selector: marked(v.pipe(v.string(), v.maxLength(1_000), v.regex(LABEL_SELECTOR)), 'text'),
   /** True to connect through the cluster's SSH host, where the address is resolved. */
   isThroughHost: v.boolean(),
   /** With a user, the secret is a password. If empty, the secret is a bearer token. */
-  user: v.pipe(v.string(), v.regex(/^[^:\p{Cc}]{0,256}$/u)),
+  user: marked(v.pipe(v.string(), v.regex(/^[^:\p{Cc}]{0,256}$/u)), 'text'),
   /** The path of the CA certificate. Empty: the system's CAs. */
-  ca: v.pipe(v.string(), v.maxLength(4_000)),
+  ca: marked(v.pipe(v.string(), v.maxLength(4_000)), 'address', localUnlessPem),
 })
 export type PrometheusSource = v.InferOutput<typeof prometheusSourceSchema>
 
 /** Empty: no secret is needed. Null: reuse the stored secret for the same server and user. */
-const secret = v.nullable(v.pipe(v.string(), v.maxLength(8_192)))
+const secret = v.nullable(marked(v.pipe(v.string(), v.maxLength(8_192)), 'secret'))
 
 export interface ConfiguredPrometheusSource extends PrometheusSource {
   readonly clusterId: string
@@ -75,11 +76,11 @@ export const prometheusContract = {
     v.object({ clusterId, source: prometheusSourceSchema, secret }),
     PROMETHEUS_ERRORS,
   ),
-  'prometheus.set': call<null>('admin', { scope: 'console' })(
+  'prometheus.set': call<null>('admin', { scope: 'console', configuresCluster: true })(
     v.object({ clusterId, source: prometheusSourceSchema, secret }),
     PROMETHEUS_ERRORS,
   ),
-  'prometheus.remove': call<null>('admin')(v.object({ clusterId }), []),
+  'prometheus.remove': call<null>('admin', { configuresCluster: true })(v.object({ clusterId }), []),
   /**
    * Returns the points that `history.series` lacks. It is a separate call, so that a slow Prometheus delays no chart.
    */

@@ -1,8 +1,9 @@
 /** Receivers: the services and commands that are notified. docs/reference/receivers.md describes each kind. */
 import * as v from 'valibot'
-import { ADMIN_VIEW, call, stream } from './define'
+import { ADMIN_VIEW, call, notForwarded, stream } from './define'
 import { clusterId } from './fields'
 import { REPORT_LANGUAGES, type ReportLanguage } from './incidents'
+import { localUnlessPem, marked } from './marks'
 
 export const RECEIVER_LIMITS = {
   receiversMax: 20,
@@ -74,23 +75,31 @@ export const commandLine = (argv: readonly string[]): string =>
     .join(' ')
 
 /** The program, then its arguments. */
-export const commandSchema = v.pipe(
-  v.array(v.pipe(v.string(), v.regex(/^[^\p{C}\p{Zl}\p{Zp}]*$/u, 'A command must not contain invisible characters.'))),
-  v.check(([program = '']) => program !== '', 'A command must name an executable.'),
-  v.check((argv) => commandLine(argv).length <= RECEIVER_LIMITS.commandCharactersMax, 'The command is too long.'),
+export const commandSchema = marked(
+  v.pipe(
+    v.array(
+      v.pipe(v.string(), v.regex(/^[^\p{C}\p{Zl}\p{Zp}]*$/u, 'A command must not contain invisible characters.')),
+    ),
+    v.check(([program = '']) => program !== '', 'A command must name an executable.'),
+    v.check((argv) => commandLine(argv).length <= RECEIVER_LIMITS.commandCharactersMax, 'The command is too long.'),
+  ),
+  'local',
 )
 
 const text = (charactersMax: number) => v.pipe(v.string(), v.maxLength(charactersMax))
-const fileReference = v.object({ file: text(4_096) })
+const fileReference = v.object({ file: marked(text(4_096), 'local') })
 /** A value, or a reference that the console resolves at each delivery. Only the command line can give a reference. */
 const valueOrReference = (charactersMax: number) =>
-  v.union([text(charactersMax), fileReference, v.object({ env: text(256) })])
+  v.union([text(charactersMax), fileReference, v.object({ env: marked(text(256), 'local') })])
 export type ValueOrReference = v.InferOutput<ReturnType<typeof valueOrReference>>
 
-export const receiverName = v.pipe(
-  v.string(),
-  v.maxLength(RECEIVER_LIMITS.nameCharactersMax),
-  v.check((name) => /^[^\p{C}\p{Zl}\p{Zp}]+$/u.test(name) && name === name.trim(), 'A name must be visible text.'),
+export const receiverName = marked(
+  v.pipe(
+    v.string(),
+    v.maxLength(RECEIVER_LIMITS.nameCharactersMax),
+    v.check((name) => /^[^\p{C}\p{Zl}\p{Zp}]+$/u.test(name) && name === name.trim(), 'A name must be visible text.'),
+  ),
+  'audited',
 )
 export const headerName = v.pipe(
   v.string(),
@@ -100,12 +109,15 @@ export const headerName = v.pipe(
     'Quorate sets this header itself.',
   ),
 )
-export const mailAddress = v.pipe(
-  text(320),
-  v.regex(
-    /^([^<>@",;\r\n]*<[^\s<>@,;]+@[^\s<>@,;]+>|[^\s<>@,;]+@[^\s<>@,;]+)$/,
-    'Give one e-mail address, such as ops@example.com.',
+export const mailAddress = marked(
+  v.pipe(
+    text(320),
+    v.regex(
+      /^([^<>@",;\r\n]*<[^\s<>@,;]+@[^\s<>@,;]+>|[^\s<>@,;]+@[^\s<>@,;]+)$/,
+      'Give one e-mail address, such as ops@example.com.',
+    ),
   ),
+  'text',
 )
 export const isMailAddress = (text: string): boolean => v.is(mailAddress, text)
 
@@ -116,18 +128,23 @@ export function parseHeader(line: string): readonly [name: string, value: string
 }
 
 export const serviceSchema = v.object({
-  kind: v.picklist(SERVICE_KINDS),
-  url: valueOrReference(RECEIVER_LIMITS.urlCharactersMax),
-  user: v.exactOptional(text(320)),
-  secret: v.exactOptional(valueOrReference(RECEIVER_LIMITS.secretCharactersMax)),
+  kind: marked(v.picklist(SERVICE_KINDS), 'audited'),
+  url: marked(valueOrReference(RECEIVER_LIMITS.urlCharactersMax), 'secret', 'address'),
+  user: v.exactOptional(marked(text(320), 'text')),
+  secret: v.exactOptional(marked(valueOrReference(RECEIVER_LIMITS.secretCharactersMax), 'secret')),
   headers: v.exactOptional(
-    v.pipe(
-      v.record(headerName, valueOrReference(RECEIVER_LIMITS.secretCharactersMax)),
-      v.maxEntries(RECEIVER_LIMITS.headersMax),
+    marked(
+      v.pipe(
+        v.record(headerName, valueOrReference(RECEIVER_LIMITS.secretCharactersMax)),
+        v.maxEntries(RECEIVER_LIMITS.headersMax),
+      ),
+      'secret',
     ),
   ),
   /** PEM. It replaces the public authorities. */
-  ca: v.exactOptional(v.union([text(RECEIVER_LIMITS.caCharactersMax), fileReference])),
+  ca: v.exactOptional(
+    marked(v.union([text(RECEIVER_LIMITS.caCharactersMax), fileReference]), 'address', localUnlessPem),
+  ),
   from: v.exactOptional(mailAddress),
   to: v.exactOptional(v.pipe(v.array(mailAddress), v.maxLength(RECEIVER_LIMITS.recipientsMax))),
   /** The interval of a heartbeat. */
@@ -136,13 +153,13 @@ export const serviceSchema = v.object({
   ),
 })
 export type Service = v.InferOutput<typeof serviceSchema>
-export const commandTargetSchema = v.object({ kind: v.literal('command'), command: commandSchema })
+export const commandTargetSchema = v.object({ kind: marked(v.literal('command'), 'audited'), command: commandSchema })
 
 export const routeFields = {
   /** The lowest severity that is sent. Default: all. */
-  severity: v.exactOptional(v.picklist(SEVERITIES)),
+  severity: v.exactOptional(marked(v.picklist(SEVERITIES), 'audited')),
   /** Default: English. */
-  language: v.exactOptional(v.picklist(REPORT_LANGUAGES)),
+  language: v.exactOptional(marked(v.picklist(REPORT_LANGUAGES), 'audited')),
 }
 
 const newReceiverSchema = v.object({
@@ -192,10 +209,10 @@ export interface Receiver {
   readonly givenUp: number
 }
 
-const receiverIdInput = v.object({ receiverId: v.pipe(v.string(), v.maxLength(64)) })
+const receiverIdInput = v.object({ receiverId: marked(v.pipe(v.string(), v.maxLength(64)), 'audited') })
 const ofConsole = { scope: 'console' } as const
 
-export const receiversContract = {
+export const receiversContract = notForwarded({
   /** Only for admins, because a command line may hold a secret. */
   'receivers.list': call<readonly Receiver[]>('admin', ADMIN_VIEW)(v.object({}), []),
   /** A command needs consent that no page can give: from a desktop dialog, or by being added through the CLI. */
@@ -211,4 +228,4 @@ export const receiversContract = {
     policy: 'coalesce',
     itemsMax: 1,
   }),
-} as const
+})

@@ -2,10 +2,11 @@
 import * as v from 'valibot'
 import type { Failure } from '../core/base'
 import { SERVICE_ROLES, type LocalizedMessage } from '../core/observe'
-import { call, visibleEntries, visibleItem } from './define'
+import { call, notForwarded, visibleEntries, visibleItem } from './define'
 import { LISTEN_RULE, parseLagLimit, parseListenAddress, serviceName, serviceTag } from './discovery'
 import { clusterId, groupId, timeMs } from './fields'
 import { formatAddress } from './loopback'
+import { marked } from './marks'
 
 export const ROUTE_LIMITS = {
   routesMax: 100,
@@ -15,7 +16,10 @@ export const ROUTE_LIMITS = {
 } as const
 
 export const ROUTE_NAME_RULE = 'A route name has up to 40 lower-case letters, digits or dashes, such as orders-primary.'
-export const routeName = v.pipe(v.string(), v.regex(/^[a-z\d](?:[a-z\d-]{0,38}[a-z\d])?$/, ROUTE_NAME_RULE))
+export const routeName = marked(
+  v.pipe(v.string(), v.regex(/^[a-z\d](?:[a-z\d-]{0,38}[a-z\d])?$/, ROUTE_NAME_RULE)),
+  'audited',
+)
 export const isRouteName = (text: string): boolean => v.is(routeName, text)
 
 /** Returns `IP:PORT`, or null if the text is no such address. A port alone is on loopback. */
@@ -24,11 +28,14 @@ export function parseListen(text: string): string | null {
   return parsed.ok ? formatAddress(parsed.value.host, parsed.value.port) : null
 }
 
-const listenAddress = v.pipe(
-  v.string(),
-  v.maxLength(64, LISTEN_RULE),
-  v.check((text) => parseListen(text) !== null, LISTEN_RULE),
-  v.transform((text) => parseListen(text) ?? text),
+const listenAddress = marked(
+  v.pipe(
+    v.string(),
+    v.maxLength(64, LISTEN_RULE),
+    v.check((text) => parseListen(text) !== null, LISTEN_RULE),
+    v.transform((text) => parseListen(text) ?? text),
+  ),
+  'audited',
 )
 
 const shortText = (charactersMax: number) =>
@@ -36,10 +43,13 @@ const shortText = (charactersMax: number) =>
 
 const SPLIT_RULE = 'Give each tag a whole percentage, at most 100 in all.'
 /** The percentage of connections for each tag. Instances with none of the tags get the rest. */
-const splitSchema = v.pipe(
-  v.record(serviceTag, v.pipe(v.number(), v.integer(SPLIT_RULE), v.minValue(0, SPLIT_RULE))),
-  v.maxEntries(ROUTE_LIMITS.tagsMax),
-  v.check((split) => Object.values(split).reduce((sum, each) => sum + each, 0) <= 100, SPLIT_RULE),
+const splitSchema = marked(
+  v.pipe(
+    v.record(serviceTag, v.pipe(v.number(), v.integer(SPLIT_RULE), v.minValue(0, SPLIT_RULE))),
+    v.maxEntries(ROUTE_LIMITS.tagsMax),
+    v.check((split) => Object.values(split).reduce((sum, each) => sum + each, 0) <= 100, SPLIT_RULE),
+  ),
+  'audited',
 )
 
 /** Parses `v2=5, v3=10%`. Null if it is no valid split. */
@@ -56,16 +66,19 @@ export const routeFields = {
   /** A route leads to either a cluster or a service. */
   clusterId: v.nullable(clusterId),
   service: v.exactOptional(serviceName),
-  to: v.picklist(SERVICE_ROLES),
+  to: marked(v.picklist(SERVICE_ROLES), 'audited'),
   group: v.exactOptional(groupId),
   maxLag: v.exactOptional(
-    v.pipe(
-      shortText(64),
-      v.check((text) => parseLagLimit(text).ok, 'Give it with a unit: 5s, 16MB or 1000entries.'),
+    marked(
+      v.pipe(
+        shortText(64),
+        v.check((text) => parseLagLimit(text).ok, 'Give it with a unit: 5s, 16MB or 1000entries.'),
+      ),
+      'audited',
     ),
   ),
   /** Uses the primary while no replica qualifies. */
-  fallback: v.exactOptional(v.boolean()),
+  fallback: v.exactOptional(marked(v.boolean(), 'audited')),
   split: v.exactOptional(splitSchema),
   listen: listenAddress,
   /** Balances HTTP requests instead of TCP connections. */
@@ -73,10 +86,10 @@ export const routeFields = {
   /** False: HAProxy does not check the members itself. */
   check: v.exactOptional(v.boolean()),
   /** The cluster's client key may be copied to `host`, for the proxy's checks. */
-  copyKey: v.exactOptional(v.boolean()),
+  copyKey: v.exactOptional(marked(v.boolean(), 'audited')),
   /** The SSH host of the proxy. Default: the console's machine. */
-  host: v.exactOptional(shortText(255)),
-  sshConfig: v.exactOptional(shortText(1_024)),
+  host: v.exactOptional(marked(shortText(255), 'audited', 'address')),
+  sshConfig: v.exactOptional(marked(shortText(1_024), 'local')),
   /** Its identity in the mesh, whose callers alone it accepts. */
   serveAs: v.exactOptional(serviceName),
   /** Its identity in the mesh. It leads to the routes that serve as `service`. */
@@ -219,7 +232,7 @@ export const needsConsole = ({ failover }: Pick<RouteStatus, 'failover'>): boole
 /** Where the resolver led a route at a past moment. The shares follow from the readings of then. */
 export type PastRoute = Pick<RouteStatus, 'clusterId' | 'reasons' | 'isStale' | 'targets'>
 
-export const routesContract = {
+export const routesContract = notForwarded({
   'routes.past': call<PastRoute>('read', { scope: visibleItem })(v.object({ name: routeName, atMs: timeMs }), []),
   'routes.list': call<readonly RouteStatus[]>('read', { scope: visibleEntries })(v.object({}), []),
   /** Without a name, it is named after what it leads to. Nothing is stored if the proxy does not start. */
@@ -234,4 +247,4 @@ export const routesContract = {
     ['standby'],
     ROUTE_LIMITS.changeTimeoutMs,
   ),
-} as const
+})

@@ -8,6 +8,7 @@ import { GROUPS_MAX, REPLICAS } from '../core/shards'
 import { asOperation, call } from './define'
 import { clusterId } from './fields'
 import { CHANGE_CALL } from './managed-change'
+import { marked } from './marks'
 import { SSH_REJECTED_CODES } from './ssh-connection'
 
 export const SHARDS_MAX = GROUPS_MAX
@@ -183,13 +184,16 @@ const ERRORS = ['not-sharded', 'no-table', 'not-a-sandbox'] as const
 export const shardsContract = {
   'shards.state': call<ShardsState>('read')(v.object({ clusterId }), ERRORS),
   /** A dry run of `shards.change`. */
-  'shards.plan': call<ShardsPlan>('read')(v.object({ clusterId, change: shardChangeSchema }), ERRORS),
+  'shards.plan': call<ShardsPlan>('read')(
+    v.object({ clusterId, change: marked(shardChangeSchema, 'audited') }),
+    ERRORS,
+  ),
   /**
    * Returns once the change is in the table. The members execute it, and `sandbox.watch` reports the progress.
    * `sandbox.cancel` rolls it back.
    */
   'shards.change': call<ShardsPlan>('operate', asOperation('reshard'))(
-    v.object({ clusterId, change: shardChangeSchema }),
+    v.object({ clusterId, change: marked(shardChangeSchema, 'audited') }),
     [
       ...ERRORS,
       ...PLAN_ERRORS,

@@ -3,6 +3,7 @@ import * as v from 'valibot'
 import { call, stream, type Sees } from './define'
 import { clusterId, timeMs } from './fields'
 import { alertMembersOf, type AlertState } from './health'
+import { marked } from './marks'
 
 export const SILENCE_LIMITS = {
   /** The most silences that are active or scheduled. The same number of expired ones is retained. */
@@ -19,11 +20,11 @@ const silenceFields = {
   /** Null: every cluster. */
   clusterId: v.nullable(clusterId),
   /** Ids or names. Empty: every member, and the cluster as a whole. */
-  members: v.pipe(v.array(nonEmptyText(256)), v.maxLength(SILENCE_LIMITS.membersMax), v.readonly()),
+  members: marked(v.pipe(v.array(nonEmptyText(256)), v.maxLength(SILENCE_LIMITS.membersMax), v.readonly()), 'audited'),
   /** The code of a rule. Null: every rule. */
-  rule: v.nullable(nonEmptyText(64)),
-  reason: nonEmptyText(SILENCE_LIMITS.reasonCharactersMax),
-  untilMs: timeMs,
+  rule: v.nullable(marked(nonEmptyText(64), 'audited')),
+  reason: marked(nonEmptyText(SILENCE_LIMITS.reasonCharactersMax), 'audited'),
+  untilMs: marked(timeMs, 'audited'),
 }
 
 export const silenceSchema = v.object({
@@ -41,7 +42,7 @@ export type SilenceScope = Pick<Silence, 'clusterId' | 'members' | 'rule'>
 const newSilenceSchema = v.object({
   ...silenceFields,
   fromMs: v.nullable(timeMs),
-  replaces: v.exactOptional(nonEmptyText(64)),
+  replaces: v.exactOptional(marked(nonEmptyText(64), 'text')),
 })
 export type NewSilence = v.InferOutput<typeof newSilenceSchema>
 
@@ -88,7 +89,10 @@ export const silencesContract = {
   'silences.list': call<readonly Silence[]>('read', { scope: visibleSilences })(v.object({}), []),
   'silences.add': call<Silence>('operate', { scope: 'cluster' })(newSilenceSchema, []),
   /** Expires a silence now. A scheduled one is removed. */
-  'silences.end': call<null>('operate', { scope: 'cluster' })(v.object({ silenceId: nonEmptyText(64) }), []),
+  'silences.end': call<null>('operate', { scope: 'cluster' })(
+    v.object({ silenceId: marked(nonEmptyText(64), 'audited') }),
+    [],
+  ),
   'silences.watch': stream<readonly Silence[]>('read', { scope: visibleSilences })(v.object({}), {
     policy: 'coalesce',
     itemsMax: 1,

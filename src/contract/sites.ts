@@ -4,8 +4,9 @@ import type { Failure } from '../core/base'
 import type { KeyExchange } from '../core/observation'
 import type { Role } from './access'
 import type { ClusterInfo } from './clusters'
-import { call, stream } from './define'
+import { call, notForwarded, stream } from './define'
 import { SITE_NAME } from './fields'
+import { localUnlessPem, marked } from './marks'
 import type { Status } from './ranking'
 import type { ClusterSummary } from './summaries'
 
@@ -21,7 +22,7 @@ export const SITE_LIMITS = {
   addTimeoutMs: 180_000,
 } as const
 
-export const siteName = v.pipe(v.string(), v.regex(new RegExp(`^${SITE_NAME}$`)))
+export const siteName = marked(v.pipe(v.string(), v.regex(new RegExp(`^${SITE_NAME}$`))), 'audited')
 export const isSiteName = (text: string): boolean => v.is(siteName, text)
 const QUALIFIED = new RegExp(`^(${SITE_NAME})~`)
 
@@ -82,18 +83,18 @@ const line = (charactersMax: number) => v.pipe(v.string(), v.trim(), v.minLength
 
 export const siteAddressSchema = v.object({
   name: siteName,
-  url: line(2_048),
-  via: v.exactOptional(line(1_024)),
-  sshConfig: v.exactOptional(line(4_096)),
+  url: marked(line(2_048), 'address'),
+  via: v.exactOptional(marked(line(1_024), 'audited', 'address')),
+  sshConfig: v.exactOptional(marked(line(4_096), 'local')),
   /** The authorities to trust instead of the public ones, as PEM text. */
-  ca: v.exactOptional(line(SITE_LIMITS.caCharactersMax)),
+  ca: v.exactOptional(marked(line(SITE_LIMITS.caCharactersMax), 'address', localUnlessPem)),
 })
 export type SiteAddress = v.InferOutput<typeof siteAddressSchema>
 
 const tokenEntries = {
-  token: line(SITE_LIMITS.tokenCharactersMax),
+  token: marked(line(SITE_LIMITS.tokenCharactersMax), 'secret'),
   /** Where the token was read from. It is read again at each start if there is no secret store. Terminal only. */
-  tokenFile: v.exactOptional(line(4_096)),
+  tokenFile: v.exactOptional(marked(line(4_096), 'secret', 'local')),
 }
 const newSiteSchema = v.object({ ...siteAddressSchema.entries, ...tokenEntries })
 export type NewSite = v.InferOutput<typeof newSiteSchema>
@@ -102,7 +103,7 @@ const OF_CONSOLE = { scope: 'console' } as const
 const named = v.object({ name: siteName })
 
 /** Sites belong to the user that runs the console. A signed-in caller has none, and cannot add one. */
-export const sitesContract = {
+export const sitesContract = notForwarded({
   /** Responds once each site has been tried. */
   'sites.list': call<readonly Site[]>('read', OF_CONSOLE)(v.object({}), []),
   /** Connects first, and stores nothing if that fails. A site with the same name and URL is replaced. */
@@ -123,4 +124,4 @@ export const sitesContract = {
     itemsMax: 4 * SITE_LIMITS.clustersMax,
     inFlightMax: 128,
   }),
-} as const
+})

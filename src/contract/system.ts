@@ -1,8 +1,9 @@
 /** The console itself: its version, status and settings. */
 import * as v from 'valibot'
-import { call, stream } from './define'
+import { call, notForwarded, stream } from './define'
 import { memberPort } from './fields'
 import type { HaStatus } from './ha'
+import { marked } from './marks'
 import { METRICS_HOSTS } from './metrics'
 
 export interface SystemNotice {
@@ -32,33 +33,36 @@ export interface SystemStatus {
 }
 
 export const ZONE_CHARACTERS_MAX = 40
-export const zoneName = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(ZONE_CHARACTERS_MAX))
+export const zoneName = marked(v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(ZONE_CHARACTERS_MAX)), 'text')
 
 export const UPDATES_URL = /^(https:\/\/[!-~]{1,2000})?$/
 /** An absolute path, because the console has its own working directory. */
 export const NODE_FILE = /^((\/|[A-Za-z]:\\)\P{Cc}{1,4000})?$/u
 
 export const settingsSchema = v.object({
-  theme: v.picklist(['system', 'light', 'dark']),
-  language: v.picklist(['system', 'en', 'zh-CN']),
+  theme: marked(v.picklist(['system', 'light', 'dark']), 'audited'),
+  language: marked(v.picklist(['system', 'en', 'zh-CN']), 'audited'),
   /** Samples older than this are dropped. */
-  retentionDays: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(730)),
-  pollIntervalMs: v.pipe(v.number(), v.integer(), v.minValue(200), v.maxValue(60_000)),
-  notifications: v.boolean(),
+  retentionDays: marked(v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(730)), 'audited'),
+  pollIntervalMs: marked(v.pipe(v.number(), v.integer(), v.minValue(200), v.maxValue(60_000)), 'audited'),
+  notifications: marked(v.boolean(), 'audited'),
   /** Restarts the local clusters that were running when the window closed. */
-  resumeSandboxes: v.boolean(),
+  resumeSandboxes: marked(v.boolean(), 'audited'),
   /** The user-defined failure zone of each host, by host name. */
   zones: v.optional(v.record(v.pipe(v.string(), v.maxLength(1_024)), zoneName), {}),
   /** The URL of the update check. Empty: no check. */
-  updatesUrl: v.optional(v.pipe(v.string(), v.regex(UPDATES_URL)), ''),
+  updatesUrl: v.optional(marked(v.pipe(v.string(), v.regex(UPDATES_URL)), 'address'), ''),
   /** The Node.js runtime for hosts that have none. Empty: it is downloaded. */
-  nodeFile: v.optional(v.pipe(v.string(), v.regex(NODE_FILE)), ''),
+  nodeFile: v.optional(marked(v.pipe(v.string(), v.regex(NODE_FILE)), 'local'), ''),
   /** The listen address of the Prometheus endpoint. Null: no port is opened. */
-  metrics: v.optional(v.nullable(v.object({ host: v.picklist(METRICS_HOSTS), port: memberPort })), null),
+  metrics: v.optional(
+    v.nullable(marked(v.object({ host: v.picklist(METRICS_HOSTS), port: memberPort }), 'audited')),
+    null,
+  ),
   /** The overview no longer invites the user to attach a cluster. */
   attachInvitationDismissed: v.optional(v.boolean(), false),
   /** Quorate's own TLS refuses every key exchange that is not post-quantum. */
-  requirePostQuantum: v.optional(v.boolean(), false),
+  requirePostQuantum: v.optional(marked(v.boolean(), 'audited'), false),
 })
 export type Settings = v.InferOutput<typeof settingsSchema>
 
@@ -103,10 +107,13 @@ export type Handshake = { readonly group: string } & (
 /** Notices may name any cluster. */
 const visibleStatus = (status: SystemStatus): SystemStatus => ({ ...status, notices: [] })
 
-export const systemContract = {
+export const systemContract = notForwarded({
   'system.handshakes': call<readonly Handshake[]>('read', { scope: 'public' })(v.object({}), []),
   'system.status': call<SystemStatus>('read', { scope: visibleStatus })(v.object({}), []),
-  'system.dismiss': call<null>('operate', { scope: 'console' })(v.object({ noticeId: v.string() }), []),
+  'system.dismiss': call<null>('operate', { scope: 'console' })(
+    v.object({ noticeId: marked(v.string(), 'audited') }),
+    [],
+  ),
   'system.settings': call<Settings>('read', { scope: (settings) => ({ ...settings, zones: {} }) })(v.object({}), []),
   'system.setSettings': call<Settings>('admin', { scope: 'console' })(v.partial(settingsSchema), [
     'post-quantum-unavailable',
@@ -115,4 +122,4 @@ export const systemContract = {
     policy: 'coalesce',
     itemsMax: 1,
   }),
-} as const
+})

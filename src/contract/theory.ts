@@ -5,16 +5,17 @@
 import * as v from 'valibot'
 import type { Failure } from '../core/base'
 import type { ClusterMoment } from '../core/observation'
-import { stream } from './define'
+import { notForwarded, stream } from './define'
+import { marked } from './marks'
 
 const shortText = v.pipe(v.string(), v.maxLength(64))
 
 const runInput = v.object({
-  id: shortText,
+  id: marked(shortText, 'audited'),
   half: v.picklist(['holds', 'breaks']),
   seed: v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(2 ** 32 - 1)),
   /** Overrides the settings of the chosen half. */
-  settings: v.record(shortText, v.union([v.boolean(), v.number(), shortText])),
+  settings: marked(v.record(shortText, v.union([v.boolean(), v.number(), shortText])), 'audited'),
 })
 export type TheoryRunInput = v.InferOutput<typeof runInput>
 
@@ -35,10 +36,10 @@ export interface TheoryRun<Verdict = unknown> {
   readonly failure: Failure | null
 }
 
-export const theoryContract = {
+export const theoryContract = notForwarded({
   /**
    * Opening the stream starts the run, and closing it cancels the run. Only one runs at a time. Close it after the
    * final state, because streams are reopened after a reconnect.
    */
   'theory.run': stream<TheoryRun>('operate', { scope: 'console' })(runInput, { policy: 'coalesce', itemsMax: 1 }),
-} as const
+})

@@ -4,8 +4,9 @@
  */
 import * as v from 'valibot'
 import { REQUEST_CHARACTERS_MAX } from '../core/shards'
-import { call, WRITES_DATA } from './define'
+import { call, NEEDS_NO_APPROVAL, WRITES_DATA } from './define'
 import { clusterId } from './fields'
+import { marked } from './marks'
 
 /** The timeout for the members, and how much of a read value is shown. */
 export const TRANSACTION_CALL_LIMITS = { waitMs: 10_000, valueCharactersMax: 1_024 } as const
@@ -31,7 +32,7 @@ export interface SagaResult {
   readonly failed: { readonly step: number; readonly why: 'mismatch' | 'limit-reached'; readonly key: string } | null
 }
 
-const request = v.object({ clusterId, text: v.pipe(v.string(), v.maxLength(REQUEST_CHARACTERS_MAX)) })
+const request = v.object({ clusterId, text: marked(v.pipe(v.string(), v.maxLength(REQUEST_CHARACTERS_MAX)), 'text') })
 const ERRORS = [
   'not-a-sandbox',
   'not-running',
@@ -43,10 +44,14 @@ const ERRORS = [
 
 /** Text that cannot be parsed fails with `invalid-input`, the line, and what was expected there. */
 export const transactionsContract = {
-  'transactions.run': call<TransactionResult>('operate', WRITES_DATA)(
+  'transactions.run': call<TransactionResult>('operate', { ...WRITES_DATA, ...NEEDS_NO_APPROVAL })(
     request,
     ERRORS,
     3 * TRANSACTION_CALL_LIMITS.waitMs,
   ),
-  'transactions.saga': call<SagaResult>('operate', WRITES_DATA)(request, ERRORS, 3 * TRANSACTION_CALL_LIMITS.waitMs),
+  'transactions.saga': call<SagaResult>('operate', { ...WRITES_DATA, ...NEEDS_NO_APPROVAL })(
+    request,
+    ERRORS,
+    3 * TRANSACTION_CALL_LIMITS.waitMs,
+  ),
 } as const

@@ -4,6 +4,7 @@ import type { TimeoutRange } from '../core/foresight'
 import { call } from './define'
 import type { Translations } from './engines'
 import { clusterId } from './fields'
+import { marked } from './marks'
 
 /** What an engine's manual says about its election timeout. */
 export interface TimeoutGuidance extends TimeoutRange {
@@ -44,11 +45,9 @@ export interface TuningAdvice {
 }
 
 export const REBALANCE_EVERY_MS = { min: 5_000, default: 60_000, max: 86_400_000 } as const
-export const rebalanceEveryMs = v.pipe(
-  v.number(),
-  v.integer(),
-  v.minValue(REBALANCE_EVERY_MS.min),
-  v.maxValue(REBALANCE_EVERY_MS.max),
+export const rebalanceEveryMs = marked(
+  v.pipe(v.number(), v.integer(), v.minValue(REBALANCE_EVERY_MS.min), v.maxValue(REBALANCE_EVERY_MS.max)),
+  'audited',
 )
 
 export interface Rebalancing {

@@ -1,64 +1,55 @@
 /** What the audit log records of a request's input. */
 import type { AuditRecord } from '../../../contract/audit'
-
-/**
- * The recorded paths, each with all below it. A new field is omitted until it is listed here. Never list one that may
- * hold a secret, a stored value, a URL or a shell command.
- */
-const RECORDED = [
-  // Clusters, members and operations.
-  'name nodeId to group rack zone region critical approval on host endpoint via deleteHistory mode id verb waive reason',
-  'input.member input.to input.group input.all input.slot input.file input.maxPauseMs input.acceptLoss',
-  'input.set input.change',
-  // The manager, logins and host commands.
-  'manager auth.user operator.user replication.user service.host service.runAs',
-  'target.engine target.endpoints target.via target.auth.user target.dbAuth.user',
-  // Managed clusters.
-  'protocol nodes witnesses shards hosts action behaviour change kind options fault faultId settings everyMs',
-  // Services and their publication.
-  'address tags check.kind dns checks consul.node',
-  // Routes and the mesh.
-  'listen split maxLag fallback copyKey serveAs callAs from audit',
-  // Tokens.
-  'role clusters expiresAtMs',
-  // Alerts and settings.
-  'alertId code enabled limit notify pendingForMs resolveAfterMs members rule untilMs set silenceId receiverId severity target.kind noticeId',
-  'pollIntervalMs retentionDays resumeSandboxes requirePostQuantum notifications theme language metrics',
-].flatMap((paths) => paths.split(' '))
-
-/** Recorded as names, with nothing below them: the `service` of a member holds its shell commands. */
-const RECORDED_NAMES = ['service']
+import { fieldsOf, type Field } from '../../../contract/marks'
+import { KUBERNETES_SCHEME } from '../../../core/base'
+import type { Request } from '../../../wire/handlers'
 
 const DETAILS_MAX = 32
 const CHARACTERS_MAX = 1_000
-
-type Detail = [path: string, value: AuditRecord['details'][string]]
+const PATH_CHARACTERS_MAX = 200
 
 export const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null
 
+const valueAt = (value: unknown, path: readonly string[]): unknown =>
+  path.reduce((parent, key) => (isObject(parent) ? parent[key] : undefined), value)
+
 export function textAt(value: unknown, path: string): string | undefined {
-  const found = path.split('.').reduce((parent, key) => (isObject(parent) ? parent[key] : undefined), value)
+  const found = valueAt(value, path.split('.'))
   return typeof found === 'string' ? found : undefined
 }
 
-function collect(path: string, value: unknown): Detail[] {
-  const isName = typeof value === 'string' && RECORDED_NAMES.includes(path)
-  const isRecorded = isName || RECORDED.some((each) => `${path}.`.startsWith(`${each}.`))
-  if (!isRecorded && !RECORDED.some((each) => each.startsWith(`${path}.`))) return []
-  // A token without a list of clusters has access to all of them.
-  if (value === null) return [[path, path === 'clusters' ? 'all' : 'none']]
-  if (isObject(value) && !(Array.isArray(value) && !value.some(isObject)))
-    return Object.entries(value).flatMap(([key, each]) => collect(`${path}.${key}`, each))
-  if (!isRecorded) return []
-  if (typeof value === 'number' || typeof value === 'boolean') return [[path, value]]
-  const text = Array.isArray(value) ? value.join(',') : value
-  return typeof text === 'string' && text !== '' ? [[path, text.slice(0, CHARACTERS_MAX)]] : []
+function isRecorded({ path, marks, removes = [] }: Field): boolean {
+  const isName = path.length === 1 && path[0] === 'name'
+  return !marks.includes('secret') && (isName || [...marks, ...removes].includes('audited'))
 }
 
-export const detailsOf = (input: unknown): AuditRecord['details'] =>
-  Object.fromEntries(
-    Object.entries(isObject(input) ? input : {})
-      .flatMap(([key, value]) => collect(key, value))
-      .slice(0, DETAILS_MAX),
-  )
+function withoutUserinfo(url: string): string {
+  const [scheme, at] = [url.indexOf('://'), url.lastIndexOf('@')]
+  return scheme >= 0 && at > scheme ? url.slice(0, scheme + 3) + url.slice(at + 1) : url
+}
+
+/** The input of a resource is not validated yet, so an address may be any connection string. */
+function withoutCredentials(text: string, isAddress: boolean): string {
+  // The name of a context may have an @.
+  if (text.startsWith(KUBERNETES_SCHEME)) return text
+  if (!isAddress) return text.replace(/\S+/g, withoutUserinfo)
+  return withoutUserinfo(text)
+    .replace(/^[^:@,]*:(?!\d+,).*@/s, '')
+    .replace(/[?#;\s].*/s, '')
+}
+
+/** Returns the fields that are marked `audited`, and the name. A list of values is one detail. */
+export function detailsOf({ definition, input }: Pick<Request, 'definition' | 'input'>): AuditRecord['details'] {
+  const details = new Map<string, AuditRecord['details'][string]>()
+  for (const { path, value, marks } of fieldsOf(definition.input, input).filter(isRecorded)) {
+    const isItem = Array.isArray(valueAt(input, path.slice(0, -1)))
+    const key = (isItem ? path.slice(0, -1) : path).join('.').slice(0, PATH_CHARACTERS_MAX)
+    // A token without a list of clusters has access to all of them.
+    const given = value ?? (key === 'clusters' ? 'all' : 'none')
+    const shown = typeof given === 'string' ? withoutCredentials(given, marks.includes('address')) : given
+    if (!isItem && (typeof shown === 'number' || typeof shown === 'boolean')) details.set(key, shown)
+    else if (shown !== '') details.set(key, [details.get(key) ?? [], shown].flat().join(',').slice(0, CHARACTERS_MAX))
+  }
+  return Object.fromEntries([...details].slice(0, DETAILS_MAX))
+}

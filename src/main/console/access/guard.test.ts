@@ -63,13 +63,29 @@ test.each([
   expect(records[0].details).toEqual({ ...input, ...shown })
 })
 
-test('records no secret', async () => {
-  const { records } = await request('operations.setLogins', {
-    clusterId: 'c1',
-    operator: { user: 'ops', password: 's3cret' },
-    service: { host: 'db1', stop: 'stop --password s3cret' },
-    target: { kind: 'webhook', url: 'https://example.com/s3cret' },
-    unknownField: 's3cret',
-  })
-  expect(records[0].details).toEqual({ 'operator.user': 'ops', 'service.host': 'db1', 'target.kind': 'webhook' })
+test.each([
+  [
+    'operations.setLogins',
+    { operator: { user: 'ops', password: 's3cret' }, replication: null },
+    { 'operator.user': 'ops', replication: 'none' },
+  ],
+  ['operations.setService', { service: { host: 'db1', stop: 'stop --password s3cret' } }, { 'service.host': 'db1' }],
+  ['receivers.add', { target: { kind: 'webhook', url: 'https://example.com/s3cret' } }, { 'target.kind': 'webhook' }],
+  [
+    'load.start',
+    { name: 'a', unknown: 's3cret', settings: { clients: 2, unknown: 's3cret' } },
+    { name: 'a', 'settings.clients': 2 },
+  ],
+  [
+    'silences.add',
+    { reason: 'see https://me:s3cret@wiki/?p=1 or me@ops' },
+    { reason: 'see https://wiki/?p=1 or me@ops' },
+  ],
+  [
+    'engines.attach',
+    { target: { endpoints: ['redis://:s3 c@r/et@a:1', 'me:s3cret@b:2', 'c:3?password=s3cret'], via: 'me@db1:22' } },
+    { 'target.endpoints': 'redis://a:1,b:2,c:3', 'target.via': 'me@db1:22' },
+  ],
+])('records no secret of %s, also from input that is not valid', async (name, input, details) => {
+  expect((await request(name, { clusterId: 'c1', ...input })).records[0].details).toEqual(details)
 })

@@ -1,17 +1,18 @@
 /**
- * The one place that checks a caller's role and clusters, a cluster's mode and its need for approval. It records every
- * request that is not `read`.
+ * The one place that checks a caller's role and clusters, and whether a cluster is declared, read-only or in need of
+ * approval. It records every request that is not `read`. All policy comes from the request's definition.
  */
 import { roleOf } from '../../../contract/access'
 import { needsApproval } from '../../../contract/approvals'
 import type { AuditRecord } from '../../../contract/audit'
 import type { ClusterInfo } from '../../../contract/clusters'
+import { declaredError } from '../../../contract/declared'
 import { hasAccess } from '../../../contract/define'
 import type { Mode } from '../../../contract/operation-settings'
 import { commandLine } from '../../../contract/receivers'
 import { fail, type Result } from '../../../core/base'
 import type { Guard, Request } from '../../../wire/handlers'
-import { detailsOf, textAt } from './details'
+import { detailsOf, isObject, textAt } from './details'
 import { whyOutOfReach } from './reach'
 import { clustersNamedBy, runInScope, scopeRefusal, type ScopePorts } from './scope'
 
@@ -19,6 +20,7 @@ type Cluster = Pick<ClusterInfo, 'id' | 'name' | 'isManaged' | 'critical' | 'app
 
 export interface GuardPorts extends ScopePorts {
   readonly cluster: (clusterId: string) => Cluster | null | undefined
+  readonly configFile?: string | undefined
   readonly modeOf: (clusterId: string) => Mode
   /** The local paths and SSH hosts that a cluster uses. */
   readonly inUse: (clusterId: string) => readonly unknown[]
@@ -26,26 +28,6 @@ export interface GuardPorts extends ScopePorts {
   readonly redeemApproval: (request: Request, cluster: Cluster, summary: string) => Result<null>
   /** `clusterName` is the name before the request, which may have removed the cluster. */
   readonly audit: (record: AuditRecord, clusterName?: string) => void
-}
-
-/** These restore service, or write data as any client can. */
-const WITHOUT_APPROVAL = [
-  'sandbox.start',
-  'sandbox.removeFault',
-  'sandbox.healAll',
-  'sandbox.cancel',
-  'transactions.run',
-  'transactions.saga',
-  'conflicts.merge',
-]
-
-/** Plans are approved in their own domain. This covers changes without one, and the ways to drop the requirement. */
-function isApprovable({ name, definition, input }: Request, { isDeclared }: Cluster): boolean {
-  const dropsRequirement =
-    name === 'engines.detach' || (name === 'clusters.mark' && Object.values(input as object).includes(false))
-  // No approval would help: only the configuration file changes a declared cluster.
-  if (dropsRequirement) return !isDeclared
-  return definition.kind === 'call' && definition.changesCluster && !WITHOUT_APPROVAL.includes(name)
 }
 
 function callerRefusal(request: Request, ports: GuardPorts): Result<never> | null {
@@ -58,8 +40,7 @@ function callerRefusal(request: Request, ports: GuardPorts): Result<never> | nul
       'Ask an administrator of this console.',
     )
   const outOfScope = scopeRefusal(request, ports)
-  // Reconnecting only names a host that is in use.
-  if (outOfScope !== null || name === 'hosts.retry') return outOfScope
+  if (outOfScope !== null) return outOfScope
   const outOfReach = whyOutOfReach(request, () => ports.inUse(textAt(input, 'clusterId') ?? ''))
   return outOfReach && fail('forbidden', ...outOfReach)
 }
@@ -68,6 +49,8 @@ function clusterRefusal(request: Request, ports: GuardPorts): Result<never> | nu
   const { name, definition, input } = request
   const cluster = ports.cluster(textAt(input, 'clusterId') ?? '')
   if (!cluster || definition.kind !== 'call') return null
+  if (definition.configuresCluster && cluster.isDeclared && ports.configFile !== undefined)
+    return declaredError(`The cluster ${cluster.name}`, ports.configFile)
   // No mode or approval would help: the handler refuses attached clusters.
   if (!cluster.isManaged && definition.errors.includes('not-a-sandbox')) return null
   if (definition.changesCluster && ports.modeOf(cluster.id) !== 'operate')
@@ -76,8 +59,10 @@ function clusterRefusal(request: Request, ports: GuardPorts): Result<never> | nu
       `${cluster.name} is read-only, so Quorate does not change it.`,
       `Allow changes with: ${commandLine(['quorate', 'cluster', 'mode', cluster.name, 'operate'])}`,
     )
-  if (!needsApproval(cluster) || !isApprovable(request, cluster)) return null
-  const details = Object.entries(detailsOf(input)).map(([path, value]) => `${path}=${value}`)
+  // Plans are approved in their own domain.
+  const isApprovable = definition.approval?.(isObject(input) ? input : {}) ?? definition.changesCluster
+  if (!needsApproval(cluster) || !isApprovable) return null
+  const details = Object.entries(detailsOf(request)).map(([path, value]) => `${path}=${value}`)
   const redeemed = ports.redeemApproval(request, cluster, [name, ...details].join(' '))
   return redeemed.ok ? null : redeemed
 }
@@ -102,7 +87,7 @@ export const createGuard =
         caller: caller.name,
         action: name,
         clusterId: namedId ?? (createdId !== undefined && ports.cluster(createdId) ? createdId : null),
-        details: { ...(planId !== undefined && { id: planId }), ...detailsOf(input) },
+        details: { ...(planId !== undefined && { id: planId }), ...detailsOf(request) },
         outcome: result.ok ? (textAt(value, 'refusal.code') ?? 'ok') : result.error.code,
       },
       nameBefore,

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import type { Caller, Request } from '../../../wire/handlers'
+import { consoleContract } from '../../../contract/console'
+import type { Caller } from '../../../wire/handlers'
 import { whyOutOfReach } from './reach'
 
 const { signal } = new AbortController()
@@ -12,28 +13,43 @@ const CALLERS: Readonly<Record<string, Caller>> = {
 const EVERYONE = Object.keys(CALLERS).join()
 
 test.each([
-  [{ target: { sshConfig: '/srv/config' } }, 'local'],
-  [{ target: { tls: { key: '/srv/key.pem' } } }, 'local'],
-  [{ source: { ca: '/srv/ca.pem' } }, 'local'],
-  [{ input: { file: '/srv/backup.db' } }, 'local'],
-  [{ target: { endpoints: ['a:1', '/srv/a.sock'] } }, 'local'],
-  [{ endpoint: '/srv/a.sock' }, 'local'],
-  [{ target: { endpoints: ['/srv/a.sock'], via: 'db1' } }, EVERYONE],
-  [{ nodeFile: '/srv/node' }, 'local'],
-  [{ allowCommands: true }, 'local'],
-  [{ target: { command: ['page'] } }, 'local'],
-  [{ service: { host: 'db1', stop: 'stop' } }, 'local'],
-  [{ input: { peerUrl: 'http://db9:2380' } }, 'local,admin'],
-  [{ change: { host: { name: 'db9' } } }, 'local,admin'],
-  [{ change: { host: { name: 'db1', address: '10.0.0.9' } } }, 'local,admin'],
-  [{ input: { host: 'db9' } }, 'local,admin'],
-  [{ acceptNew: true }, 'local,admin'],
-  [{ input: { host: 'db1' }, sshConfig: '/in/use', allowCommands: false }, EVERYONE],
-  [{ target: { tls: { ca: '-----BEGIN CERTIFICATE-----', key: null } }, passwordFiles: { password: '/p' } }, EVERYONE],
-  [{ key: 'a key', host: 'a label', zones: { file: 'east' }, service: null }, EVERYONE],
-])('%j may come from: %s', (input, expected) => {
+  ['engines.attach', { target: { sshConfig: '/srv/config' } }, 'local'],
+  ['engines.attach', { target: { tls: { key: '/srv/key.pem' } } }, 'local'],
+  ['prometheus.set', { source: { ca: '/srv/ca.pem' } }, 'local'],
+  ['operations.plan', { input: { file: '/srv/backup.db' } }, 'local'],
+  ['engines.attach', { target: { endpoints: ['a:1', '/srv/a.sock'] } }, 'local'],
+  ['engines.addEndpoint', { endpoint: '/srv/a.sock' }, 'local'],
+  ['engines.attach', { target: { endpoints: ['/srv/a.sock'], via: 'db1' } }, 'local,admin'],
+  ['system.setSettings', { nodeFile: '/srv/node' }, 'local'],
+  ['sandbox.member', { allowCommands: true }, 'local'],
+  ['receivers.add', { target: { command: ['page'] } }, 'local'],
+  ['operations.setService', { service: { host: 'db1', stop: 'stop' } }, 'local'],
+  ['operations.plan', { input: { peerUrl: 'http://db9:2380' } }, 'local,admin'],
+  ['sandbox.member', { change: { host: { name: 'db9' } } }, 'local,admin'],
+  ['sandbox.member', { change: { host: { name: 'db1', address: '10.0.0.9' } } }, 'local,admin'],
+  ['operations.plan', { input: { host: 'db9' } }, 'local,admin'],
+  ['sandbox.member', { acceptNew: true }, 'local,admin'],
+  [
+    'sandbox.member',
+    { change: { host: { name: 'db1' } }, acceptNew: false, sshConfig: '/in/use', allowCommands: false },
+    EVERYONE,
+  ],
+  [
+    'engines.attach',
+    { target: { tls: { ca: '-----BEGIN CERTIFICATE-----', key: null } }, passwordFiles: { password: '/p' } },
+    'local,admin',
+  ],
+  ['placement.set', { host: 'a label' }, EVERYONE],
+  ['system.setSettings', { zones: { file: 'east' } }, EVERYONE],
+  ['operations.setService', { service: null }, EVERYONE],
+  ['services.heartbeat', { name: 'web', address: 'db9:80' }, EVERYONE],
+  ['receivers.add', { target: { url: 'https://example.com' } }, 'local,admin'],
+  ['receivers.add', { target: { secret: { env: 'KEY' } } }, 'local'],
+  ['hosts.retry', { name: 'db9', sshConfig: '/srv/config' }, EVERYONE],
+] as const)('%s with %j may come from: %s', (name, input, expected) => {
   const allowed = Object.entries(CALLERS).filter(
-    ([, caller]) => whyOutOfReach({ input, caller } as Request, () => ['db1', '/in/use']) === null,
+    ([, caller]) =>
+      whyOutOfReach({ name, definition: consoleContract[name], input, caller }, () => ['db1', '/in/use']) === null,
   )
   expect(allowed.map(([name]) => name).join()).toBe(expected)
 })

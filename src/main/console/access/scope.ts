@@ -96,7 +96,7 @@ export function scopeRefusal({ name, definition, input, caller }: Request, ports
 
 /** Runs a request that has no `scopeRefusal`, and returns the part of its result that the caller may see. */
 export async function runInScope(
-  { name, definition, input, caller }: Request,
+  { definition, input, caller }: Request,
   run: (narrowing?: Narrowing) => Promise<Result<unknown>>,
   ports: ScopePorts,
 ): Promise<Result<unknown>> {
@@ -106,9 +106,9 @@ export async function runInScope(
   const show = (value: unknown): unknown => (typeof scope === 'function' ? scope(value, sees) : value)
   if (definition.kind === 'stream') {
     const named = clustersNamedBy(input, ports)
-    // Views are most of the traffic, and mention no cluster but their own and its dependency.
+    // Views are most of the traffic.
     const needsMask = (item: unknown): boolean => {
-      const on = name === 'clusters.views' ? ports.dependencyOf((item as ViewChange).clusterId) : undefined
+      const on = definition.carriesViews ? ports.dependencyOf((item as ViewChange).clusterId) : undefined
       return on === undefined || (on !== null && !sees(on))
     }
     return run({

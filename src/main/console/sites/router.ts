@@ -9,8 +9,6 @@ import type { CallContext, Handlers, StreamSink } from '../../../wire/handlers'
 import { siteOfInput, toSite } from './ids'
 import { noSuchSite, type OpenSite, type Sites } from './sites'
 
-/** These concern this console, even where they name a cluster. */
-const NEVER_FORWARDED = /^(sites|receivers|routes|mesh|tokens|hosts|system|theory)\./
 /** A report from a site is opened as a local file, where it must run nothing and load nothing. */
 const INERT_PAGE = `<!doctype html><meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; img-src data:; form-action 'none'">`
 
@@ -20,11 +18,11 @@ async function forwardCall(
   { link }: OpenSite,
   name: string,
   input: unknown,
-  { timeoutMs }: CallDefinition,
+  { timeoutMs, returnsPage }: CallDefinition,
   { signal }: CallContext,
 ): Promise<Result<unknown>> {
   const result = await link.call(name, input, { signal, ...(timeoutMs !== undefined && { timeoutMs }) })
-  if (!result.ok || name !== 'incidents.report') return result
+  if (!result.ok || !returnsPage) return result
   return ok({ html: `${INERT_PAGE}${String((result.value as { html?: unknown } | null)?.html)}` })
 }
 
@@ -34,7 +32,7 @@ const forwardStream = ({ link }: OpenSite, name: string, input: unknown, sink: S
 export function routeToSites(sites: Sites, handlers: Handlers<ConsoleContract>): Handlers<ConsoleContract> {
   function routed(name: string, definition: CallDefinition | StreamDefinition): Handler {
     const own = handlers[name as keyof ConsoleContract] as Handler
-    if (NEVER_FORWARDED.test(name)) return own
+    if (!definition.isForwarded) return own
     return (input, second) => {
       const target = siteOfInput(input)
       if (!target.ok) return target
