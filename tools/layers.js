@@ -8,11 +8,30 @@ const FEATURE_MAY = ['src/contract', 'src/core', `${R}/ui`, `${R}/components`, `
 /** The libraries that speak to engines. */
 const CLIENTS = ['@grpc/grpc-js', '@grpc/proto-loader', 'bson', 'ioredis', 'mysql2', 'pg', 'yaml']
 const row = (dir, may, node = false, pkg = []) => ({ dir, may, node, pkg })
-/** A domain's handlers join it to the contract, and may call any other domain of the console. */
-export const HANDLERS = {
-  files: /^src\/main\/console\/.*handlers(\.test)?\.ts$/,
-  may: ['src/main/console', 'src/wire'],
-}
+const CONSOLE = 'src/main/console'
+/** A module of the console: the other `modules` and the folders `outside` the console that it may import. */
+const moduleRow = (name, modules = [], outside = [], pkg = []) =>
+  row(
+    `${CONSOLE}/${name}`,
+    [
+      'src/contract',
+      'src/core',
+      'src/wire',
+      'src/main/config/fields',
+      ...['platform', 'options', ...modules].map((each) => `${CONSOLE}/${each}`),
+      ...outside,
+    ],
+    true,
+    ['valibot', ...pkg],
+  )
+/** The files that join a module to the others, and what they may import besides their row. */
+export const JOINTS = [
+  {
+    files: /^src\/main\/console\/[^/]+\/module\.ts$/,
+    may: [CONSOLE, 'src/main/config', 'src/main/kubernetes', 'src/main/ssh'],
+  },
+  { files: /^src\/main\/console\/.*(handlers|resource)(\.test)?\.ts$/, may: [CONSOLE, 'src/main/config'] },
+]
 export const LAYERS = [
   row('src/core/base', []),
   row('src/core/observation', ['src/core/base']),
@@ -108,261 +127,46 @@ export const LAYERS = [
     true,
     ['electron', 'valibot'],
   ),
-  // One domain each, blind to each other: a domain declares the interface it needs, service.ts passes it in.
-  row('src/main/console/*', ['src/contract', 'src/core', 'src/wire', 'src/main/console/platform/time'], true, [
-    'valibot',
-  ]),
-  row(
-    'src/main/console/platform/system',
-    ['src/contract', 'src/core', 'src/runtime/trust', 'src/wire', 'src/main/console/platform/data-directory'],
-    true,
-    ['valibot'],
+  // The modules. Beyond these rows, a module declares the interface that it needs, and its module.ts passes it in.
+  // Engines bring messages of their own, and high availability reaches etcd through that driver's channel.
+  moduleRow('platform', ['engines'], ['src/runtime/trust', 'src/main/listening', 'src/main/text-file']),
+  // It hands each module its part of the configuration file, and collects them for an export.
+  moduleRow('platform/config', [], [CONSOLE, 'src/main/config', 'src/main/kubernetes']),
+  moduleRow('platform/resources', ['module', 'resources'], ['src/main/config']),
+  moduleRow('access'),
+  moduleRow('hosts', [], ['src/main/installed', 'src/main/ssh', 'src/main/terminal']),
+  moduleRow('clusters', ['alerting', 'engines', 'foresight', 'hosts'], ['src/main/kubernetes'], ['better-sqlite3']),
+  moduleRow('alerting', [], ['src/main/text-file'], ['https-proxy-agent', 'nodemailer']),
+  moduleRow('sites', [], ['src/main/remote', 'src/main/ssh']),
+  // It makes the keys of its clusters, and is their client.
+  moduleRow(
+    'managed',
+    ['hosts', 'operations'],
+    ['src/runtime/client', 'src/runtime/signer', 'src/runtime/trust', 'src/theory'],
+    ['shamir-secret-sharing'],
   ),
-  // Engines bring rules with messages of their own.
-  row('src/main/console/platform/messages', ['src/contract', 'src/core', 'src/main/console/engines/driver-table']),
-  row(
-    'src/main/console/alerting/health',
-    ['src/contract', 'src/core', 'src/wire', 'src/main/console/platform/messages', 'src/main/text-file'],
-    true,
-    ['https-proxy-agent', 'nodemailer', 'valibot'],
+  moduleRow(
+    'engines',
+    ['operations'],
+    ['src/main/kubernetes', 'src/main/ssh/reset', 'src/main/ssh/shell', 'src/main/text-file'],
+    CLIENTS,
   ),
-  // It makes the keys of its clusters, runs their members on hosts, and changes them by operations.
-  row(
-    'src/main/console/managed',
-    [
-      'src/contract',
-      'src/core',
-      'src/wire',
-      'src/runtime/trust',
-      'src/main/console/hosts',
-      'src/main/console/managed/lab',
-      'src/main/console/operations',
-      'src/main/console/platform/time',
-    ],
-    true,
-    ['shamir-secret-sharing', 'valibot'],
+  moduleRow('traffic', ['operations'], ['src/runtime/trust', 'src/main/listening', 'src/main/ssh'], ['dns-packet']),
+  moduleRow(
+    'functions',
+    ['clusters/happenings', 'clusters/history/database', 'operations'],
+    ['src/main/installed', 'src/main/ssh', 'src/main/text-file'],
+    ['better-sqlite3', 'croner'],
   ),
+  moduleRow('operations', [], ['src/main/ssh']),
   // It tries its advice in the simulator.
-  row('src/main/console/foresight/tuning', ['src/contract', 'src/core', 'src/wire', 'src/sim'], true, ['valibot']),
-  // Faults and load for managed clusters.
-  row('src/main/console/managed/lab', ['src/contract', 'src/core', 'src/main/console/hosts'], true, ['valibot']),
-  // What concerns every cluster: it joins the domains that observe, record and alert.
-  row('src/main/console/clusters', ['src/contract', 'src/core', 'src/wire', 'src/main/console'], true, ['valibot']),
-  // It hands each domain its part of the configuration file, and collects them for an export.
-  row(
-    'src/main/console/platform/config',
-    ['src/contract', 'src/core', 'src/wire', 'src/main/config', 'src/main/console', 'src/main/kubernetes'],
-    true,
-    ['valibot'],
-  ),
-  // A client of the clusters that have no leader.
-  row(
-    'src/main/console/managed/conflicts',
-    ['src/contract', 'src/core', 'src/wire', 'src/runtime/client', 'src/runtime/trust'],
-    true,
-  ),
-  // A client for the transactions and sagas of the window.
-  row(
-    'src/main/console/managed/transactions',
-    ['src/contract', 'src/core', 'src/wire', 'src/runtime/client', 'src/runtime/signer', 'src/runtime/trust'],
-    true,
-  ),
-  // It runs scenarios on a scratch console, as a user and as a client of its cluster.
-  row(
-    'src/main/console/managed/theory',
-    [
-      'src/contract',
-      'src/core',
-      'src/wire',
-      'src/theory',
-      'src/runtime/client',
-      'src/runtime/trust',
-      'src/main/console/platform/time',
-    ],
-    true,
-  ),
-  // Other machines are reached over SSH.
-  row(
-    'src/main/console/hosts',
-    [
-      'src/contract',
-      'src/core',
-      'src/wire',
-      'src/main/ssh',
-      'src/main/installed',
-      'src/main/terminal',
-      'src/main/console/platform/data-directory',
-      'src/main/console/platform/time',
-    ],
-    true,
-    ['valibot'],
-  ),
-  row(
-    'src/main/console/operations',
-    [
-      'src/contract',
-      'src/core',
-      'src/wire',
-      'src/main/ssh/shell',
-      'src/main/console/platform/messages',
-      'src/main/console/platform/data-directory',
-      'src/main/console/platform/time',
-    ],
-    true,
-    ['valibot'],
-  ),
-  // It runs the user's code on what the recorder publishes, here or over SSH, and as steps of operations.
-  row(
-    'src/main/console/functions',
-    [
-      'src/contract',
-      'src/core',
-      'src/wire',
-      'src/main/installed',
-      'src/main/ssh',
-      'src/main/text-file',
-      ...['clusters/happenings', 'clusters/history/database', 'operations', 'platform'].map(
-        (name) => `src/main/console/${name}`,
-      ),
-    ],
-    true,
-    ['better-sqlite3', 'croner', 'valibot'],
-  ),
-  row(
-    'src/main/console/access/audit',
-    ['src/contract', 'src/core', 'src/wire', 'src/main/console/platform/data-directory'],
-    true,
-    ['valibot'],
-  ),
-  row('src/main/console/platform/archive', ['src/core', 'src/main/console/platform/data-directory'], true, ['valibot']),
-  row('src/main/console/platform/stored-secret', ['src/contract', 'src/main/text-file'], true, ['valibot']),
-  // It gives operations their logins, and runs their host commands.
-  row(
-    'src/main/console/operations/settings',
-    [
-      'src/contract',
-      'src/core',
-      'src/wire',
-      'src/main/ssh',
-      'src/main/console/operations',
-      'src/main/console/platform/stored-secret',
-    ],
-    true,
-    ['valibot'],
-  ),
-  row('src/main/console/clusters/history', ['src/contract', 'src/core', 'src/wire'], true, [
-    'better-sqlite3',
-    'valibot',
-  ]),
-  row(
-    'src/main/console/engines',
-    [
-      'src/contract',
-      'src/core',
-      'src/wire',
-      'src/main/kubernetes',
-      'src/main/ssh/reset',
-      'src/main/ssh/shell',
-      'src/main/console/operations',
-      'src/main/console/platform/stored-secret',
-      'src/main/console/platform/time',
-      'src/main/text-file',
-    ],
-    true,
-    ['valibot', ...CLIENTS],
-  ),
-  // It makes a certificate for its handshakes.
-  row('src/main/console/handshakes', ['src/contract', 'src/runtime/trust'], true),
+  moduleRow('foresight', [], ['src/sim']),
   // What every HTTP port has.
   row('src/main/listening', ['src/runtime/trust'], true),
   // The one client of a server. The command line and sites use it.
   row('src/main/remote', ['src/contract', 'src/core', 'src/runtime/trust', 'src/wire', 'src/main/text-file'], true, [
     'ws',
   ]),
-  row(
-    'src/main/console/platform/metrics',
-    ['src/contract', 'src/core', 'src/wire', 'src/main/listening', 'src/main/console/platform/data-directory'],
-    true,
-  ),
-  row(
-    'src/main/console/traffic/discovery',
-    [
-      'src/contract',
-      'src/core',
-      'src/wire',
-      'src/main/listening',
-      'src/main/console/operations',
-      'src/main/console/platform/stored-secret',
-      'src/main/console/platform/time',
-    ],
-    true,
-    ['dns-packet', 'valibot'],
-  ),
-  // Engines say what their members export, and their way to read pages passes tunnels.
-  row(
-    'src/main/console/clusters/canary',
-    [
-      'src/contract',
-      'src/core',
-      'src/wire',
-      'src/main/console/engines',
-      'src/main/console/platform/stored-secret',
-      'src/main/console/platform/time',
-    ],
-    true,
-    ['valibot'],
-  ),
-  // It reaches etcd through that driver's channel.
-  row(
-    'src/main/console/platform/ha',
-    ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines', 'src/main/console/platform/time'],
-    true,
-    ['valibot'],
-  ),
-  row(
-    'src/main/console/clusters/dependencies',
-    ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines'],
-    true,
-    ['valibot'],
-  ),
-  row('src/main/console/clusters/placement', ['src/contract', 'src/core', 'src/wire'], true, ['valibot']),
-  row(
-    'src/main/console/clusters/prometheus',
-    ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines', 'src/main/kubernetes'],
-    true,
-    ['valibot'],
-  ),
-  // It runs HAProxy here and on SSH hosts, and takes part in operations.
-  row(
-    'src/main/console/traffic/routes',
-    [
-      'src/contract',
-      'src/core',
-      'src/wire',
-      'src/runtime/trust',
-      'src/main/ssh',
-      'src/main/console/operations',
-      'src/main/console/operations/settings/shell',
-      'src/main/console/platform/time',
-    ],
-    true,
-    ['valibot'],
-  ),
-  // A client of other consoles.
-  row(
-    'src/main/console/sites',
-    [
-      'src/contract',
-      'src/core',
-      'src/wire',
-      'src/main/remote',
-      'src/main/ssh',
-      'src/main/console/platform/messages',
-      'src/main/console/platform/stored-secret',
-    ],
-    true,
-    ['valibot'],
-  ),
   // How a host is reached: configuration, known keys, connections. The console and the command line use it.
   row('src/main/ssh', ['src/contract', 'src/core', 'src/main/text-file'], true, ['ssh2', 'valibot']),
   // How a Kubernetes cluster is reached: kubeconfig, API, port-forward. It shares the socket files of SSH tunnels.

@@ -1,7 +1,7 @@
 // Checks every import against the table in tools/layers.js: the path of a file says what it may touch.
 import { builtinModules } from 'node:module'
 import path from 'node:path'
-import { HANDLERS, LAYERS, TEST_PACKAGES } from '../../tools/layers.js'
+import { JOINTS, LAYERS, TEST_PACKAGES } from '../../tools/layers.js'
 
 const BUILTIN = new Set(builtinModules)
 const segmentsOf = (file) => file.split('/')
@@ -36,7 +36,7 @@ export function importProblem(file, specifier) {
     const target = path.posix.join(path.posix.dirname(file), specifier.replace(/\?.*$/, ''))
     // Tests may plant the bugs that stand beside them.
     if (isTest && isUnder(target, 'test')) return
-    if (HANDLERS.files.test(file) && HANDLERS.may.some((directory) => isUnder(target, directory))) return
+    if (JOINTS.some(({ files, may }) => files.test(file) && may.some((directory) => isUnder(target, directory)))) return
     if (isUnder(target, island) || row.may.some((directory) => isUnder(target, directory))) return
     return `${island} may import ${row.may.join(', ') || 'nothing else'}`
   }

@@ -6,7 +6,7 @@ import { NO_SPACE, type NodeObservation, type Reachability } from '../../../src/
 import { renderMessage } from '../../../src/core/observe'
 import { responding, expectedMembers, link, NOW, unreachable } from '../../../src/core/observe/cluster.fixture'
 import { Watching } from './watching'
-import { badgeOf } from '../../../src/main/console/clusters'
+import { badgeOf } from '../../../src/main/console/alerting/badge'
 
 const POLL_MS = 500
 const RUNNING = { phase: 'running', nodes: [], faults: [], operation: null, options: {} } as const

@@ -1,6 +1,6 @@
 /** The real TLS measurements of the scenario `quantum`. */
 import type { Handshake } from '../../../contract/system'
-import { measureHandshakes } from '../../console/handshakes'
+import { measureHandshakes } from '../../console/platform/handshakes'
 import { formatColumns } from '../columns'
 
 function formatHandshake(handshake: Handshake): string {

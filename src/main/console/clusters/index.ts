@@ -1,4 +1,3 @@
-export { badgeOf, BadgePublisher } from './badge'
 export {
   consoleEvent,
   faultEvent,

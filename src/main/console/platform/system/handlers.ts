@@ -2,7 +2,7 @@
 import { fail, ok } from '../../../../core/base'
 import type { systemContract, SystemStatus } from '../../../../contract/system'
 import type { Handlers } from '../../../../wire/handlers'
-import { measureHandshakes } from '../../handshakes'
+import { measureHandshakes } from '../handshakes'
 import type { Notices, SettingsStore } from '.'
 import type { Topic } from '../../../../wire/topic'
 

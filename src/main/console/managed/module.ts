@@ -1,17 +1,17 @@
-/** The part of the composition root that joins managed clusters to the other domains. */
-import type { ClusterInfo } from '../../contract/clusters'
-import type { LoadState } from '../../contract/load'
-import type { ManagedClusterState } from '../../contract/managed'
-import type { NodeObservation } from '../../core/observation'
-import { createTopic } from '../../wire/topic'
-import { nodeExitEvent, operationEvents, type Recorder } from './clusters'
-import { conflictHandlers } from './managed/conflicts'
-import type { ConsistencyTests } from './managed/consistency-test'
-import { openConsistencyTests } from './managed/consistency-test/handlers'
-import type { DataDirectory } from './platform/data-directory'
-import type { Live } from './clusters/live'
-import { ManagedClusters, type ClusterFile } from './managed'
-import { ManagedCommands } from './managed/commands'
+/** Runs Quorate's own clusters, and the experiments on them. */
+import type { ClusterInfo } from '../../../contract/clusters'
+import type { LoadState } from '../../../contract/load'
+import type { ManagedClusterState } from '../../../contract/managed'
+import { createTopic } from '../../../wire/topic'
+import { nodeExitEvent, operationEvents } from '../clusters'
+import type { Module, Modules } from '../module'
+import { isReadOnly, runsForCommand } from '../options'
+import { runInBackground } from '../platform/background'
+import { ManagedClusters, type ClusterFile } from '.'
+import { ManagedCommands } from './commands'
+import { conflictHandlers } from './conflicts'
+import type { ConsistencyTests } from './consistency-test'
+import { openConsistencyTests } from './consistency-test/handlers'
 import {
   changeEvents,
   createManagedCluster,
@@ -20,44 +20,34 @@ import {
   resolveMemberHost,
   startAndReport,
   type ManagedHandlersOptions,
-} from './managed/handlers'
-import { resumeInterrupted } from './managed/interrupted'
-import { registerManagedClusters } from './managed/registry-sync'
-import { shardHandlers } from './managed/shards/handlers'
-import { operableManagedCluster } from './managed/verbs'
-import type { Operations } from './operations'
-import { isReadOnly, runsForCommand, type ConsoleOptions } from './options'
-import type { Placements } from './clusters/placement'
-import { transactionHandlers } from './managed/transactions'
+} from './handlers'
+import { resumeInterrupted } from './interrupted'
+import { registerManagedClusters } from './registry-sync'
+import { shardHandlers } from './shards/handlers'
+import { openTheory, type TheoryRuns } from './theory/handlers'
+import { transactionHandlers } from './transactions'
+import { operableManagedCluster } from './verbs'
 
 const FIRST_CLUSTER = { name: 'Local cluster', nodes: 3 }
+const STOP_TIMEOUT_MS = 4_500
 
-interface Ports extends Pick<
-  ManagedHandlersOptions,
-  'hosts' | 'registry' | 'notices' | 'onConnectRequested' | 'onDeleted'
-> {
-  readonly options: ConsoleOptions
-  readonly directory: DataDirectory
-  readonly live: Live
-  /** Adds what only the console knows. */
-  readonly annotate: (observation: NodeObservation) => NodeObservation
-  readonly recorder: Recorder
-  readonly placements: Placements
-  readonly operations: () => Operations
-}
-
-export class ManagedService {
+export class ManagedModule implements Module {
   readonly clusters: ManagedClusters
-  private readonly ports: Ports
+  private readonly modules: Modules
+  private readonly theory: TheoryRuns
   private readonly context: ManagedHandlersOptions
   private readonly consistencyTests: ConsistencyTests
   /** The last published state of each cluster. */
   private readonly lastStates = new Map<string, ManagedClusterState>()
+  private files: readonly ClusterFile[] = []
 
-  constructor(ports: Ports) {
-    const { options, directory, hosts, live, recorder, placements } = ports
+  /** `openConsole` opens the scratch consoles of the theory scenarios. */
+  constructor(modules: Modules, openConsole: Parameters<typeof openTheory>[2]) {
+    const { options, directory, notices } = modules.platform
+    const { hosts, prompts } = modules.hosts
+    const { registry, live, recorder, placements } = modules.clusters
     const expectMembers = (clusterId: string): void => placements.expect(clusterId, this.clusters.expected(clusterId))
-    this.ports = ports
+    this.modules = modules
     this.clusters = new ManagedClusters({
       directory: directory.file('sandboxes'),
       isReadOnly: directory.isReadOnly,
@@ -65,20 +55,23 @@ export class ManagedService {
       log: options.log,
       nowMs: options.nowMs,
       zoneOf: (clusterId, { nodeId, host }) => placements.zoneOf(clusterId, nodeId, host?.name),
-      onObservation: (observation) => live.observe(ports.annotate(observation)),
+      onObservation: (observation) => live.observe(modules.traffic.routes.annotate(observation)),
       onState: (state) => this.onState(state),
       onMembers: expectMembers,
       onStarted: async (clusterId) => {
         const cluster = this.clusters.cluster(clusterId)
-        if (cluster) await resumeInterrupted(cluster, ports.operations())
+        if (cluster) await resumeInterrupted(cluster, modules.operations.operations)
       },
       onLoadState: (state) => this.context.loads.publish(state),
       onLoadSample: (clusterId, sample) => recorder.loadSample(clusterId, sample),
     })
     this.context = {
-      ...ports,
+      hosts,
+      registry,
+      notices,
+      onConnectRequested: () => prompts.clearRefusals(),
       managed: this.clusters,
-      commandsOf: ({ name }) => new ManagedCommands(this.clusters, ports.operations(), name),
+      commandsOf: ({ name }) => new ManagedCommands(this.clusters, modules.operations.operations, name),
       states: createTopic<ManagedClusterState>(),
       loads: createTopic<LoadState>(),
       nowMs: options.nowMs,
@@ -86,10 +79,11 @@ export class ManagedService {
       onCreated: expectMembers,
       onDeleted: (clusterId) => {
         this.lastStates.delete(clusterId)
-        ports.onDeleted(clusterId)
+        modules.clusters.remove(clusterId)
       },
     }
-    this.consistencyTests = openConsistencyTests(this.context, live, recorder.health)
+    this.consistencyTests = openConsistencyTests(this.context, live, modules.alerting.health)
+    this.theory = openTheory(options, directory.file('theory-scratch'), openConsole)
   }
 
   handlers() {
@@ -100,11 +94,12 @@ export class ManagedService {
       ...shardHandlers(this.context),
       ...loadHandlers(this.context),
       ...this.consistencyTests.handlers,
+      ...this.theory.handlers,
     }
   }
 
   operable(info: ClusterInfo): ReturnType<typeof operableManagedCluster> {
-    return operableManagedCluster(info, () => this.ports.live.view(info.id), {
+    return operableManagedCluster(info, () => this.modules.clusters.live.view(info.id), {
       managed: this.clusters,
       events: changeEvents(info.id, this.context),
       resolveHost: (host) => resolveMemberHost(host, { clusterId: info.id }, this.context),
@@ -112,39 +107,44 @@ export class ManagedService {
   }
 
   /** Reads the clusters' folders and lists them. Starts nothing. */
-  async load(): Promise<readonly ClusterFile[]> {
-    this.ports.operations().subscribe((run) => this.clusters.cluster(run.plan.clusterId)?.operations.follow(run))
+  async load(): Promise<void> {
+    this.modules.operations.operations.subscribe((run) =>
+      this.clusters.cluster(run.plan.clusterId)?.operations.follow(run),
+    )
     const found = await this.clusters.load()
     registerManagedClusters(found, {
       ...this.context,
-      onUnreadable: (clusterId) => this.ports.live.expected(clusterId, []),
+      onUnreadable: (clusterId) => this.modules.clusters.live.expected(clusterId, []),
     })
-    return found.files
+    this.files = found.files
+  }
+
+  resume(): void {
+    void runInBackground(this.modules.platform.options.log, 'the clusters that ran', () => this.resumeClusters())
+  }
+
+  async stop(): Promise<void> {
+    const timer = new Promise<void>((resolve) => void setTimeout(resolve, STOP_TIMEOUT_MS).unref())
+    const stopped = [this.theory.close(), this.consistencyTests.close().then(() => this.clusters.close())]
+    await Promise.race([Promise.all(stopped), timer])
   }
 
   /** Starts the clusters that were running, or at the first start of the app a new one. */
-  async resume(
-    files: readonly ClusterFile[],
-    { isFirstStart, resumeSandboxes }: { readonly isFirstStart: boolean; readonly resumeSandboxes: boolean },
-  ): Promise<void> {
-    const { options, registry } = this.ports
+  private async resumeClusters(): Promise<void> {
+    const { options, settings } = this.modules.platform
+    const { registry, isFirstStart } = this.modules.clusters
     if (isFirstStart && options.firstCluster && registry.list().length === 0) return this.createFirstCluster()
     // Clusters on remote hosts are always resumed, because they never stopped running.
-    const resumesLocal = resumeSandboxes && !runsForCommand(options.mode)
+    const resumesLocal = settings.get().resumeSandboxes && !runsForCommand(options.mode)
     await Promise.all(
-      files
+      this.files
         .filter(({ running, nodes }) => running && (resumesLocal || nodes.some(({ host }) => host !== undefined)))
-        .map(({ clusterId }) => this.start(clusterId)),
+        .map(({ clusterId }) => this.startCluster(clusterId)),
     )
   }
 
-  async close(): Promise<void> {
-    await this.consistencyTests.close()
-    await this.clusters.close()
-  }
-
-  private start(clusterId: string): Promise<unknown> {
-    const { mode, startsNoMember } = this.ports.options
+  private startCluster(clusterId: string): Promise<unknown> {
+    const { mode, startsNoMember } = this.modules.platform.options
     return isReadOnly(mode) || startsNoMember === true
       ? this.clusters.attachReadOnly(clusterId)
       : startAndReport(clusterId, this.context)
@@ -152,16 +152,17 @@ export class ManagedService {
 
   private async createFirstCluster(): Promise<void> {
     const created = await createManagedCluster(FIRST_CLUSTER, this.context)
-    if (created.ok) await this.start(created.value.id)
+    if (created.ok) await this.startCluster(created.value.id)
     else
-      this.ports.notices.raise('first-cluster', 'warning', 'notice.sandbox-not-started', {
+      this.modules.platform.notices.raise('first-cluster', 'warning', 'notice.sandbox-not-started', {
         cluster: FIRST_CLUSTER.name,
         reason: created.error.message,
       })
   }
 
   private onState(state: ManagedClusterState): void {
-    const { options, recorder, registry } = this.ports
+    const { options } = this.modules.platform
+    const { recorder, registry } = this.modules.clusters
     const { clusterId, nodes, phase, operation } = state
     const [before, eventContext] = [this.lastStates.get(clusterId), { atMs: options.nowMs(), clusterId }]
     this.lastStates.set(clusterId, state)

@@ -1,19 +1,19 @@
 /** Composes the routes domain: it gives routes the resolver's answers, the engines' role checks, and their hosts. */
-import type { ConsoleMessageKey } from '../../contract/console-messages'
-import { parseLagLimit, type Query } from '../../contract/discovery'
-import type { Route } from '../../contract/routes'
-import { fail, isSameName, ok } from '../../core/base'
-import { DEFAULT_LAG_LIMIT, LAG_UNITS, type Answer, type Endpoint } from '../../core/observe'
-import type { Config } from '../config'
-import { consoleEvent, type NewEvent } from './clusters'
-import type { DataDirectory, OpenDocument } from './platform/data-directory'
-import type { Discovery } from './traffic/discovery'
-import type { AttachedCluster, Engines } from './engines'
-import type { Ha } from './platform/ha'
-import type { Hosts } from './hosts'
-import type { ManagedClusters } from './managed'
-import { isReadOnly, runsForCommand, type ConsoleOptions } from './options'
-import type { Registry } from './clusters/registry'
+import type { ConsoleMessageKey } from '../../../../contract/console-messages'
+import { parseLagLimit, type Query } from '../../../../contract/discovery'
+import type { Route } from '../../../../contract/routes'
+import { fail, isSameName, ok } from '../../../../core/base'
+import { DEFAULT_LAG_LIMIT, LAG_UNITS, type Answer, type Endpoint } from '../../../../core/observe'
+import type { Config } from '../../../config'
+import { consoleEvent, type NewEvent } from '../../clusters'
+import type { DataDirectory, OpenDocument } from '../../platform/data-directory'
+import type { Discovery } from '../discovery'
+import type { AttachedCluster, Engines } from '../../engines'
+import type { Ha } from '../../platform/ha'
+import type { Hosts } from '../../hosts'
+import type { ManagedClusters } from '../../managed'
+import { isReadOnly, runsForCommand, type ConsoleOptions } from '../../options'
+import type { Registry } from '../../clusters/registry'
 import {
   declaredMeshRulesSchema,
   LOCAL_HOST,
@@ -31,7 +31,7 @@ import {
   type ProxyHost,
   type Resolution,
   type RoutesPorts,
-} from './traffic/routes'
+} from '.'
 
 export interface RoutesDomains {
   readonly options: ConsoleOptions

@@ -1,0 +1,68 @@
+/** Decides who may make a call, and records who did. */
+import { affectedClusterIds } from '../../../contract/incidents'
+import type { Guard } from '../../../wire/handlers'
+import type { Config } from '../../config'
+import type { Module, Modules } from '../module'
+import { accessHandlers, createGuard, pathsAndHostsOf } from '.'
+import { AuditLog } from './audit'
+import { Tokens, tokensSchema } from './tokens'
+
+export class AccessModule implements Module {
+  readonly audit: AuditLog
+  readonly tokens: Tokens
+  readonly guard: Guard
+
+  constructor(modules: Modules) {
+    const { options, directory, notices, ha } = modules.platform
+    const { registry, dependencies } = modules.clusters
+    const { health, incidents } = modules.alerting
+    const { nowMs } = options
+    this.audit = new AuditLog({
+      directory,
+      nowMs,
+      nameOf: (clusterId) => registry.get(clusterId)?.name ?? null,
+      onFailure: (reason) =>
+        reason === null
+          ? notices.withdraw('audit-failed')
+          : notices.raise('audit-failed', 'warning', 'notice.audit-failed', { reason }),
+    })
+    this.tokens = new Tokens(ha.openList('tokens', tokensSchema), nowMs)
+    this.guard = createGuard({
+      cluster: registry.get,
+      clusters: () => [...registry.list(), ...registry.detached()],
+      nameOf: (clusterId) => (registry.get(clusterId) ?? registry.former(clusterId))?.name,
+      dependencyOf: (clusterId) => dependencies.dependencyOf(clusterId),
+      clusterOfPlan: (id) =>
+        modules.operations.operations.clusterOf(id) ?? modules.operations.approvals.get(id)?.clusterId ?? null,
+      clusterOfSilence: (silenceId) => health.silences.list().find(({ id }) => id === silenceId)?.clusterId ?? null,
+      clustersOfIncident: (id) => {
+        const found = incidents.find(id)
+        return found.ok ? affectedClusterIds(found.value) : []
+      },
+      modeOf: (clusterId) => modules.operations.settings.settings(clusterId).mode,
+      inUse: (clusterId) =>
+        pathsAndHostsOf(
+          modules.engines.engines.targetOf(clusterId),
+          modules.managed.clusters.cluster(clusterId)?.state(),
+        ),
+      redeemApproval: (...args) => modules.operations.approvals.redeem(...args),
+      audit: this.audit.record,
+    })
+  }
+
+  handlers() {
+    return { ...accessHandlers, ...this.tokens.handlers, ...this.audit.handlers }
+  }
+
+  configure(config: Config): void {
+    this.tokens.declare(config.users ?? [])
+  }
+
+  stop(): void {
+    this.tokens.close()
+  }
+
+  close(): void {
+    this.audit.close()
+  }
+}

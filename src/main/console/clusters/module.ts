@@ -1,0 +1,223 @@
+/** What every cluster has: its entry in the registry, its live state, its history and its settings. */
+import type { ClusterInfo } from '../../../contract/clusters'
+import { thresholdsFor, type Thresholds } from '../../../core/observe'
+import { createTopic } from '../../../wire/topic'
+import { engineOf, type Engines } from '../engines'
+import type { Lifecycle, Module, Modules } from '../module'
+import { isReadOnly, runsForCommand } from '../options'
+import { formatInEnglish } from '../platform/messages'
+import { limitHeapGrowth } from '../platform/system'
+import { consoleEvent, GAP_EVENT_MIN_MS, Recorder } from '.'
+import { Canaries, canariesSchema } from './canary'
+import { Dependencies, dependenciesSchema } from './dependencies'
+import { groupHandlers } from './group-handlers'
+import { clusterHandlers } from './handlers'
+import { createLive, createSleepDetector, type ClusterUpdate, type Live, type SleepDetector } from './live'
+import { impactHandlers, Placements, placementsSchema } from './placement'
+import { Prometheus, sourcesSchema } from './prometheus'
+import { createRegistry, declaredSchema, detachedSchema, registrySchema, type Registry } from './registry'
+import { waitForFirstPolls } from './status'
+import { summaryHandlers } from './summaries'
+
+export class ClustersModule implements Module {
+  readonly registry: Registry
+  readonly isFirstStart: boolean
+  readonly recorder: Recorder
+  /** The recorder, for events that this console only observes. Null in the console of a read-only command. */
+  readonly activeRecorder: Recorder | null
+  readonly live: Live
+  readonly placements: Placements
+  readonly canaries: Canaries
+  readonly dependencies: Dependencies
+  readonly prometheus: Prometheus
+  readonly #modules: Modules
+  readonly #lists = createTopic<readonly ClusterInfo[]>()
+  #sleep: SleepDetector | undefined
+  readonly #lifecycle: Lifecycle
+
+  constructor(modules: Modules, lifecycle: Lifecycle) {
+    const { options, directory, document, notices, settings, ha } = modules.platform
+    const { hosts, tunnels, kubernetes } = modules.hosts
+    const attached: Engines['attached'] = (clusterId) => modules.engines.engines.attached(clusterId)
+    const targetOf: Engines['targetOf'] = (clusterId) => modules.engines.engines.targetOf(clusterId)
+    const list = document('clusters.json', registrySchema, { version: 2, clusters: [] })
+    this.#modules = modules
+    this.#lifecycle = lifecycle
+    this.isFirstStart = list.isNew
+    this.registry = createRegistry(
+      list,
+      () => {
+        modules.alerting.badge.listChanged()
+        modules.traffic.discovery.namesChanged()
+        this.#lists.publish(this.registry.list())
+      },
+      document('detached.json', detachedSchema, []),
+      document('declared.json', declaredSchema, []),
+    )
+    this.recorder = new Recorder({
+      options,
+      directory,
+      notices,
+      settings: () => settings.get(),
+      thresholds: (clusterId) => this.thresholds(clusterId),
+      members: (clusterId) =>
+        modules.managed.clusters
+          .cluster(clusterId)
+          ?.file.nodes.flatMap((node) => (node.host ? [{ ...node, host: hosts.remote(node.host) }] : [])) ?? [],
+      openStoredList: (name, schema) => document(`${name}.json`, schema, []),
+      sharing: ha,
+      lab: (clusterId) => modules.managed.clusters.cluster(clusterId)?.state() ?? null,
+      onPlanned: (clusterId) => this.live.markPlannedChange(clusterId),
+      hosts: (clusterId) => modules.hosts.used.statusesFor(clusterId),
+      disputes: (clusterId) => modules.traffic.discovery.issuesOf(clusterId),
+      foreseen: (clusterId, days) => modules.foresight.outlook.issuesOf(clusterId, days),
+      cluster: (clusterId) => this.registry.get(clusterId),
+      detached: this.registry.former,
+      pollIntervalMs: (clusterId) => this.pollIntervalMs(clusterId),
+    })
+    this.activeRecorder = isReadOnly(options.mode) ? null : this.recorder
+    this.live = createLive({
+      nowMs: options.nowMs,
+      delayMs: () => this.#sleep?.delayMs() ?? 0,
+      thresholds: this.thresholds,
+      onUpdate: (update) => {
+        if (this.registry.get(update.moment.clusterId)) lifecycle.onUpdate(update)
+      },
+    })
+    this.placements = new Placements({
+      stored: document('placements.json', placementsSchema, []),
+      listedZonesOf: this.registry.zonesOf,
+      hostZones: () => settings.get().zones,
+      viaOf: (clusterId) => targetOf(clusterId)?.via,
+      loaded: () => modules.engines.loaded(),
+      onPlaced: this.live.expected,
+    })
+    this.canaries = new Canaries({
+      ...options,
+      attached,
+      viewOf: this.live.view,
+      stored: document('canaries.json', canariesSchema, []),
+    })
+    this.dependencies = new Dependencies({
+      attached,
+      clusters: this.registry,
+      derivationOf: this.live.lastPublished,
+      stored: document('dependencies.json', dependenciesSchema, []),
+    })
+    this.prometheus = new Prometheus({
+      ...options,
+      stored: document('prometheus.json', sourcesSchema, []),
+      tunnels,
+      kubernetes,
+      targetOf,
+      viewOf: this.live.lastPublishedView,
+      recorded: (query) => this.recorder.series(query),
+    })
+  }
+
+  readonly pollIntervalMs = (clusterId: string): number => {
+    const { intervalMsMin = 0 } = engineOf({ engine: this.registry.get(clusterId)?.kind ?? '' }) ?? {}
+    return Math.max(intervalMsMin, this.#modules.platform.settings.get().pollIntervalMs)
+  }
+
+  readonly thresholds = (clusterId: string): Thresholds =>
+    this.#modules.alerting.health.thresholds(clusterId, thresholdsFor(this.pollIntervalMs(clusterId)))
+
+  /** Waits for the first poll of every cluster. */
+  readonly polled = (): Promise<void> => {
+    const { options, startedAtMs } = this.#modules.platform
+    return waitForFirstPolls({ registry: this.registry, live: this.live, nowMs: options.nowMs, startedAtMs })
+  }
+
+  handlers() {
+    const { registry, live, recorder, placements, polled } = this
+    const { platform, operations } = this.#modules
+    const { nowMs, mode } = platform.options
+    return {
+      ...clusterHandlers({
+        registry,
+        live,
+        lists: this.#lists,
+        recorder,
+        nowMs,
+        startedAtMs: platform.startedAtMs,
+        isLive: !runsForCommand(mode),
+      }),
+      ...summaryHandlers({ registry, live, recorder, nowMs }),
+      ...groupHandlers({ registry, live, past: recorder.past }),
+      ...impactHandlers({
+        clusters: registry,
+        live,
+        placements,
+        polled,
+        verbsOf: operations.operations.handlers['operations.verbs'],
+        formatInEnglish,
+      }),
+      ...recorder.handlers,
+      ...placements.handlers,
+      ...this.canaries.handlers,
+      ...this.dependencies.handlers,
+      ...this.prometheus.handlers,
+    }
+  }
+
+  start(): void {
+    const { platform, alerting } = this.#modules
+    const { nowMs, version } = platform.options
+    this.activeRecorder?.event(
+      consoleEvent(
+        'console-started',
+        'event.console-started',
+        { atMs: platform.startedAtMs, clusterId: null },
+        { version },
+      ),
+    )
+    this.#sleep = createSleepDetector({
+      nowMs,
+      onTick: () => {
+        alerting.health.tick()
+        this.recorder.batch(this.live.tick)
+        limitHeapGrowth()
+      },
+      onGap: (fromMs, toMs) => this.#lifecycle.onWake(fromMs, toMs),
+    })
+  }
+
+  onUpdate(update: ClusterUpdate): void {
+    this.activeRecorder?.onClusterUpdate(update)
+    // A console opened for a single command sends no canary writes.
+    if (!runsForCommand(this.#modules.platform.options.mode)) this.canaries.observe(update)
+  }
+
+  onWake(fromMs: number, toMs: number): void {
+    this.live.resetBaseline()
+    if (toMs - fromMs < GAP_EVENT_MIN_MS) return
+    this.activeRecorder?.event(
+      consoleEvent('console-gap', 'event.console-gap', { atMs: toMs, clusterId: null }, { forMs: toMs - fromMs }),
+    )
+  }
+
+  /** Makes all modules forget a cluster that has left the registry. */
+  remove(clusterId: string, keepsHistory = false): void {
+    this.live.remove(clusterId)
+    this.#lifecycle.forget(clusterId, keepsHistory)
+  }
+
+  forget(clusterId: string, keepsHistory: boolean): void {
+    this.placements.forget(clusterId, keepsHistory)
+    if (keepsHistory) this.recorder.detach(clusterId)
+    else this.recorder.forget(clusterId)
+    for (const part of [this.prometheus, this.canaries, this.dependencies]) part.forget(clusterId)
+  }
+
+  stop(): void {
+    const atMs = this.#modules.platform.options.nowMs()
+    for (const part of [this.#sleep, this.live, this.canaries, this.prometheus]) part?.close()
+    this.activeRecorder?.event(consoleEvent('console-stopped', 'event.console-stopped', { atMs, clusterId: null }))
+  }
+
+  close(): void {
+    this.registry.close()
+    this.recorder.close()
+  }
+}

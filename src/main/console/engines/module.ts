@@ -1,0 +1,99 @@
+/** Attaches clusters of other engines, and polls the members of all clusters. */
+import { consoleEvent } from '../clusters'
+import type { Lifecycle, Module, Modules } from '../module'
+import { runInBackground } from '../platform/background'
+import { Engines } from '.'
+
+export class EnginesModule implements Module {
+  readonly engines: Engines
+  readonly #modules: Modules
+  readonly #lifecycle: Lifecycle
+  #loaded: Promise<void> = Promise.resolve()
+  #pollTimer: NodeJS.Timeout | undefined
+
+  constructor(modules: Modules, lifecycle: Lifecycle) {
+    const { platform, hosts, clusters } = modules
+    const { secrets, nowMs, log } = platform.options
+    const { registry, placements, canaries, dependencies, live, recorder } = clusters
+    this.#modules = modules
+    this.#lifecycle = lifecycle
+    this.engines = new Engines({
+      secrets,
+      nowMs,
+      log,
+      clusters: registry,
+      tunnels: hosts.tunnels,
+      kubernetes: hosts.kubernetes,
+      onObservation: (observation) => {
+        placements.observe(observation)
+        const annotators = [
+          modules.operations.settings.managers,
+          canaries,
+          dependencies,
+          modules.traffic.routes,
+          modules.operations.operations,
+        ]
+        live.observe(annotators.reduce((annotated, each) => each.annotate(annotated), observation))
+      },
+      onExpected: (clusterId, expected) => placements.expect(clusterId, expected),
+      onAttached: ({ id, name, isDeclared }) => {
+        // It has its former id, whose settings may have outlived a crash during the detachment.
+        modules.operations.settings.forget(id)
+        if (!isDeclared) platform.warnOfUnsavedSecrets()
+        recorder.event(
+          consoleEvent(
+            'operation-cluster-attached',
+            'event.cluster-attached',
+            { atMs: nowMs(), clusterId: id },
+            { cluster: name },
+          ),
+        )
+      },
+      onDetached: (clusterId, keepsHistory) => clusters.remove(clusterId, keepsHistory),
+    })
+  }
+
+  handlers() {
+    return this.engines.handlers
+  }
+
+  start(): void {
+    this.poll()
+    this.#loaded = runInBackground(this.#modules.platform.options.log, 'the attached clusters', () =>
+      this.#resumeAttached(),
+    )
+  }
+
+  stop(): void {
+    clearTimeout(this.#pollTimer)
+    this.engines.close()
+  }
+
+  /** Resolves once the attached clusters are loaded. Before the start it resolves at once. */
+  loaded(): Promise<void> {
+    return this.#loaded
+  }
+
+  /** Restarts the single poll loop for the members of all clusters, managed and attached. */
+  poll(): void {
+    clearTimeout(this.#pollTimer)
+    if (this.#lifecycle.isStopping()) return
+    const { pollIntervalMs } = this.#modules.platform.settings.get()
+    this.#pollTimer = setTimeout(() => this.poll(), pollIntervalMs)
+    this.engines.pollAll(pollIntervalMs)
+    this.#modules.managed.clusters.poll()
+  }
+
+  async #resumeAttached(): Promise<void> {
+    const { platform, clusters } = this.#modules
+    await this.engines.resume()
+    for (const { id, name, isManaged } of clusters.registry.list())
+      if (!isManaged && !this.engines.has(id))
+        platform.notices.raise(`invalid-record-${id}`, 'warning', 'notice.record-invalid', {
+          cluster: name,
+          file: platform.directory.file('clusters.json'),
+        })
+    this.engines.pollAll()
+    platform.warnOfUnsavedSecrets()
+  }
+}

@@ -1,0 +1,39 @@
+/** Looks ahead: anomalies, forecasts and tuning advice. */
+import type { Lifecycle, Module, Modules } from '../module'
+import { runsForCommand } from '../options'
+import type { Outlook } from './outlook'
+import { openOutlook } from './outlook/handlers'
+import { openTuner, type Tuner } from './tuning/handlers'
+
+export class ForesightModule implements Module {
+  readonly outlook: Outlook
+  readonly #tuner: Tuner
+
+  constructor({ platform, hosts, clusters, managed, operations }: Modules, lifecycle: Lifecycle) {
+    const { options, document, ha } = platform
+    const { registry, live, recorder } = clusters
+    const sources = { nowMs: options.nowMs, registry, live, recorder }
+    this.outlook = openOutlook({ ...sources, hosts: hosts.used })
+    this.#tuner = openTuner({
+      ...sources,
+      document,
+      managed: managed.clusters,
+      modeOf: (clusterId) => operations.settings.settings(clusterId).mode,
+      mayAct: () => !runsForCommand(options.mode) && !lifecycle.isStopping() && (ha.role() ?? 'active') === 'active',
+      connect: (channel, caller) => lifecycle.serve(channel, caller),
+    })
+  }
+
+  handlers() {
+    return { ...this.outlook.handlers, ...this.#tuner.handlers }
+  }
+
+  forget(clusterId: string): void {
+    this.outlook.forget(clusterId)
+    this.#tuner.forget(clusterId)
+  }
+
+  stop(): void {
+    this.#tuner.close()
+  }
+}

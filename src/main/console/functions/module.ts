@@ -1,0 +1,76 @@
+/** Runs the user's code on events, on schedules and as steps of operations. */
+import { storedFunctionsSchema } from '../../../contract/functions'
+import type { Config } from '../../config'
+import type { Module, Modules } from '../module'
+import { isReadOnly, runsForCommand } from '../options'
+import { FUNCTIONS_FILE } from '../platform/data-directory/format'
+import { Functions } from '.'
+import { functionHandlers } from './handlers'
+
+export class FunctionsModule implements Module {
+  readonly functions: Functions
+  readonly #modules: Modules
+
+  constructor(modules: Modules) {
+    const { options, directory, document, notices, settings, ha } = modules.platform
+    const { registry, live, recorder } = modules.clusters
+    this.#modules = modules
+    this.functions = new Functions({
+      ...options,
+      ha,
+      network: modules.hosts.network,
+      viewOf: live.lastPublishedView,
+      pollIntervalMs: () => settings.get().pollIntervalMs,
+      primaryOf: modules.traffic.discovery.primaryOf,
+      stored: document('functions.json', storedFunctionsSchema, { functions: [] }),
+      file: directory.isReadOnly ? null : directory.file(FUNCTIONS_FILE),
+      runsForCommand: runsForCommand(options.mode),
+      clusters: () => registry.list(),
+      cluster: registry.get,
+      detached: registry.former,
+      setIssue: (code, issue, key = code) => {
+        modules.alerting.health.setConsoleIssue(code, issue, key)
+        // The window shows alerts by cluster, and these have none.
+        if (issue === null) notices.withdraw(key)
+        else notices.raise(key, issue.severity, issue.sentence.key, issue.sentence.parameters)
+      },
+      onSetAside: (file) => notices.raise('functions-set-aside', 'warning', 'notice.file-set-aside', { file }),
+    })
+    recorder.subscribe(this.functions.onHappening)
+  }
+
+  handlers() {
+    const { platform, access, alerting } = this.#modules
+    const { registry, recorder } = this.#modules.clusters
+    return functionHandlers(this.functions, {
+      nowMs: platform.options.nowMs,
+      holderOf: (token) => access.tokens.authenticate(token, 'api')?.name,
+      pollIntervalMs: () => platform.settings.get().pollIntervalMs,
+      cluster: registry.get,
+      past: recorder.past,
+      incident: (id) => alerting.incidents.find(id),
+      recorded: ({ limit, beforeId, ...wanted }) =>
+        recorder.events(
+          { ...wanted, nodeIds: [], severities: [], text: '', fromMs: null, toMs: null },
+          limit,
+          beforeId,
+        ),
+    })
+  }
+
+  configure(config: Config): void {
+    this.functions.declare(config)
+  }
+
+  start(): void {
+    if (!isReadOnly(this.#modules.platform.options.mode)) this.functions.start()
+  }
+
+  forget(clusterId: string, keepsHistory: boolean): void {
+    this.functions.forget(clusterId, keepsHistory)
+  }
+
+  stop(): Promise<void> {
+    return this.functions.close()
+  }
+}

@@ -1,0 +1,80 @@
+/** Reaches other machines, over SSH and through Kubernetes, and monitors the hosts that are in use. */
+import { parseFromAgent } from '../../../contract/agent'
+import { Kubernetes } from '../../kubernetes'
+import { openConnectionPool, removeStaleTunnels, Tunnels } from '../../ssh'
+import type { Module, Modules } from '../module'
+import { Hosts, localHost, watchNetworkChanges, type Roaming } from '.'
+import { openAllowedCommands } from './allowed-commands'
+import { createConnectionTraces } from './connection-traces'
+import { hostHandlers } from './handlers'
+import { createPromptBroker, type PromptBroker } from './prompts'
+import { openSavedSecrets } from './saved-secrets'
+import { UsedHosts } from './used-hosts'
+
+export class HostsModule implements Module {
+  readonly prompts: PromptBroker
+  readonly hosts: Hosts
+  readonly used: UsedHosts
+  readonly kubernetes = new Kubernetes({ mayRun: (prompt) => this.prompts.questions.mayRun(prompt) })
+  readonly network = (sshConfig: string | null): ReturnType<Hosts['network']> => this.hosts.network(sshConfig)
+  readonly tunnels = (via: string, sshConfig: string | null): Tunnels => new Tunnels(this.network(sshConfig), via)
+  readonly #traces = createConnectionTraces()
+  readonly #roaming: Roaming
+
+  constructor(modules: Modules) {
+    const { options, directory, document, settings } = modules.platform
+    const { log, nowMs } = options
+    this.prompts = createPromptBroker(openAllowedCommands(document), openSavedSecrets(document, options.secrets, log))
+    this.hosts = new Hosts({
+      local: localHost({ directory: directory.file('sandboxes'), fork: options.forkAgent, parse: parseFromAgent, log }),
+      network: (config, { acceptNew, allowCommands }) =>
+        openConnectionPool({
+          config,
+          questions: allowCommands ? this.prompts.allowing : this.prompts.questions,
+          acceptNew,
+          onStep: this.#traces.recordStep,
+        }),
+      programs: options.programs,
+      version: options.version,
+      nodeFile: () => settings.get().nodeFile,
+      log,
+      onStep: this.#traces.recordStep,
+    })
+    this.used = new UsedHosts({
+      nowMs,
+      onStep: this.#traces.recordStep,
+      onMetrics: (...args) => modules.clusters.activeRecorder?.recordHostMetrics(...args),
+      network: this.network,
+      clusters: () => modules.clusters.registry.list(),
+      targetOf: (clusterId) => modules.engines.engines.targetOf(clusterId),
+      stateOf: (clusterId) => {
+        const state = modules.managed.clusters.state(clusterId)
+        return state.ok ? state.value : null
+      },
+    })
+    if (options.mode === 'history') this.used.close()
+    this.#roaming = watchNetworkChanges(this.hosts, this.used)
+  }
+
+  handlers() {
+    return hostHandlers({ prompts: this.prompts, traces: this.#traces, used: this.used })
+  }
+
+  resume(): void {
+    removeStaleTunnels()
+  }
+
+  onWake(): void {
+    void this.#roaming.reconnect()
+  }
+
+  stop(): void {
+    this.#roaming.close()
+    this.used.close()
+  }
+
+  close(): void {
+    this.hosts.close()
+    this.kubernetes.close()
+  }
+}

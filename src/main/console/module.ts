@@ -1,0 +1,64 @@
+/** The life cycle that all modules share. service.ts has the order of each step. */
+import type { ConsoleContract } from '../../contract/console'
+import type { Channel } from '../../wire/channel'
+import type { Caller, Handlers } from '../../wire/handlers'
+import type { Config } from '../config'
+import type { AccessModule } from './access/module'
+import type { AlertingModule } from './alerting/module'
+import type { ClusterUpdate } from './clusters/live'
+import type { ClustersModule } from './clusters/module'
+import type { EnginesModule } from './engines/module'
+import type { ForesightModule } from './foresight/module'
+import type { FunctionsModule } from './functions/module'
+import type { HostsModule } from './hosts/module'
+import type { ManagedModule } from './managed/module'
+import type { OperationsModule } from './operations/module'
+import type { PlatformModule } from './platform/module'
+import type { SitesModule } from './sites/module'
+import type { TrafficModule } from './traffic/module'
+
+/** A constructor may use the modules that are constructed before it, and the others only in callbacks. */
+export interface Modules {
+  readonly platform: PlatformModule
+  readonly hosts: HostsModule
+  readonly sites: SitesModule
+  readonly clusters: ClustersModule
+  readonly alerting: AlertingModule
+  readonly managed: ManagedModule
+  readonly engines: EnginesModule
+  readonly traffic: TrafficModule
+  readonly access: AccessModule
+  readonly functions: FunctionsModule
+  readonly operations: OperationsModule
+  readonly foresight: ForesightModule
+}
+
+/** The steps, in the order of a console's life. The mode `history` skips `load`, `configure`, `start` and `resume`. */
+export interface Module {
+  /** Called once, when all modules exist. */
+  handlers?(): Partial<Handlers<ConsoleContract>>
+  /** Reads what the configuration may refer to. Starts nothing. */
+  load?(): Promise<void>
+  /** Applies its sections, at the start and at each reload. The clusters are already declared. */
+  configure?(config: Config): void
+  /** Starts what must run before the first command is served. */
+  start?(): Promise<void> | void
+  /** Starts the work in the background. */
+  resume?(): void
+  onUpdate?(update: ClusterUpdate): void
+  /** The process was suspended during this span. */
+  onWake?(fromMs: number, toMs: number): void
+  /** The cluster has left the registry. */
+  forget?(clusterId: string, keepsHistory: boolean): void
+  /** Ends its activity. Storage and connections to hosts are still open. */
+  stop?(): Promise<void> | void
+  /** Releases what other modules need while they stop. */
+  close?(): void
+}
+
+/** What a module may ask of the console as a whole. Each step reaches all modules. */
+export interface Lifecycle extends Required<Pick<Module, 'onUpdate' | 'onWake' | 'forget'>> {
+  isStopping(): boolean
+  /** Serves a caller within this process, through the guard. */
+  serve(channel: Channel, caller: Caller): void
+}

@@ -1,0 +1,128 @@
+/** Plans and runs changes to clusters, and guards them against drains. */
+import type { Config } from '../../config'
+import { impactSubjectOf } from '../clusters/placement'
+import { canFire, declaredManager } from '../engines'
+import type { Module, Modules } from '../module'
+import { runsForCommand } from '../options'
+import { runInBackground } from '../platform/background'
+import { formatInEnglish } from '../platform/messages'
+import { Approvals, approvalsSchema, Operations } from '.'
+import { DrainGuard } from './drain-guard'
+import { detectedManagersSchema, operationSettingsSchema, OperationSettingsStore } from './settings'
+
+export class OperationsModule implements Module {
+  readonly settings: OperationSettingsStore
+  readonly approvals: Approvals
+  readonly operations: Operations
+  readonly drainGuard: DrainGuard
+  readonly #modules: Modules
+
+  constructor(modules: Modules) {
+    const { options, document, ha } = modules.platform
+    const { registry, live, placements, recorder, polled } = modules.clusters
+    const { engines } = modules.engines
+    this.#modules = modules
+    this.settings = new OperationSettingsStore({
+      ...options,
+      stored: document('operation-settings.json', operationSettingsSchema, []),
+      detected: document('managers.json', detectedManagersSchema, []),
+      declaredManager,
+      polled,
+      cluster: registry.get,
+      members: (clusterId) => engines.attached(clusterId)?.observed.expected ?? [],
+      network: modules.hosts.network,
+    })
+    this.approvals = new Approvals(ha.openList('approvals', approvalsSchema), options.nowMs)
+    this.operations = this.#openOperations()
+    this.drainGuard = new DrainGuard({
+      nowMs: options.nowMs,
+      attached: engines.attached,
+      formatInEnglish,
+      loaded: () => modules.engines.loaded(),
+      clusters: registry.list,
+      poll: (clusterId) => engines.observeAll(clusterId),
+      subjectOf: (id) => impactSubjectOf({ clusters: registry, live, placements }, id),
+      shared: ha,
+      event: (event) => recorder.event(event),
+      audit: modules.access.audit.record,
+    })
+  }
+
+  handlers() {
+    return {
+      ...this.settings.handlers,
+      ...this.approvals.handlers,
+      ...this.operations.handlers,
+      ...this.drainGuard.handlers,
+    }
+  }
+
+  configure(config: Config): void {
+    this.drainGuard.declare(config.drainGuard ?? null)
+  }
+
+  resume(): void {
+    const { options, directory } = this.#modules.platform
+    if (runsForCommand(options.mode)) return
+    if (!directory.isReadOnly) this.operations.watch()
+    void runInBackground(options.log, 'the interrupted operations', () => this.#warnOfInterrupted())
+  }
+
+  forget(clusterId: string): void {
+    this.settings.forget(clusterId)
+  }
+
+  stop(): Promise<void> {
+    return this.operations.close()
+  }
+
+  #openOperations(): Operations {
+    const { platform, clusters, managed, traffic, functions, access } = this.#modules
+    const { options, directory, ha, notices } = platform
+    const { registry, live, activeRecorder } = clusters
+    const { engines } = this.#modules.engines
+    const operations = new Operations({
+      ...options,
+      directory: directory.isReadOnly ? null : directory.file('operations'),
+      ha,
+      onInterrupted: () => void this.#warnOfInterrupted(),
+      cluster: async (clusterId) => {
+        await this.#modules.engines.loaded()
+        const info = registry.get(clusterId)
+        if (info?.isManaged) return managed.operable(info)
+        const cluster = info && (await engines.operable(info, () => live.view(clusterId)))
+        const own = canFire('primary-unconfirmed', engines.attached(clusterId)) ? [traffic.discovery.confirmVerb] : []
+        return (
+          cluster && {
+            ...cluster,
+            verbs: async () => [...(await cluster.verbs()), ...own],
+            lastResponses: () => live.lastResponses(clusterId),
+            promotedAtMs: () => this.operations.promotedAtMs(clusterId),
+          }
+        )
+      },
+      settings: (clusterId) => this.settings.settings(clusterId),
+      logins: (clusterId) => this.settings.logins(clusterId),
+      shell: (...args) => this.settings.shell(...args),
+      participants: () => [functions.functions.participant, traffic.routes.participant],
+      requireApproval: (plan) => this.approvals.requireFor(plan),
+      audit: access.audit.record,
+    })
+    operations.subscribe((run) => {
+      notices.withdraw(`interrupted-${run.plan.id}`)
+      activeRecorder?.onRun(run)
+    })
+    return operations
+  }
+
+  async #warnOfInterrupted(): Promise<void> {
+    const { options, ha, notices } = this.#modules.platform
+    // Another server may have finished them.
+    await ha.joined()
+    for (const { plan } of await this.operations.interrupted()) {
+      const { id, clusterName: cluster } = plan
+      options.log.warn(`An operation on ${cluster} was interrupted. See: quorate operations show ${id}`)
+      notices.raise(`interrupted-${id}`, 'warning', 'notice.operation-interrupted', { id, cluster })
+    }
+  }
+}

@@ -1,0 +1,157 @@
+/** What every module builds on: the data directory, notices, settings, high availability and metrics. */
+import { SETTINGS_DEFAULTS, settingsSchema, type Settings, type SystemStatus } from '../../../contract/system'
+import { createTopic, type Topic } from '../../../wire/topic'
+import type { Config } from '../../config'
+import { portOwner } from '../hosts'
+import type { Module, Modules } from '../module'
+import { runsForCommand, type ConsoleOptions } from '../options'
+import { runInBackground } from './background'
+import { configHandlers } from './config'
+import type { DataDirectory, OpenDocument } from './data-directory'
+import { Ha, haStateSchema } from './ha'
+import { MetricsEndpoint } from './metrics'
+import { createNotices, createSettings, UpdateChecker, type Notices, type SettingsStore } from './system'
+import { restoreDeferredNotices } from './system/deferred-notices'
+import { systemHandlers } from './system/handlers'
+import { reportingInvalidData } from './system/stored-data-notices'
+
+export class PlatformModule implements Module {
+  readonly options: ConsoleOptions
+  readonly directory: DataDirectory
+  readonly startedAtMs: number
+  readonly notices: Notices
+  readonly document: OpenDocument
+  readonly ha: Ha
+  readonly settings: SettingsStore
+  readonly metrics: MetricsEndpoint
+  readonly #modules: Modules
+  readonly #updates: UpdateChecker | null
+  readonly #saveDeferredNotices: () => void
+  /** Null while the modules are constructed, which already raises notices. */
+  #statuses: Topic<SystemStatus> | null = null
+  #secretStore: SystemStatus['secretStore'] = 'system'
+  /** The configuration in force. */
+  #config: Config | undefined
+
+  constructor(modules: Modules, options: ConsoleOptions, directory: DataDirectory) {
+    const isForCommand = runsForCommand(options.mode)
+    this.#modules = modules
+    this.options = options
+    this.directory = directory
+    this.startedAtMs = options.nowMs()
+    this.notices = createNotices(options.nowMs, () => this.#publishStatus())
+    this.document = reportingInvalidData(directory, this.notices)
+    this.#saveDeferredNotices = restoreDeferredNotices(this.document, this.notices, isForCommand)
+    this.ha = new Ha({
+      ...options,
+      dataDirectory: directory.path,
+      registry: { list: () => modules.clusters.registry.list(), get: (id) => modules.clusters.registry.get(id) },
+      notices: this.notices,
+      state: this.document('ha.json', haStateSchema, { writer: null, pending: [] }),
+      openFile: (name, schema) => this.document(`${name}.json`, schema, []),
+    })
+    this.ha.onChange(() => this.#publishStatus())
+    this.#updates = isForCommand ? null : new UpdateChecker(options.version, this.notices)
+    this.settings = createSettings(this.document('settings.json', settingsSchema, SETTINGS_DEFAULTS), (settings) => {
+      modules.engines.poll()
+      modules.clusters.placements.refresh()
+      modules.clusters.recorder.setRetentionDays(settings.retentionDays)
+      this.#applySettings(settings)
+    })
+    this.metrics = new MetricsEndpoint({
+      ...options,
+      isDisabled: isForCommand,
+      directory,
+      notices: this.notices,
+      portOwner,
+      haStatus: () => this.ha.status(),
+      otherFamilies: () => modules.functions.functions.metricFamilies(),
+      clusters: () => modules.clusters.registry.list(),
+      viewOf: (clusterId) => modules.clusters.live.lastPublishedView(clusterId),
+      alertsOf: (clusterId) => modules.alerting.health.open(clusterId),
+    })
+  }
+
+  handlers() {
+    const { notices, settings, document } = this
+    const { clusters, alerting, traffic } = this.#modules
+    this.#statuses = createTopic<SystemStatus>()
+    return {
+      ...this.metrics.handlers,
+      ...systemHandlers({ notices, settings, statuses: this.#statuses, status: () => this.#status() }),
+      ...configHandlers(() => ({
+        config: this.#config,
+        registry: clusters.registry,
+        placements: clusters.placements,
+        document,
+        settings: settings.get(),
+        receivers: alerting.receivers.handlers['receivers.list']().value,
+        routes: traffic.routes.stored(),
+        meshRules: traffic.mesh.rules(),
+      })),
+    }
+  }
+
+  configure(config: Config): void {
+    this.#config = config
+    this.#publishStatus()
+    void this.ha.declare(config.ha ?? null)
+  }
+
+  resume(): void {
+    void runInBackground(this.options.log, 'the secret store', () => this.#checkSecretStore())
+    this.#applySettings(this.settings.get())
+  }
+
+  async stop(): Promise<void> {
+    await this.ha.close()
+    this.metrics.close()
+    this.#updates?.close()
+  }
+
+  close(): void {
+    this.#saveDeferredNotices()
+    this.directory.close()
+  }
+
+  /** Warns that the secret store is unavailable, but only if there are secrets to store. */
+  warnOfUnsavedSecrets(): void {
+    if (this.#secretStore !== 'system' && this.#modules.engines.engines.hasUnsavedSecrets)
+      this.notices.raise('secrets-in-memory', 'info', 'notice.secrets-in-memory')
+  }
+
+  async #checkSecretStore(): Promise<void> {
+    if ((await this.options.secrets.seal('quorate')) !== null) return
+    this.#secretStore = 'memory-only'
+    this.#publishStatus()
+    this.warnOfUnsavedSecrets()
+  }
+
+  #applySettings(settings: Settings): void {
+    this.options.onTheme?.(settings.theme)
+    void this.#updates?.applySettings(settings)
+    this.metrics.applySettings(settings.metrics)
+  }
+
+  #status(): SystemStatus {
+    const [{ version, transport }, ha] = [this.options, this.ha.status()]
+    return {
+      version,
+      transport,
+      dataDirectory: this.directory.path,
+      databaseBytes: this.#modules.clusters.recorder.databaseBytes(),
+      secretStore: this.#secretStore,
+      startedAtMs: this.startedAtMs,
+      ...(this.options.config && {
+        configFile: this.options.config.file,
+        declaredSettings: this.settings.declaredFields(),
+      }),
+      notices: this.notices.list(),
+      ...(ha && { ha }),
+    }
+  }
+
+  #publishStatus(): void {
+    this.#statuses?.publish(this.#status())
+  }
+}

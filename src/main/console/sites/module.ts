@@ -1,0 +1,38 @@
+/** Shows the clusters of other consoles in this one. */
+import type { Module, Modules } from '../module'
+import { runsForCommand } from '../options'
+import { siteDialer, Sites, storedSitesSchema, WITHOUT_SITES } from '.'
+
+export class SitesModule implements Module {
+  readonly sites: Sites
+  readonly #modules: Modules
+
+  constructor(modules: Modules) {
+    const { options, document } = modules.platform
+    this.#modules = modules
+    this.sites = new Sites({
+      ...options,
+      stored: document('sites.json', storedSitesSchema, []),
+      dial: siteDialer(options.version, modules.hosts.tunnels),
+      notify: (...args) => modules.clusters.recorder.notify(...args),
+      onStatus: () => modules.alerting.badge.refresh(),
+    })
+  }
+
+  /** For callers who do not own the sites. `withSites` replaces them for the owner. */
+  handlers() {
+    return WITHOUT_SITES
+  }
+
+  resume(): void {
+    if (!runsForCommand(this.#modules.platform.options.mode)) this.sites.start()
+  }
+
+  onWake(): void {
+    this.sites.wake()
+  }
+
+  stop(): void {
+    this.sites.close()
+  }
+}

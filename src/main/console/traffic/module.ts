@@ -1,0 +1,78 @@
+/** Leads clients to the right member: discovery, routes and the mesh. */
+import type { Config } from '../../config'
+import type { ClusterUpdate } from '../clusters/live'
+import type { Module, Modules } from '../module'
+import { runsForCommand } from '../options'
+import { openDiscovery, type Discovery } from './discovery/handlers'
+import type { Mesh, Routes } from './routes'
+import { declareRoutes, openRoutes } from './routes/handlers'
+
+export class TrafficModule implements Module {
+  readonly discovery: Discovery
+  readonly routes: Routes
+  readonly mesh: Mesh
+  readonly #modules: Modules
+
+  constructor(modules: Modules) {
+    const { options, directory, document, ha, notices } = modules.platform
+    const { registry, live, recorder, activeRecorder } = modules.clusters
+    const { engines } = modules.engines
+    this.#modules = modules
+    this.discovery = openDiscovery({
+      options,
+      document,
+      registry,
+      live,
+      recorder,
+      ha,
+      notices,
+      latestRun: (clusterId) => modules.operations.operations.latestRun(clusterId),
+      viaOf: (clusterId) => engines.targetOf(clusterId)?.via,
+    })
+    ;[this.routes, this.mesh] = openRoutes({
+      options,
+      directory,
+      document,
+      ha,
+      registry,
+      engines,
+      hosts: modules.hosts.hosts,
+      discovery: this.discovery,
+      managed: modules.managed.clusters,
+      record: (event) => activeRecorder?.event(event),
+    })
+  }
+
+  handlers() {
+    return { ...this.discovery.handlers, ...this.routes.handlers, ...this.mesh.handlers }
+  }
+
+  configure(config: Config): void {
+    this.discovery.declare(config.file, config.discovery ?? {}, config.services ?? [])
+    this.mesh.declare(config.file, config.mesh?.rules ?? [])
+    declareRoutes(config, this.routes, this.#modules.clusters.registry)
+  }
+
+  start(): Promise<void> {
+    return this.discovery.start()
+  }
+
+  resume(): void {
+    const { platform, engines } = this.#modules
+    if (!runsForCommand(platform.options.mode)) void engines.loaded().then(() => this.routes.start())
+  }
+
+  onUpdate(update: ClusterUpdate): void {
+    this.discovery.observe(update)
+  }
+
+  forget(clusterId: string): void {
+    this.discovery.forget(clusterId)
+  }
+
+  async stop(): Promise<void> {
+    this.mesh.close()
+    await this.routes.close()
+    await this.discovery.close()
+  }
+}
