@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
+import { SBOM, sbomOf } from './package/sbom.mjs'
 import { SetupFailure } from './setup/failure.mjs'
 import { withLock } from './setup/lock.mjs'
 import { root } from './setup/places.mjs'
@@ -72,6 +73,13 @@ async function buildInto(next) {
   }
 }
 
+function writeSbom() {
+  const manifest = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'))
+  const files = ['main', 'renderer'].map((part) => path.join(out, part, 'licences.md')).filter(existsSync)
+  const licences = files.map((file) => readFileSync(file, 'utf8')).join('\n')
+  writeFileSync(path.join(out, 'main', SBOM), sbomOf(manifest, licences, manifest.dependencies))
+}
+
 export async function buildApp({ force = false, withoutWindow = false } = {}) {
   if (withoutWindow) process.env.QUORATE_BUILD_WITHOUT_WINDOW = '1'
   if (!force && readStamp() === inputsHash()) return 'unchanged'
@@ -83,6 +91,7 @@ export async function buildApp({ force = false, withoutWindow = false } = {}) {
     const next = path.join(root, 'out', `next-${process.pid}`)
     try {
       await buildInto(next)
+      writeSbom()
     } finally {
       rmSync(next, { recursive: true, force: true })
     }

@@ -5,6 +5,7 @@ import { gzipSync } from 'node:zlib'
 import { build } from 'vite'
 import { inRoot } from '../setup/places.mjs'
 import { manPage } from './man-page.mjs'
+import { SBOM, sbomOf } from './sbom.mjs'
 
 export const manifest = JSON.parse(readFileSync(inRoot('package.json'), 'utf8'))
 
@@ -73,6 +74,7 @@ export async function stage(folder, electron) {
     ...['main', 'renderer'].map((part) => take(at(`app/out/${part}/${LICENCES}`))),
   ].join('\n')
   put(at(`beside/${LICENCES}`), licences)
+  put(at(`beside/${SBOM}`), sbomOf(manifest, licences, { electron: electron.version }))
   cpSync(
     electron.sqliteBinding ??
       inRoot('node_modules', 'better-sqlite3', 'prebuilds', `${process.platform}-${process.arch}.node`),

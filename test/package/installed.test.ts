@@ -50,6 +50,7 @@ it('holds only what runs, and what a desktop needs', () => {
     'grafana-dashboard.json',
     'licences.md',
     'quorate.schema.json',
+    'sbom.cdx.json',
   ])
   expect(existsSync(path.join(resources, 'docs/guide/README.md'))).toBe(true)
   // From the .deb: a small system may be set to install no manuals.
