@@ -441,7 +441,7 @@ export class Operations {
         let isStarted = false
         try {
           const restored = await this.#restore(operation, cluster, fence)
-          const work = restored === null ? refusals.NOT_REPRODUCIBLE : await prepare(restored)
+          const work = restored === null ? refusals.notRestorable(operation.journal.header) : await prepare(restored)
           if (typeof work !== 'function') return work
           await fence.commit()
           if (!fence.holds()) return TERM_ENDED
@@ -540,6 +540,7 @@ export class Operations {
   /** Returns null unless the verb derives the steps that the user saw. */
   async #restore(operation: StoredOperation, cluster: OperableCluster, fence = NO_FENCE): Promise<Restored | null> {
     const { journal, progress } = operation
+    if (journal.header.foreign !== undefined) return null
     const verb = (await cluster.verbs()).find(({ id }) => id === progress.plan.verb)
     const logins = await this.#ports.logins(cluster.info.id)
     try {

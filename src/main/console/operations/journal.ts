@@ -15,6 +15,8 @@ export interface JournalHeader {
   readonly version: 1
   readonly plan: Plan
   readonly safePoints: readonly number[]
+  /** Why the plan of another server was stored without its basis. */
+  readonly foreign?: 'file' | 'host-commands'
 }
 
 /** The arguments of `Verb.plan`, and the steps that other domains add. */

@@ -439,10 +439,22 @@ test('a published plan brings no host command, and a malformed one is ignored', 
   published.basis.snapshot.services = { n1: { host: 'db1', stop: 'true', start: 'true' } }
   put('operations/plans/0000000a', published)
   put('operations/runs/0000000a', [{ type: 'applied', atMs: NOW, operator: 'ann', reason: null }])
-  expect(await servers[0].ended()).toMatchObject({ state: 'interrupted', failure: { message: {} } })
+  expect(await servers[0].ended()).toMatchObject({
+    state: 'interrupted',
+    failure: { message: { en: expect.stringContaining('host commands that differ') } },
+  })
   expect(world.cluster.sent).toEqual([])
   put('operations/plans/0000000b', { cluster: 'Shop', header: { version: 1, plan: { id: '0000000b' } } })
   expect(await servers[0].call('get', { id: '0000000b' })).toBeUndefined()
+})
+
+test("a plan with another server's file is refused for that reason", async () => {
+  const { servers, keys, put } = setUpServers()
+  const published = keys.get(`operations/plans/${(await servers[1].plan()).id}`)
+  published.header.plan.id = '0000000a'
+  published.basis.request.file = '/var/snapshot.db'
+  put('operations/plans/0000000a', published)
+  expect((await servers[0].finish('apply', { id: '0000000a' })).message.en).toContain('--file is a path on that server')
 })
 
 const ADDED = ['before', 'before-restart', 'before-pause', 'in-pause', 'after-pause', 'after-restart', 'after']

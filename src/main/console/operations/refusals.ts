@@ -1,6 +1,7 @@
 /** Why a plan is not applied, or a run not continued, undone or cancelled. Pure. */
 import type { Refusal } from '../../../contract/operations'
 import { isRunning, needsDecision, type Explanation, type Plan, type Run } from '../../../contract/plans'
+import type { JournalHeader } from './journal'
 import { text } from './verb'
 
 const PLAN_AGAIN = text('Make a new plan.', '请重新生成计划。')
@@ -23,7 +24,7 @@ export const SETTINGS_CHANGED: Refusal = {
   ),
   advice: PLAN_AGAIN,
 }
-export const NOT_REPRODUCIBLE: Refusal = {
+const NOT_REPRODUCIBLE: Refusal = {
   code: 'wrong-state',
   message: text(
     'The steps of this plan cannot be restored: another version of Quorate made it, or its files are damaged.',
@@ -34,6 +35,27 @@ export const NOT_REPRODUCIBLE: Refusal = {
     '请检查集群；如操作已开始则将其取消，然后重新生成计划。',
   ),
 }
+const FOREIGN = {
+  file: text(
+    'Another server made this plan, and its --file is a path on that server. It cannot run here.',
+    '此计划由另一台服务器生成，其 --file 是那台服务器上的路径，无法在此运行。',
+  ),
+  'host-commands': text(
+    'Another server made this plan, with host commands that differ from those of this server.',
+    '此计划由另一台服务器生成，其主机命令与此服务器的不同。',
+  ),
+}
+export const notRestorable = ({ foreign }: JournalHeader): Refusal =>
+  foreign === undefined
+    ? NOT_REPRODUCIBLE
+    : {
+        code: 'wrong-state',
+        message: FOREIGN[foreign],
+        advice: text(
+          'Cancel the operation if it has started, and make a new plan on this server.',
+          '如操作已开始则将其取消，然后在此服务器上重新生成计划。',
+        ),
+      }
 export const SUPERSEDED: Explanation = {
   message: text('A group is being recovered by force.', '正在强制恢复一个组。'),
   advice: text(

@@ -261,11 +261,13 @@ export class SharedOperations {
     const clusterId = ha.idOf(cluster)
     if (clusterId === null) return undefined
     // Host commands come only from this server's configuration, and a path belongs to the server that was given it.
-    const isUsable =
-      basis !== null &&
-      basis.request.file === undefined &&
-      isDeepStrictEqual(basis.snapshot.services, this.#ports.settings(clusterId).services)
-    this.#store.add({ ...header, plan: { ...header.plan, clusterId } }, isUsable ? (basis as never) : null)
+    const hasOwnCommands =
+      !basis || isDeepStrictEqual(basis.snapshot.services, this.#ports.settings(clusterId).services)
+    const foreign = basis?.request.file !== undefined ? 'file' : hasOwnCommands ? null : 'host-commands'
+    this.#store.add(
+      { ...header, plan: { ...header.plan, clusterId }, ...(foreign && { foreign }) },
+      foreign ? null : (basis as never),
+    )
     return this.#store.get(id)
   }
 
