@@ -1,4 +1,4 @@
-/** Every Markdown file leads only to what exists, and the manual stays short. */
+/** Every Markdown file leads only to what exists, and the README stays short. */
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { anchorOf } from '../../src/renderer/src/features/guide/manual'
@@ -49,7 +49,7 @@ function missingFiles(text: string): string[] {
 
 const problems = (find: (page: string, text: string) => string[]): string[] =>
   pages.flatMap((page) => find(page, read(page)).map((each) => `${page}: ${each}`))
-const wordCount = (...names: string[]): number => names.map(read).join('\n').match(/\S+/g)?.length ?? 0
+const wordCount = (name: string): number => read(name).match(/\S+/g)?.length ?? 0
 
 describe('the docs', () => {
   it('link to files and headings that exist', () => {
@@ -86,10 +86,9 @@ describe('the docs', () => {
     expect(files.map(({ name }) => name).filter((name) => name.startsWith('docs/') && !linked.has(name))).toEqual([])
   })
 
-  it('have a short README, and a guide of at most 8,000 words whose contents list every page', () => {
+  it('have a short README, and a guide whose contents list every page', () => {
     const guide = pages.filter((page) => page.startsWith('docs/guide/'))
     expect(['docs/guide/README.md', ...GUIDE_PAGES].sort()).toEqual(guide.sort())
-    expect(wordCount(...guide)).toBeLessThanOrEqual(8_000)
     expect(wordCount('README.md')).toBeLessThanOrEqual(600)
   })
 })

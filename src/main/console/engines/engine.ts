@@ -40,7 +40,7 @@ export interface MemberResponse {
    */
   readonly hints?: readonly string[]
   /**
-   * For engines with untrusted addresses (`hasHearsay`): the endpoints among `members` and `hints` that an ordinary
+   * For engines with `hasUntrustedMembers`: the endpoints among `members` and `hints` that an ordinary
    * client cannot have forged.
    */
   readonly allowedEndpoints?: readonly string[]
