@@ -39,6 +39,8 @@ export interface TokenInfo extends NewToken {
   readonly createdAtMs: number | null
   readonly createdBy: string | null
   readonly isDeclared: boolean
+  /** Absent unless it is disabled. */
+  readonly enabled?: boolean
 }
 
 export interface Identity extends Pick<NewToken, 'name' | 'role' | 'clusters'> {

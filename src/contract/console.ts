@@ -27,6 +27,7 @@ import { tuningContract } from './tuning'
 import { placementContract } from './placement'
 import { prometheusContract } from './prometheus'
 import { receiversContract } from './receivers'
+import { resourcesContract } from './resources'
 import { routesContract } from './routes'
 import { meshContract } from './mesh'
 import { managedContract } from './managed'
@@ -66,6 +67,7 @@ export const consoleContract = {
   ...accessContract,
   ...auditContract,
   ...configContract,
+  ...resourcesContract,
   ...hostsContract,
   ...historyContract,
   ...healthContract,

@@ -33,18 +33,6 @@ export interface HaStatus {
 /** The condition of a plan that must be waived while etcd is unreachable. */
 export const HA_CONDITION = 'ha-election'
 
-export type SharedListName =
-  | 'acknowledgements'
-  | 'approvals'
-  | 'mesh-authorities'
-  | 'mesh-rules'
-  | 'notifications'
-  | 'primaries'
-  | 'routes'
-  | 'services'
-  | 'silences'
-  | 'tokens'
-
 /**
  * A stored list that all servers share, entry by entry. A removal always takes effect, and a change of an entry that
  * another server has removed is dropped. Without high availability it is a local file.
@@ -60,6 +48,6 @@ export interface SharedList<Entry> {
 }
 
 export type OpenSharedList = <Entry extends { readonly id: string }>(
-  name: SharedListName,
+  name: string,
   schema: v.GenericSchema<unknown, Entry[]>,
 ) => SharedList<Entry>

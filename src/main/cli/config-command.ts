@@ -14,12 +14,10 @@ async function check(file: string, environment: NodeJS.ProcessEnv): Promise<Outc
   const loaded = await loadConfig(file, environment)
   const document = { file: path.resolve(file), valid: loaded.ok, mistakes: loaded.ok ? [] : loaded.mistakes }
   if (loaded.ok) {
-    const { clusters = [], receivers = [], users = [] } = loaded.value
-    const counts = [
-      counted(clusters.length, 'cluster'),
-      counted(receivers.length, 'receiver'),
-      counted(users.length, 'user'),
-    ]
+    const { written } = loaded.value
+    const counts = ['cluster', 'receiver', 'user'].map((noun) =>
+      counted([written[`${noun}s`] ?? []].flat().length, noun),
+    )
     return printed(`✓ ${file} is valid: ${counts.join(', ')}.`, EXIT.ok, document)
   }
   const lines = loaded.mistakes.map((mistake) => `${formatMistake(file, mistake)}\n`)

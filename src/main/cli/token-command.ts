@@ -68,7 +68,7 @@ async function list(client: ConsoleClient): Promise<Result<Outcome>> {
   const rows = listed.value.map((each) => [
     each.id,
     each.name,
-    each.role,
+    each.enabled === false ? `${each.role} (disabled)` : each.role,
     clustersOf(each),
     expiryOf(each),
     each.createdAtMs === null

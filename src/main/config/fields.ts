@@ -5,11 +5,14 @@
 import path from 'node:path'
 import * as v from 'valibot'
 import { clusterName } from '../../contract/fields'
-import { closestName, nameKey, parseDuration, type DurationRule } from '../../core/base'
+import { marked } from '../../contract/marks'
+import { closestName, nameKey, parseDuration, parseTime, type DurationRule } from '../../core/base'
 import { readRegularTextFileSync } from '../text-file'
 
 /** What the values of a file are resolved against. */
 export interface Source {
+  /** The entry comes from a command, the HTTP API or the window, which may give a secret itself. */
+  readonly isRequest?: boolean
   /** The absolute path of the file's directory. */
   readonly directory: string
   readonly environment: Readonly<Record<string, string | undefined>>
@@ -17,9 +20,15 @@ export interface Source {
   readonly clusterNames: ReadonlyMap<string, string> | null
 }
 
+/** For a schema that only describes. */
+export const ANY_REQUEST: Source = { isRequest: true, directory: '/', environment: {}, clusterNames: null }
+
 /** A resolved secret reference. Each load reads it again. */
 export interface Secret {
   readonly value: string
+  /** Where it was read from, unless it was given itself. */
+  readonly file?: string
+  readonly variable?: string
 }
 
 const FILE_BYTES_MAX = 1024 * 1024
@@ -54,7 +63,9 @@ export const checkKeys = <Input>(find: (entries: Readonly<Record<string, unknown
 /** Requires one of several keys. That `x`, `xFile` and `xEnv` exclude each other is checked for every object. */
 export const requireOneOf = <Input>(...keys: readonly string[]) =>
   checkKeys<Input>((entries) =>
-    keys.some((key) => key in entries) ? [] : [[null, `One of ${keys.join(', ')} is required.`]],
+    keys.some((key) => key in entries || key.replace(/(File|Env)$/, '') in entries)
+      ? []
+      : [[null, `One of ${keys.join(', ')} is required.`]],
   )
 
 /** An optional key with its description. */
@@ -67,7 +78,7 @@ export const required = <Schema extends v.GenericSchema>(schema: Schema, descrip
 /** Yields an absolute path. */
 export const filePath = ({ directory }: Source) =>
   v.pipe(
-    v.string(),
+    marked(v.string(), 'local'),
     v.minLength(1),
     v.maxLength(PATH_CHARACTERS_MAX),
     converting((file: string) =>
@@ -94,25 +105,33 @@ export const textFile = (source: Source) =>
 
 export const secretFile = (source: Source) =>
   v.pipe(
-    textFile(source),
+    marked(textFile(source), 'secret'),
     converting(({ path: file, text }: { path: string; text: string }): Secret | Error => {
       const [value, ...others] = text.split('\n').filter((line) => line.trim() !== '')
       if (value === undefined) return new Error(`${file} is empty.`)
-      return others.length === 0 ? { value } : new Error(`${file} has several lines of text. It must have one.`)
+      return others.length === 0 ? { value, file } : new Error(`${file} has several lines of text. It must have one.`)
     }),
   )
 
 export const secretEnv = ({ environment }: Source) =>
   v.pipe(
-    v.string(),
+    marked(v.string(), 'secret', 'local'),
     converting((name: string): Secret | Error => {
       if (!VARIABLE.test(name)) return new Error('Give the name of an environment variable, without $.')
       const value = Object.hasOwn(environment, name) ? environment[name] : undefined
       // Any other spelling may be the secret itself.
       const shown = name === name.toUpperCase() ? ` ${name}` : ''
-      return value ? { value } : new Error(`The environment variable${shown} is not set, or is empty.`)
+      return value ? { value, variable: name } : new Error(`The environment variable${shown} is not set, or is empty.`)
     }),
   )
+
+/** A secret that a request gives itself. */
+export const secretValue = v.pipe(
+  marked(v.string(), 'secret'),
+  v.minLength(1),
+  v.maxLength(FILE_BYTES_MAX),
+  v.transform((value): Secret => ({ value })),
+)
 
 type SecretEntries<Name extends string> = Record<
   `${Name}File` | `${Name}Env`,
@@ -120,8 +139,8 @@ type SecretEntries<Name extends string> = Record<
 >
 
 /**
- * The optional keys `NAMEFile` and `NAMEEnv`, to spread into an object. `what` is a noun phrase, such as "the
- * password". `validate` returns the message for a value that is not usable.
+ * The optional keys `NAMEFile` and `NAMEEnv`, and in a request `NAME`, to spread into an object. `what` is a noun
+ * phrase, such as "the password". `validate` returns the message for a value that is not usable.
  */
 export function secretKeys<const Name extends string>(
   source: Source,
@@ -134,21 +153,36 @@ export function secretKeys<const Name extends string>(
     return message === null ? secret : new Error(message)
   })
   return {
+    ...(source.isRequest && { [name]: optional(v.pipe(secretValue, valid), `The secret itself: ${what}.`) }),
     [`${name}File`]: optional(v.pipe(secretFile(source), valid), `A file with ${what}, on one line.`),
     [`${name}Env`]: optional(v.pipe(secretEnv(source), valid), `An environment variable with ${what}.`),
   } as unknown as SecretEntries<Name>
 }
 
-/** The value of the `secretKeys` of this name; undefined if neither is given. */
-export const secretOf = <const Name extends string>(
-  entries: Partial<Record<`${NoInfer<Name>}File` | `${NoInfer<Name>}Env`, Secret>>,
-  name: Name,
-): string | undefined => (entries[`${name}File`] ?? entries[`${name}Env`])?.value
+type GivenSecrets<Name extends string> = Partial<Record<`${NoInfer<Name>}File` | `${NoInfer<Name>}Env`, Secret>>
+
+/** What the `secretKeys` of this name give; undefined if none is there. */
+export const secretIn = <const Name extends string>(entries: GivenSecrets<Name>, name: Name): Secret | undefined =>
+  entries[`${name}File`] ?? entries[`${name}Env`] ?? (Reflect.get(entries, name) as Secret | undefined)
+
+export const secretOf = <const Name extends string>(entries: GivenSecrets<Name>, name: Name): string | undefined =>
+  secretIn(entries, name)?.value
+
+/** Yields milliseconds since 1970. A request may give a span from now; in a file, each load would move that on. */
+export const instant = ({ isRequest }: Source) =>
+  v.pipe(
+    marked(v.string(), 'audited'),
+    converting((given: string) => {
+      if (!isRequest && !/^\d{4}\D/.test(given)) return new Error('Give a date, such as 2030-01-31T18:00:00Z.')
+      const parsed = parseTime(given, { nowMs: Date.now(), direction: 'future' })
+      return parsed.ok ? parsed.value : new Error(`${parsed.error.message} ${parsed.error.hint ?? ''}`)
+    }),
+  )
 
 /** Yields milliseconds. */
 export const duration = (rule: DurationRule = {}) =>
   v.pipe(
-    v.union([v.string(), v.number()], 'Give a duration, such as 30s.'),
+    marked(v.union([v.string(), v.number()], 'Give a duration, such as 30s.'), 'audited'),
     converting((given: string | number) => {
       const parsed = parseDuration(String(given), given === 0 ? { ...rule, bare: 'ms' } : rule)
       return parsed.ok ? parsed.value : new Error(`${parsed.error.message} ${parsed.error.hint ?? ''}`)
@@ -161,13 +195,15 @@ export const suggestion = (typed: string, names: Iterable<string>): string => {
 }
 
 /** Yields the name as it is declared. A file without `clusters` may name any attached cluster. */
-export const clusterReference = ({ clusterNames }: Source) =>
+export const clusterReference = ({ clusterNames, isRequest }: Source) =>
   v.pipe(
-    clusterName,
+    marked(clusterName, 'audited'),
     converting((name: string) =>
       clusterNames === null
         ? name
         : (clusterNames.get(nameKey(name)) ??
-          new Error(`No cluster named ${name} is declared.${suggestion(name, clusterNames.values())}`)),
+          new Error(
+            `No cluster named ${name} ${isRequest ? 'exists' : 'is declared'}.${suggestion(name, clusterNames.values())}`,
+          )),
     ),
   )

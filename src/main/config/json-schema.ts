@@ -1,5 +1,8 @@
 /** The JSON Schema of the configuration file, for editors. It cannot express every rule that `config check` has. */
 import { toJsonSchema } from '@valibot/to-json-schema'
+import type { GenericSchema } from 'valibot'
+import { fieldsOf } from '../../contract/marks'
+import type { Spec } from '../../contract/resources'
 import { configSchema } from './schema'
 
 interface Described {
@@ -16,18 +19,26 @@ const descriptionOf = ({ pipe, wrapped }: Described): string | undefined =>
 const withoutUnicodePatterns = (key: string, value: unknown): unknown =>
   key === 'pattern' && typeof value === 'string' && /\\p\{/i.test(value) ? undefined : value
 
-export function configJsonSchema(): string {
-  const schema = toJsonSchema(configSchema({ directory: '/', environment: {}, clusterNames: null }), {
+/** Describes what a schema takes. `withMarks` adds each key's marks as `x-marks`. */
+export function jsonSchemaOf(keys: GenericSchema, withMarks = false): Spec {
+  const schema = toJsonSchema(keys, {
     typeMode: 'input',
     errorMode: 'ignore',
     // A pipe is converted only up to its first transformation, which would lose the description after that.
     overrideSchema: ({ valibotSchema, jsonSchema }) => {
       for (const [key, entry] of Object.entries((valibotSchema as Described).entries ?? {})) {
         const [property, description] = [jsonSchema.properties?.[key], descriptionOf(entry)]
-        if (typeof property === 'object' && description !== undefined) property.description = description
+        if (typeof property !== 'object') continue
+        const marks = [...new Set(fieldsOf(entry as GenericSchema, '').flatMap((each) => each.marks))]
+        Object.assign(property, description && { description }, withMarks && marks.length > 0 && { 'x-marks': marks })
       }
       return jsonSchema
     },
   })
-  return `${JSON.stringify({ title: 'quorate.yaml', ...schema }, withoutUnicodePatterns, 2)}\n`
+  return JSON.parse(JSON.stringify(schema, withoutUnicodePatterns)) as Spec
+}
+
+export function configJsonSchema(): string {
+  const schema = jsonSchemaOf(configSchema({ directory: '/', environment: {}, clusterNames: null }))
+  return `${JSON.stringify({ title: 'quorate.yaml', ...schema }, null, 2)}\n`
 }

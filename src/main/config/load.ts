@@ -1,12 +1,11 @@
 /** Reads the configuration file, and reports all of its mistakes. */
 import path from 'node:path'
-import * as v from 'valibot'
 import { nameKey } from '../../core/base'
 import { readTextFile } from '../text-file'
 import type { Source } from './fields'
-import { issueMessage } from './issue-message'
-import { isMapping, withKnownKeys } from './keys'
-import type { Finding, KeyPath, Mistake } from './mistakes'
+import { isMapping } from './keys'
+import type { Finding, Mistake } from './mistakes'
+import { parseKeys } from './parse'
 import { configSchema, type Config } from './schema'
 import { parseYaml } from './yaml'
 
@@ -31,14 +30,6 @@ function* duplicateNames(section: string, list: unknown, lineOf: (finding: Findi
   }
 }
 
-/** Of a union's issues, those of the alternative that has the value's type say more than the union's own. */
-const findingsOf = (issues: readonly v.BaseIssue<unknown>[], above: KeyPath = []): Finding[] =>
-  issues.flatMap(({ path: items = [], message, issues: inner = [] }) => {
-    const at = [...above, ...items.map(({ key }) => (typeof key === 'number' ? key : String(key)))]
-    const specific = inner.filter((each) => each.path !== undefined || each.kind !== 'schema')
-    return specific.length > 0 ? findingsOf(specific, at) : [{ path: at, message }]
-  })
-
 /** `file` is absolute. Secrets and certificates are read at once. */
 export function parseConfig(text: string, file: string, environment: Source['environment']): Loaded {
   const { value, mistakes, locate } = parseYaml(text)
@@ -57,13 +48,12 @@ export function parseConfig(text: string, file: string, environment: Source['env
   })
   // A section whose entries are all commented out is null.
   const sections = Object.entries(value).filter(([key, each]) => each !== null || !(key in schema.entries))
-  const findings = sections.flatMap(([section, list]) => [...duplicateNames(section, list, locate)])
-  const known = withKnownKeys(schema, Object.fromEntries(sections), (finding) => findings.push(finding))
-  const parsed = v.safeParse(schema, known, { message: issueMessage })
-  findings.push(...findingsOf(parsed.issues ?? []))
-  const all = [...mistakes, ...findings.map(locate)]
-  return parsed.success && all.length === 0
-    ? { ok: true, value: { ...parsed.output, file, written: Object.fromEntries(sections) } }
+  const duplicates = sections.flatMap(([section, list]) => [...duplicateNames(section, list, locate)])
+  const written = Object.fromEntries(sections)
+  const { output, findings } = parseKeys(schema, written)
+  const all = [...mistakes, ...[...duplicates, ...findings].map(locate)]
+  return output !== undefined && all.length === 0
+    ? { ok: true, value: { ...output, file, written } }
     : {
         ok: false,
         mistakes: all.sort((a, b) => Number(a.line) - Number(b.line) || Number(a.column) - Number(b.column)),

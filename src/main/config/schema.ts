@@ -1,5 +1,7 @@
 /** The schema of the configuration file. The check, the JSON Schema and the type follow from it. */
 import * as v from 'valibot'
+import { sectionOf } from '../console/platform/resources'
+import { RESOURCES } from '../console/resources'
 import { clustersSection } from './clusters'
 import { drainGuardSection } from './drain-guard'
 import { discoverySection, servicesSection } from './discovery'
@@ -13,7 +15,10 @@ import { routesSection } from './routes'
 import { rulesSection } from './rules'
 import { serverSection } from './server'
 import { settingsSection } from './settings'
-import { usersSection } from './users'
+
+/** Each kind reads its own keys, so the type leaves them out. */
+const resourceKeys = (source: Source): object =>
+  Object.fromEntries(RESOURCES.flatMap((each) => Object.entries(sectionOf(each)?.keys(source) ?? {})))
 
 export const configSchema = (source: Source) =>
   v.strictObject({
@@ -26,7 +31,7 @@ export const configSchema = (source: Source) =>
       discoverySection(source),
       'Publishes where each name points: by DNS, HTTP checks or a catalog.',
     ),
-    users: optional(usersSection(source), 'People and programs that sign in with a token.'),
+    ...resourceKeys(source),
     oidc: optional(oidcSection(source), 'Sign-in by OpenID Connect.'),
     receivers: optional(receiversSection(source), 'Where alerts are sent.'),
     heartbeat: optional(heartbeatSection(source), 'An outside service that notices when Quorate stops.'),

@@ -1,11 +1,11 @@
 /** Decides who may make a call, and records who did. */
 import { affectedClusterIds } from '../../../contract/incidents'
 import type { Guard } from '../../../wire/handlers'
-import type { Config } from '../../config'
 import type { Module, Modules } from '../module'
 import { accessHandlers, createGuard, pathsAndHostsOf } from '.'
 import { AuditLog } from './audit'
-import { Tokens, tokensSchema } from './tokens'
+import { Tokens } from './tokens'
+import { tokenResource } from './tokens/resource'
 
 export class AccessModule implements Module {
   readonly audit: AuditLog
@@ -13,7 +13,7 @@ export class AccessModule implements Module {
   readonly guard: Guard
 
   constructor(modules: Modules) {
-    const { options, directory, notices, ha } = modules.platform
+    const { options, directory, notices, resources } = modules.platform
     const { registry, dependencies } = modules.clusters
     const { health, incidents } = modules.alerting
     const { nowMs } = options
@@ -26,7 +26,8 @@ export class AccessModule implements Module {
           ? notices.withdraw('audit-failed')
           : notices.raise('audit-failed', 'warning', 'notice.audit-failed', { reason }),
     })
-    this.tokens = new Tokens(ha.openList('tokens', tokensSchema), nowMs)
+    this.tokens = new Tokens(resources.of(tokenResource), nowMs)
+    resources.control(tokenResource, this.tokens.controller)
     this.guard = createGuard({
       cluster: registry.get,
       clusters: () => [...registry.list(), ...registry.detached()],
@@ -52,10 +53,6 @@ export class AccessModule implements Module {
 
   handlers() {
     return { ...accessHandlers, ...this.tokens.handlers, ...this.audit.handlers }
-  }
-
-  configure(config: Config): void {
-    this.tokens.declare(config.users ?? [])
   }
 
   stop(): void {

@@ -5,11 +5,14 @@ import type { Config } from '../../config'
 import { portOwner } from '../hosts'
 import type { Module, Modules } from '../module'
 import { runsForCommand, type ConsoleOptions } from '../options'
+import { RESOURCES } from '../resources'
 import { runInBackground } from './background'
 import { configHandlers } from './config'
 import type { DataDirectory, OpenDocument } from './data-directory'
 import { Ha, haStateSchema } from './ha'
 import { MetricsEndpoint } from './metrics'
+import { Resources } from './resources'
+import { resourceHandlers } from './resources/handlers'
 import { createNotices, createSettings, UpdateChecker, type Notices, type SettingsStore } from './system'
 import { restoreDeferredNotices } from './system/deferred-notices'
 import { systemHandlers } from './system/handlers'
@@ -22,6 +25,7 @@ export class PlatformModule implements Module {
   readonly notices: Notices
   readonly document: OpenDocument
   readonly ha: Ha
+  readonly resources: Resources
   readonly settings: SettingsStore
   readonly metrics: MetricsEndpoint
   readonly #modules: Modules
@@ -51,6 +55,13 @@ export class PlatformModule implements Module {
       openFile: (name, schema) => this.document(`${name}.json`, schema, []),
     })
     this.ha.onChange(() => this.#publishStatus())
+    this.resources = new Resources({
+      kinds: RESOURCES,
+      document: this.document,
+      openShared: this.ha.openList,
+      clusters: () => modules.clusters.registry.list(),
+      clusterName: (id) => (modules.clusters.registry.get(id) ?? modules.clusters.registry.former(id))?.name,
+    })
     this.#updates = isForCommand ? null : new UpdateChecker(options.version, this.notices)
     this.settings = createSettings(this.document('settings.json', settingsSchema, SETTINGS_DEFAULTS), (settings) => {
       modules.engines.poll()
@@ -73,13 +84,15 @@ export class PlatformModule implements Module {
   }
 
   handlers() {
-    const { notices, settings, document } = this
-    const { clusters, alerting, traffic } = this.#modules
+    const { notices, settings, document, resources } = this
+    const { clusters, alerting, traffic, access, engines } = this.#modules
     this.#statuses = createTopic<SystemStatus>()
     return {
       ...this.metrics.handlers,
       ...systemHandlers({ notices, settings, statuses: this.#statuses, status: () => this.#status() }),
+      ...resourceHandlers({ ...this.options, resources, guard: access.guard, loaded: () => engines.loaded() }),
       ...configHandlers(() => ({
+        resources,
         config: this.#config,
         registry: clusters.registry,
         placements: clusters.placements,
@@ -96,6 +109,11 @@ export class PlatformModule implements Module {
     this.#config = config
     this.#publishStatus()
     void this.ha.declare(config.ha ?? null)
+    this.resources.configure(config)
+  }
+
+  forget(clusterId: string, keepsHistory: boolean): void {
+    this.resources.forget(clusterId, keepsHistory)
   }
 
   resume(): void {

@@ -1,115 +1,73 @@
 /** Access tokens. Only their hashes are stored. */
-import { createHash, randomBytes } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
 import { isDeepStrictEqual } from 'node:util'
-import * as v from 'valibot'
-import {
-  accessOf,
-  tokenFields,
-  TOKENS_MAX,
-  type accessContract,
-  type NewToken,
-  type TokenInfo,
-} from '../../../../contract/access'
-import { timeMs } from '../../../../contract/fields'
+import { accessOf, type accessContract, type NewToken, type TokenInfo } from '../../../../contract/access'
+import type { CommonErrorCode } from '../../../../contract/define'
 import { fail, ok, type Result } from '../../../../core/base'
 import type { Caller, Handlers } from '../../../../wire/handlers'
+import type { Collection, Controller, Saved } from '../../platform/resources'
+import { hashOf, type Token, type TokenSpec } from './resource'
 
 /** Lets secret scanners recognise a token. */
 const TOKEN_PREFIX = 'qrt_'
 /** Timers do not count the time that a machine sleeps, nor follow changes of its clock. */
 const EXPIRY_CHECK_MS_MAX = 10_000
 
-const storedTokenSchema = v.object({
-  id: v.string(),
-  ...tokenFields,
-  /** SHA-256, which suffices for 256 random bits. */
-  hash: v.string(),
-  createdAtMs: timeMs,
-  createdBy: v.string(),
-})
-export const tokensSchema = v.array(storedTokenSchema)
-export type StoredToken = v.InferOutput<typeof storedTokenSchema>
+const IN_THE_PAST = fail('invalid-input', 'The token would expire in the past.', 'Choose a later time.')
 
-export interface TokenList {
-  get(): readonly StoredToken[]
-  set(entries: StoredToken[]): Result<null>
-  /** Registers a listener for changes that another server made. */
-  onChange?(listener: () => void): unknown
-}
-
-/** A user of the configuration file. */
-export interface DeclaredUser extends Pick<NewToken, 'name' | 'role' | 'clusters'> {
-  readonly token: string
-}
-
-type Entry = TokenInfo & { readonly hash: string }
-
-const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex')
-
-function infoOf({ id, name, role, clusters, expiresAtMs, createdAtMs, createdBy, isDeclared }: Entry): TokenInfo {
-  return { id, name, role, clusters, expiresAtMs, createdAtMs, createdBy, isDeclared }
+/** The hash of a disabled token gets a prefix, so that a server of an earlier release rejects it too. */
+function switched({ enabled: _enabled, ...token }: Token, enabled = true): Token {
+  const hash = token.hash.replace(/^!/, '')
+  return enabled ? { ...token, hash } : { ...token, hash: `!${hash}`, enabled }
 }
 
 export class Tokens {
-  readonly #stored: TokenList
+  readonly #tokens: Collection<Token>
   readonly #nowMs: () => number
-  #declared: readonly Entry[] = []
   /** The tokens in use, by hash, each as it was when its sessions began. */
-  readonly #inUse = new Map<string, { readonly entry: Entry; readonly sessions: AbortController }>()
+  readonly #inUse = new Map<string, { readonly entry: Token; readonly sessions: AbortController }>()
   #timer: NodeJS.Timeout | undefined
 
-  constructor(stored: TokenList, nowMs: () => number) {
-    this.#stored = stored
+  constructor(tokens: Collection<Token>, nowMs: () => number) {
+    this.#tokens = tokens
     this.#nowMs = nowMs
-    stored.onChange?.(() => this.#endStaleSessions())
+    const end = (): void => this.#endStaleSessions()
+    // After the reply, which a caller that revokes its own token would otherwise not get.
+    tokens.watch((origin) => (origin === 'call' ? void setImmediate(end) : end()))
+  }
+
+  readonly controller: Partial<Controller<TokenSpec, Token>> = {
+    put: (spec, previous, { caller }) => {
+      if (previous === undefined) return this.#create(spec, caller)
+      if (spec.expiresAtMs !== previous.expiresAtMs && this.#hasExpired(spec)) return IN_THE_PAST
+      const saved = this.#tokens.put(switched({ ...previous, ...spec }, spec.enabled), previous)
+      return saved.ok ? ok({ entry: saved.value }) : saved
+    },
+    setEnabled: (token, enabled) => this.#tokens.put(switched(token, enabled), token),
   }
 
   readonly handlers: Handlers<Omit<typeof accessContract, 'access.caller'>> = {
-    'tokens.list': () => ok(this.#entries().map(infoOf)),
+    'tokens.list': () => ok(this.#infosOf(this.#tokens.all())),
     'tokens.create': (requested, { caller }) => {
-      if (this.#hasExpired(requested))
-        return fail('invalid-input', 'The token would expire in the past.', 'Choose a later time.')
-      if (this.#stored.get().length >= TOKENS_MAX)
-        return fail('too-large', `There are already ${TOKENS_MAX} tokens.`, 'Revoke some of them first.')
-      const token = TOKEN_PREFIX + randomBytes(32).toString('base64url')
-      const id = randomBytes(4).toString('hex')
-      const entry = { id, ...requested, hash: hashOf(token), createdAtMs: this.#nowMs(), createdBy: caller.name }
-      const saved = this.#save([...this.#stored.get(), entry])
-      return saved.ok ? ok({ ...infoOf({ ...entry, isDeclared: false }), token }) : saved
+      const created = this.#create(requested, caller)
+      return created.ok ? ok({ ...this.#infoOf(created.value.entry), token: created.value.issued }) : created
     },
     'tokens.revoke': ({ name }) => {
-      const entries = this.#entries()
-      const withId = entries.filter(({ id }) => id === name)
-      const matching = withId.length > 0 ? withId : entries.filter((each) => each.name === name)
+      const withId = this.#tokens.get(name)
+      const matching = withId ? [withId] : this.#tokens.all().filter((each) => each.name === name)
       if (matching.length === 0)
         return fail('not-found', `There is no token with the name or id ${name}.`, 'List them: quorate token list')
       // Revoking only the others would suggest that this person has lost access.
-      if (matching.some(({ isDeclared }) => isDeclared))
+      if (matching.some((each) => this.#tokens.isDeclared(each)))
         return fail(
           'declared',
           `${name} is declared in the configuration file.`,
           'Remove the user there, and reload. Revoke other tokens of that name by their ids.',
         )
-      const saved = this.#save(this.#stored.get().filter(({ id }) => !matching.some((each) => each.id === id)))
-      return saved.ok ? ok(matching.map(infoOf)) : saved
+      const removed = this.#tokens.remove(...matching)
+      return removed.ok ? ok(this.#infosOf(matching)) : removed
     },
-  }
-
-  /** Replaces the users of the configuration file. The sessions of those that changed end. */
-  declare(users: readonly DeclaredUser[]): void {
-    this.#declared = users.map(({ name, role, clusters, token }) => ({
-      id: hashOf(name).slice(0, 8),
-      name,
-      role,
-      clusters,
-      hash: hashOf(token),
-      expiresAtMs: null,
-      createdAtMs: null,
-      createdBy: null,
-      isDeclared: true,
-    }))
-    this.#endStaleSessions()
   }
 
   authenticate(token: string, channel: Caller['channel']): Required<Caller> | null {
@@ -130,25 +88,30 @@ export class Tokens {
     clearTimeout(this.#timer)
   }
 
-  #entries(): Entry[] {
-    const stored = this.#stored.get().toSorted((one, other) => one.createdAtMs - other.createdAtMs)
-    return [...this.#declared, ...stored.map((each) => ({ ...each, isDeclared: false }))]
+  #create(spec: TokenSpec, { name }: Caller): Result<Required<Saved<Token>>, CommonErrorCode> {
+    if (this.#hasExpired(spec)) return IN_THE_PAST
+    const [id, issued] = [randomBytes(4).toString('hex'), TOKEN_PREFIX + randomBytes(32).toString('base64url')]
+    const token = { id, ...spec, hash: hashOf(issued), createdAtMs: this.#nowMs(), createdBy: name }
+    const saved = this.#tokens.set(switched(token, spec.enabled))
+    return saved.ok ? ok({ entry: saved.value, issued }) : saved
+  }
+
+  #infoOf(token: Token): TokenInfo {
+    const { hash: _hash, ...info } = token
+    return { ...info, isDeclared: this.#tokens.isDeclared(token) }
+  }
+
+  #infosOf(tokens: readonly Token[]): TokenInfo[] {
+    return tokens.map((each) => this.#infoOf(each)).sort((a, b) => (a.createdAtMs ?? 0) - (b.createdAtMs ?? 0))
   }
 
   /** Hashes are compared, so the time that this takes reveals nothing of a token. */
-  #valid(hash: string): Entry | undefined {
-    return this.#entries().find((each) => each.hash === hash && !this.#hasExpired(each))
+  #valid(hash: string): Token | undefined {
+    return this.#tokens.enabled().find((each) => each.hash === hash && !this.#hasExpired(each))
   }
 
   #hasExpired({ expiresAtMs }: NewToken): boolean {
     return expiresAtMs !== null && expiresAtMs <= this.#nowMs()
-  }
-
-  #save(entries: StoredToken[]): Result<null, 'internal'> {
-    const saved = this.#stored.set(entries)
-    // After the reply, which a caller that revokes its own token would otherwise not get.
-    setImmediate(() => this.#endStaleSessions())
-    return saved.ok ? saved : fail('internal', saved.error.message, saved.error.hint)
   }
 
   #endStaleSessions(): void {

@@ -2,7 +2,9 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { NewToken } from '../../../../contract/access'
 import { ok, present } from '../../../../core/base'
 import type { CallContext } from '../../../../wire/handlers'
-import { Tokens, type StoredToken } from '.'
+import { Collection } from '../../platform/resources'
+import { Tokens } from '.'
+import { tokenResource, type Token } from './resource'
 
 const CONTEXT = { caller: { name: 'root (terminal)' } } as CallContext
 const DAY_MS = 86_400_000
@@ -10,22 +12,27 @@ beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
 function open() {
-  const list = { entries: [] as StoredToken[], changed: (): void => undefined }
-  const tokens = new Tokens(
-    {
-      get: () => list.entries,
-      set: (entries) => ((list.entries = entries), ok(null)),
-      onChange: (listener) => (list.changed = listener),
-    },
-    () => Date.now(),
-  )
+  const list = { entries: [] as Token[], changed: (): void => undefined }
+  const collection = new Collection(tokenResource, {
+    get: () => list.entries,
+    set: (entries) => ((list.entries = entries), ok(null)),
+    onChange: (listener) => (list.changed = listener),
+  })
+  const tokens = new Tokens(collection, () => Date.now())
+  const declare = (users) => collection.declare('quorate.yaml', users.map(tokenResource.entryOf))
   async function create(change: Partial<NewToken> = {}) {
     const wanted = { name: 'kim', role: 'viewer', clusters: null, expiresAtMs: null, ...change } as const
     const created = await tokens.handlers['tokens.create'](wanted, CONTEXT)
     const { id, token } = present(created.ok ? created.value : null, 'it was created')
     return { id, token, signal: present(tokens.authenticate(token, 'api'), 'it is valid').signal }
   }
-  return { tokens, list, create, revoke: (name: string) => tokens.handlers['tokens.revoke']({ name }, CONTEXT) }
+  return {
+    tokens,
+    declare,
+    list,
+    create,
+    revoke: (name: string) => tokens.handlers['tokens.revoke']({ name }, CONTEXT),
+  }
 }
 
 test('a session ends when its token expires, also beyond the range of one timer', async () => {
@@ -53,11 +60,17 @@ test('an id revokes one token, a name all of them, and the stored hash is no tok
 })
 
 test('a reload ends the sessions of the declared users that changed', async () => {
-  const { tokens, revoke } = open()
-  const user = (name: string, role: NewToken['role']) => ({ name, role, clusters: null, token: `token-of-${name}` })
-  tokens.declare([user('kim', 'admin'), user('lee', 'admin')])
+  const { tokens, declare, revoke } = open()
+  const user = (name: string, role: NewToken['role']) => ({
+    name,
+    role,
+    clusters: null,
+    expiresAtMs: null,
+    token: `token-of-${name}`,
+  })
+  declare([user('kim', 'admin'), user('lee', 'admin')])
   const sessions = ['kim', 'lee'].map((name) => tokens.authenticate(`token-of-${name}`, 'api')?.signal)
-  tokens.declare([user('kim', 'admin'), user('lee', 'viewer')])
+  declare([user('kim', 'admin'), user('lee', 'viewer')])
   expect(sessions.map((signal) => signal?.aborted)).toEqual([false, true])
   expect(tokens.authenticate('token-of-lee', 'api')?.access).toBe('read')
   expect(await revoke('kim')).toMatchObject({ error: { code: 'declared' } })

@@ -2,6 +2,7 @@
 import { readdirSync, statSync } from 'node:fs'
 import path from 'node:path'
 import * as v from 'valibot'
+import { RESOURCES } from '../../resources'
 import { errorCode } from '../data-directory'
 import { DOCUMENTS, FUNCTIONS_FILE, HISTORY_FILE, LEGACY_RECORDS_FILE, MARKER_FILE } from '../data-directory/format'
 import { readAll, type ArchiveEntry } from './tar'
@@ -32,7 +33,7 @@ export const DATABASES: readonly string[] = [HISTORY_FILE, FUNCTIONS_FILE]
 /** The files at the top of the data directory, apart from the databases. */
 export const TOP_FILES: readonly string[] = [
   MARKER_FILE,
-  ...DOCUMENTS,
+  ...new Set([...DOCUMENTS, ...RESOURCES.map(({ stored }) => `${stored.file}.json`)]),
   LEGACY_RECORDS_FILE,
   'audit.head',
   'audit.log',

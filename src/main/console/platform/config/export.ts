@@ -32,10 +32,12 @@ import { operationSettingsSchema } from '../../operations/settings'
 import type { Placements } from '../../clusters/placement'
 import { sourcesSchema } from '../../clusters/prometheus'
 import type { Registry } from '../../clusters/registry'
+import type { Resources } from '../resources'
 import { exportCluster, exportRules, type StoredCluster } from './export-cluster'
 import type { MeshRule } from '../../../../core/mesh'
 
 export interface ExportSources {
+  readonly resources: Resources
   readonly config: Config | undefined
   readonly registry: Pick<Registry, 'list' | 'recordOf'>
   readonly placements: Pick<Placements, 'assignedIn'>
@@ -152,6 +154,7 @@ export function exportConfig(sources: ExportSources): ExportedConfig {
   const sections = {
     ...written,
     settings: exportSettings(settings),
+    ...sources.resources.export(written, variables),
     clusters: [
       ...mappingsIn(clusters),
       ...storedClusters(sources, storedRules).map((each) => exportCluster(each, variables)),

@@ -6,7 +6,7 @@ import type * as v from 'valibot'
 import { fail, ok, type Result } from '../../../../core/base'
 import { openDocument, type Document } from './document'
 import { errorCode, isDiskFull } from './durable-files'
-import { checkFormat, CLUSTERS_FILE, FORMAT, HISTORY_FILE, type DocumentName } from './format'
+import { checkFormat, CLUSTERS_FILE, FORMAT, HISTORY_FILE } from './format'
 import { copyHistory } from './temporary-history'
 import { acquireLock, checkUnlocked, type LockTiming } from './lock'
 import { mergeClusters, migrate } from './migration'
@@ -14,7 +14,7 @@ import { mergeClusters, migrate } from './migration'
 export type DataDirectoryCode = 'in-use' | 'not-usable' | 'newer-format'
 
 export type OpenDocument = <Schema extends v.GenericSchema>(
-  name: DocumentName,
+  name: `${string}.json`,
   schema: Schema,
   fallback: v.InferOutput<Schema>,
 ) => Document<v.InferOutput<Schema>>

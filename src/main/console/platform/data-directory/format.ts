@@ -17,6 +17,7 @@ export const CLUSTERS_FILE = 'clusters.json'
 /** Format 1 stored the records of attached clusters here. */
 export const LEGACY_RECORDS_FILE = 'engines.json'
 
+/** The documents that an earlier release may have written. A newer resource's file follows from its definition. */
 export const DOCUMENTS = [
   CLUSTERS_FILE,
   'acknowledgements.json',
@@ -53,7 +54,6 @@ export const DOCUMENTS = [
   'ssh-secrets.json',
   'tokens.json',
 ] as const
-export type DocumentName = (typeof DOCUMENTS)[number]
 
 /** The highest version that a file may declare, by file name. It is 1 for all others. */
 const FILE_VERSIONS: Readonly<Record<string, number>> = { [CLUSTERS_FILE]: 2, 'cluster.json': 2, 'identity.json': 2 }

@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import * as v from 'valibot'
-import type { OpenSharedList, SharedList, SharedListName } from '../../../../contract/ha'
+import type { OpenSharedList, SharedList } from '../../../../contract/ha'
 import type { Log } from '../../../../contract/ports'
 import { ok, toJson, type Result } from '../../../../core/base'
 import { createTopic, type Topic } from '../../../../wire/topic'
@@ -49,7 +49,7 @@ export interface ListsPorts {
   readonly replica: Replica
   readonly serverName: string
   readonly state: Stored<State>
-  readonly openFile: <Entry>(name: SharedListName, schema: v.GenericSchema<unknown, Entry[]>) => Stored<Entry[]>
+  readonly openFile: <Entry>(name: string, schema: v.GenericSchema<unknown, Entry[]>) => Stored<Entry[]>
   readonly log: Log
   readonly clusters: ClusterNames
 }
@@ -92,7 +92,7 @@ export class SharedLists {
   }
 
   readonly open: OpenSharedList = <Entry extends Identified>(
-    name: SharedListName,
+    name: string,
     schema: v.GenericSchema<unknown, Entry[]>,
   ): SharedList<Entry> => {
     const file = this.#ports.openFile(name, schema)

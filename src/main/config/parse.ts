@@ -1,0 +1,25 @@
+/** Parses the configuration file, or one of its entries, and finds all of its mistakes. */
+import * as v from 'valibot'
+import { issueMessage } from './issue-message'
+import { withKnownKeys } from './keys'
+import type { Finding, KeyPath } from './mistakes'
+
+/** Of a union's issues, those of the alternative that has the value's type say more than the union's own. */
+const findingsOf = (issues: readonly v.BaseIssue<unknown>[], above: KeyPath = []): Finding[] =>
+  issues.flatMap(({ path: items = [], message, issues: inner = [] }) => {
+    const at = [...above, ...items.map(({ key }) => (typeof key === 'number' ? key : String(key)))]
+    const specific = inner.filter((each) => each.path !== undefined || each.kind !== 'schema')
+    return specific.length > 0 ? findingsOf(specific, at) : [{ path: at, message }]
+  })
+
+/** There is an `output` only if nothing was found. */
+export function parseKeys<Output>(
+  schema: v.GenericSchema<unknown, Output>,
+  value: unknown,
+): { readonly output?: Output; readonly findings: readonly Finding[] } {
+  const findings: Finding[] = []
+  const known = withKnownKeys(schema, value, (finding) => findings.push(finding))
+  const parsed = v.safeParse(schema, known, { message: issueMessage })
+  findings.push(...findingsOf(parsed.issues ?? []))
+  return parsed.success && findings.length === 0 ? { output: parsed.output, findings } : { findings }
+}

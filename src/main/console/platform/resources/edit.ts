@@ -1,0 +1,102 @@
+/** Turns a requested change of a spec into a parsed one. These rules hold for every kind, by its fields' marks. */
+import type * as v from 'valibot'
+import { fieldsOf, type Field } from '../../../../contract/marks'
+import type { SecretStore } from '../../../../contract/ports'
+import { STORED, type Spec } from '../../../../contract/resources'
+import { fail, ok, type Result } from '../../../../core/base'
+import type { Caller } from '../../../../wire/handlers'
+import { parseKeys } from '../../../config/parse'
+import { isPlainKey } from '../../../config/keys'
+import { difference, KeptSecret, masked, patched, replaceKeys, valueAt } from './spec'
+
+const MISTAKES_MAX = 10
+
+const labelOf = (path: readonly (string | number)[]): string =>
+  path.map((key) => (typeof key === 'number' || isPlainKey(key) ? key : '…')).join('.')
+const labelsOf = (fields: readonly Field[]): string => fields.map(({ path }) => labelOf(path)).join(', ')
+
+/** An address gets the secrets beside it, and those below them. */
+function receives(address: Field, secret: Field): boolean {
+  const depth = address.path.findLastIndex((key) => !/^\d+$/.test(key))
+  return address.path.slice(0, depth).every((key, index) => secret.path[index] === key)
+}
+
+export class Edit<Parsed> {
+  /** What really differs, as a merge patch. */
+  readonly changes: Spec
+  readonly #schema: v.GenericSchema<unknown, Parsed>
+  readonly #before: Spec
+  readonly #patch: Spec
+  readonly #after: Spec
+
+  constructor(schema: v.GenericSchema<unknown, Parsed>, before: Spec, patch: Spec) {
+    this.#schema = schema
+    this.#before = before
+    this.#patch = patch
+    this.#after = patched(masked(before), patch)
+    this.changes = difference(masked(before), this.#after)
+  }
+
+  /** No file is read and no secret is unsealed for a caller that may not make the change. */
+  async parse(caller: Caller, keepsSecrets: boolean, secrets: SecretStore): Promise<Result<Parsed>> {
+    const spec = this.#localRefusal(caller) ?? this.#moveRefusal(caller, keepsSecrets) ?? (await this.#unsealed(secrets))
+    if (!spec.ok) return spec
+    const { output, findings } = parseKeys(this.#schema, spec.value)
+    if (output !== undefined) return ok(output)
+    const lines = findings
+      .slice(0, MISTAKES_MAX)
+      .map(({ path, message, hidesKey }) => (path.length === 0 || hidesKey ? message : `${labelOf(path)}: ${message}`))
+    return fail('invalid-input', lines.join('\n'), 'Correct that, and try again. Nothing was saved.')
+  }
+
+  /** The desktop window may choose a file, but only a terminal may make the console read a secret. */
+  #localRefusal({ channel }: Caller): Result<never> | null {
+    const refused = fieldsOf(this.#schema, this.changes).filter(
+      ({ value, marks }) =>
+        value !== null && value !== false && marks.includes('local') && (channel !== 'window' || marks.includes('secret')),
+    )
+    if (channel === 'terminal' || refused.length === 0) return null
+    return fail(
+      'forbidden',
+      `${labelsOf(refused.slice(0, 1))} names a file, a variable or a command of the console's machine.`,
+      'Use the configuration file, or the command line on that machine.',
+    )
+  }
+
+  #moveRefusal({ channel, access, clusters }: Caller, keepsSecrets: boolean): Result<never> | null {
+    const addresses = fieldsOf(this.#schema, this.changes).filter(({ marks }) => marks.includes('address'))
+    const isKept = ({ path, value, marks }: Field): boolean =>
+      value === STORED
+        ? valueAt(this.#before, path) instanceof KeptSecret
+        : marks.includes('secret') && valueAt(channel === 'terminal' ? this.#patch : this.changes, path) === undefined
+    const moving = fieldsOf(this.#schema, this.#after).filter(
+      (field) => isKept(field) && addresses.some((address) => receives(address, field)),
+    )
+    const namesFile = moving.some(({ marks }) => marks.includes('local'))
+    const mayKeep = access === 'admin' && !clusters && (channel === 'terminal' || !namesFile)
+    if (moving.length === 0 || (keepsSecrets && mayKeep)) return null
+    return fail(
+      mayKeep ? 'secrets-would-move' : 'forbidden',
+      `With the change of ${labelsOf(addresses)}, someone else may get what is stored as ${labelsOf(moving)}.`,
+      `Give each secret again, or remove it.${mayKeep ? ' To keep them, add --keep-secrets (over HTTP: keepSecrets).' : ''}`,
+    )
+  }
+
+  async #unsealed(secrets: SecretStore): Promise<Result<Spec>> {
+    const values = new Map<string, string>()
+    for (const { path, value, marks } of fieldsOf(this.#schema, this.#after)) {
+      const kept = valueAt(this.#before, path)
+      if (value !== STORED || !(kept instanceof KeptSecret || marks.includes('secret'))) continue
+      const secret = kept instanceof KeptSecret ? await kept.read(secrets) : null
+      if (secret === null)
+        return fail('invalid-input', `${labelOf(path)}: It is not stored, or cannot be read.`, 'Give it again.')
+      values.set(path.join('\0'), secret)
+    }
+    return ok(
+      replaceKeys(this.#after, (key, _value, above) => {
+        const secret = values.get([...above, key].join('\0'))
+        return secret === undefined ? undefined : { [key]: secret }
+      }),
+    )
+  }
+}

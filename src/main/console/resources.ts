@@ -1,0 +1,5 @@
+/** Every kind of resource. */
+import { tokenResource } from './access/tokens/resource'
+import type { Resource } from './platform/resources'
+
+export const RESOURCES: readonly Resource[] = [tokenResource]
