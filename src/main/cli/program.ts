@@ -56,6 +56,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       discovery: async () => (await import('./discovery/discovery-command')).discoveryCommand(dataDirectory, finish),
       function: async () => (await import('./functions/command')).functionCommand(dataDirectory, environment, finish),
       token: async () => (await import('./token-command')).tokenCommand(dataDirectory, finish),
+      resource: async () => (await import('./resources/command')).resourceCommand(dataDirectory, finish),
       config: async () => (await import('./config-command')).configCommand(dataDirectory, environment, finish),
       k8s: async () => (await import('./k8s/command')).k8sCommand(dataDirectory, finish),
       audit: async () => (await import('./audit-command')).auditCommand(dataDirectory, finish),
@@ -114,8 +115,13 @@ function configureCommandTree(command: Command, write: ProgramOptions['write']):
     })
 }
 
-/** Builds the command tree, without side effects. If `only` names a command, the others are left out. */
-export async function createProgram(options: ProgramOptions, finish: Finish, only?: string): Promise<Command> {
+/** Builds the command tree, without side effects. If `only` and `verb` name a command, others are left out. */
+export async function createProgram(
+  options: ProgramOptions,
+  finish: Finish,
+  only?: string,
+  verb?: string,
+): Promise<Command> {
   const program = new Command('quorate')
     .description(
       'Shows who leads a cluster, in which epoch, how far replication lags, and how many members it can lose.',
@@ -142,6 +148,9 @@ ${EXIT_CODES_HELP}`,
   )
   const needed = all.filter(({ name }) => name === only && !NEED_ALL_COMMANDS.includes(name))
   for (const { group, load } of needed.length > 0 ? needed : all) program.addCommand((await load()).helpGroup(group))
+  const verbs = program.commands.flatMap(({ commands }) => commands.map((each) => each.name()))
+  if (needed.length === 0 || (verbs.length > 0 && !verbs.includes(verb ?? '')))
+    (await import('./resources/command')).addKindCommands(program, options.dataDirectory, finish)
   return configureCommandTree(program, options.write)
 }
 
@@ -194,7 +203,7 @@ export async function runProgram(given: readonly string[], options: ProgramOptio
   let flags: { readonly json?: boolean; readonly watch?: boolean } = {}
   try {
     rejectLeadingOption(argv, options)
-    const program = await createProgram(options, (result) => void (outcome = result), argv[0])
+    const program = await createProgram(options, (result) => void (outcome = result), argv[0], argv[1])
     program.hook('preAction', (_program, command) => void (flags = command.optsWithGlobals()))
     program.hook('preAction', (_program, command) => selectConsole(command, options))
     await program.parseAsync([...argv], { from: 'user' })

@@ -47,7 +47,14 @@ const pathOf = (command: Command): string[] => (command.parent ? [...pathOf(comm
 /** A visible `--token-file` is the command's own. Without a server, it holds the token of an attached cluster. */
 const hasOwnTokenFile = (command: Command): boolean =>
   command.options.some(({ long, hidden }) => long === '--token-file' && !hidden)
-const worksRemotely = (command: Command): boolean => REMOTE_COMMANDS.includes(pathOf(command)[0] ?? '')
+const allowed = new WeakSet<Command>()
+/** Marks a single command as one that works on a server. */
+export function allowServer(command: Command): Command {
+  allowed.add(command)
+  return command
+}
+const worksRemotely = (command: Command): boolean =>
+  allowed.has(command) || REMOTE_COMMANDS.includes(pathOf(command)[0] ?? '')
 
 /** A local command accepts `--server` too, in order to explain that it cannot use it. */
 export function acceptServer(command: Command): void {

@@ -52,7 +52,9 @@ function send(response: ServerResponse, status: number, document: object): void 
 async function run(route: Route, request: IncomingMessage, context: ApiContext, connect: Connect): Promise<object> {
   const parameter = matchPath(route.path, context.path) ?? ''
   const query = parseQuery(route.query ?? {}, context.query)
-  const body = await parseBody(route.body ?? {}, request)
+  const body = await parseBody(route.body ?? {}, request, route.spec !== undefined)
+  const tag = request.headers['if-match']
+  const ifMatch = tag === '*' ? undefined : tag?.replace(/^(W\/)?"|"$/g, '')
   const [near, far] = channelPair()
   const client = clientOver(near)
   connect(far, context.caller)
@@ -62,7 +64,7 @@ async function run(route: Route, request: IncomingMessage, context: ApiContext, 
     if (!result.ok) throw new ApiError(result.error)
     return result.value
   }
-  return route.handle({ call, parameter, query, body }).finally(() => client.close())
+  return route.handle({ call, parameter, ifMatch, query, body }).finally(() => client.close())
 }
 
 /** The guard has decided already. This only reports the more basic reason, if the request had another fault too. */
@@ -75,6 +77,11 @@ function rootCause(error: ApiError, route: Route | undefined, caller: Caller): A
     hint: 'Ask an administrator of this console.',
   })
 }
+
+const resourceHint = (given: string): { readonly hint?: string } =>
+  ROUTES.some(({ path }) => matchPath(path, `/resources${given}`) !== null)
+    ? { hint: `To add, change or remove one, use /resources/${given.split('/')[1] ?? ''}.` }
+    : {}
 
 export async function serveApi(
   request: IncomingMessage,
@@ -90,12 +97,17 @@ export async function serveApi(
         code: 'not-found',
         message: 'There is no such route.',
         hint: 'GET /openapi.json lists them.',
+        ...resourceHint(context.path),
       })
     const found = onPath.find(({ method }) => method === (request.method === 'HEAD' ? 'GET' : request.method))
     if (found === undefined) {
       const allowed = onPath.flatMap(({ method }) => (method === 'GET' ? [method, 'HEAD'] : method)).join(', ')
       response.setHeader('Allow', allowed)
-      throw new ApiError({ code: 'method-not-allowed', message: `This path takes ${allowed}.` })
+      throw new ApiError({
+        code: 'method-not-allowed',
+        message: `This path takes ${allowed}.`,
+        ...resourceHint(context.path),
+      })
     }
     if (!('handle' in found)) {
       const { openApiDocument } = await import('./openapi')

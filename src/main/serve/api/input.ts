@@ -55,8 +55,12 @@ const readBody = (request: IncomingMessage): Promise<Buffer> =>
     request.on('error', () => reject(invalid('The body ended early.')))
   })
 
-/** Any content type is read as JSON, and an empty body as `{}`. */
-export async function parseBody(entries: v.ObjectEntries, request: IncomingMessage): Promise<Record<string, unknown>> {
+/** Any content type is read as JSON, and an empty body as `{}`. `isOpen` passes unknown fields on. */
+export async function parseBody(
+  entries: v.ObjectEntries,
+  request: IncomingMessage,
+  isOpen = false,
+): Promise<Record<string, unknown>> {
   const bytes = await readBody(request)
   let value: unknown
   try {
@@ -66,5 +70,6 @@ export async function parseBody(entries: v.ObjectEntries, request: IncomingMessa
   }
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     throw invalid('The body is not a JSON object.')
-  return parseFields('body', entries, value)
+  const known = Object.entries(value).filter(([key]) => !isOpen || Object.hasOwn(entries, key))
+  return { ...value, ...parseFields('body', entries, Object.fromEntries(known)) }
 }

@@ -2,6 +2,7 @@
 import { toJsonSchema, toJsonSchemaDefs, type JsonSchema } from '@valibot/to-json-schema'
 import * as v from 'valibot'
 import { roleOf } from '../../../contract/access'
+import { jsonSchemaOf as specSchemaOf } from '../../config/json-schema'
 import { JSON_VERSION } from '../../public-json/version'
 import { RESOURCES } from './responses'
 import type { Route } from './route'
@@ -28,10 +29,30 @@ const asJson = (schema: object): object => ({ content: { 'application/json': { s
 export const responseSchemaOf = ({ response, list }: Route): v.GenericSchema =>
   list ? v.array(list) : v.looseObject({ version: v.literal(JSON_VERSION), ...response })
 
+/** In a merge patch, every key is optional, and may be null. */
+function asPatch(schema: JsonSchema | boolean): JsonSchema | boolean {
+  if (typeof schema === 'boolean') return schema
+  const { required: _required, properties, additionalProperties: others, oneOf, anyOf = oneOf, ...rest } = schema
+  const orNull = (each: JsonSchema | boolean): JsonSchema => ({ anyOf: [asPatch(each), { type: 'null' }] })
+  const keys = Object.entries(properties ?? {}).map(([key, each]) => [key, orNull(each)] as const)
+  return {
+    ...rest,
+    ...(anyOf && { anyOf: anyOf.map(asPatch) }),
+    ...(properties && { properties: Object.fromEntries(keys) }),
+    ...(others && { additionalProperties: orNull(others) }),
+  }
+}
+
+function bodySchemaOf({ method, body, spec }: Route): JsonSchema | undefined {
+  if (spec === undefined) return body && jsonSchemaOf(v.strictObject(body))
+  const { $schema: _dialect, ...keys } = specSchemaOf(spec()) as JsonSchema
+  return method === 'PATCH' ? { allOf: [asPatch(keys), jsonSchemaOf(v.object(body ?? {}))] } : keys
+}
+
 function operationOf(route: Route): object {
-  const { id, path, summary, query = {}, body, status = 200 } = route
+  const { id, path, summary, query = {}, status = 200 } = route
   const name = /\{(\w+)\}/.exec(path)?.[1]
-  const bodySchema = body && jsonSchemaOf(v.strictObject(body))
+  const bodySchema = bodySchemaOf(route)
   return {
     operationId: id,
     summary,

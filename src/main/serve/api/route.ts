@@ -1,10 +1,10 @@
 /** What a route of the HTTP API is made of. */
 import * as v from 'valibot'
 import type { ConsoleContract } from '../../../contract/console'
-import type { CallName, InputOf, OutputOf } from '../../../contract/define'
+import type { Access, CallName, InputOf, OutputOf } from '../../../contract/define'
 import type { Failure } from '../../../core/base'
 
-export type Method = 'GET' | 'POST' | 'DELETE'
+export type Method = 'GET' | 'POST' | 'PATCH' | 'DELETE'
 
 /** Ends a request with an error. `more` holds further fields of the response. */
 export class ApiError extends Error {
@@ -27,6 +27,8 @@ export interface RouteInput<Query = unknown, Body = unknown> {
   readonly call: Call
   /** The decoded value of the path's one `{parameter}`; empty if it has none. */
   readonly parameter: string
+  /** The revision in the header If-Match. */
+  readonly ifMatch: string | undefined
   readonly query: Query
   readonly body: Body
 }
@@ -42,8 +44,12 @@ export interface Route<
   readonly summary: string
   /** The call that does the work. Its access level is the route's. */
   readonly through: CallName<ConsoleContract>
+  /** For a call whose access level depends on its input. */
+  readonly access?: Access
   readonly query?: Query
   readonly body?: Body
+  /** Describes further fields of the body, which the console parses. */
+  readonly spec?: () => v.GenericSchema
   /** The status of a success. Default: 200. */
   readonly status?: 201 | 202
   /** The fields of a success, besides `version`. */

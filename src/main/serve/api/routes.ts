@@ -6,6 +6,7 @@ import { CLUSTER_ROUTES } from './clusters'
 import { DISCOVERY_ROUTES } from './discovery'
 import { FUNCTION_ROUTES } from './functions'
 import { OPERATION_ROUTES } from './operations'
+import { RESOURCE_ROUTES } from './resources'
 import type { Route } from './route'
 import { MESH_ROUTES } from './mesh'
 import { TRAFFIC_ROUTES } from './traffic'
@@ -18,6 +19,7 @@ export const ROUTES: readonly Route[] = [
   ...TRAFFIC_ROUTES,
   ...MESH_ROUTES,
   ...FUNCTION_ROUTES,
+  ...RESOURCE_ROUTES,
 ]
 
-export const accessOfRoute = ({ through }: Route): Access => consoleContract[through].access
+export const accessOfRoute = ({ through, access }: Route): Access => access ?? consoleContract[through].access

@@ -1,0 +1,105 @@
+/** What the verbs of a resource do. */
+import { stringify } from 'yaml'
+import { CHANGE_TIMEOUT_MS, type ResourceItem, type SavedResource, type Spec } from '../../../contract/resources'
+import { fail, oneLine, type Result } from '../../../core/base'
+import type { ConsoleClient } from '../../../wire/client'
+import type { Resource } from '../../console/platform/resources'
+import { publicResource } from '../../public-json/resources'
+import { tableOutcome } from '../alerts/history-access'
+import { acquireConsole, noConsoleFailure } from '../console-connection'
+import { EXIT } from '../exit-codes'
+import { failed, printed, type Outcome } from '../outcome'
+import { isDataMissing } from '../running-console'
+
+export interface Flags {
+  readonly data: string
+  readonly revision?: string
+  readonly keepSecrets?: boolean
+}
+
+const CELL_CHARACTERS_MAX = 60
+const PATIENT = { timeoutMs: CHANGE_TIMEOUT_MS }
+
+function textOf(value: unknown): string {
+  if (Array.isArray(value)) return value.map(textOf).join(', ')
+  // A mapping is shown by its first key, such as an instance by its address.
+  return typeof value === 'object' && value !== null ? textOf(Object.values(value)[0]) : String(value as string)
+}
+
+function cellOf(value: unknown = '-'): string {
+  const text = oneLine(textOf(value))
+  return text.length > CELL_CHARACTERS_MAX ? `${text.slice(0, CELL_CHARACTERS_MAX - 1)}…` : text
+}
+
+const stateOf = ({ enabled, isDeclared }: ResourceItem): string =>
+  `${enabled ? 'enabled' : 'disabled'}${isDeclared ? ', declared' : ''}`
+
+function done(verb: string, saved: SavedResource): Outcome {
+  const sentence = oneLine(`${verb} the ${saved.kind} ${saved.name}.`)
+  const outcome = printed(saved.issued ?? sentence, EXIT.ok, publicResource(saved))
+  return saved.issued === undefined ? outcome : { ...outcome, stderr: `${sentence} Its secret is shown only now.\n` }
+}
+
+export function actionsOn({ kind, plural, columns, startsProcesses }: Resource, { data, revision, keepSecrets }: Flags) {
+  async function run<Value>(
+    intent: 'reads' | 'changes' | 'adds',
+    request: (client: ConsoleClient) => Promise<Result<Value>>,
+    show: (value: Value) => Outcome,
+  ): Promise<Outcome> {
+    const savesChanges = intent !== 'reads'
+    const isReadOnly = !savesChanges || startsProcesses !== true
+    const acquired =
+      intent !== 'adds' && isDataMissing(data)
+        ? fail('not-found', `No data directory was found at ${data}.`, 'Name another with --data DIR.')
+        : await acquireConsole(data, { isNeeded: true, startsNoMember: true, isReadOnly, savesChanges })
+    if (acquired?.ok !== true) return failed(acquired?.error ?? noConsoleFailure(data))
+    const result = await request(acquired.value.client).finally(acquired.value.release)
+    return result.ok ? show(result.value) : failed(result.error)
+  }
+
+  function table(items: readonly ResourceItem[]): Outcome {
+    const showsIds = items.some(({ id, name }) => id !== name)
+    const headings = ['name', ...columns, 'state', ...(showsIds ? ['id'] : [])]
+    return tableOutcome(
+      headings.map((each) => each.replace(/[A-Z]/g, ' $&').toUpperCase()),
+      items.map((each) =>
+        [each.name, ...columns.map((key) => each.spec[key]), stateOf(each), each.id].slice(0, headings.length).map((value) => cellOf(value)),
+      ),
+      `There are no ${plural}.`,
+      { resources: items.map((each) => publicResource(each).resource) },
+    )
+  }
+
+  const [expected, directory] = [revision === undefined ? {} : { revision }, process.cwd()]
+  return {
+    list: () => run('reads', (client) => client.call('resources.list', { kind }), table),
+    show: (name: string) =>
+      run(
+        'reads',
+        (client) => client.call('resources.get', { kind, name }),
+        (item) => {
+          const heading = oneLine(`# ${kind} ${item.id}: ${stateOf(item)}, revision ${item.revision}`)
+          return printed(`${heading}\n${stringify(item.spec, { lineWidth: 0 })}`, EXIT.ok, publicResource(item))
+        },
+      ),
+    add: (spec: Spec) =>
+      run(
+        'adds',
+        (client) => client.call('resources.add', { kind, spec, directory }, PATIENT),
+        (saved) => done('Added', saved),
+      ),
+    change: (verb: string, name: string, spec: Spec) =>
+      run(
+        'changes',
+        (client) =>
+          client.call('resources.change', { kind, name, spec, directory, keepSecrets: !!keepSecrets, ...expected }, PATIENT),
+        (saved) => done(verb, saved),
+      ),
+    remove: (name: string) =>
+      run(
+        'changes',
+        (client) => client.call('resources.remove', { kind, name, ...expected }, PATIENT),
+        (item) => done('Removed', item),
+      ),
+  }
+}

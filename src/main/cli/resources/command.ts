@@ -1,0 +1,123 @@
+/** The verbs that every kind of resource has: as `quorate resource VERB KIND`, and as `quorate KIND VERB`. */
+import { Command, InvalidArgumentError } from 'commander'
+import { ANY_REQUEST } from '../../config/fields'
+import { jsonSchemaOf } from '../../config/json-schema'
+import type { Resource } from '../../console/platform/resources'
+import { RESOURCES } from '../../console/resources'
+import { historyCommand } from '../alerts/history-access'
+import { formatColumns } from '../columns'
+import { EXIT } from '../exit-codes'
+import { failed, printed, type Finish, type Outcome } from '../outcome'
+import { allowServer } from '../server-option'
+import { actionsOn, type Flags } from './actions'
+import { alternativesOf, specFrom, type KeySchema, type SpecFlags } from './assignments'
+
+const KINDS = RESOURCES.map(({ kind }) => kind).join(', ')
+const NAME = ['<name>', 'its name or id'] as const
+const REVISION = ['--revision <revision>', 'refuse if it has changed since `show` printed this revision'] as const
+
+function parseKind(text: string): Resource {
+  const found = RESOURCES.find(({ kind, plural }) => [kind, plural].includes(text.toLowerCase()))
+  if (found === undefined) throw new InvalidArgumentError(`Give one of ${KINDS}.`)
+  return found
+}
+
+const schemaOf = (resource: Resource): KeySchema => jsonSchemaOf(resource.schema(ANY_REQUEST), true)
+
+function keysOf(schema: KeySchema, prefix = ''): (readonly [string, string])[] {
+  const entries = alternativesOf(schema).flatMap(({ properties = {} }) => Object.entries(properties))
+  return [...new Map(entries)].flatMap(([key, each]) => [
+    [prefix + key, each.description ?? ''],
+    ...keysOf(each, `${prefix}${key}.`),
+  ])
+}
+
+const keysTable = (resource: Resource): string => formatColumns([['KEY', 'MEANING'], ...keysOf(schemaOf(resource))])
+
+const withSpec = (command: Command, own: Resource | undefined): Command =>
+  command
+    .argument('[KEY=VALUE...]', 'as in the configuration file; a.b=1 sets a nested key, a=x,y a list, and a= removes one')
+    .option('--file <file>', 'take keys from this YAML or JSON, as `show` prints it; - is standard input')
+    .option(
+      '--from-file <KEY=FILE>',
+      'take a value, such as a secret, from a file on this machine; may be repeated',
+      (text, before: readonly string[] = []) => [...before, text],
+    )
+    .addHelpText('after', () => `\n${own ? keysTable(own) : '`quorate resource explain KIND` lists the keys.'}`)
+
+type Action = (resource: Resource, flags: Flags & SpecFlags, words: readonly string[]) => Promise<Outcome>
+
+const add: Action = async (resource, flags, [first, ...rest]) => {
+  const named = first === undefined ? [] : [first.includes('=') ? first : `name=${first}`]
+  const spec = await specFrom([...named, ...rest], flags, schemaOf(resource))
+  return spec.ok ? actionsOn(resource, flags).add(spec.value) : failed(spec.error)
+}
+
+const set: Action = async (resource, flags, [name = '', ...words]) => {
+  const spec = await specFrom(words, flags, schemaOf(resource))
+  if (!spec.ok) return failed(spec.error)
+  return Object.keys(spec.value).length === 0
+    ? failed({ code: 'usage', message: 'Nothing to change was given.', hint: 'Give its name, then KEY=VALUE or --file.' })
+    : actionsOn(resource, flags).change('Changed', name, spec.value)
+}
+
+const switching =
+  (enabled: boolean): Action =>
+  (resource, flags, [name = '']) =>
+    actionsOn(resource, flags).change(enabled ? 'Enabled' : 'Disabled', name, { enabled })
+
+/** Without `own`, each takes the kind as its first argument. */
+function verbs(dataDirectory: string, finish: Finish, own?: Resource): Command[] {
+  function verb(name: string, description: string, action: Action): Command {
+    const command = historyCommand(name, description, dataDirectory)
+    if (own === undefined) command.argument('<kind>', KINDS, parseKind)
+    return allowServer(command).action(async () => {
+      const resource = own ?? (command.processedArgs[0] as Resource)
+      finish(await action(resource, command.optsWithGlobals(), command.args.slice(own ? 0 : 1)))
+    })
+  }
+  const one = own ? `a ${own.kind}` : 'one'
+  const switches = [
+    verb('disable', `keep ${one}, but let it do nothing`, switching(false)),
+    verb('enable', `let ${one} act again`, switching(true)),
+  ]
+  return [
+    verb('list', `list ${own ? `the ${own.plural}` : 'those of a kind'}`, (...on) => actionsOn(on[0], on[1]).list()),
+    verb('show', `print the keys of ${one}, without its secrets`, (resource, flags, [name = '']) =>
+      actionsOn(resource, flags).show(name),
+    ).argument(...NAME),
+    withSpec(verb('add', `add ${one}; a first word without = is its name`, add), own),
+    withSpec(verb('set', `change ${one}; its id, history and secrets stay`, set).argument(...NAME), own)
+      .option(...REVISION)
+      .option('--keep-secrets', 'let its stored secrets follow a changed address'),
+    ...(own?.canDisable === false ? [] : switches.map((each) => each.argument(...NAME).option(...REVISION))),
+    verb('remove', `remove ${one}`, (resource, flags, [name = '']) => actionsOn(resource, flags).remove(name))
+      .argument(...NAME)
+      .option(...REVISION),
+  ]
+}
+
+export function resourceCommand(dataDirectory: string, finish: Finish): Command {
+  const command = new Command('resource').description('list, add, change, disable or remove anything that you set up')
+  for (const each of verbs(dataDirectory, finish)) command.addCommand(each)
+  return command.addCommand(
+    new Command('explain')
+      .description('list the keys of a kind')
+      .argument('<kind>', KINDS, parseKind)
+      .option('--json', 'print its JSON Schema')
+      .action((resource: Resource) => finish(printed(keysTable(resource), EXIT.ok, { schema: schemaOf(resource) }))),
+  )
+}
+
+/** Gives each kind a command with all verbs. Those that its own command has stay as they are. */
+export function addKindCommands(program: Command, dataDirectory: string, finish: Finish): void {
+  for (const resource of RESOURCES) {
+    const command =
+      program.commands.find((each) => each.name() === resource.kind) ??
+      program.command(resource.kind).description(`list and change ${resource.plural}`).helpGroup('Operate:')
+    const taken = command.commands.flatMap((each) => [each.name(), ...each.aliases()])
+    const group = command.commands[0]?.helpGroup() ?? ''
+    for (const each of verbs(dataDirectory, finish, resource))
+      if (!taken.includes(each.name())) command.addCommand(each.helpGroup(group))
+  }
+}
