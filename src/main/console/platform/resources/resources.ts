@@ -4,7 +4,6 @@ import type { ClusterInfo } from '../../../../contract/clusters'
 import type { OpenSharedList } from '../../../../contract/ha'
 import type { Spec } from '../../../../contract/resources'
 import { fail, isSameName, ok } from '../../../../core/base'
-import type { Config } from '../../../config'
 import type { Variables } from '../../../config/write'
 import type { OpenDocument } from '../data-directory'
 import { Collection } from './collection'
@@ -27,6 +26,11 @@ export interface ResourcesPorts {
   readonly clusters: () => readonly ClusterInfo[]
   /** Also of a detached cluster. */
   readonly clusterName: (clusterId: string) => string | undefined
+}
+
+/** The parsed configuration file, whose other keys the sections read. */
+interface Config {
+  readonly file: string
 }
 
 export class Resources {
