@@ -249,6 +249,8 @@ export const CONSOLE_MESSAGES = {
     'The system did not show a notification. {title}: {body} Allow notifications for Quorate in the system settings, or add an alert receiver. macOS shows no notifications from an unsigned app.',
   'notice.engines-set-aside':
     'The list of attached clusters could not be read. It was saved as {file}. Attach them again.',
+  'notice.ha-conflict':
+    'Another server changed {entry} in {list} first, so the change made here was dropped, except for disabling it. Check the entry, and repeat the change if it is still needed.',
   'notice.ha-isolated':
     'This server cannot take part in the election of the active server. {reason} Until it can, it sends notifications whatever the others do, so duplicates are possible, and an operation needs a waiver.',
   'notice.audit-failed': 'The audit log cannot be written ({reason}). New entries are held in memory until it can.',

@@ -50,4 +50,6 @@ export interface SharedList<Entry> {
 export type OpenSharedList = <Entry extends { readonly id: string }>(
   name: string,
   schema: v.GenericSchema<unknown, Entry[]>,
+  /** `isEdited`: users edit it, so of two concurrent edits the first wins. Otherwise the last does. */
+  options?: { readonly isEdited?: boolean },
 ) => SharedList<Entry>

@@ -20,7 +20,7 @@ type Cluster = Pick<ClusterInfo, 'id' | 'name' | 'isManaged' | 'critical' | 'app
 
 export interface GuardPorts extends ScopePorts {
   readonly cluster: (clusterId: string) => Cluster | null | undefined
-  readonly configFile?: string | undefined
+  readonly configFile: string | undefined
   readonly modeOf: (clusterId: string) => Mode
   /** The local paths and SSH hosts that a cluster uses. */
   readonly inUse: (clusterId: string) => readonly unknown[]

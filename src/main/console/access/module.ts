@@ -29,6 +29,7 @@ export class AccessModule implements Module {
     this.tokens = new Tokens(resources.of(tokenResource), nowMs)
     resources.control(tokenResource, this.tokens.controller)
     this.guard = createGuard({
+      configFile: options.config?.file,
       cluster: registry.get,
       clusters: () => [...registry.list(), ...registry.detached()],
       nameOf: (clusterId) => (registry.get(clusterId) ?? registry.former(clusterId))?.name,

@@ -67,7 +67,8 @@ class EtcdStore implements Store {
     const compare = ({ key, revision }: Comparison): object => ({
       key: this.#absolute(key),
       target: 'MOD',
-      ...(revision === 'any' ? { result: 'GREATER', mod_revision: 0 } : { result: 'EQUAL', mod_revision: revision }),
+      result: 'EQUAL',
+      mod_revision: revision,
     })
     const operation = ({ key, value, lease = '0' }: Write): object =>
       value === null

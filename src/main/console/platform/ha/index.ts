@@ -23,12 +23,12 @@ const JOIN_TIMEOUT_MS = 2_000
 const FLUSH_TIMEOUT_MS = 500
 const WRITE_RETRY = { timeoutMs: 5_000, intervalMs: 50 }
 
-export interface HaPorts extends Omit<ListsPorts, 'replica' | 'clusters' | 'serverName'> {
+export interface HaPorts extends Omit<ListsPorts, 'replica' | 'clusters' | 'serverName' | 'onConflict'> {
   readonly registry: { list(): readonly ClusterInfo[]; get(id: string): ClusterInfo | null }
   readonly dataDirectory: string
   readonly version: string
   readonly notices: {
-    raise(id: string, severity: 'warning', key: string, parameters: Record<string, string>, dismissible: false): void
+    raise(id: string, severity: 'warning', key: string, parameters: Record<string, string>, dismissible: boolean): void
     withdraw(id: string): void
   }
   /** Default: etcd. */
@@ -52,7 +52,16 @@ export class Ha {
   constructor(ports: HaPorts) {
     this.#ports = ports
     this.#name = `${hostname()}:${ports.dataDirectory}`
-    this.#lists = new SharedLists({ ...ports, replica: this.#replica, clusters: this, serverName: this.#name })
+    this.#lists = new SharedLists({
+      ...ports,
+      replica: this.#replica,
+      clusters: this,
+      serverName: this.#name,
+      onConflict: (list, entry) => {
+        ports.log.warn(`Another server changed ${JSON.stringify(entry)} in ${list} first, so its change stands.`)
+        ports.notices.raise(`ha-conflict-${list}-${entry}`, 'warning', 'notice.ha-conflict', { list, entry }, true)
+      },
+    })
     this.openList = this.#lists.open
     this.#replica.changes.subscribe((keys) => {
       // After all other listeners of the replica, so that a new active server has what its predecessor recorded.

@@ -6,7 +6,9 @@ import { SharedLists } from './lists'
 import type { KeyValue, Store, Transaction } from './ports'
 import { Replica } from './replica'
 
-const schema = v.array(v.object({ id: v.string(), note: v.string(), clusterId: v.optional(v.string()) }))
+const schema = v.array(
+  v.object({ id: v.string(), note: v.string(), clusterId: v.optional(v.string()), enabled: v.optional(v.boolean()) }),
+)
 const entry = (id: string, note = '') => ({ id, note })
 const settle = (): Promise<void> => new Promise(setImmediate)
 
@@ -14,9 +16,7 @@ function memoryStore() {
   const [keys, events] = [new Map<string, KeyValue>(), createTopic<KeyValue[]>()]
   const log: KeyValue[][] = []
   const transact = async ({ when, writes, otherwise = [] }: Transaction) => {
-    const succeeded = when.every(({ key, revision }) =>
-      revision === 'any' ? keys.has(key) : revision === (keys.get(key)?.revision ?? 0),
-    )
+    const succeeded = when.every(({ key, revision }) => revision === (keys.get(key)?.revision ?? 0))
     const changes = (succeeded ? writes : otherwise).map((each) => ({ ...each, lease: null, revision: log.length + 1 }))
     for (const each of changes)
       if (each.value === null) keys.delete(each.key)
@@ -45,19 +45,21 @@ function server(
   disk = { state: file({ writer: null, pending: [] }), list: file(entries) },
   serverName = 'a',
 ) {
-  const [replica, warnings] = [new Replica(), [] as string[]]
+  const [replica, warnings, conflicts] = [new Replica(), [] as string[], [] as string[]]
   const lists = new SharedLists({
     replica,
     serverName,
     state: disk.state as never,
     openFile: () => disk.list as never,
     log: { warn: (text: string) => warnings.push(text) } as never,
+    onConflict: (_list, name) => conflicts.push(name),
     clusters: { nameOf: (id) => (id === clusterId ? 'cache' : null), idOf: () => clusterId },
   })
-  const list = lists.open('tokens', schema)
+  const list = lists.open('tokens', schema, { isEdited: true })
   return {
     list,
     warnings,
+    conflicts,
     ids: () =>
       list
         .get()
@@ -111,6 +113,47 @@ test('a removal that was made while the server was stopped wins over a later cha
   await settle()
   await command.restart().join(store)
   expect(one.ids()).toEqual([])
+})
+
+const disabled = (note = '') => ({ ...entry('a', note), enabled: false })
+
+test.each([
+  ['does not enable what another has disabled', [entry('a', 'stale')], disabled(), disabled()],
+  ['does not enable it by undoing its own disabling', [disabled(), entry('a')], disabled(), disabled()],
+  ['does not overwrite a change', [entry('a', 'stale')], entry('a', 'first'), entry('a', 'first')],
+  ['still disables', [disabled('stale')], entry('a', 'first'), disabled('first')],
+])('an edit on an isolated server %s, and the conflict is reported', async (_what, edits, first, expected) => {
+  const { store, one, other } = await pair(entry('a'))
+  other.leave()
+  one.list.set([first])
+  for (const edit of edits) other.list.set([edit])
+  await settle()
+  const restarted = other.restart()
+  await restarted.join(store)
+  expect([one.list.get(), restarted.list.get()]).toEqual([[expected], [expected]])
+  expect([one.conflicts, restarted.conflicts]).toEqual([[], ['a']])
+})
+
+test.each([
+  ['change', [entry('a')]],
+  ['add', []],
+])('of two servers that %s an entry at once, the first wins', async (_what, entries) => {
+  const { one, other } = await pair(...entries)
+  one.list.set([entry('a', 'first')])
+  other.list.set([entry('a', 'second')])
+  await settle()
+  expect([...one.list.get(), ...other.list.get()].map(({ note }) => note)).toEqual(['first', 'first'])
+  expect(other.conflicts).toEqual(['a'])
+})
+
+test.each([false, true])('successive edits of one server do not conflict (reply lost: %s)', async (isLost) => {
+  const { store, one, other } = await pair(entry('a'))
+  if (isLost)
+    await one.join({ ...store, transact: (each) => store.transact(each).then(() => Promise.reject(new Error('lost'))) })
+  for (const note of ['1', '2', '3']) one.list.set([entry('a', note)])
+  await settle()
+  await one.join(store)
+  expect([other.list.get(), one.conflicts]).toEqual([[entry('a', '3')], []])
 })
 
 test('the changes of a copied data directory are not taken for those of the original', async () => {

@@ -1,13 +1,16 @@
 /**
  * The shared lists. etcd holds one key for each entry, and a local file caches each list. A server sends only its own
- * changes, each once, so its stale cache cannot bring back what another has removed.
+ * changes, each once, so its stale cache cannot bring back what another has removed. A user's edit applies only to the
+ * entry that it was made on, so it cannot undo another's edit either.
  */
 import { randomBytes } from 'node:crypto'
+import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
 import type { OpenSharedList, SharedList } from '../../../../contract/ha'
 import type { Log } from '../../../../contract/ports'
-import { ok, toJson, type Result } from '../../../../core/base'
+import { fromJson, ok, toJson, type Result } from '../../../../core/base'
 import { createTopic, type Topic } from '../../../../wire/topic'
+import type { Write } from './ports'
 import type { Replica } from './replica'
 import { decode, encode } from './values'
 
@@ -23,6 +26,8 @@ const changeSchema = v.object({
   /** Null removes the entry. */
   entry: v.unknown(),
   isNew: v.boolean(),
+  /** The entry that a user's edit was made on; null if there was none. Without it, the last writer wins. */
+  base: v.optional(v.unknown()),
 })
 type Change = v.InferOutput<typeof changeSchema>
 
@@ -52,11 +57,15 @@ export interface ListsPorts {
   readonly openFile: <Entry>(name: string, schema: v.GenericSchema<unknown, Entry[]>) => Stored<Entry[]>
   readonly log: Log
   readonly clusters: ClusterNames
+  /** An edit of this server gave way to that of another. `entry` is its name, or else its id. */
+  readonly onConflict: (list: string, entry: string) => void
 }
 
 type Identified = { readonly id: string }
 
 interface List<Entry extends Identified = Identified> {
+  readonly name: string
+  readonly isEdited: boolean
   /** Of its keys. */
   readonly prefix: string
   readonly schema: v.GenericSchema<unknown, Entry[]>
@@ -72,6 +81,14 @@ const byKey = (prefix: string, entries: readonly Identified[]): Map<string, Iden
   new Map(entries.map((each) => [keyOf(prefix, each), each]))
 const isEqual = (one: unknown, other: unknown): boolean => one === other || toJson(one) === toJson(other)
 
+const fieldOf = (entry: unknown, key: string): unknown => Reflect.get(Object(entry), key)
+
+/** Whether another server would read `entry` as `read`. */
+function readsAs({ schema }: List, entry: unknown, read: unknown): boolean {
+  const parsed = v.safeParse(schema, fromJson(toJson([entry])))
+  return parsed.success && isDeepStrictEqual(parsed.output[0], read)
+}
+
 export class SharedLists {
   readonly #ports: ListsPorts
   readonly #lists: List[] = []
@@ -79,6 +96,8 @@ export class SharedLists {
   /** By key, oldest first. */
   #pending: Map<string, Change>
   #lastNumber: number
+  /** The last change that was sent unaltered, until its outcome is known. */
+  #sent: Change | null = null
   #flushing: Promise<void> | null = null
 
   constructor(ports: ListsPorts) {
@@ -94,9 +113,18 @@ export class SharedLists {
   readonly open: OpenSharedList = <Entry extends Identified>(
     name: string,
     schema: v.GenericSchema<unknown, Entry[]>,
+    { isEdited = false } = {},
   ): SharedList<Entry> => {
     const file = this.#ports.openFile(name, schema)
-    const list: List<Entry> = { prefix: `${LISTS}${name}/`, schema, file, changes: createTopic(), entries: file.get() }
+    const list: List<Entry> = {
+      name,
+      isEdited,
+      prefix: `${LISTS}${name}/`,
+      schema,
+      file,
+      changes: createTopic(),
+      entries: file.get(),
+    }
     this.#lists.push(list)
     return {
       isNew: file.isNew,
@@ -115,6 +143,7 @@ export class SharedLists {
   #join(): void {
     const { replica } = this.#ports
     const applied = decode(replica.get(this.#writerKey)?.value)
+    this.#settle(applied === this.#sent?.number)
     if (typeof applied === 'number') {
       this.#lastNumber = Math.max(this.#lastNumber, applied)
       this.#pending = new Map([...this.#pending].filter(([, { number }]) => number > applied))
@@ -151,13 +180,14 @@ export class SharedLists {
   }
 
   /** Changes are queued from the first join on, so a command also queues them while the server is stopped. */
-  #enqueueDifferences({ prefix, entries: old }: List, entries: readonly Identified[]): Result<null> {
+  #enqueueDifferences({ prefix, isEdited, entries: old }: List, entries: readonly Identified[]): Result<null> {
     const [before, after, pending] = [byKey(prefix, old), byKey(prefix, entries), new Map(this.#pending)]
     const changed = [...new Set([...before.keys(), ...after.keys()])].filter(
       (key) => !isEqual(before.get(key), after.get(key)),
     )
     if (changed.length === 0) return ok(null)
-    for (const key of changed) this.#enqueue(key, after.get(key) ?? null, !before.has(key))
+    for (const key of changed)
+      this.#enqueue(key, after.get(key) ?? null, !before.has(key), isEdited ? (before.get(key) ?? null) : undefined)
     const queued = [...this.#pending.keys()].filter((key) => key.startsWith(prefix))
     for (const key of queued.slice(0, -PENDING_MAX)) this.#pending.delete(key)
     const saved = this.#saveState()
@@ -165,35 +195,75 @@ export class SharedLists {
     return saved
   }
 
-  #enqueue(key: string, entry: Identified | null, isNew: boolean): void {
+  #enqueue(key: string, entry: Identified | null, isNew: boolean, before?: Identified | null): void {
     const replaced = this.#pending.get(key)
+    const base = replaced?.base === undefined ? before : replaced.base
     // By the clock, so that numbers still grow after a restart.
     this.#lastNumber = Math.max(this.#lastNumber + 1, Date.now())
     this.#pending.delete(key)
-    this.#pending.set(key, { number: this.#lastNumber, key, entry, isNew: isNew || replaced?.isNew === true })
+    this.#pending.set(key, {
+      number: this.#lastNumber,
+      key,
+      entry,
+      isNew: isNew || replaced?.isNew === true,
+      ...(base !== undefined && { base }),
+    })
   }
 
   async #sendPending(): Promise<void> {
-    const { replica, log } = this.#ports
     try {
-      for (let [change] = this.#pending.values(); change !== undefined; [change] = this.#pending.values()) {
-        const { number, key, entry, isNew } = change
-        const value = entry === null ? null : this.#encode(entry)
-        const applied = { key: this.#writerKey, value: Buffer.from(String(number)) }
-        if (value === undefined) log.warn(`${key} is too large to be shared with the other servers.`)
-        else
-          await replica.transact({
-            when: isNew ? [] : [{ key, revision: 'any' }],
-            writes: [{ key, value }, applied],
-            otherwise: [applied],
-          })
-        if (this.#pending.get(key) === change) this.#pending.delete(key)
-        if (value !== undefined) this.#refresh([key])
-      }
+      for (let [change] = this.#pending.values(); change !== undefined; [change] = this.#pending.values())
+        await this.#send(change)
       this.#saveState()
     } catch {
       // The connection has ended. The next join finds out whether the change was applied.
     }
+  }
+
+  /** The change stays pending if its key is written meanwhile. */
+  async #send(change: Change): Promise<void> {
+    const [{ replica, log, onConflict }, { number, key }] = [this.#ports, change]
+    const list = this.#lists.find(({ prefix }) => key.startsWith(prefix))
+    const entry = this.#resolve(change, list)
+    const value = entry === null || entry === undefined ? entry : this.#encode(entry)
+    if (entry !== undefined && value === undefined) {
+      this.#pending.delete(key)
+      return log.warn(`${key} is too large to be shared with the other servers.`)
+    }
+    const appliedUpTo = (last: number): Write => ({ key: this.#writerKey, value: Buffer.from(String(last)) })
+    this.#sent = entry === change.entry ? change : null
+    const isApplied = await replica.transact({
+      when: [{ key, revision: replica.get(key)?.revision ?? 0 }],
+      writes: [...(value === undefined ? [] : [{ key, value }]), appliedUpTo(number)],
+      // A write makes the replica catch up before the next attempt.
+      otherwise: [appliedUpTo(number - 1)],
+    })
+    this.#settle(isApplied)
+    if (!isApplied) return
+    if (this.#pending.get(key) === change) this.#pending.delete(key)
+    this.#refresh([key])
+    if (list?.isEdited && entry !== change.entry)
+      onConflict(list.name, String(fieldOf(change.entry, 'name') ?? fieldOf(change.entry, 'id')))
+  }
+
+  /** Returns what to write for a change, given what etcd holds now; undefined to leave that as it is. */
+  #resolve({ key, entry, isNew, base }: Change, list: List | undefined): unknown {
+    if (entry === null) return null
+    if (this.#ports.replica.get(key) === undefined) return isNew ? entry : undefined
+    if (list === undefined || base === undefined) return entry
+    const current = this.#read(list, key)
+    if (current === undefined || readsAs(list, base, current) || readsAs(list, entry, current)) return entry
+    // Like a removal, disabling always takes effect: it may be the response to a leak.
+    const disables = base !== null && fieldOf(base, 'enabled') !== false && fieldOf(entry, 'enabled') === false
+    return disables ? { ...current, enabled: false } : undefined
+  }
+
+  /** Once a change is applied, it is the base of an edit that was made while it was in flight. */
+  #settle(isApplied: boolean): void {
+    const [sent, next] = [this.#sent, this.#pending.get(this.#sent?.key ?? '')]
+    this.#sent = null
+    if (!isApplied || sent === null || next?.base === undefined || next === sent) return
+    this.#pending.set(next.key, { ...next, base: sent.entry, isNew: sent.entry === null })
   }
 
   /** Takes these keys from the replica, except those with a pending change. */
@@ -229,7 +299,7 @@ export class SharedLists {
   }
 
   #encode(entry: unknown): Buffer | undefined {
-    const clusterId: unknown = Reflect.get(Object(entry), 'clusterId')
+    const clusterId = fieldOf(entry, 'clusterId')
     return encode({ entry, cluster: typeof clusterId === 'string' ? this.#ports.clusters.nameOf(clusterId) : null })
   }
 

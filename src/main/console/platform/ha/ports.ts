@@ -9,10 +9,10 @@ export interface KeyValue {
   readonly lease: string | null
 }
 
-/** `revision` is that of the key's last change, 0 if the key does not exist, or `any` if it does. */
+/** `revision` is that of the key's last change, or 0 if the key does not exist. */
 export interface Comparison {
   readonly key: string
-  readonly revision: number | 'any'
+  readonly revision: number
 }
 
 /** A null value deletes the key. */
