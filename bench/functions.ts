@@ -11,8 +11,8 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { ok } from '../src/core/base'
 import { Functions } from '../src/main/console/functions'
+import { storagePorts } from '../src/main/console/functions/ports.fixture'
 import { atEnd, judgeParts, millisecondsOf, percentile, type Figure } from './fleet/stage'
 
 const [ROUNDS, UNWANTED, OVERHEAD_MS_MAX] = [200, 10_000, 50]
@@ -26,7 +26,6 @@ function setUp() {
   execFileSync('mkfifo', [pipe])
   const signals = new Socket({ fd: openSync(pipe, constants.O_RDWR | constants.O_NONBLOCK) })
   const command = ['/bin/sh', '-c', `echo >${pipe}`]
-  const stored = { functions: [{ name: 'first-line', clusterId: null, on: ['member.down' as const], command }] }
   const functions = new Functions({
     file: path.join(folder, 'functions.db'),
     nativeBinding: null,
@@ -34,7 +33,8 @@ function setUp() {
     runsForCommand: false,
     nowMs: Date.now,
     log: console,
-    stored: { get: () => stored, set: () => ok(null) },
+    ...storagePorts([{ name: 'first-line', clusterId: null, on: ['member.down'], command }]),
+    notices: { raise: () => undefined, withdraw: () => undefined },
     pollIntervalMs: () => 1_000,
     clusters: () => [CLUSTER],
     cluster: () => CLUSTER,
@@ -42,7 +42,14 @@ function setUp() {
     network: () => {
       throw new Error('This benchmark uses no SSH host.')
     },
-    ha: { role: () => null, term: () => null, onChange: () => undefined },
+    ha: {
+      role: () => null,
+      term: () => null,
+      status: () => null,
+      identity: () => null,
+      nameOf: () => null,
+      onChange: () => undefined,
+    },
     setIssue: () => undefined,
     onSetAside: () => undefined,
   })

@@ -251,6 +251,8 @@ export const CONSOLE_MESSAGES = {
     'The list of attached clusters could not be read. It was saved as {file}. Attach them again.',
   'notice.ha-conflict':
     'Another server changed {entry} in {list} first, so the change made here was dropped, except for disabling it. Check the entry, and repeat the change if it is still needed.',
+  'notice.veto-missing':
+    'The function {name} vetoes operations on the server {server}, but here it is missing, disabled or different. This server refuses those operations, also after a takeover. Add the same function here, or declare it in the configuration file. If that server is gone: {command}',
   'notice.ha-isolated':
     'This server cannot take part in the election of the active server. {reason} Until it can, it sends notifications whatever the others do, so duplicates are possible, and an operation needs a waiver.',
   'notice.audit-failed': 'The audit log cannot be written ({reason}). New entries are held in memory until it can.',

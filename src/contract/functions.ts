@@ -93,6 +93,24 @@ const newFunctionSchema = v.object({
 })
 export type NewFunction = v.InferOutput<typeof newFunctionSchema>
 
+const storedFunctionSchema = v.object({
+  ...newFunctionSchema.entries,
+  /** Of a function of several clusters, whose `clusterId` is null. */
+  clusterIds: v.exactOptional(v.pipe(v.array(clusterId), v.minLength(2))),
+  enabled: v.exactOptional(v.boolean()),
+})
+export type StoredFunction = v.InferOutput<typeof storedFunctionSchema>
+
+/** The triggers at which a function can stop an operation. */
+export const vetoTriggersOf = ({ on, onFailure }: { on: readonly Trigger[]; onFailure?: string }): Trigger[] =>
+  (['operation.before', 'operation.paused'] as const).filter((each) => onFailure !== 'continue' && on.includes(each))
+
+/** A veto of another server, without which this one refuses operations. */
+export interface MissingVeto {
+  readonly name: string
+  readonly server: string
+}
+
 export type FunctionLimits = Required<
   Pick<NewFunction, 'timeoutMs' | 'memoryBytes' | 'outputBytes' | 'concurrency' | 'retries'>
 >
@@ -159,6 +177,7 @@ export function functionArguments(added: NewFunction): string[] {
 
 export interface FunctionInfo extends FunctionLimits {
   readonly name: string
+  readonly enabled: boolean
   /** The names of the clusters to which it is limited; null for all. */
   readonly clusters: readonly string[] | null
   readonly on: readonly Trigger[]
@@ -276,15 +295,19 @@ export interface FunctionsState {
   readonly settings: FunctionSettings & { readonly isDeclared: boolean }
   /** False on a server that does not hold the lease, and in a console that was opened for one command. */
   readonly isActive: boolean
+  readonly missingVetoes: readonly MissingVeto[]
 }
 
 export const storedFunctionsSchema = v.object({
-  functions: v.array(newFunctionSchema),
+  functions: v.array(storedFunctionSchema),
   settings: v.exactOptional(functionSettingsSchema),
 })
 
 const reference = marked(v.pipe(v.string(), v.maxLength(256)), 'text')
-const named = v.object({ name: reference })
+const removal = v.object({
+  name: marked(reference, 'audited'),
+  server: v.exactOptional(marked(visible(8_192), 'audited')),
+})
 const failedEvents = v.object({ name: reference, eventId: v.exactOptional(reference) })
 const ofConsole = { scope: 'console' } as const
 
@@ -298,8 +321,8 @@ export const functionsContract = {
     ['needs-consent'],
     RECEIVER_LIMITS.consentTimeoutMs,
   ),
-  /** Ends its runs, and drops its events. Runs and usage stay on record. */
-  'functions.remove': call<null>('admin', ofConsole)(named, []),
+  /** Ends its runs, and drops its events. Runs and usage stay on record. With `server`: forgets that one's veto. */
+  'functions.remove': call<null>('admin', ofConsole)(removal, []),
   'functions.setSettings': call<FunctionSettings>('admin', ofConsole)(
     v.object({ settings: marked(functionSettingsSchema, 'audited') }),
     [],

@@ -220,6 +220,8 @@ export default {
   'notice.engines-set-aside': '已接入集群的列表无法读取，已另存为 {file}。请重新接入。',
   'notice.ha-conflict':
     '另一台服务器先更改了 {list} 中的 {entry}，因此在此处所做的更改已被丢弃（停用除外）。请检查该条目，如仍有需要请重新更改。',
+  'notice.veto-missing':
+    '函数 {name} 在服务器 {server} 上可以否决操作，但它在此服务器上缺失、已停用或定义不同。此服务器会拒绝这些操作，接管之后也是如此。请在此添加相同的函数，或在配置文件中声明。如果那台服务器已不存在：{command}',
   'notice.ha-isolated':
     '此服务器无法参与主用服务器的选举。{reason} 恢复之前，无论其他服务器如何，它都会发送通知，因此可能出现重复；执行操作需要豁免。',
   'notice.audit-failed': '审计日志无法写入（{reason}）。新的记录暂存在内存中，恢复后再写入。',

@@ -40,7 +40,7 @@ export const requestStatus = (client: ConsoleClient): Promise<Result<StatusRepor
   client.call('clusters.status', {}, { timeoutMs: RESPONSE_TIMEOUT_MS })
 
 /** Matches the keys of the notices about stored data that cannot be parsed or shared, and about dead services. */
-const SHOWN_NOTICE = /(set-aside|-invalid|-unreadable|ha-isolated|service-down)/
+const SHOWN_NOTICE = /(set-aside|-invalid|-unreadable|ha-isolated|veto-missing|service-down)/
 
 type Status = StatusReport & { readonly warnings: readonly string[]; readonly ha?: HaStatus | undefined }
 

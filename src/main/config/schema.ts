@@ -1,12 +1,12 @@
 /** The schema of the configuration file. The check, the JSON Schema and the type follow from it. */
 import * as v from 'valibot'
+import { functionSettingsSection } from '../console/functions/settings'
 import { sectionOf } from '../console/platform/resources'
 import { RESOURCES } from '../console/resources'
 import { clustersSection } from './clusters'
 import { drainGuardSection } from './drain-guard'
 import { discoverySection, servicesSection } from './discovery'
 import { optional, type Source } from './fields'
-import { functionSettingsSection, functionsSection } from './functions'
 import { haSection } from './ha'
 import { oidcSection } from './oidc'
 import { heartbeatSection, receiversSection } from './receivers'
@@ -41,7 +41,6 @@ export const configSchema = (source: Source) =>
     ),
     routes: optional(routesSection(source), 'Ports of HAProxy that lead to the right member.'),
     mesh: optional(meshSection, 'The rules of the service mesh.'),
-    functions: optional(functionsSection(source), 'Your own programs and modules, which run on events.'),
     functionSettings: optional(functionSettingsSection, 'The overall limit of functions, and their prices.'),
     ha: optional(haSection(source), 'Several servers with this file, which elect one to notify and to run operations.'),
   })

@@ -1,5 +1,6 @@
 /** Every kind of resource. */
 import { tokenResource } from './access/tokens/resource'
+import { functionResource } from './functions/resource'
 import type { Resource } from './platform/resources'
 
-export const RESOURCES: readonly Resource[] = [tokenResource]
+export const RESOURCES: readonly Resource[] = [tokenResource, functionResource]

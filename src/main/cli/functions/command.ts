@@ -1,6 +1,6 @@
 /** `quorate function`. */
 import { Command, Option } from 'commander'
-import { FUNCTION_LIMITS, TEST_TIMEOUT_MS } from '../../../contract/functions'
+import { FUNCTION_LIMITS, TEST_TIMEOUT_MS, vetoTriggersOf, type FunctionsState } from '../../../contract/functions'
 import { TRIGGER_NAMES, TRIGGERS } from '../../../contract/triggers'
 import { fail, isSameName, ok, type Result } from '../../../core/base'
 import {
@@ -38,12 +38,16 @@ const NO_CONSOLE = 'No console is running. Events are run while the window is op
 const list: Action<object> = async ({ client, clusterId, nameOf, isLive, warn }) => {
   const listed = await client.call('functions.list', {})
   if (!listed.ok) return listed
+  // An earlier release's console does not send them.
+  const { missingVetoes = [] }: Partial<FunctionsState> = listed.value
   const wanted = nameOf(clusterId)
   const functions = listed.value.functions.filter(
     ({ clusters }) => wanted === null || (clusters?.some((name) => isSameName(name, wanted)) ?? true),
   )
   if (!listed.value.isActive && functions.length > 0)
     warn(isLive ? 'This console is not the one that runs functions.' : NO_CONSOLE)
+  for (const { name, server } of missingVetoes)
+    warn(`The veto ${name} of the server ${server} is missing here, so the operations that it guards are refused.`)
   return ok(
     tableOutcome(FUNCTION_HEADINGS, functions.map(functionRow), 'There are no functions.', {
       ...listed.value,
@@ -57,6 +61,11 @@ const add: Action<AddFlags> = async ({ client, clusterId, isLive, warn }, flags,
   const added = parsed.ok ? await client.call('functions.add', parsed.value) : parsed
   if (!added.ok) return added
   if (!isLive) warn(NO_CONSOLE)
+  const status = vetoTriggersOf(added.value).length > 0 && isLive ? await client.call('system.status', {}) : null
+  if (status?.ok && status.value.ha)
+    warn(
+      'Add this veto to every server, or declare it in the file. A server without it refuses the operations that it guards.',
+    )
   const { on, command: resolved } = added.value
   return messageOutcome(`The function ${name} runs ${resolved[0] ?? ''} on ${on.join(', ')}.`, {
     function: added.value,
@@ -168,9 +177,13 @@ const settings: Action<SettingsFlags> = async ({ client }, flags) => {
   return saved.ok ? messageOutcome(formatSettings(saved.value), { settings: saved.value }) : saved
 }
 
-const remove: Action<object> = async ({ client }, _flags, [name = '']) => {
-  const removed = await client.call('functions.remove', { name })
-  return removed.ok ? messageOutcome(`The function ${name} was removed.`, { removed: name }) : removed
+const remove: Action<{ readonly ofServer?: string }> = async ({ client }, { ofServer: server }, [name = '']) => {
+  const removed = await client.call('functions.remove', { name, ...(server !== undefined && { server }) })
+  const message =
+    server === undefined
+      ? `The function ${name} was removed.`
+      : `The veto ${name} of ${server} is forgotten, unless that server returns.`
+  return removed.ok ? messageOutcome(message, { removed: name }) : removed
 }
 
 export function functionCommand(dataDirectory: string, environment: NodeJS.ProcessEnv, finish: Finish): Command {
@@ -238,10 +251,9 @@ export function functionCommand(dataDirectory: string, environment: NodeJS.Proce
       .option('--price-cpu-second <price>', 'of a second of CPU time')
       .option('--price-gib-second <price>', 'of a GiB of peak memory for a second')
       .option('--no-prices', 'remove the prices'),
-    subcommand('remove', 'remove a function, with the events that wait for it', remove, saves).argument(
-      '<name>',
-      'the function',
-    ),
+    subcommand('remove', 'remove a function, with the events that wait for it', remove, saves)
+      .argument('<name>', 'the function')
+      .option('--of-server <name>', 'with high availability: forget the veto of this server, which is gone'),
   ]
   const command = new Command('function')
     .description('run your own code on failovers, alerts, operations and schedules')

@@ -17,7 +17,7 @@ const cost = (value: number): string => String(Number(value.toPrecision(6)))
 
 export const FUNCTION_HEADINGS = ['NAME', 'ON', 'CLUSTER', 'RUNNING', 'WAITING', 'FAILED', 'LAST RUN', 'COMMAND']
 export const functionRow = (each: FunctionInfo): string[] => [
-  `${each.name}${each.isDeclared ? ' (declared)' : ''}`,
+  `${each.name}${each.isDeclared ? ' (declared)' : ''}${each.enabled === false ? ' (disabled)' : ''}`,
   formatTriggers(each),
   each.clusters?.join(', ') ?? 'all clusters',
   ...[each.running, each.waiting, each.failed].map(String),

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { FUNCTION_LIMITS, type CloudEvent, type EventState } from '../../../contract/functions'
 import { Backlog, backoffMs, type BacklogItem } from '../../../core/backlog'
+import { isEnabled } from '../platform/resources'
 import { sleep } from '../platform/time/wait'
 import { limitsOf, type Definition, type Definitions } from './definitions'
 import { toCloudEvent, type Occurrence } from './events'
@@ -48,6 +49,7 @@ export interface DispatcherPorts {
   readonly onError: (error: unknown) => void
 }
 
+const isLeaderChange = ({ trigger }: Delivery): boolean => trigger === 'leader.changed'
 const newRunId = (): string => randomBytes(6).toString('hex')
 
 /** Calls without a cluster are independent of each other. */
@@ -141,6 +143,13 @@ export class Dispatcher {
     store.durably(() => dropped.forEach((each) => store.update(each, 'closed')))
   }
 
+  /** A disabled function misses the later changes, so these would send it to a former leader once it is enabled. */
+  dropLeaderChanges(owner: string): void {
+    const { store } = this.#ports
+    const dropped = [...this.#backlog.remove(owner, isLeaderChange), ...store.failed(owner).filter(isLeaderChange)]
+    if (dropped.length > 0) store.durably(() => dropped.forEach((each) => store.update(each, 'superseded')))
+  }
+
   /** Kills all runs. Their events wait again. */
   async interrupt(): Promise<void> {
     const active = [...this.#active.values()]
@@ -184,7 +193,7 @@ export class Dispatcher {
       overall: definitions.settings().concurrency,
       of: (owner) => {
         const definition = definitions.get(owner)
-        return definition === undefined ? 0 : limitsOf(definition).concurrency
+        return definition === undefined || !isEnabled(definition) ? 0 : limitsOf(definition).concurrency
       },
       isReady: (each) => definitions.get(each.owner)?.newestOnly !== true || isCurrent(each),
     })
@@ -219,6 +228,7 @@ export class Dispatcher {
     const definition = definitions.get(item.owner)
     if (outcome === 'ok') return 'done'
     if (definition === undefined) return 'closed'
+    if (!isEnabled(definition) && isLeaderChange(item)) return 'superseded'
     if (definition.newestOnly === true && store.hasNewer(item)) return 'superseded'
     if (outcome === 'interrupted') return 'queued'
     item.failures += 1

@@ -2,11 +2,15 @@ import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
-import { ok } from '../../../core/base'
 import { derive, thresholdsFor } from '../../../core/observe'
 import { expectedMembers, leader, NOW, responding } from '../../../core/observe/cluster.fixture'
 import { Functions } from '.'
+import { ANY_REQUEST } from '../../config/fields'
+import { Edit } from '../platform/resources/edit'
+import { createController } from './controller'
 import { functionHandlers } from './handlers'
+import { storagePorts } from './ports.fixture'
+import { functionResource } from './resource'
 
 const processes = vi.hoisted(() => ({ launch: null }))
 vi.mock('./launcher', () => ({ createLauncher: () => (definition, launch) => processes.launch(definition, launch) }))
@@ -32,7 +36,7 @@ const RESULT = {
 function setUp(more = {}) {
   const folder = fs.mkdtempSync(path.join(tmpdir(), 'quorate-functions-'))
   onTestFinished(() => fs.rmSync(folder, { recursive: true }))
-  let stored = { functions: [] }
+  const clusters = { list: () => CLUSTERS, idOf: (name) => name, nameOf: (id) => id }
   const world = {
     runs: [],
     outcome: 'ok',
@@ -57,12 +61,18 @@ function setUp(more = {}) {
       nativeBinding: null,
       nowMs: () => Date.now(),
       log: { error() {} },
-      stored: { get: () => stored, set: (next) => ((stored = next), ok(null)) },
+      ...storagePorts(world.functions?.definitions.all()),
       pollIntervalMs: () => 1_000,
       clusters: () => CLUSTERS,
       cluster: (clusterId) => CLUSTERS.find(({ id }) => id === clusterId) ?? null,
       viewOf: (clusterId) => world.views.get(clusterId) ?? null,
-      ha: { role: () => world.role, term: () => world.term, onChange: (listener) => (world.onLease = listener) },
+      ha: {
+        role: () => world.role,
+        term: () => world.term,
+        status: () => null,
+        identity: () => null,
+        onChange: (listener) => (world.onLease = listener),
+      },
       setIssue: (code, issue, key = code) => (issue ? world.alerts.set(key, issue) : world.alerts.delete(key)),
       onSetAside: (file) => (world.setAside = file),
       primaryOf: () => world.answer,
@@ -72,7 +82,15 @@ function setUp(more = {}) {
     }
     world.functions = new Functions(ports)
     world.functions.start()
-    const handlers = functionHandlers(world.functions, ports)
+    const { add, put, setEnabled } = createController({ ...ports, clusters })
+    const handlers = functionHandlers(world.functions, { ...ports, add })
+    world.enable = (enabled) => setEnabled(ports.collection.get('f'), enabled)
+    world.change = async (patch, channel = 'terminal') => {
+      const [previous, caller] = [ports.collection.get('f'), { ...TERMINAL.caller, channel }]
+      const edit = new Edit(functionResource.schema(ANY_REQUEST), functionResource.specOf(previous, clusters), patch)
+      const parsed = await edit.parse(caller, false)
+      return parsed.ok ? put(parsed.value, previous, { caller, changes: edit.changes }) : parsed
+    }
     world.request = (name, input, context = TERMINAL) => handlers[`functions.${name}`](input, context)
   }
   world.start()
@@ -301,4 +319,71 @@ test('a corrupt database is set aside, and an unusable one raises an alert inste
   await world.lead('n1')
   await pass(500)
   expect([...world.alerts.keys()]).toEqual(['functions-unavailable'])
+})
+
+test('a change keeps the queue, runs, usage and the sources of secrets, and disabling holds the queue', async () => {
+  const world = setUp()
+  const env = { A: { file: '/not/yet/there' }, B: { env: 'UNSET' } }
+  await world.add('http', { concurrency: 1, env })
+  world.outcome = null
+  await Promise.all([world.invoke(), world.invoke()])
+  await pass()
+  world.enable(false)
+  world.runs[0].end('ok')
+  expect((await world.change({ timeout: '5s' }, 'api')).value.entry).toMatchObject({ timeoutMs: 5_000, env })
+  expect((await world.invoke()).error.message).toContain('disabled')
+  await pass()
+  expect((await world.call('list')).functions).toMatchObject([{ enabled: false, running: 0, waiting: 1 }])
+  world.outcome = 'ok'
+  world.enable(true)
+  await pass()
+  expect(await world.call('usage', { days: 1 })).toMatchObject([{ runs: 2 }])
+})
+
+test('a disabled function has no step and no schedule, and never gets a former leader', async () => {
+  const world = setUp()
+  await world.add('', { on: ['leader.changed', 'operation.before'], schedule: '* * * * *' })
+  world.outcome = 'failed'
+  await world.lead('n1')
+  await world.lead('n2')
+  world.enable(false)
+  await world.lead('n3')
+  await pass(120_000)
+  expect(world.functions.participant.steps({ cluster: { info: { id: 'a' } }, verb: 'switchover' })).toEqual([])
+  world.enable(true)
+  await pass()
+  expect(world.changes()).toEqual(['n1>n2'])
+})
+
+test.each([
+  { command: ['false'] },
+  { env: { LD_PRELOAD: '/tmp/x' } },
+  { env: { FREEZE: null } },
+  { env: { FREEZE: false } },
+  { host: 'db1' },
+  { on: ['operation.before', 'http'] },
+  { schedule: '* * * * *' },
+  { clusters: ['b'] },
+  { operations: ['restart'] },
+  { onFailure: 'continue' },
+])('the change %j needs the terminal, or the consent of the window', async (patch) => {
+  const mayRun = vi.fn().mockResolvedValueOnce(false).mockResolvedValue(true)
+  const world = setUp({ mayRun })
+  await world.add('operation.before', { env: { FREEZE: '1' } })
+  const before = world.functions.definitions.all()
+  expect((await world.change(patch, 'api')).error.code).toBe('forbidden')
+  expect((await world.change(patch, 'window')).error.code).toBe('needs-consent')
+  expect(world.functions.definitions.all()).toEqual(before)
+  expect((await world.change(patch, 'window')).ok).toBe(true)
+})
+
+test('a function keeps its name, takes no secret to another host, and outlasts one of its clusters', async () => {
+  const world = setUp()
+  await world.add('http', { env: { A: { env: 'TOKEN' } } })
+  expect((await world.change({ name: 'F' })).error.message).toContain('renamed')
+  expect((await world.change({ host: 'db1' })).error.code).toBe('secrets-would-move')
+  await world.change({ clusters: ['a', 'b'] })
+  expect((await world.call('list')).functions[0].clusters).toEqual(['a', 'b'])
+  world.functions.forget('a', false)
+  expect(world.functions.definitions.all()).toMatchObject([{ clusterId: 'b' }])
 })

@@ -3,7 +3,9 @@ import type { functionsContract, RunDetail } from '../../../contract/functions'
 import { affectedClusterIds, type Incident } from '../../../contract/incidents'
 import { fail, ok, present, UNIT_MS, type Result } from '../../../core/base'
 import type { Handlers } from '../../../wire/handlers'
+import { isEnabled } from '../platform/resources'
 import type { Functions } from '.'
+import type { createController } from './controller'
 import { BACKLOG_FULL, LOOP, toEnvelope } from './dispatcher'
 import { testEvent, type ReplayPorts } from './replay'
 import { dayOf } from './store'
@@ -12,12 +14,15 @@ import { dayOf } from './store'
 const INCIDENT_MARGIN_MS = 2_000
 
 export interface HandlerPorts extends Omit<ReplayPorts, 'store' | 'occurrences'> {
+  readonly add: ReturnType<typeof createController>['add']
   readonly incident: (id: string) => Result<Incident, 'not-found'>
   /** Returns the name of the caller that holds a token. */
   readonly holderOf: (token: string) => string | undefined
 }
 
 const STANDBY = fail('standby', 'Only the active server runs functions.', 'Repeat the request there.')
+const disabled = (name: string) =>
+  fail('invalid-input', `The function ${name} is disabled.`, `Enable it: quorate function enable ${name}`)
 
 /** Turns a disk error into a result. */
 async function withStore<Value, Code extends string>(
@@ -79,10 +84,9 @@ export function functionHandlers(functions: Functions, ports: HandlerPorts): Han
       sink.push(functions.state())
       return ok(functions.changes.subscribe(() => sink.push(functions.state())))
     },
-    'functions.add': async (requested, { caller }) => {
-      const added = await definitions.add(requested, caller)
+    'functions.add': async (requested, context) => {
+      const added = await ports.add(requested, context)
       if (!added.ok) return added
-      functions.refresh()
       return ok(
         present(
           functions.state().functions.find(({ name }) => name === added.value.name),
@@ -90,11 +94,11 @@ export function functionHandlers(functions: Functions, ports: HandlerPorts): Han
         ),
       )
     },
-    'functions.remove': ({ name }) => {
-      const [before, found] = [definitions.all(), definitions.find(name)]
-      const removed = found.ok ? definitions.remove(found.value) : found
-      if (removed.ok) functions.refresh(before)
-      return removed
+    'functions.remove': ({ name, server }) => {
+      if (server === undefined) return definitions.remove(name)
+      const forgotten = functions.vetoes.forget({ name, server })
+      functions.reconcileVetoes()
+      return forgotten
     },
     'functions.setSettings': ({ settings }) => {
       const saved = definitions.setSettings(settings)
@@ -109,6 +113,7 @@ export function functionHandlers(functions: Functions, ports: HandlerPorts): Han
           return caller.access === 'admin' && !caller.clusters ? found : fail('not-found', found.error.message)
         if (!input.ok) return input
         const definition = found.value
+        if (!isEnabled(definition)) return disabled(definition.name)
         if (!definition.on.includes('http'))
           return fail(
             'invalid-input',
@@ -138,6 +143,7 @@ export function functionHandlers(functions: Functions, ports: HandlerPorts): Han
       withStore<RunDetail, 'not-found' | 'invalid-input' | 'standby'>(async () => {
         const found = definitions.find(name)
         if (!found.ok) return found
+        if (!isEnabled(found.value)) return disabled(found.value.name)
         if (request.clusterId !== null && !definitions.covers(found.value, request.clusterId))
           return notOfCluster(found.value.name)
         if (!functions.holdsLease()) return STANDBY

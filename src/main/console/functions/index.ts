@@ -1,21 +1,15 @@
 /** The functions domain: runs the user's code on events. Without a function, it opens no file and does no work. */
 import { existsSync } from 'node:fs'
 import type { FunctionInfo, FunctionSettings, FunctionsState, FunctionUsage } from '../../../contract/functions'
-import type { HaRole } from '../../../contract/ha'
 import type { AlertState } from '../../../contract/health'
 import type { Log } from '../../../contract/ports'
 import { createTopic } from '../../../wire/topic'
 import type { Happening } from '../clusters/happenings'
 import type { MetricFamily } from '../platform/metrics/exposition'
+import type { Ha } from '../platform/ha'
+import { isEnabled } from '../platform/resources'
 import type { Participant } from '../operations'
-import {
-  Definitions,
-  limitsOf,
-  triggersOf,
-  type Definition,
-  type DefinitionsPorts,
-  type FunctionsConfig,
-} from './definitions'
+import { Definitions, limitsOf, triggersOf, type Definition, type DefinitionsPorts } from './definitions'
 import { Dispatcher, LOOP, toEnvelope } from './dispatcher'
 import type { Cluster, Occurrence, View } from './events'
 import { createLauncher, type LauncherPorts } from './launcher'
@@ -24,13 +18,16 @@ import { Loops } from './loops'
 import { functionFamilies } from './metrics'
 import { Occurrences, type Found } from './occurrences'
 import { createParticipant } from './participant'
+import { clusterNamesOf } from './resource'
+import { scheduleMistake, startSchedule } from './schedule'
 import { Store } from './store'
+import { Vetoes, type VetoesPorts } from './vetoes'
 
 const PUBLISH_INTERVAL_MS = 200
 const [FAILED, UNAVAILABLE] = ['function-failed', 'functions-unavailable']
 
 export interface FunctionsPorts
-  extends LauncherPorts, Pick<LeaderPorts, 'primaryOf'>, Omit<DefinitionsPorts, 'cluster'> {
+  extends LauncherPorts, VetoesPorts, Pick<LeaderPorts, 'primaryOf'>, Omit<DefinitionsPorts, 'cluster'> {
   /** The database; null if nothing may be stored. */
   readonly file: string | null
   readonly nativeBinding: string | null
@@ -43,7 +40,7 @@ export interface FunctionsPorts
   readonly cluster: (clusterId: string) => Cluster | null
   readonly detached: (clusterId: string) => Pick<Cluster, 'name'> | undefined
   readonly viewOf: (clusterId: string) => View | null
-  readonly ha: { role(): HaRole | null; term(): number | null; onChange(listener: () => void): unknown }
+  readonly ha: VetoesPorts['ha'] & Pick<Ha, 'role' | 'term' | 'onChange'>
   readonly setIssue: (
     code: string,
     issue: Pick<AlertState, 'severity' | 'sentence' | 'cause' | 'advice'> | null,
@@ -60,11 +57,14 @@ interface Parts {
 
 export class Functions {
   readonly definitions: Definitions
+  readonly vetoes: Vetoes
   readonly occurrences: Occurrences
   readonly participant: Participant
   readonly changes = createTopic<void>()
   readonly #ports: FunctionsPorts
   readonly #loops: Loops
+  /** The functions at the last refresh. */
+  #known: readonly Definition[]
   #parts: Parts | null = null
   #phase: 'new' | 'started' | 'closed' = 'new'
   #term: number | null = null
@@ -78,6 +78,8 @@ export class Functions {
   constructor(ports: FunctionsPorts) {
     this.#ports = ports
     this.definitions = new Definitions(ports)
+    this.#known = this.definitions.all()
+    this.vetoes = new Vetoes(ports, this.definitions)
     this.occurrences = new Occurrences(ports)
     this.#loops = new Loops({
       ...ports,
@@ -85,11 +87,18 @@ export class Functions {
     })
     this.participant = createParticipant({
       definitions: this.definitions,
+      vetoes: this.vetoes,
       nowMs: ports.nowMs,
       run: (definition, occurrence, signal) =>
         this.open().dispatcher.runNow(definition, toEnvelope(occurrence), signal),
     })
-    ports.ha.onChange(() => this.#guarded(() => this.#followLease()))
+    ports.ha.onChange(() => {
+      this.#guarded(() => this.#followLease())
+      this.reconcileVetoes()
+    })
+    ports.collection.watch(() => this.refresh())
+    // Not in the middle of the list's own update.
+    ports.sharedVetoes.watch((origin) => origin === 'peer' && queueMicrotask(() => this.reconcileVetoes()))
   }
 
   /** Call it once the configuration is in force. */
@@ -98,22 +107,27 @@ export class Functions {
     this.refresh()
   }
 
-  declare(config: FunctionsConfig): void {
-    const before = this.definitions.all()
-    this.definitions.declare(config)
-    this.refresh(before)
-  }
-
-  /** Call it after each change of the definitions or settings. `before`: the functions until then. */
-  refresh(before: readonly Definition[] = []): void {
+  /** Follows a change of the definitions or settings. */
+  refresh(): void {
     if (this.#phase === 'closed') return
+    const before = this.#known
+    this.#known = this.definitions.all()
+    this.reconcileVetoes()
     this.#guarded(() => {
       for (const { name } of before) if (!this.definitions.get(name)) this.open().dispatcher.drop(name)
+      for (const each of this.#known) if (!isEnabled(each)) this.open().dispatcher.dropLeaderChanges(each.name)
       if (this.#phase !== 'started' || (this.definitions.all().length === 0 && this.#parts === null)) return
       this.open().dispatcher.wake()
       this.#followLease()
-      void this.#schedule()
+      this.#schedule()
     })
+    this.#changed()
+  }
+
+  reconcileVetoes(): void {
+    if (this.#phase !== 'started') return
+    const shared = this.vetoes.reconcile()
+    if (shared?.ok === false) this.#ports.log.error(`The vetoes cannot be shared: ${shared.error.message}`)
     this.#changed()
   }
 
@@ -127,13 +141,10 @@ export class Functions {
     })
   }
 
-  /** Removes the functions of a cluster that is gone. Those of a detached one stay as long as its history. */
   forget(clusterId: string, keepsHistory: boolean): void {
     if (keepsHistory) return this.#parts?.leaders.unconfirm(clusterId)
-    const before = this.definitions.all()
-    for (const each of before) if (each.clusterId === clusterId) this.definitions.remove(each)
+    this.definitions.forget(clusterId)
     this.#guarded(() => this.#parts?.leaders.forget(clusterId))
-    this.refresh(before)
   }
 
   holdsLease(): boolean {
@@ -188,14 +199,13 @@ export class Functions {
     const parts = (all.length > 0 && this.#guarded(() => this.open())) || null
     const [failures, active] = [this.#guarded(() => parts?.store.failures()), parts?.dispatcher.active() ?? []]
     const functions = all.map((each): FunctionInfo => {
-      const { name, clusterId, clusters = null, schedule = null, operations = null, command, host = null } = each
+      const { name, schedule = null, operations = null, command, host = null } = each
       const [last] = this.#guarded(() => parts?.store.runs({ name, limit: 1 })) ?? []
       return {
         name,
+        enabled: isEnabled(each),
         clusters:
-          clusterId === null
-            ? clusters
-            : [(this.#ports.cluster(clusterId) ?? this.#ports.detached(clusterId))?.name ?? clusterId],
+          clusterNamesOf(each, (id) => (this.#ports.cluster(id) ?? this.#ports.detached(id))?.name ?? id) ?? null,
         on: triggersOf(each),
         schedule,
         operations,
@@ -203,7 +213,7 @@ export class Functions {
         newestOnly: each.newestOnly === true,
         command,
         host,
-        variables: Object.keys({ ...each.env, ...each.secrets }),
+        variables: Object.keys(each.env ?? {}),
         ...limitsOf(each),
         isDeclared: this.definitions.isDeclared(each),
         running: active.filter(({ delivery }) => delivery.owner === name).length,
@@ -212,7 +222,12 @@ export class Functions {
         lastRun: last ? { id: last.id, startedAtMs: last.startedAtMs, outcome: last.outcome } : null,
       }
     })
-    return { functions, settings: this.definitions.settings(), isActive: this.#isActive() }
+    return {
+      functions,
+      settings: this.definitions.settings(),
+      isActive: this.#isActive(),
+      missingVetoes: this.vetoes.missing(),
+    }
   }
 
   /** By day from `fromDay` on; with null, the totals. Throws on a disk error. */
@@ -284,15 +299,12 @@ export class Functions {
     this.#changed()
   }
 
-  async #schedule(): Promise<void> {
-    const isNeeded =
-      !this.#ports.runsForCommand && this.definitions.all().some(({ schedule }) => schedule !== undefined)
-    const cron = isNeeded ? await import('./schedule') : null
+  #schedule(): void {
     for (const stop of this.#stopSchedules) stop()
-    this.#stopSchedules = (this.#phase === 'closed' ? [] : this.definitions.all()).flatMap((definition) =>
-      definition.schedule === undefined || cron === null || cron.scheduleMistake(definition.schedule) !== null
+    this.#stopSchedules = (this.#ports.runsForCommand ? [] : this.definitions.enabled()).flatMap((definition) =>
+      definition.schedule === undefined || scheduleMistake(definition.schedule) !== null
         ? []
-        : [cron.startSchedule(definition.schedule, () => this.#guarded(() => this.#onSchedule(definition)))],
+        : [startSchedule(definition.schedule, () => this.#guarded(() => this.#onSchedule(definition)))],
     )
   }
 
@@ -341,7 +353,8 @@ export class Functions {
     })
     const { setIssue } = this.#ports
     setIssue(UNAVAILABLE, this.#error === null ? null : issue(UNAVAILABLE, 'critical', { reason: this.#error }))
-    const failures = new Map([...(this.#parts?.store.failures() ?? [])].filter(([name]) => this.definitions.get(name)))
+    const enabled = new Set(this.definitions.enabled().map(({ name }) => name))
+    const failures = new Map([...(this.#parts?.store.failures() ?? [])].filter(([name]) => enabled.has(name)))
     for (const name of new Set([...this.#alerted.keys(), ...failures.keys()])) {
       const count = failures.get(name)
       if (count === this.#alerted.get(name)) continue

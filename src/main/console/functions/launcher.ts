@@ -35,7 +35,7 @@ export type Launcher = (definition: Definition, launch: Launch) => Promise<RunRe
 async function readSecrets({ env = {}, secrets }: Definition): Promise<Record<string, string>> {
   const read: Record<string, string> = { ...secrets }
   for (const [name, source] of Object.entries(env)) {
-    if (typeof source === 'string') continue
+    if (typeof source === 'string' || Object.hasOwn(read, name)) continue
     const file =
       'file' in source ? await readTextFile(source.file, { bytesMax: SECRET_BYTES_MAX, isRegular: true }) : null
     if (file?.ok === false) throw new Error(`The secret ${name} cannot be read. ${file.error.message}`)

@@ -1,18 +1,22 @@
 /** Runs the user's code on events, on schedules and as steps of operations. */
-import { storedFunctionsSchema } from '../../../contract/functions'
 import type { Config } from '../../config'
 import type { Module, Modules } from '../module'
 import { isReadOnly, runsForCommand } from '../options'
 import { FUNCTIONS_FILE } from '../platform/data-directory/format'
 import { Functions } from '.'
+import { createController } from './controller'
 import { functionHandlers } from './handlers'
+import { functionResource } from './resource'
+import { functionsFile } from './settings'
+import { vetoCollection } from './vetoes'
 
 export class FunctionsModule implements Module {
   readonly functions: Functions
   readonly #modules: Modules
+  #config: Config | undefined
 
   constructor(modules: Modules) {
-    const { options, directory, document, notices, settings, ha } = modules.platform
+    const { options, directory, document, notices, settings, ha, resources } = modules.platform
     const { registry, live, recorder } = modules.clusters
     this.#modules = modules
     this.functions = new Functions({
@@ -22,7 +26,11 @@ export class FunctionsModule implements Module {
       viewOf: live.lastPublishedView,
       pollIntervalMs: () => settings.get().pollIntervalMs,
       primaryOf: modules.traffic.discovery.primaryOf,
-      stored: document('functions.json', storedFunctionsSchema, { functions: [] }),
+      notices,
+      collection: resources.of(functionResource),
+      sharedVetoes: resources.of(vetoCollection),
+      stored: functionsFile(document),
+      config: () => this.#config,
       file: directory.isReadOnly ? null : directory.file(FUNCTIONS_FILE),
       runsForCommand: runsForCommand(options.mode),
       clusters: () => registry.list(),
@@ -42,7 +50,12 @@ export class FunctionsModule implements Module {
   handlers() {
     const { platform, access, alerting } = this.#modules
     const { registry, recorder } = this.#modules.clusters
+    const { resources, options } = platform
+    const collection = resources.of(functionResource)
+    const { add, ...controller } = createController({ ...options, collection, clusters: resources.clusters })
+    resources.control(functionResource, controller)
     return functionHandlers(this.functions, {
+      add,
       nowMs: platform.options.nowMs,
       holderOf: (token) => access.tokens.authenticate(token, 'api')?.name,
       pollIntervalMs: () => platform.settings.get().pollIntervalMs,
@@ -59,7 +72,8 @@ export class FunctionsModule implements Module {
   }
 
   configure(config: Config): void {
-    this.functions.declare(config)
+    this.#config = config
+    this.functions.refresh()
   }
 
   start(): void {

@@ -2,15 +2,18 @@
 import { STEP_TRIGGERS } from '../../../contract/triggers'
 import type { AddedStep, Participant, ParticipantContext } from '../operations'
 import { OperationError, text } from '../operations/verb'
+import { isEnabled } from '../platform/resources'
 import { limitsOf, type Definition, type Definitions } from './definitions'
 import { leadersIn, memberIn, operationData, type Member, type Occurrence, type View } from './events'
 import { GRACE_MS, type RunResult } from './process'
+import { explainMissing, type Vetoes } from './vetoes'
 
 const POSITIONS = { 'operation.before': 'before', 'operation.paused': 'in-pause', 'operation.after': 'after' } as const
 const CONNECT_TIMEOUT_MS = 30_000
 
 export interface ParticipantPorts {
   readonly definitions: Pick<Definitions, 'wanting' | 'get'>
+  readonly vetoes: Pick<Vetoes, 'missing'>
   readonly nowMs: () => number
   readonly run: (
     definition: Definition,
@@ -47,17 +50,27 @@ async function dataOf({ at }: AddedStep, context: ParticipantContext): Promise<O
   return { ...operationData(plan, { state: outcome ?? 'running' }), oldLeader: leaderIn(cluster), newLeader }
 }
 
-export const createParticipant = ({ definitions, nowMs, run }: ParticipantPorts): Participant => ({
+export const createParticipant = ({ definitions, vetoes, nowMs, run }: ParticipantPorts): Participant => ({
   name: 'functions',
   steps: ({ cluster, verb }) =>
     STEP_TRIGGERS.flatMap((trigger) =>
       definitions.wanting(trigger, cluster.info.id, verb).map((each) => stepOf(each, POSITIONS[trigger])),
     ),
+  conditions({ cluster, verb }) {
+    const missing = vetoes.missing({ clusterId: cluster.info.id, verb })
+    const title = text('This server has every function that may veto', '此服务器具备所有可否决此操作的函数')
+    return missing.length === 0 ? [] : [{ code: 'vetoes-present', text: title, check: () => explainMissing(missing) }]
+  },
   async run(step, context) {
     const { id: name, at } = step
+    // A run that is taken over from another server passes no conditions.
+    const missing = vetoes.missing(context.plan).filter((each) => each.name === name)
+    if (at !== 'after' && missing.length > 0) throw new OperationError(explainMissing(missing))
     const [definition, trigger] = [definitions.get(name), STEP_TRIGGERS.find((each) => POSITIONS[each] === at)]
     if (definition === undefined || trigger === undefined || !definition.on.includes(trigger))
       return context.report(text(`The function ${name} no longer exists.`, `函数 ${name} 已不存在。`))
+    if (!isEnabled(definition))
+      return context.report(text(`The function ${name} is disabled.`, `函数 ${name} 已停用。`))
     const occurrence = { trigger, cluster: context.cluster.info, atMs: nowMs(), data: await dataOf(step, context) }
     const { id, outcome, reason } = await run(definition, occurrence, context.signal)
     if (outcome === 'ok') return

@@ -311,8 +311,6 @@ export class Operations {
       return refusals.SETTINGS_CHANGED
     const planned = { cluster: snapshot, verb: verb.id, input: operation.progress.plan.input }
     const participants = this.#ports.participants?.() ?? []
-    if (toJson(additionsTo(procedure, planned, participants)) !== toJson(basis.additions ?? []))
-      return refusals.ADDITIONS_CHANGED
     const asked = allConditions(verb, withChecks(procedure, planned, participants), request, {
       allowed: null,
       idle: this.#whyBusy(session.cluster, verb.id),
@@ -330,9 +328,12 @@ export class Operations {
     )
     // A condition that timed out may still occupy a connection.
     session.close()
-    return conditions.every(isSatisfied)
+    if (!conditions.every(isSatisfied))
+      return refusals.conditionsNotMet({ ...operation.progress.plan, conditions, canApply: false })
+    // After the conditions, which may say why a step is missing.
+    return toJson(additionsTo(procedure, planned, participants)) === toJson(basis.additions ?? [])
       ? null
-      : refusals.conditionsNotMet({ ...operation.progress.plan, conditions, canApply: false })
+      : refusals.ADDITIONS_CHANGED
   }
 
   async #begin(

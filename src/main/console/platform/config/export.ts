@@ -2,14 +2,12 @@
 import path from 'node:path'
 import * as v from 'valibot'
 import type { ExportedConfig } from '../../../../contract/config'
-import { storedFunctionsSchema } from '../../../../contract/functions'
 import type { Receiver } from '../../../../contract/receivers'
 import type { Route } from '../../../../contract/routes'
 import { SETTINGS_DEFAULTS, type Settings } from '../../../../contract/system'
-import { formatExactly, isSameName, UNIT_MS } from '../../../../core/base'
+import { formatExactly, UNIT_MS } from '../../../../core/base'
 import type { Config } from '../../../config'
 import { exportPublishing, exportServices } from '../../../config/discovery'
-import { exportFunction } from '../../../config/functions'
 import { isMapping } from '../../../config/keys'
 import { exportReceivers } from '../../../config/receivers'
 import { exportRoute } from '../../../config/routes'
@@ -112,23 +110,6 @@ const storedRoutes = ({ registry, routes }: ExportSources): object[] =>
     const cluster = registry.list().find(({ id, isManaged }) => id === route.clusterId && !isManaged)
     return route.clusterId !== null && cluster === undefined ? [] : exportRoute(route, cluster?.name ?? null)
   })
-/** Leaves out the functions of a managed cluster, like that cluster. */
-function exportFunctions({ registry, document, config }: ExportSources, written: Mapping): Mapping {
-  const { functions, settings } = document('functions.json', storedFunctionsSchema, { functions: [] }).get()
-  const declared = mappingsIn(written['functions']).map((each, i) => ({
-    ...each,
-    command: config?.functions?.[i]?.command,
-  }))
-  const added = functions.flatMap((each) => {
-    const cluster = registry.list().find(({ id, isManaged }) => id === each.clusterId && !isManaged)
-    const isHidden = config?.functions?.some(({ name }) => isSameName(name, each.name))
-    return isHidden || (each.clusterId !== null && !cluster) ? [] : [exportFunction(each, cluster?.name)]
-  })
-  return {
-    functions: [...declared, ...added],
-    functionSettings: written['functionSettings'] ?? compact({ ...settings }),
-  }
-}
 
 function discoverySections({ document, config }: ExportSources, written: Mapping, variables: Variables): Mapping {
   const stored = document('discovery.json', storedPublishingSchema, NOTHING_PUBLISHED).get()
@@ -171,7 +152,6 @@ export function exportConfig(sources: ExportSources): ExportedConfig {
     routes: [...mappingsIn(written['routes']), ...storedRoutes(sources)],
     mesh: sources.meshRules.length > 0 ? { rules: sources.meshRules } : undefined,
     heartbeat: isMapping(heartbeat) ? withoutSecretUrl(heartbeat, 'heartbeat', variables) : stored.heartbeat,
-    ...exportFunctions(sources, written),
   }
   const missing = { variables: [...variables.names], files: relativeFilesIn(stored) }
   return { text: writeConfig(sections, missing), ...missing }

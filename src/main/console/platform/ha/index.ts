@@ -105,6 +105,11 @@ export class Ha {
     return this.#ports.registry.list().find((each) => each.name === name && each.isDeclared)?.id ?? null
   }
 
+  /** Differs between servers, even those of one name, and outlasts a restart. Null until it first reaches etcd. */
+  identity(): string | null {
+    return this.#lists.identity
+  }
+
   /** Tells the peers where this server listens. */
   advertise(url: string): void {
     this.#url = url

@@ -134,9 +134,13 @@ export class SharedLists {
     }
   }
 
-  /** The name tells the copies of a data directory apart. */
+  /** Null until the server first reaches etcd. The name tells the copies of a data directory apart. */
+  get identity(): string | null {
+    return this.#writer && `${this.#writer} ${this.#ports.serverName}`
+  }
+
   get #writerKey(): string {
-    return keyOf(WRITERS, { id: `${this.#writer ?? ''} ${this.#ports.serverName}` })
+    return keyOf(WRITERS, { id: this.identity ?? '' })
   }
 
   /** Reconciles the lists and the pending changes with etcd. */

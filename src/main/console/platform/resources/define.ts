@@ -58,7 +58,14 @@ export interface Section<Parsed> {
   /** Takes the entries from the parsed file. */
   read(config: Spec): readonly Parsed[]
   /** Returns its keys for an export, from the stored entries and the file as it is written. */
-  write(stored: readonly Spec[], written: Spec, variables: Variables): Spec
+  write(stored: readonly Spec[], written: Spec, variables: Variables, context: ExportContext<Parsed>): Spec
+}
+
+interface ExportContext<Parsed> {
+  /** The file's entries, parsed. */
+  readonly declared: readonly Parsed[]
+  readonly clusters: Clusters
+  readonly document: OpenDocument
 }
 
 export interface Resource<Parsed = unknown, Entry extends object = object> extends CollectionDefinition<Entry> {

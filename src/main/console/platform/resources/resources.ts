@@ -114,7 +114,9 @@ export class Resources {
         .all()
         .filter((each) => !controller.isDeclared(each) && owners.has(clusterOf(each)))
         .map((each) => exported(resource.specOf(each, this.clusters), nameOf(resource, each), variables))
-      return Object.entries(section.write(stored, written, variables))
+      const declared = section.read({ ...this.#config })
+      const context = { declared, clusters: this.clusters, document: this.#ports.document }
+      return Object.entries(section.write(stored, written, variables, context))
     })
     return Object.fromEntries(sections)
   }

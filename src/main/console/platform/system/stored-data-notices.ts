@@ -17,6 +17,7 @@ const WITHOUT_OWN_MESSAGE = [
   'outboxes',
   'sites',
   'ssh-secrets',
+  'vetoes',
 ]
 
 /** Returns an opener for the directory's documents that raises a notice for whatever it cannot parse. */
