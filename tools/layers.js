@@ -129,14 +129,31 @@ export const LAYERS = [
   ),
   // The modules. Beyond these rows, a module declares the interface that it needs, and its module.ts passes it in.
   // Engines bring messages of their own, and high availability reaches etcd through that driver's channel.
-  moduleRow('platform', ['engines'], ['src/runtime/trust', 'src/main/listening', 'src/main/text-file']),
+  moduleRow('platform', ['engines', 'resources'], ['src/runtime/trust', 'src/main/listening', 'src/main/text-file']),
   // It hands each module its part of the configuration file, and collects them for an export.
   moduleRow('platform/config', [], [CONSOLE, 'src/main/config', 'src/main/kubernetes']),
   moduleRow('platform/resources', ['module', 'resources'], ['src/main/config']),
   moduleRow('access'),
   moduleRow('hosts', [], ['src/main/installed', 'src/main/ssh', 'src/main/terminal']),
-  moduleRow('clusters', ['alerting', 'engines', 'foresight', 'hosts'], ['src/main/kubernetes'], ['better-sqlite3']),
-  moduleRow('alerting', [], ['src/main/text-file'], ['https-proxy-agent', 'nodemailer']),
+  moduleRow(
+    'clusters',
+    ['alerting/health', 'alerting/incidents', 'engines', 'hosts'],
+    ['src/main/kubernetes'],
+    ['better-sqlite3'],
+  ),
+  moduleRow(
+    'alerting',
+    [
+      'clusters/events',
+      'clusters/happenings',
+      'clusters/live',
+      'clusters/recorder',
+      'engines/driver-table',
+      'foresight/anomalies',
+    ],
+    ['src/main/text-file'],
+    ['https-proxy-agent', 'nodemailer'],
+  ),
   moduleRow('sites', [], ['src/main/remote', 'src/main/ssh']),
   // It makes the keys of its clusters, and is their client.
   moduleRow(

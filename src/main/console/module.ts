@@ -3,34 +3,14 @@ import type { ConsoleContract } from '../../contract/console'
 import type { Channel } from '../../wire/channel'
 import type { Caller, Handlers } from '../../wire/handlers'
 import type { Config } from '../config'
-import type { AccessModule } from './access/module'
-import type { AlertingModule } from './alerting/module'
 import type { ClusterUpdate } from './clusters/live'
-import type { ClustersModule } from './clusters/module'
-import type { EnginesModule } from './engines/module'
-import type { ForesightModule } from './foresight/module'
-import type { FunctionsModule } from './functions/module'
-import type { HostsModule } from './hosts/module'
-import type { ManagedModule } from './managed/module'
-import type { OperationsModule } from './operations/module'
-import type { PlatformModule } from './platform/module'
-import type { SitesModule } from './sites/module'
-import type { TrafficModule } from './traffic/module'
 
-/** A constructor may use the modules that are constructed before it, and the others only in callbacks. */
+/**
+ * All modules, by name. service.ts declares them, so that no module imports another through this file.
+ * A constructor may use the modules that are constructed before it, and the others only in callbacks.
+ */
 export interface Modules {
-  readonly platform: PlatformModule
-  readonly hosts: HostsModule
-  readonly sites: SitesModule
-  readonly clusters: ClustersModule
-  readonly alerting: AlertingModule
-  readonly managed: ManagedModule
-  readonly engines: EnginesModule
-  readonly traffic: TrafficModule
-  readonly access: AccessModule
-  readonly functions: FunctionsModule
-  readonly operations: OperationsModule
-  readonly foresight: ForesightModule
+  readonly lifecycle: Lifecycle
 }
 
 /** The steps, in the order of a console's life. The mode `history` skips `load`, `configure`, `start` and `resume`. */

@@ -40,15 +40,34 @@ import { TrafficModule } from './traffic/module'
 
 export type { Badge, ConsoleOptions, Notification } from './options'
 
+declare module './module' {
+  interface Modules {
+    readonly platform: PlatformModule
+    readonly hosts: HostsModule
+    readonly sites: SitesModule
+    readonly clusters: ClustersModule
+    readonly alerting: AlertingModule
+    readonly managed: ManagedModule
+    readonly engines: EnginesModule
+    readonly traffic: TrafficModule
+    readonly access: AccessModule
+    readonly functions: FunctionsModule
+    readonly operations: OperationsModule
+    readonly foresight: ForesightModule
+  }
+}
+
+type ModuleName = Exclude<keyof Modules, 'lifecycle'>
+
 /** The modules that go first in a step. The others follow in the order of their construction. */
-const FIRST: { readonly [Step in keyof Module]?: readonly (keyof Modules)[] } = {
+const FIRST: { readonly [Step in keyof Module]?: readonly ModuleName[] } = {
   // High availability precedes what it shares.
   configure: ['platform', 'operations', 'traffic', 'functions', 'access', 'alerting'],
   // Whoever acts on an update is ready before the first poll.
   start: ['alerting', 'clusters', 'traffic', 'functions', 'engines'],
   resume: ['hosts', 'sites', 'operations', 'traffic', 'managed'],
   // Traffic does not wait for the disk.
-  onUpdate: ['traffic', 'clusters'],
+  onUpdate: ['traffic', 'alerting'],
   onWake: ['clusters'],
   // The history follows those who record in it.
   forget: ['traffic', 'functions', 'alerting', 'clusters'],
@@ -69,19 +88,19 @@ const FIRST: { readonly [Step in keyof Module]?: readonly (keyof Modules)[] } = 
 }
 
 function openModules(options: ConsoleOptions, directory: DataDirectory, lifecycle: Lifecycle): Modules {
-  const modules = {} as { -readonly [Name in keyof Modules]: Modules[Name] }
+  const modules = { lifecycle } as { -readonly [Name in keyof Modules]: Modules[Name] }
   modules.platform = new PlatformModule(modules, options, directory)
   modules.hosts = new HostsModule(modules)
-  modules.clusters = new ClustersModule(modules, lifecycle)
+  modules.clusters = new ClustersModule(modules)
   modules.alerting = new AlertingModule(modules)
   modules.sites = new SitesModule(modules)
   modules.managed = new ManagedModule(modules, createConsole)
-  modules.engines = new EnginesModule(modules, lifecycle)
+  modules.engines = new EnginesModule(modules)
   modules.traffic = new TrafficModule(modules)
   modules.access = new AccessModule(modules)
   modules.functions = new FunctionsModule(modules)
   modules.operations = new OperationsModule(modules)
-  modules.foresight = new ForesightModule(modules, lifecycle)
+  modules.foresight = new ForesightModule(modules)
   return modules
 }
 
@@ -237,8 +256,9 @@ export class ConsoleService {
   }
 
   private inOrder(step: keyof Module): readonly Module[] {
-    const names = new Set([...(FIRST[step] ?? []), ...(Object.keys(this.modules) as (keyof Modules)[])])
-    return [...names].map((name): Module => this.modules[name]).filter((each) => step in each)
+    const { lifecycle: _lifecycle, ...modules } = this.modules
+    const names = new Set([...(FIRST[step] ?? []), ...(Object.keys(modules) as ModuleName[])])
+    return [...names].map((name): Module => modules[name]).filter((each) => step in each)
   }
 
   private serve(channel: Channel, caller: Caller, handlers: Handlers<ConsoleContract>): void {

@@ -168,7 +168,7 @@ describe('one disturbance is one incident, within five seconds and with its caus
 test('a fault of the Lab is named, with what it cost; it notifies when it needs you and when it is over', () => {
   const cluster = new Cluster()
   cluster.pass(0.5, { lab: inLab({ kind: 'killed', nodeId: 'n2' }), down: { n2: 'ended' } })
-  cluster.recorder.loadSample('c1', {
+  cluster.evaluator.incidents.recordLoadSample('c1', {
     atMs: Date.now(),
     intervalMs: 1_000,
     completed: 9,
@@ -299,13 +299,13 @@ test('leadership that is handed over again and again is no frequent change, whet
     })
     cluster.pass(5, next)
   }
-  expect(cluster.recorder.health.open()).toEqual([])
+  expect(cluster.evaluator.health.open()).toEqual([])
 })
 
 test('the badge counts clusters that need you, not their alerts', () => {
   const cluster = new Cluster(5)
-  const count = ({ recorder, live }: Cluster): number =>
-    badgeOf(recorder.health.open(), [live.lastPublished('c1')]).firing
+  const count = ({ evaluator, live }: Cluster): number =>
+    badgeOf(evaluator.health.open(), [live.lastPublished('c1')]).firing
   expect(count(cluster.pass(10, { down: { n1: 'refused' } }))).toBe(0)
   expect(count(cluster.pass(10, { down: { n1: 'refused', n4: 'refused' } }))).toBe(1)
 })
@@ -329,7 +329,7 @@ test('a member that starts slowly raises no alert, until its start meets trouble
     runsWith: null,
   } as const
   const cluster = new Cluster().pass(10, { down: { n1: 'unknown' }, lab: { ...RUNNING, nodes: [n1] } })
-  expect([cluster.recorder.health.open().map(({ phase }) => phase), cluster.cards()]).toEqual([['pending'], []])
+  expect([cluster.evaluator.health.open().map(({ phase }) => phase), cluster.cards()]).toEqual([['pending'], []])
   expect(
     cluster.pass(5, { lab: { ...RUNNING, nodes: [{ ...n1, reason: 'It is started again in 2 s.' }] } }).cards(),
   ).toHaveLength(1)
@@ -361,7 +361,7 @@ test('a console that restarts goes on with the incident, says what it missed, an
 test('a silenced incident rings once its silence is over', () => {
   const cluster = new Cluster()
   expect(
-    cluster.recorder.health.handlers['silences.add']({
+    cluster.evaluator.health.handlers['silences.add']({
       clusterId: 'c1',
       members: ['n1'],
       rule: null,

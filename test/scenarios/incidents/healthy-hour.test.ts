@@ -33,8 +33,7 @@ test('one hour of a healthy cluster under load gives no incident and no alert', 
     3_600,
   )
   expect(watching.incidents()).toEqual([])
-  expect(watching.recorder.health.handlers['health.list']({ clusterId: null, resolvedSinceMs: 0, limit: 10 })).toEqual({
-    ok: true,
-    value: [],
-  })
+  expect(watching.evaluator.health.handlers['health.list']({ clusterId: null, resolvedSinceMs: 0, limit: 10 })).toEqual(
+    { ok: true, value: [] },
+  )
 })

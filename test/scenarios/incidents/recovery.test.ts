@@ -12,7 +12,7 @@ const failOver = (cluster: Standbys): Standbys =>
 const writing = (cluster = new Standbys()): Standbys => cluster.pass(1, { written: bytes(3_048) })
 const titles = (cluster: Standbys): string[] =>
   cluster.incidents().map((each) => publicIncident(each, () => 'orders').title)
-const losses = ({ recorder }: Standbys) => recorder.health.open().filter(({ code }) => code === 'data-lost')
+const losses = ({ evaluator }: Standbys) => evaluator.health.open().filter(({ code }) => code === 'data-lost')
 const lossEvents = ({ recorder }: Standbys) =>
   recorder.events(
     { clusterId: null, nodeIds: [], kinds: ['data-lost'], severities: [], text: '', fromMs: null, toMs: null },
@@ -36,7 +36,7 @@ describe('lost writes', () => {
     expect(cluster.incidents().map(({ untilMs, alertIds }) => [untilMs !== null, alertIds.includes(alertId)])).toEqual([
       [true, true],
     ])
-    cluster.recorder.health.handlers['health.acknowledge']({ alertId, note: '' })
+    cluster.evaluator.health.handlers['health.acknowledge']({ alertId, note: '' })
     expect([losses(cluster.pass(10)), lossEvents(cluster).length]).toEqual([[], 1])
   })
 
@@ -45,7 +45,7 @@ describe('lost writes', () => {
     const subjects = subjectsFor(
       { kind, clusterId: null, clusters: null, severity: 'critical', language: 'en' },
       {
-        alerts: new Map(cluster.recorder.health.open().map((each) => [each.id, each])),
+        alerts: new Map(cluster.evaluator.health.open().map((each) => [each.id, each])),
         incidents: cluster.incidents(),
         site: '',
         nameOf: () => 'orders',
@@ -60,7 +60,7 @@ describe('lost writes', () => {
 
   test('are recorded for functions although the rule is disabled', () => {
     const cluster = writing()
-    cluster.recorder.health.rules.change(null, 'data-lost', { enabled: false })
+    cluster.evaluator.health.rules.change(null, 'data-lost', { enabled: false })
     expect([losses(failOver(cluster)), lossEvents(cluster).length]).toEqual([[], 1])
   })
 
@@ -123,9 +123,9 @@ describe('a recovery', () => {
 test('the texts of a firing alert and its incident follow the condition, without a transition', () => {
   const cluster = new Standbys().pass(10, { says: { n2: { rttMs: 900 } } })
   const onAlert = vi.fn()
-  cluster.recorder.subscribe((each) => void ('alert' in each && onAlert()))
+  cluster.evaluator.subscribe((each) => void ('alert' in each && onAlert()))
   cluster.pass(31, { says: { n2: { rttMs: 700 } } })
-  const { health } = cluster.recorder
+  const { health } = cluster.evaluator
   expect(health.open()).toMatchObject([{ sentence: { parameters: { rttMs: 700 } } }])
   expect(titles(cluster)).toEqual([expect.stringContaining('700 ms')])
   expect(health.handlers['health.at']({ clusterId: null, atMs: Date.now() }).value).toMatchObject([
@@ -151,7 +151,7 @@ test('lost writes are the trigger data.lost, once', () => {
   const cluster = writing()
   const occurrences = new Occurrences({ nowMs: Date.now, cluster: () => null, viewOf: () => null })
   const triggers: string[] = []
-  cluster.recorder.subscribe((each) => void triggers.push(...occurrences.of(each).map(({ trigger }) => trigger)))
+  cluster.evaluator.subscribe((each) => void triggers.push(...occurrences.of(each).map(({ trigger }) => trigger)))
   failOver(cluster).pass(60)
   expect(triggers.filter((each) => each === 'data.lost')).toHaveLength(1)
 })

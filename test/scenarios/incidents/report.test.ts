@@ -9,7 +9,7 @@ function reportOf(
   language: ReportLanguage = 'en',
   incidentId = cluster.incidents()[0]?.id ?? '',
 ): string {
-  const made = cluster.recorder.handlers['incidents.report']({ incidentId, language }, undefined as never)
+  const made = cluster.reports['incidents.report']({ incidentId, language }, undefined as never)
   return 'value' in made ? made.value.html : JSON.stringify(made)
 }
 

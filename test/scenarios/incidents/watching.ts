@@ -12,9 +12,14 @@ import { SETTINGS_DEFAULTS } from '../../../src/contract/system'
 import { fail, ok } from '../../../src/core/base'
 import type { ExpectedMember } from '../../../src/core/observation'
 import { DEFAULT_THRESHOLDS } from '../../../src/core/observe'
+import { Evaluator } from '../../../src/main/console/alerting/evaluator'
+import { Notifier } from '../../../src/main/console/alerting/notifier'
+import { reportHandlers } from '../../../src/main/console/alerting/report/handlers'
+import { ENGINES } from '../../../src/main/console/engines/driver-table'
+import { Anomalies } from '../../../src/main/console/foresight/anomalies'
 import type { IncidentSnapshot } from '../../../src/main/console/alerting/incidents'
 import { createLive, type Live } from '../../../src/main/console/clusters/live'
-import type { Notification } from '../../../src/main/console/options'
+import type { ConsoleOptions, Notification } from '../../../src/main/console/options'
 import { createNotices } from '../../../src/main/console/platform/system'
 import { Recorder } from '../../../src/main/console/clusters'
 
@@ -26,6 +31,8 @@ export class Watching {
   readonly directory = mkdtempSync(path.join(tmpdir(), 'quorate-watching-'))
   lab: IncidentSnapshot['lab'] = null
   recorder: Recorder
+  evaluator: Evaluator
+  reports: ReturnType<typeof reportHandlers>
   live: Live
   /** The id of the engine whose rules hold. */
   private readonly kind: string
@@ -37,7 +44,7 @@ export class Watching {
     vi.useFakeTimers({ now: fromMs })
     this.clusterId = clusterId
     this.expected = expected
-    ;[this.recorder, this.live] = this.start()
+    ;[this.recorder, this.evaluator, this.reports, this.live] = this.start()
     onTestFinished(() => {
       this.stop()
       vi.useRealTimers()
@@ -49,12 +56,12 @@ export class Watching {
     this.stop()
     meanwhile()
     vi.advanceTimersByTime(awayMs)
-    ;[this.recorder, this.live] = this.start()
+    ;[this.recorder, this.evaluator, this.reports, this.live] = this.start()
   }
 
   /** Oldest first. */
   incidents(clusterId: string | null = null): Incident[] {
-    return this.recorder.incidents.list({ clusterId, fromMs: 0, toMs: null, limit: 100 }).reverse()
+    return this.evaluator.incidents.list({ clusterId, fromMs: 0, toMs: null, limit: 100 }).reverse()
   }
 
   private stop(): void {
@@ -62,51 +69,64 @@ export class Watching {
     this.recorder.close()
   }
 
-  private start(): [Recorder, Live] {
+  private start(): [Recorder, Evaluator, Watching['reports'], Live] {
     const { directory } = this
+    const cluster = (id: string) => ({
+      id,
+      name: id === this.clusterId ? 'orders' : id,
+      kind: this.kind,
+      isManaged: true,
+      engine: 'Raft',
+      critical: false,
+      group: null,
+      createdAtMs: 0,
+      paused: this.lab?.phase === 'stopped',
+    })
+    const options: ConsoleOptions = {
+      dataDirectory: directory,
+      version: '0',
+      transport: 'loopback',
+      forkAgent: () => Promise.resolve(fail('start-failed', '')),
+      programs: '',
+      secrets: MEMORY_ONLY_SECRET_STORE,
+      nativeBinding: null,
+      firstCluster: false,
+      log: { info: quiet, warn: quiet, error: quiet },
+      nowMs,
+      notify: (each) => void this.notified.push(each),
+    }
+    const engineMetrics = () =>
+      ENGINES.find(({ id }) => id === this.kind)?.metrics?.filter((each) => typeof each !== 'string') ?? []
+    const shared = { options, describe: cluster, thresholds: () => DEFAULT_THRESHOLDS }
+    const [anomalies, notifier] = [new Anomalies(engineMetrics), new Notifier(options, () => SETTINGS_DEFAULTS)]
     const recorder = new Recorder({
-      pollIntervalMs: () => 500,
+      ...shared,
       directory: { path: directory, historyFile: `${directory}/history.db`, isReadOnly: false },
       notices: createNotices(nowMs, quiet),
       settings: () => SETTINGS_DEFAULTS,
-      thresholds: () => DEFAULT_THRESHOLDS,
       members: () => [],
+    })
+    const evaluator = new Evaluator({
+      ...shared,
+      recorder,
+      nowMs,
+      cluster,
+      pollIntervalMs: () => 500,
+      anomalies: () => anomalies,
+      notify: (incident, messages) => notifier.notify(incident, messages, cluster(incident.clusterId).name),
       hosts: () => [],
       openStoredList: () => ({ isNew: true, get: () => [], set: () => ok(null) }),
       lab: () => this.lab,
       onPlanned: (id) => this.live.markPlannedChange(id),
-      cluster: (id) => ({
-        id,
-        name: id === this.clusterId ? 'orders' : id,
-        kind: this.kind,
-        isManaged: true,
-        engine: 'Raft',
-        critical: false,
-        group: null,
-        createdAtMs: 0,
-        paused: this.lab?.phase === 'stopped',
-      }),
-      options: {
-        dataDirectory: directory,
-        version: '0',
-        transport: 'loopback',
-        forkAgent: () => Promise.resolve(fail('start-failed', '')),
-        programs: '',
-        secrets: MEMORY_ONLY_SECRET_STORE,
-        nativeBinding: null,
-        firstCluster: false,
-        log: { info: quiet, warn: quiet, error: quiet },
-        nowMs,
-        notify: (each) => void this.notified.push(each),
-      },
     })
+    const reports = reportHandlers({ ...shared, recorder, incidents: evaluator.incidents, engineMetrics })
     const live = createLive({
       nowMs,
       delayMs: () => 0,
-      thresholds: (id) => recorder.health.thresholds(id),
-      onUpdate: (settled) => recorder.onClusterUpdate(settled),
+      thresholds: (id) => evaluator.health.thresholds(id),
+      onUpdate: (settled) => evaluator.onClusterUpdate(settled),
     })
     live.expected(this.clusterId, this.expected)
-    return [recorder, live]
+    return [recorder, evaluator, reports, live]
   }
 }

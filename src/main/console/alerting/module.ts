@@ -4,11 +4,17 @@ import type { Config } from '../../config'
 import type { ClusterUpdate } from '../clusters/live'
 import { canFire } from '../engines'
 import type { Module, Modules } from '../module'
+import { isReadOnly } from '../options'
 import { badgeOf, BadgePublisher } from './badge'
-import type { Health, Receivers } from './health'
+import { Evaluator } from './evaluator'
+import { Receivers, type Health, type OpenStoredList } from './health'
 import type { Incidents } from './incidents'
+import { Notifier } from './notifier'
+import { reportHandlers } from './report/handlers'
 
 export class AlertingModule implements Module {
+  readonly evaluator: Evaluator
+  readonly notifier: Notifier
   readonly health: Health
   readonly incidents: Incidents
   readonly receivers: Receivers
@@ -16,12 +22,31 @@ export class AlertingModule implements Module {
   readonly #modules: Modules
 
   constructor(modules: Modules) {
-    const { options } = modules.platform
-    const { registry, live, recorder } = modules.clusters
+    const { options, document, settings, ha } = modules.platform
+    const { registry, live, recorder, describe, thresholds, pollIntervalMs } = modules.clusters
+    const openStoredList: OpenStoredList = (name, schema) => document(`${name}.json`, schema, [])
     this.#modules = modules
-    this.health = recorder.health
-    this.incidents = recorder.incidents
-    this.receivers = recorder.receivers
+    this.notifier = new Notifier(options, settings.get)
+    this.evaluator = new Evaluator({
+      nowMs: options.nowMs,
+      recorder,
+      describe,
+      thresholds,
+      pollIntervalMs,
+      openStoredList,
+      sharing: ha,
+      cluster: registry.get,
+      lab: (clusterId) => modules.managed.clusters.cluster(clusterId)?.state() ?? null,
+      hosts: (clusterId) => modules.hosts.used.statusesFor(clusterId),
+      disputes: (clusterId) => modules.traffic.discovery.issuesOf(clusterId),
+      foreseen: (clusterId, days) => modules.foresight.outlook.issuesOf(clusterId, days),
+      anomalies: () => modules.foresight.anomalies,
+      onPlanned: (clusterId) => live.markPlannedChange(clusterId),
+      notify: (incident, messages) => this.notifier.notify(incident, messages, registry.get(incident.clusterId)?.name),
+    })
+    this.health = this.evaluator.health
+    this.incidents = this.evaluator.incidents
+    this.receivers = this.#openReceivers(openStoredList)
     this.badge = new BadgePublisher(
       () =>
         badgeOf(
@@ -38,13 +63,22 @@ export class AlertingModule implements Module {
 
   handlers() {
     const { engines } = this.#modules.engines
+    const { options } = this.#modules.platform
+    const { recorder, describe, thresholds, engineMetrics } = this.#modules.clusters
     const applicableRules: Health['handlers']['health.rules'] = (scope) => {
       const [rules, { clusterId }] = [this.health.handlers['health.rules'](scope), scope]
       return rules.ok && clusterId !== undefined
         ? ok(rules.value.filter(({ code }) => canFire(code, engines.attached(clusterId))))
         : rules
     }
-    return { ...this.receivers.handlers, 'health.rules': applicableRules }
+    return {
+      ...this.health.handlers,
+      ...this.incidents.handlers,
+      ...this.notifier.handlers,
+      ...this.receivers.handlers,
+      ...reportHandlers({ options, recorder, incidents: this.incidents, describe, thresholds, engineMetrics }),
+      'health.rules': applicableRules,
+    }
   }
 
   configure(config: Config): void {
@@ -53,10 +87,47 @@ export class AlertingModule implements Module {
 
   start(): void {
     const { activeRecorder, registry } = this.#modules.clusters
-    activeRecorder?.retainOnly(registry.list().map(({ id }) => id))
+    if (activeRecorder) this.evaluator.retainOnly(registry.list().map(({ id }) => id))
   }
 
-  onUpdate({ changed, derivation }: ClusterUpdate): void {
-    if (changed) this.badge.onDerivation(derivation)
+  onUpdate(update: ClusterUpdate): void {
+    if (this.#modules.clusters.activeRecorder) this.evaluator.onClusterUpdate(update)
+    if (update.changed) this.badge.onDerivation(update.derivation)
+  }
+
+  forget(clusterId: string, keepsHistory: boolean): void {
+    this.evaluator.forget(clusterId, keepsHistory)
+    if (!keepsHistory) this.receivers.forget(clusterId)
+  }
+
+  close(): void {
+    this.receivers.close()
+  }
+
+  #openReceivers(openStoredList: OpenStoredList): Receivers {
+    const { options, notices } = this.#modules.platform
+    const { secrets, nowMs, mode, mayRun = () => Promise.resolve(false) } = options
+    const receivers = new Receivers({
+      openStoredList,
+      secrets,
+      nowMs,
+      mayRun,
+      cluster: this.#modules.clusters.registry.get,
+      summaryOf: (clusterId) => this.evaluator.summaryOf(clusterId),
+      incident: (id) => {
+        const found = this.incidents.find(id)
+        return found.ok ? found.value : null
+      },
+      hasPolledSince: (atMs) => this.evaluator.hasPolledSince(atMs),
+      onFailure: ({ id, name }, reason) =>
+        reason === null
+          ? notices.withdraw(`receiver-${id}`)
+          : notices.raise(`receiver-${id}`, 'warning', 'notice.receiver-fails', { name, reason }),
+    })
+    if (isReadOnly(mode)) return receivers
+    this.incidents.watch((incident) => receivers.onIncident(incident))
+    this.health.onChange(() => receivers.sync(this.health.open()))
+    receivers.sync(this.health.open())
+    return receivers
   }
 }

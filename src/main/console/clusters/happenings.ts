@@ -1,4 +1,4 @@
-/** Everything that the recorder sees happen, for those who act on it. */
+/** Everything that the console sees happen, for those who act on it. */
 import type { AlertState } from '../../../contract/health'
 import type { Incident } from '../../../contract/incidents'
 import type { Run } from '../../../contract/plans'

@@ -1,9 +1,10 @@
 /** What every cluster has: its entry in the registry, its live state, its history and its settings. */
 import type { ClusterInfo } from '../../../contract/clusters'
+import type { EngineMetric } from '../../../contract/engines'
 import { thresholdsFor, type Thresholds } from '../../../core/observe'
 import { createTopic } from '../../../wire/topic'
 import { engineOf, type Engines } from '../engines'
-import type { Lifecycle, Module, Modules } from '../module'
+import type { Module, Modules } from '../module'
 import { isReadOnly, runsForCommand } from '../options'
 import { formatInEnglish } from '../platform/messages'
 import { limitHeapGrowth } from '../platform/system'
@@ -33,20 +34,19 @@ export class ClustersModule implements Module {
   readonly #modules: Modules
   readonly #lists = createTopic<readonly ClusterInfo[]>()
   #sleep: SleepDetector | undefined
-  readonly #lifecycle: Lifecycle
 
-  constructor(modules: Modules, lifecycle: Lifecycle) {
-    const { options, directory, document, notices, settings, ha } = modules.platform
+  constructor(modules: Modules) {
+    const { options, directory, document, notices, settings } = modules.platform
     const { hosts, tunnels, kubernetes } = modules.hosts
     const attached: Engines['attached'] = (clusterId) => modules.engines.engines.attached(clusterId)
     const targetOf: Engines['targetOf'] = (clusterId) => modules.engines.engines.targetOf(clusterId)
     const list = document('clusters.json', registrySchema, { version: 2, clusters: [] })
     this.#modules = modules
-    this.#lifecycle = lifecycle
     this.isFirstStart = list.isNew
     this.registry = createRegistry(
       list,
       () => {
+        modules.platform.resources.clustersChanged()
         modules.alerting.badge.listChanged()
         modules.traffic.discovery.namesChanged()
         this.#lists.publish(this.registry.list())
@@ -64,16 +64,6 @@ export class ClustersModule implements Module {
         modules.managed.clusters
           .cluster(clusterId)
           ?.file.nodes.flatMap((node) => (node.host ? [{ ...node, host: hosts.remote(node.host) }] : [])) ?? [],
-      openStoredList: (name, schema) => document(`${name}.json`, schema, []),
-      sharing: ha,
-      lab: (clusterId) => modules.managed.clusters.cluster(clusterId)?.state() ?? null,
-      onPlanned: (clusterId) => this.live.markPlannedChange(clusterId),
-      hosts: (clusterId) => modules.hosts.used.statusesFor(clusterId),
-      disputes: (clusterId) => modules.traffic.discovery.issuesOf(clusterId),
-      foreseen: (clusterId, days) => modules.foresight.outlook.issuesOf(clusterId, days),
-      cluster: (clusterId) => this.registry.get(clusterId),
-      detached: this.registry.former,
-      pollIntervalMs: (clusterId) => this.pollIntervalMs(clusterId),
     })
     this.activeRecorder = isReadOnly(options.mode) ? null : this.recorder
     this.live = createLive({
@@ -81,7 +71,7 @@ export class ClustersModule implements Module {
       delayMs: () => this.#sleep?.delayMs() ?? 0,
       thresholds: this.thresholds,
       onUpdate: (update) => {
-        if (this.registry.get(update.moment.clusterId)) lifecycle.onUpdate(update)
+        if (this.registry.get(update.moment.clusterId)) modules.lifecycle.onUpdate(update)
       },
     })
     this.placements = new Placements({
@@ -115,6 +105,14 @@ export class ClustersModule implements Module {
     })
   }
 
+  /** Also knows the detached clusters whose history was retained. */
+  readonly describe = (clusterId: string): Pick<ClusterInfo, 'name' | 'kind' | 'engine'> | undefined =>
+    this.registry.get(clusterId) ?? this.registry.former(clusterId)
+
+  readonly engineMetrics = (clusterId: string): readonly EngineMetric[] =>
+    engineOf({ engine: this.describe(clusterId)?.kind ?? '' })?.metrics?.filter((each) => typeof each !== 'string') ??
+    []
+
   readonly pollIntervalMs = (clusterId: string): number => {
     const { intervalMsMin = 0 } = engineOf({ engine: this.registry.get(clusterId)?.kind ?? '' }) ?? {}
     return Math.max(intervalMsMin, this.#modules.platform.settings.get().pollIntervalMs)
@@ -131,7 +129,7 @@ export class ClustersModule implements Module {
 
   handlers() {
     const { registry, live, recorder, placements, polled } = this
-    const { platform, operations } = this.#modules
+    const { platform, alerting, operations } = this.#modules
     const { nowMs, mode } = platform.options
     return {
       ...clusterHandlers({
@@ -139,6 +137,7 @@ export class ClustersModule implements Module {
         live,
         lists: this.#lists,
         recorder,
+        alerting,
         nowMs,
         startedAtMs: platform.startedAtMs,
         isLive: !runsForCommand(mode),
@@ -176,15 +175,14 @@ export class ClustersModule implements Module {
       nowMs,
       onTick: () => {
         alerting.health.tick()
-        this.recorder.batch(this.live.tick)
+        alerting.evaluator.batch(this.live.tick)
         limitHeapGrowth()
       },
-      onGap: (fromMs, toMs) => this.#lifecycle.onWake(fromMs, toMs),
+      onGap: (fromMs, toMs) => this.#modules.lifecycle.onWake(fromMs, toMs),
     })
   }
 
   onUpdate(update: ClusterUpdate): void {
-    this.activeRecorder?.onClusterUpdate(update)
     // A console opened for a single command sends no canary writes.
     if (!runsForCommand(this.#modules.platform.options.mode)) this.canaries.observe(update)
   }
@@ -200,13 +198,12 @@ export class ClustersModule implements Module {
   /** Makes all modules forget a cluster that has left the registry. */
   remove(clusterId: string, keepsHistory = false): void {
     this.live.remove(clusterId)
-    this.#lifecycle.forget(clusterId, keepsHistory)
+    this.#modules.lifecycle.forget(clusterId, keepsHistory)
   }
 
   forget(clusterId: string, keepsHistory: boolean): void {
     this.placements.forget(clusterId, keepsHistory)
-    if (keepsHistory) this.recorder.detach(clusterId)
-    else this.recorder.forget(clusterId)
+    this.recorder.forget(clusterId, keepsHistory)
     for (const part of [this.prometheus, this.canaries, this.dependencies]) part.forget(clusterId)
   }
 

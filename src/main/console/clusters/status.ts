@@ -11,6 +11,8 @@ import {
   type Status,
 } from '../../../contract/ranking'
 import { withStaleness } from '../../../core/observe'
+import type { Health } from '../alerting/health'
+import type { Incidents } from '../alerting/incidents'
 import type { Live } from './live'
 import { formatInEnglish } from '../platform/messages'
 import type { Registry } from './registry'
@@ -24,6 +26,7 @@ export interface StatusSources {
   readonly registry: Registry
   readonly live: Live
   readonly recorder: Recorder
+  readonly alerting: { readonly health: Health; readonly incidents: Incidents }
   readonly nowMs: () => number
   readonly startedAtMs: number
   /** False in a console that runs for one command. Its alerts and incidents are left over from an earlier run. */
@@ -52,7 +55,7 @@ export async function waitForFirstPolls({
   live,
   nowMs,
   startedAtMs,
-}: Omit<StatusSources, 'recorder' | 'isLive'>): Promise<void> {
+}: Omit<StatusSources, 'recorder' | 'alerting' | 'isLive'>): Promise<void> {
   const isReady = ({ id, paused }: ClusterInfo): boolean => {
     const view = live.view(id)
     return paused || (isPolled(view) && hasCurrentDependency(view, live))
@@ -72,16 +75,16 @@ export function derivedStatus(cluster: ClusterInfo, view: ClusterView, atMs: num
 
 export async function reportStatus(sources: StatusSources): Promise<StatusReport> {
   await waitForFirstPolls(sources)
-  const { registry, live, recorder, isLive } = sources
+  const { registry, live, alerting, isLive } = sources
   const atMs = sources.nowMs()
-  const activeSilences = recorder.health.silences.active()
+  const activeSilences = alerting.health.silences.active()
   const incidents = isLive
-    ? recorder.incidents.list({ clusterId: null, fromMs: atMs, toMs: null, limit: INCIDENTS_LISTED_MAX })
+    ? alerting.incidents.list({ clusterId: null, fromMs: atMs, toMs: null, limit: INCIDENTS_LISTED_MAX })
     : []
   const ranked = registry.list().map((cluster) => {
     const view = live.view(cluster.id)
     const open = {
-      alerts: isLive ? recorder.health.open(cluster.id).filter(({ phase }) => phase === 'firing') : [],
+      alerts: isLive ? alerting.health.open(cluster.id).filter(({ phase }) => phase === 'firing') : [],
       incidents: incidents.filter((each) => each.untilMs === null && affectedClusterIds(each).includes(cluster.id)),
     }
     const status = withOpenRecords(derivedStatus(cluster, view, atMs), open)

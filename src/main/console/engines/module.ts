@@ -1,22 +1,20 @@
 /** Attaches clusters of other engines, and polls the members of all clusters. */
 import { consoleEvent } from '../clusters'
-import type { Lifecycle, Module, Modules } from '../module'
+import type { Module, Modules } from '../module'
 import { runInBackground } from '../platform/background'
 import { Engines } from '.'
 
 export class EnginesModule implements Module {
   readonly engines: Engines
   readonly #modules: Modules
-  readonly #lifecycle: Lifecycle
   #loaded: Promise<void> = Promise.resolve()
   #pollTimer: NodeJS.Timeout | undefined
 
-  constructor(modules: Modules, lifecycle: Lifecycle) {
+  constructor(modules: Modules) {
     const { platform, hosts, clusters } = modules
     const { secrets, nowMs, log } = platform.options
     const { registry, placements, canaries, dependencies, live, recorder } = clusters
     this.#modules = modules
-    this.#lifecycle = lifecycle
     this.engines = new Engines({
       secrets,
       nowMs,
@@ -77,7 +75,7 @@ export class EnginesModule implements Module {
   /** Restarts the single poll loop for the members of all clusters, managed and attached. */
   poll(): void {
     clearTimeout(this.#pollTimer)
-    if (this.#lifecycle.isStopping()) return
+    if (this.#modules.lifecycle.isStopping()) return
     const { pollIntervalMs } = this.#modules.platform.settings.get()
     this.#pollTimer = setTimeout(() => this.poll(), pollIntervalMs)
     this.engines.pollAll(pollIntervalMs)

@@ -1,18 +1,21 @@
 /** Looks ahead: anomalies, forecasts and tuning advice. */
-import type { Lifecycle, Module, Modules } from '../module'
+import type { Module, Modules } from '../module'
 import { runsForCommand } from '../options'
+import { Anomalies } from './anomalies'
 import type { Outlook } from './outlook'
 import { openOutlook } from './outlook/handlers'
 import { openTuner, type Tuner } from './tuning/handlers'
 
 export class ForesightModule implements Module {
+  readonly anomalies: Anomalies
   readonly outlook: Outlook
   readonly #tuner: Tuner
 
-  constructor({ platform, hosts, clusters, managed, operations }: Modules, lifecycle: Lifecycle) {
+  constructor({ platform, hosts, clusters, managed, operations, lifecycle }: Modules) {
     const { options, document, ha } = platform
     const { registry, live, recorder } = clusters
     const sources = { nowMs: options.nowMs, registry, live, recorder }
+    this.anomalies = new Anomalies(clusters.engineMetrics)
     this.outlook = openOutlook({ ...sources, hosts: hosts.used })
     this.#tuner = openTuner({
       ...sources,
@@ -29,6 +32,7 @@ export class ForesightModule implements Module {
   }
 
   forget(clusterId: string): void {
+    this.anomalies.forget(clusterId)
     this.outlook.forget(clusterId)
     this.#tuner.forget(clusterId)
   }

@@ -16,8 +16,13 @@ export class FunctionsModule implements Module {
   #config: Config | undefined
 
   constructor(modules: Modules) {
+<<<<<<< Updated upstream
     const { options, directory, document, notices, settings, ha, resources } = modules.platform
     const { registry, live, recorder } = modules.clusters
+=======
+    const { options, directory, document, notices, settings, ha } = modules.platform
+    const { registry, live } = modules.clusters
+>>>>>>> Stashed changes
     this.#modules = modules
     this.functions = new Functions({
       ...options,
@@ -44,7 +49,7 @@ export class FunctionsModule implements Module {
       },
       onSetAside: (file) => notices.raise('functions-set-aside', 'warning', 'notice.file-set-aside', { file }),
     })
-    recorder.subscribe(this.functions.onHappening)
+    modules.alerting.evaluator.subscribe(this.functions.onHappening)
   }
 
   handlers() {

@@ -63,7 +63,10 @@ export class ManagedModule implements Module {
         if (cluster) await resumeInterrupted(cluster, modules.operations.operations)
       },
       onLoadState: (state) => this.context.loads.publish(state),
-      onLoadSample: (clusterId, sample) => recorder.loadSample(clusterId, sample),
+      onLoadSample: (clusterId, sample) => {
+        recorder.loadSample(clusterId, sample)
+        modules.alerting.incidents.recordLoadSample(clusterId, sample)
+      },
     })
     this.context = {
       hosts,

@@ -110,7 +110,7 @@ export class OperationsModule implements Module {
     })
     operations.subscribe((run) => {
       notices.withdraw(`interrupted-${run.plan.id}`)
-      activeRecorder?.onRun(run)
+      if (activeRecorder) this.#modules.alerting.evaluator.onRun(run)
     })
     return operations
   }

@@ -14,7 +14,7 @@ export class SitesModule implements Module {
       ...options,
       stored: document('sites.json', storedSitesSchema, []),
       dial: siteDialer(options.version, modules.hosts.tunnels),
-      notify: (...args) => modules.clusters.recorder.notify(...args),
+      notify: (...args) => modules.alerting.notifier.notify(...args),
       onStatus: () => modules.alerting.badge.refresh(),
     })
   }

@@ -24,6 +24,7 @@ export class TrafficModule implements Module {
       registry,
       live,
       recorder,
+      health: modules.alerting.health,
       ha,
       notices,
       latestRun: (clusterId) => modules.operations.operations.latestRun(clusterId),

@@ -18,7 +18,7 @@ export async function declareClusters(config: Config, modules: Modules): Promise
         : [],
     ),
   )
-  modules.clusters.recorder.batch(prepared.commit)
+  modules.alerting.evaluator.batch(prepared.commit)
   modules.alerting.health.rules.declare(
     file,
     rules,

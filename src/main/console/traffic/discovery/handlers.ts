@@ -1,6 +1,7 @@
 /** Joins discovery to the domains that observe and record. */
 import { CONSOLE_ALERTS_ID } from '../../../../contract/health'
 import type { Run } from '../../../../contract/plans'
+import type { Health } from '../../alerting/health'
 import type { Recorder } from '../../clusters'
 import { pastDerivationInput } from '../../clusters/group-handlers'
 import type { OpenDocument } from '../../platform/data-directory'
@@ -22,6 +23,7 @@ interface Parts {
   readonly registry: Registry
   readonly live: Live
   readonly recorder: Recorder
+  readonly health: Health
   readonly ha: Ha
   readonly notices: Notices
   readonly viaOf: (clusterId: string) => string | undefined
@@ -34,6 +36,7 @@ export const openDiscovery = ({
   registry,
   live,
   recorder,
+  health,
   ha,
   notices,
   ...ports
@@ -57,12 +60,12 @@ export const openDiscovery = ({
         ? notices.withdraw(`primary-unsaved-${clusterId}`)
         : notices.raise(`primary-unsaved-${clusterId}`, 'warning', 'notice.primary-unsaved', { reason }),
     downServices: () =>
-      recorder.health
+      health
         .open(CONSOLE_ALERTS_ID)
         .flatMap(({ code, sentence }) => (code === SERVICE_DOWN ? String(sentence.parameters['name']) : [])),
     setServiceDown: (name, isDown) => {
       const [key, issue] = [`${SERVICE_DOWN}:${name}`, serviceDown(name)]
-      recorder.health.setConsoleIssue(SERVICE_DOWN, isDown ? issue : null, key)
+      health.setConsoleIssue(SERVICE_DOWN, isDown ? issue : null, key)
       // The window shows alerts by cluster, and this one has none.
       if (isDown) notices.raise(key, issue.severity, issue.sentence.key, { name })
       else notices.withdraw(key)

@@ -1,0 +1,311 @@
+/** Evaluates every cluster update for events, alerts and incidents, in the transaction that records it. */
+import type { ClusterInfo } from '../../../contract/clusters'
+import type { AlertState } from '../../../contract/health'
+import type { Incident } from '../../../contract/incidents'
+import { isOperationInProgress } from '../../../contract/managed-change'
+import { isRunning, type Run } from '../../../contract/plans'
+import {
+  derive,
+  withHostIssues,
+  type HealthIssue,
+  type HostStatus,
+  type LocalizedMessage,
+  type Thresholds,
+} from '../../../core/observe'
+import { createTopic } from '../../../wire/topic'
+import {
+  consoleEvent,
+  outlastsOperation,
+  plannedEvent,
+  recordedEvent,
+  runEvent,
+  switchoverEvent,
+  type NewEvent,
+} from '../clusters/events'
+import type { Happening } from '../clusters/happenings'
+import type { ClusterUpdate } from '../clusters/live'
+import type { Recorder } from '../clusters/recorder'
+import { ENGINES } from '../engines/driver-table'
+import type { Anomalies } from '../foresight/anomalies'
+import { Health, type AlertPersistence, type AlertTransition, type OpenStoredList, type Sharing } from './health'
+import {
+  explainsIssues,
+  Incidents,
+  isHandingOver,
+  startingMemberIds,
+  SwitchoverTracker,
+  unexpectedIssues,
+  type IncidentSnapshot,
+  type RunProgress,
+} from './incidents'
+
+export interface EvaluatorPorts {
+  readonly recorder: Recorder
+  readonly nowMs: () => number
+  readonly thresholds: (clusterId: string) => Thresholds
+  readonly anomalies: () => Anomalies
+  readonly notify: (incident: Incident, messages: readonly LocalizedMessage[]) => void
+  /** Opens one of the user's stored alert settings. */
+  readonly openStoredList: OpenStoredList
+  readonly sharing?: Sharing
+  readonly cluster: (clusterId: string) => ClusterInfo | null
+  /** Also knows the detached clusters whose history was retained. */
+  readonly describe: (clusterId: string) => Pick<ClusterInfo, 'name' | 'kind'> | undefined
+  readonly pollIntervalMs: (clusterId: string) => number
+  readonly lab: (clusterId: string) => IncidentSnapshot['lab']
+  /** Returns the status of a cluster's hosts. */
+  readonly hosts: (clusterId: string) => readonly HostStatus[]
+  /** Returns the issues that are forecast within some days. */
+  readonly foreseen?: (clusterId: string, days: number) => readonly HealthIssue[]
+  /** Returns the issues of a cluster's answer. */
+  readonly disputes?: (clusterId: string) => readonly HealthIssue[]
+  /** Called when the user makes a change that may cause an election. */
+  readonly onPlanned: (clusterId: string) => void
+}
+
+/** Used when history is unavailable: alerts then last only as long as the process. */
+const NO_ALERT_PERSISTENCE: AlertPersistence = { open: () => [], save: () => true, resolved: () => [], at: () => [] }
+
+/** Event kinds of changes that may cause an election. */
+const PLANNED_CHANGE_KINDS = ['operation-members-changed', 'operation-options-changed', 'operation-shards-changed']
+
+export class Evaluator {
+  readonly health: Health
+  readonly incidents: Incidents
+  private readonly ports: EvaluatorPorts
+  /** The latest summary, by cluster ID. */
+  private readonly summaries = new Map<string, LocalizedMessage>()
+  private readonly switchovers = new Map<string, SwitchoverTracker>()
+  private readonly runs = new Map<string, RunProgress>()
+  private readonly happenings = createTopic<Happening>()
+  /** When observations were last evaluated for alerts. */
+  private polledAtMs = 0
+
+  constructor(ports: EvaluatorPorts) {
+    this.ports = ports
+    this.health = new Health({
+      alerts: this.ports.recorder.history?.alerts ?? NO_ALERT_PERSISTENCE,
+      openStoredList: ports.openStoredList,
+      sharing: ports.sharing,
+      isKnown: (clusterId) => ports.cluster(clusterId) !== null,
+      engineRules: (clusterId) => [
+        ...new Set(
+          ENGINES.flatMap(({ id, rules }) =>
+            clusterId === null || this.ports.describe(clusterId)?.kind === id ? rules : [],
+          ),
+        ),
+      ],
+      nowMs: ports.nowMs,
+      isPaused: (clusterId) => ports.cluster(clusterId)?.paused ?? true,
+      onTransition: (alert, transition) => {
+        this.ports.recorder.event(alertEvent(alert, transition, ports.nowMs()))
+        this.happenings.publish({ alert, transition })
+      },
+    })
+    this.incidents = this.openIncidents()
+    ports.recorder.recorded.subscribe((event) => this.onEvent(event))
+  }
+
+  /** The listener is called synchronously, and must not throw. */
+  subscribe(listener: (happening: Happening) => void): void {
+    let isRestored = true
+    this.incidents.watch((incident) => listener({ incident, isRestored }))
+    isRestored = false
+    this.happenings.subscribe(listener)
+  }
+
+  /** Records an update. Its events, alerts and incidents share one fsync. */
+  onClusterUpdate(update: ClusterUpdate): void {
+    this.happenings.publish({ update })
+    this.batch(() => {
+      this.ports.recorder.recordObservations(update)
+      this.evaluate(update)
+    })
+  }
+
+  /** Commits everything that `work` records in one transaction, then notifies alert subscribers. */
+  batch(work: () => void): void {
+    this.health.batch(() => this.ports.recorder.batch(work))
+  }
+
+  summaryOf(clusterId: string): LocalizedMessage | undefined {
+    return this.summaries.get(clusterId)
+  }
+
+  /** Also true if no cluster is being polled. */
+  hasPolledSince(atMs: number): boolean {
+    return this.polledAtMs > atMs || [...this.summaries.keys()].every((id) => this.ports.cluster(id)?.paused !== false)
+  }
+
+  private evaluate({ moment, observations, events, derivation }: ClusterUpdate): void {
+    const { clusterId } = moment
+    const switchovers = this.switchovers.get(clusterId) ?? new SwitchoverTracker()
+    this.switchovers.set(clusterId, switchovers)
+    const completed = derivation.state === 'behind' ? null : switchovers.step(moment, derivation)
+    const lab = this.ports.lab(clusterId)
+    // An injected fault is never part of an operation.
+    const isFaulted = lab?.faults.some(
+      ({ fault, sinceMs }) => fault.kind !== 'stopped' && sinceMs >= (this.runs.get(clusterId)?.run.startedAtMs ?? 0),
+    )
+    const [progress, firing] = [isFaulted ? undefined : this.runs.get(clusterId), () => this.firingKeys(clusterId)]
+    const isOperating = progress !== undefined && explainsIssues(progress, derivation, firing())
+    // Members are expected to go down while their cluster is deliberately stopped, so no events are recorded.
+    if (!this.ports.cluster(clusterId)?.paused)
+      this.ports.recorder.recordEvents(
+        events
+          .filter((event) => !isOperating || outlastsOperation(event))
+          .map(switchovers.phase === 'on-time' ? plannedEvent : recordedEvent),
+      )
+    if (completed !== null && !isOperating) this.ports.recorder.event(switchoverEvent(completed, derivation))
+    // While the console lags behind it has no new information, so no alert fires or resolves.
+    if (derivation.state === 'behind') return
+    const isChanging = isOperating || (lab !== null && isOperationInProgress(lab.operation))
+    const isSuspended = isChanging || switchovers.phase === 'on-time' || this.ports.cluster(clusterId)?.paused !== false
+    // They trigger nothing, so they bypass `event`.
+    const anomalies = this.ports.anomalies().observe(moment, derivation, isSuspended)
+    this.ports.recorder.history?.recordEvents(anomalies)
+    const deviations = this.health.rule(clusterId, 'anomaly')?.enabled
+      ? this.ports.anomalies().issuesOf(moment, derivation.atMs)
+      : []
+    const withHosts = {
+      ...derivation,
+      issues: withHostIssues(
+        [
+          ...derivation.issues,
+          ...this.foreseenIssues(clusterId),
+          ...deviations,
+          ...(this.ports.disputes?.(clusterId) ?? []),
+        ],
+        moment,
+        this.ports.hosts(clusterId),
+        this.ports.thresholds(clusterId),
+      ),
+    }
+    if (isOperating) this.incidents.recordPlannedChange(clusterId, derivation.atMs)
+    if (isChanging || completed !== null) this.ports.onPlanned(clusterId)
+    this.summaries.set(clusterId, derivation.sentence)
+    if (observations.length > 0) this.polledAtMs = this.ports.nowMs()
+    const issues = isOperating
+      ? unexpectedIssues(withHosts.issues, firing())
+      : switchovers.unsuppressedIssues(withHosts.issues, () => this.health.open(clusterId))
+    this.health.observe({ ...withHosts, issues }, startingMemberIds(lab))
+    this.incidents.observe({
+      moment,
+      derivation: withHosts,
+      events,
+      alerts: this.health.open(clusterId),
+      lab,
+      ...(lab === null && { pollIntervalMs: this.ports.pollIntervalMs(clusterId) }),
+      switchover: switchovers.phase,
+      isHandingOver: progress !== undefined && isHandingOver(progress, derivation.atMs),
+      changesOf: (sinceMs, untilMs) => this.ports.anomalies().changesOf(moment, sinceMs, untilMs),
+    })
+  }
+
+  private foreseenIssues(clusterId: string): readonly HealthIssue[] {
+    const rule = this.health.rule(clusterId, 'runs-out')
+    return (rule?.enabled && rule.limit && this.ports.foreseen?.(clusterId, rule.limit.value)) || []
+  }
+
+  private firingKeys(clusterId: string): ReadonlySet<string> {
+    return new Set(this.health.open(clusterId).flatMap(({ phase, issueKey }) => (phase === 'firing' ? [issueKey] : [])))
+  }
+
+  /** Call it with each change of an operation's run. */
+  onRun(run: Run): void {
+    const [{ clusterId }, nowMs] = [run.plan, this.ports.nowMs()]
+    const before = this.runs.get(clusterId)?.run
+    this.runs.set(clusterId, { run, changedAtMs: nowMs })
+    this.happenings.publish({ run })
+    if (before !== undefined && isRunning(before) && !isRunning(run)) this.ports.recorder.event(runEvent(run, nowMs))
+  }
+
+  private onEvent(event: NewEvent): void {
+    this.happenings.publish({ event })
+    if (event.clusterId === null || !PLANNED_CHANGE_KINDS.includes(event.kind)) return
+    this.incidents.recordPlannedChange(event.clusterId, event.atMs)
+    this.ports.onPlanned(event.clusterId)
+  }
+
+  forget(clusterId: string, keepsHistory: boolean): void {
+    if (keepsHistory) this.detach(clusterId)
+    else {
+      this.health.forget(clusterId)
+      this.incidents.forget(clusterId, this.ports.nowMs())
+    }
+    for (const each of [this.summaries, this.switchovers, this.runs]) each.delete(clusterId)
+  }
+
+  /** Closes the open alerts and incidents of a cluster that was removed from the registry. Its history is retained. */
+  private detach(clusterId: string): void {
+    const atMs = this.ports.nowMs()
+    this.batch(() => {
+      // An unregistered cluster counts as paused, which resolves its alerts.
+      this.health.observe(derive({ clusterId, atMs, expected: [], observations: [] }, atMs))
+      this.incidents.detach(clusterId, atMs)
+      this.ports.recorder.event(
+        consoleEvent(
+          'operation-cluster-detached',
+          'event.cluster-detached',
+          { atMs, clusterId },
+          { cluster: this.ports.describe(clusterId)?.name ?? clusterId },
+        ),
+      )
+    })
+  }
+
+  /**
+   * Closes the alerts and incidents of all other clusters. Those of clusters removed while the console was down would
+   * otherwise stay open forever.
+   */
+  retainOnly(clusterIds: readonly string[]): void {
+    this.health.retainOnly(clusterIds)
+    this.incidents.retainOnly(clusterIds, this.ports.nowMs())
+  }
+
+  private openIncidents(): Incidents {
+    const [{ health }, { history }] = [this, this.ports.recorder]
+    return new Incidents({
+      store: history?.incidents ?? null,
+      seenUntilMs: (clusterId) => {
+        const extent = history?.extent(clusterId)
+        return extent?.ok === true ? extent.value.toMs : null
+      },
+      nameOf: (clusterId) => this.ports.describe(clusterId)?.name,
+      isSilenced: (clusterId, nodeId) => health.isSilenced(clusterId, nodeId, null),
+      notifies: (clusterId, code) => health.rule(clusterId, code)?.notify === true,
+      losses: {
+        report: (issue, nodeId) => {
+          const { clusterId, severity, sentence } = issue
+          this.ports.recorder.event({
+            atMs: this.ports.nowMs(),
+            clusterId,
+            nodeId,
+            kind: 'data-lost',
+            severity,
+            sentence,
+          })
+          return health.raise(issue)
+        },
+        amend: (alertId, issue) => health.amend(alertId, issue),
+      },
+      notify: this.ports.notify,
+    })
+  }
+}
+
+/** Returns the event for an alert transition. It carries the alert's message, and its kind is the transition. */
+function alertEvent(
+  { clusterId, nodeId, severity, sentence }: AlertState,
+  transition: AlertTransition,
+  atMs: number,
+): NewEvent {
+  return {
+    atMs,
+    clusterId,
+    nodeId,
+    kind: transition,
+    severity: transition === 'alert-fired' ? severity : 'info',
+    sentence,
+  }
+}

@@ -1,0 +1,58 @@
+/** Joins the report of an incident to the history. */
+import type { ClusterInfo } from '../../../../contract/clusters'
+import type { EngineMetric } from '../../../../contract/engines'
+import type { SeriesQuery } from '../../../../contract/history'
+import { affectedClusterIds, type incidentsContract } from '../../../../contract/incidents'
+import { ok } from '../../../../core/base'
+import type { Thresholds } from '../../../../core/observe'
+import type { Handlers } from '../../../../wire/handlers'
+import type { Recorder } from '../../clusters/recorder'
+import type { ConsoleOptions } from '../../options'
+import { notificationText } from '../../platform/messages'
+import type { Incidents } from '../incidents'
+import { renderIncidentReport, type RecordedCluster } from '.'
+
+interface Sources {
+  readonly options: Pick<ConsoleOptions, 'version' | 'nowMs'>
+  readonly recorder: Recorder
+  readonly incidents: Incidents
+  readonly describe: (clusterId: string) => Pick<ClusterInfo, 'name' | 'engine'> | undefined
+  readonly thresholds: (clusterId: string) => Thresholds
+  readonly engineMetrics: (clusterId: string) => readonly EngineMetric[]
+}
+
+function recordedCluster(id: string, { recorder, describe, thresholds, engineMetrics }: Sources): RecordedCluster {
+  const { name = id, engine = '' } = describe(id) ?? {}
+  return {
+    id,
+    name,
+    engine,
+    thresholds: thresholds(id),
+    metrics: engineMetrics(id),
+    moment: (atMs) => {
+      const past = recorder.past(id, atMs)
+      return past.ok ? past.value : null
+    },
+    series: (metrics, span, pointsMax) =>
+      recorder.series({ clusterId: id, metrics: metrics as SeriesQuery['metrics'], nodeIds: null, ...span, pointsMax }),
+  }
+}
+
+export const reportHandlers = (sources: Sources): Pick<Handlers<typeof incidentsContract>, 'incidents.report'> => ({
+  'incidents.report': ({ incidentId, language }) => {
+    const found = sources.incidents.find(incidentId)
+    if (!found.ok) return found
+    const { version, nowMs } = sources.options
+    const clusters = affectedClusterIds(found.value).map((id) => recordedCluster(id, sources))
+    return ok({
+      html: renderIncidentReport({
+        incident: found.value,
+        clusters,
+        language,
+        version,
+        nowMs: nowMs(),
+        formatMessages: (messages) => notificationText(messages, language),
+      }),
+    })
+  },
+})
