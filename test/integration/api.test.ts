@@ -147,10 +147,10 @@ afterAll(async () => {
 
 /** These belong to the console, not to a cluster. */
 const OF_CONSOLE = ROUTES.filter(({ path: pattern }) => /^\/(function|mesh)/.test(pattern))
-/** Those of traffic are in routes.test.ts, and those of services in engines/discovery.test.ts. `setManager` is below. */
+/** Traffic, services and resources have tests of their own. `setManager` is below. */
 const WALKED = ROUTES.filter(
   (route) =>
-    !OF_CONSOLE.includes(route) && route.id !== 'setManager' && !/^\/(routes|services|discovery)\b/.test(route.path),
+    !OF_CONSOLE.includes(route) && route.id !== 'setManager' && !/^\/(routes|services|discovery|resources)\b/.test(route.path),
 )
 
 describe.each(WALKED.map((route) => [route.method, route.path, route] as const))('%s %s', (method, pattern, route) => {

@@ -86,6 +86,23 @@ interface HistoryOptions {
   readonly argument?: string | undefined
 }
 
+/** Warns if the data directory is missing. Unless the command `adds`, `work` then gets an empty temporary one. */
+export async function inDataDirectory(
+  data: string,
+  adds: boolean,
+  work: (folder: string, warn: HistoryContext['warn']) => Promise<Outcome>,
+): Promise<Outcome> {
+  const isMissing = isDataMissing(data)
+  const warnings = isMissing ? [`No data directory was found at ${data}.`] : []
+  const empty = isMissing && !adds ? mkdtempSync(path.join(tmpdir(), 'quorate-empty-')) : null
+  try {
+    const outcome = await work(empty ?? data, (text) => void warnings.push(text))
+    return { ...outcome, stderr: warnings.map((text) => `! ${oneLine(text)}\n`).join('') + (outcome.stderr ?? '') }
+  } finally {
+    if (empty !== null) rmSync(empty, { recursive: true, force: true })
+  }
+}
+
 /** Runs `work` on the history. */
 export async function withHistory(
   command: Command,
@@ -94,19 +111,10 @@ export async function withHistory(
 ): Promise<Outcome> {
   // Options that a command shares with its parent are parsed by the parent.
   const { data, cluster = argument } = command.optsWithGlobals<ClusterFlags>()
-  const isMissing = isDataMissing(data)
-  const warnings = isMissing ? [`No data directory was found at ${data}.`] : []
-  const empty = isMissing && !adds ? mkdtempSync(path.join(tmpdir(), 'quorate-empty-')) : null
-  try {
-    const result = await runInDataDirectory(
-      empty ?? data,
-      !savesChanges,
-      cluster,
-      work,
-      (text) => void warnings.push(text),
-    )
+  return inDataDirectory(data, adds, async (folder, warn) => {
+    const result = await runInDataDirectory(folder, !savesChanges, cluster, work, warn)
     const suggestion = !result.ok && result.error.code === 'not-found' ? suggestSubcommand(command) : null
-    const outcome = result.ok
+    return result.ok
       ? result.value
       : failed(
           suggestion === null
@@ -117,10 +125,7 @@ export async function withHistory(
                 hint: suggestion,
               },
         )
-    return { ...outcome, stderr: warnings.map((text) => `! ${oneLine(text)}\n`).join('') + (outcome.stderr ?? '') }
-  } finally {
-    if (empty !== null) rmSync(empty, { recursive: true, force: true })
-  }
+  })
 }
 
 export const messageOutcome = (text: string, document: object): Result<Outcome, never> =>

@@ -1,15 +1,16 @@
 /** What the verbs of a resource do. */
 import { stringify } from 'yaml'
 import { CHANGE_TIMEOUT_MS, type ResourceItem, type SavedResource, type Spec } from '../../../contract/resources'
-import { fail, oneLine, type Result } from '../../../core/base'
+import { oneLine, type Result } from '../../../core/base'
 import type { ConsoleClient } from '../../../wire/client'
 import type { Resource } from '../../console/platform/resources'
+import { difference } from '../../console/platform/resources/spec'
 import { publicResource } from '../../public-json/resources'
-import { tableOutcome } from '../alerts/history-access'
+import { inDataDirectory, tableOutcome } from '../alerts/history-access'
 import { acquireConsole, noConsoleFailure } from '../console-connection'
 import { EXIT } from '../exit-codes'
 import { failed, printed, type Outcome } from '../outcome'
-import { isDataMissing } from '../running-console'
+import type { Given } from './assignments'
 
 export interface Flags {
   readonly data: string
@@ -42,19 +43,18 @@ function done(verb: string, saved: SavedResource): Outcome {
 
 export function actionsOn({ kind, plural, columns, startsProcesses }: Resource, { data, revision, keepSecrets }: Flags) {
   async function run<Value>(
-    intent: 'reads' | 'changes' | 'adds',
+    intent: 'reads' | 'removes' | 'stores',
     request: (client: ConsoleClient) => Promise<Result<Value>>,
     show: (value: Value) => Outcome,
   ): Promise<Outcome> {
     const savesChanges = intent !== 'reads'
     const isReadOnly = !savesChanges || startsProcesses !== true
-    const acquired =
-      intent !== 'adds' && isDataMissing(data)
-        ? fail('not-found', `No data directory was found at ${data}.`, 'Name another with --data DIR.')
-        : await acquireConsole(data, { isNeeded: true, startsNoMember: true, isReadOnly, savesChanges })
-    if (acquired?.ok !== true) return failed(acquired?.error ?? noConsoleFailure(data))
-    const result = await request(acquired.value.client).finally(acquired.value.release)
-    return result.ok ? show(result.value) : failed(result.error)
+    return inDataDirectory(data, intent === 'stores', async (folder) => {
+      const acquired = await acquireConsole(folder, { isNeeded: true, startsNoMember: true, isReadOnly, savesChanges })
+      if (acquired?.ok !== true) return failed(acquired?.error ?? noConsoleFailure(data))
+      const result = await request(acquired.value.client).finally(acquired.value.release)
+      return result.ok ? show(result.value) : failed(result.error)
+    })
   }
 
   function table(items: readonly ResourceItem[]): Outcome {
@@ -84,20 +84,25 @@ export function actionsOn({ kind, plural, columns, startsProcesses }: Resource, 
       ),
     add: (spec: Spec) =>
       run(
-        'adds',
+        'stores',
         (client) => client.call('resources.add', { kind, spec, directory }, PATIENT),
         (saved) => done('Added', saved),
       ),
-    change: (verb: string, name: string, spec: Spec) =>
+    change: (verb: string, name: string, { spec, shownAt }: Given) =>
       run(
-        'changes',
-        (client) =>
-          client.call('resources.change', { kind, name, spec, directory, keepSecrets: !!keepSecrets, ...expected }, PATIENT),
+        'stores',
+        async (client) => {
+          const shown = shownAt === undefined ? null : await client.call('resources.get', { kind, name })
+          if (shown?.ok === false) return shown
+          const edit = shown && shownAt ? { spec: difference(shown.value.spec, spec), revision: shownAt } : { spec }
+          const change = { kind, name, directory, keepSecrets: keepSecrets === true, ...edit, ...expected }
+          return client.call('resources.change', change, PATIENT)
+        },
         (saved) => done(verb, saved),
       ),
     remove: (name: string) =>
       run(
-        'changes',
+        'removes',
         (client) => client.call('resources.remove', { kind, name, ...expected }, PATIENT),
         (item) => done('Removed', item),
       ),

@@ -24,6 +24,12 @@ export interface SpecFlags {
   readonly fromFile?: readonly string[]
 }
 
+export interface Given {
+  readonly spec: Spec
+  /** The file is the output of `show` at this revision, and so holds the whole spec. */
+  readonly shownAt?: string | undefined
+}
+
 const READING = { bytesMax: 1024 * 1024, standardInput: () => process.stdin }
 
 export const alternativesOf = (schema: KeySchema): KeySchema[] => [
@@ -44,8 +50,8 @@ function valueOf(text: string, schemas: readonly KeySchema[]): unknown {
   const items = isNested ? undefined : takes('array')?.items
   if (items && !text.startsWith('{')) return text.split(',').map((each) => valueOf(each.trim(), alternativesOf(items)))
   const { value, mistakes } = parseYaml(text)
-  // Null would remove the key.
-  return mistakes.length === 0 ? (value ?? text) : text
+  // Neither a comment nor null may pass for a value.
+  return mistakes.length === 0 && !/^\s*(#|$)/.test(text) ? (value ?? text) : text
 }
 
 const withValue = (spec: unknown, [key, ...below]: readonly string[], value: unknown): unknown =>
@@ -61,18 +67,19 @@ function split(assignment: string): Result<readonly [path: string[], text: strin
     : ok([key.split(/(?<!\\)\./).map((each) => each.replaceAll('\\.', '.')), text])
 }
 
-async function readSpec(file: string): Promise<Result<unknown>> {
+async function readSpec(file: string): Promise<Result<Given>> {
   const read = await readTextFile(file, READING)
   if (!read.ok) return read
   const { value, mistakes } = parseYaml(read.value)
   if (mistakes[0]) return fail('usage', formatMistake(file, mistakes[0]))
-  return isMapping(value) ? ok(value) : fail('usage', `${file} must hold the keys of one entry, as YAML or JSON.`)
+  const shownAt = /^# .*, revision (\w+)\n/.exec(read.value)?.[1]
+  return isMapping(value) ? ok({ spec: value, shownAt }) : fail('usage', `${file} must hold the keys of one entry, as YAML or JSON.`)
 }
 
-export async function specFrom(words: readonly string[], flags: SpecFlags, schema: KeySchema): Promise<Result<Spec>> {
-  const base = flags.file === undefined ? ok({}) : await readSpec(flags.file)
+export async function specFrom(words: readonly string[], flags: SpecFlags, schema: KeySchema): Promise<Result<Given>> {
+  const base = flags.file === undefined ? ok({ spec: {} }) : await readSpec(flags.file)
   if (!base.ok) return base
-  let spec: unknown = base.value
+  let spec: unknown = base.value.spec
   for (const assignment of words.map(split)) {
     if (!assignment.ok) return assignment
     const [path, text] = assignment.value
@@ -92,5 +99,5 @@ export async function specFrom(words: readonly string[], flags: SpecFlags, schem
     if (!read.ok) return read
     spec = withValue(spec, path, read.value.replace(/\n+$/, ''))
   }
-  return ok(spec as Spec)
+  return ok({ ...base.value, spec: spec as Spec })
 }

@@ -50,13 +50,13 @@ type Action = (resource: Resource, flags: Flags & SpecFlags, words: readonly str
 const add: Action = async (resource, flags, [first, ...rest]) => {
   const named = first === undefined ? [] : [first.includes('=') ? first : `name=${first}`]
   const spec = await specFrom([...named, ...rest], flags, schemaOf(resource))
-  return spec.ok ? actionsOn(resource, flags).add(spec.value) : failed(spec.error)
+  return spec.ok ? actionsOn(resource, flags).add(spec.value.spec) : failed(spec.error)
 }
 
 const set: Action = async (resource, flags, [name = '', ...words]) => {
   const spec = await specFrom(words, flags, schemaOf(resource))
   if (!spec.ok) return failed(spec.error)
-  return Object.keys(spec.value).length === 0
+  return Object.keys(spec.value.spec).length === 0
     ? failed({ code: 'usage', message: 'Nothing to change was given.', hint: 'Give its name, then KEY=VALUE or --file.' })
     : actionsOn(resource, flags).change('Changed', name, spec.value)
 }
@@ -64,7 +64,7 @@ const set: Action = async (resource, flags, [name = '', ...words]) => {
 const switching =
   (enabled: boolean): Action =>
   (resource, flags, [name = '']) =>
-    actionsOn(resource, flags).change(enabled ? 'Enabled' : 'Disabled', name, { enabled })
+    actionsOn(resource, flags).change(enabled ? 'Enabled' : 'Disabled', name, { spec: { enabled } })
 
 /** Without `own`, each takes the kind as its first argument. */
 function verbs(dataDirectory: string, finish: Finish, own?: Resource): Command[] {
