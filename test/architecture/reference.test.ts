@@ -6,6 +6,7 @@ import { openApiFile, withRoutes } from '../docs/api-pages'
 import { commandsOf } from '../docs/markdown'
 import { inertProgram } from '../docs/program'
 import { alertRulesPage, commandsPage, metricsPage } from '../docs/reference-pages'
+import { withKinds, withSharing } from '../docs/resource-pages'
 import { files, read } from './project'
 
 it.each([
@@ -13,6 +14,8 @@ it.each([
   ['alert-rules', alertRulesPage],
   ['metrics', metricsPage],
   ['api', () => withRoutes(read('docs/reference/api.md'))],
+  ['resources', () => withKinds(read('docs/reference/resources.md'))],
+  ['high-availability', () => withSharing(read('docs/reference/high-availability.md'))],
 ])('docs/reference/%s.md is up to date (run `npm run docs`)', async (name, generate) => {
   await expect(await generate()).toMatchFileSnapshot(`../../docs/reference/${name}.md`)
 })

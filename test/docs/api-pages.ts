@@ -8,7 +8,7 @@ export const openApiFile = (): string =>
 
 /** Replaces the table of routes in the page. */
 export function withRoutes(page: string): string {
-  const rows = ROUTES.map((route) => {
+  const rows = ROUTES.filter(({ path }) => !path.startsWith('/resources/')).map((route) => {
     const fields = Object.keys(route.body ?? {}).map((name) => `\`${name}\``)
     const cells = [`\`${route.method} ${route.path}\``, roleOf(accessOfRoute(route)), route.status ?? 200]
     return `| ${[...cells, route.summary, fields.join(', ')].join(' | ')} |`

@@ -150,7 +150,9 @@ const OF_CONSOLE = ROUTES.filter(({ path: pattern }) => /^\/(function|mesh)/.tes
 /** Traffic, services and resources have tests of their own. `setManager` is below. */
 const WALKED = ROUTES.filter(
   (route) =>
-    !OF_CONSOLE.includes(route) && route.id !== 'setManager' && !/^\/(routes|services|discovery|resources)\b/.test(route.path),
+    !OF_CONSOLE.includes(route) &&
+    route.id !== 'setManager' &&
+    !/^\/(routes|services|discovery|resources)\b/.test(route.path),
 )
 
 describe.each(WALKED.map((route) => [route.method, route.path, route] as const))('%s %s', (method, pattern, route) => {
