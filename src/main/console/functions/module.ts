@@ -16,13 +16,8 @@ export class FunctionsModule implements Module {
   #config: Config | undefined
 
   constructor(modules: Modules) {
-<<<<<<< Updated upstream
     const { options, directory, document, notices, settings, ha, resources } = modules.platform
-    const { registry, live, recorder } = modules.clusters
-=======
-    const { options, directory, document, notices, settings, ha } = modules.platform
     const { registry, live } = modules.clusters
->>>>>>> Stashed changes
     this.#modules = modules
     this.functions = new Functions({
       ...options,
