@@ -37,7 +37,7 @@ export function createController({ collection, clusters, mayRun }: ControllerPor
 
   /** Allows one prompt at a time, so that a page cannot flood the screen, and none that is too long to read. */
   async function prompt(entry: Definition): Promise<boolean> {
-    const clusterId = clusterNamesOf(entry, clusters.nameOf)?.join(', ') ?? null
+    const clusterId = clusterNamesOf(entry, (id) => clusters.nameOf(id))?.join(', ') ?? null
     const line = commandLine(functionArguments({ ...entry, clusterId }))
     if (isPrompting || line.length > PROMPT_CHARACTERS_MAX) return false
     isPrompting = true

@@ -284,7 +284,7 @@ export const functionResource = defineResource<Definition, Definition>({
     ])
     return compact({
       ...same,
-      clusters: clusterNamesOf(entry, clusters.nameOf),
+      clusters: clusterNamesOf(entry, (id) => clusters.nameOf(id)),
       env: Object.fromEntries(variables),
       timeout: timeoutMs && formatExactly(timeoutMs),
       memory: memoryBytes && formatSize(memoryBytes),
