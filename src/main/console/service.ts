@@ -20,7 +20,7 @@ import type { DrainGuard } from './operations/drain-guard'
 import { OperationsModule } from './operations/module'
 import { runsForCommand, type ConsoleOptions } from './options'
 import { runInBackground } from './platform/background'
-import { createReloader, declareClusters, refusingDeclared } from './platform/config'
+import { createReloader, declareClusters } from './platform/config'
 import {
   COMMAND_HOLDER,
   openDataDirectory,
@@ -176,14 +176,14 @@ export class ConsoleService {
       onWake: (...span) => this.inOrder('onWake').forEach((each) => each.onWake?.(...span)),
       forget: (...args) => this.inOrder('forget').forEach((each) => each.forget?.(...args)),
     })
-    const { platform, clusters, alerting, sites, traffic, operations } = this.modules
+    const { platform, alerting, sites, traffic, operations } = this.modules
     this.dataDirectory = directory.path
     this.metrics = platform.metrics
     this.notices = platform.notices
     this.ha = platform.ha
     this.discovery = traffic.discovery
     this.drainGuard = operations.drainGuard
-    this.handlers = refusingDeclared(handlersOf(this.modules), clusters.registry.get, file)
+    this.handlers = handlersOf(this.modules)
     this.handlersWithSites = withSites(sites.sites, this.handlers)
     const apply = (config: Config): Promise<void> => this.applyConfig(config)
     this.reloadConfig = createReloader({ log, file, notices: this.notices, health: alerting.health, apply })
