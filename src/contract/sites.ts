@@ -41,7 +41,14 @@ export const fullNameOf = ({ name, site }: Pick<ClusterInfo, 'name' | 'site'>): 
   site === undefined ? name : `${site}/${name}`
 
 /** `rejected`: the server does not accept the token. `upgrade-*`: the versions do not fit, and that side is older. */
-export type SiteState = 'connecting' | 'connected' | 'unreachable' | 'rejected' | 'upgrade-server' | 'upgrade-client'
+export type SiteState =
+  | 'connecting'
+  | 'connected'
+  | 'unreachable'
+  | 'rejected'
+  | 'upgrade-server'
+  | 'upgrade-client'
+  | 'disabled'
 
 export interface Site {
   readonly name: string
@@ -75,7 +82,7 @@ export function statusWithoutLink(
     lastSeenAtMs === null
       ? []
       : [{ key: 'site.last-seen', parameters: { forMs: Math.max(1_000, nowMs - lastSeenAtMs) } }]
-  const key = `site.${state === 'connected' ? 'connecting' : state}`
+  const key = `site.${state === 'connected' || state === 'disabled' ? 'connecting' : state}`
   return { state: 'unknown', need: 'watch', writes: 'unknown', sentence: { key, parameters: { site }, rest } }
 }
 
@@ -102,7 +109,7 @@ export type NewSite = v.InferOutput<typeof newSiteSchema>
 const OF_CONSOLE = { scope: 'console' } as const
 const named = v.object({ name: siteName })
 
-/** Sites belong to the user that runs the console. A signed-in caller has none, and cannot add one. */
+/** Sites belong to the user that runs the console. For a signed-in caller, these calls know none. */
 export const sitesContract = notForwarded({
   /** Responds once each site has been tried. */
   'sites.list': call<readonly Site[]>('read', OF_CONSOLE)(v.object({}), []),

@@ -69,6 +69,19 @@ it('pages from a site whose link is cut during a failover, and shows the inciden
     [],
   ])
 
+  const moved = { kind: 'site', name: 'eu', spec: { url: target.url }, keepSecrets: true }
+  expect(await guest.call('resources.change', moved)).toMatchObject({ error: { code: 'forbidden' } })
+  // Its owner may send it elsewhere, on request.
+  const trusting = { kind: 'site', name: 'eu', spec: { ca: `${ca}\n${ca}` } }
+  expect(await desktop.client.call('resources.change', trusting)).toMatchObject({
+    error: { code: 'secrets-would-move' },
+  })
+  value(await desktop.client.call('resources.change', { ...trusting, keepSecrets: true }))
+  expect(await untilSite(desktop.client, 'connected')).toMatchObject({ clusters: 1, server: { user: 'operator' } })
+  expect(await desktop.client.call('resources.get', { kind: 'cluster', name: 'eu/orders' })).toMatchObject({
+    error: { hint: expect.stringContaining(`--server ${url}`) },
+  })
+
   value(await site.client.call('tokens.revoke', { name: 'operator' }))
   expect((await untilSite(desktop.client, 'rejected')).failure?.hint).toContain('revoked')
 })

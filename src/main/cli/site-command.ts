@@ -24,6 +24,7 @@ interface AddFlags extends SshFlags {
 const LABELS: Readonly<Record<SiteState, string>> = {
   connecting: 'connecting',
   connected: 'connected',
+  disabled: 'disabled',
   unreachable: 'unreachable',
   rejected: 'token rejected',
   'upgrade-server': 'upgrade the server',

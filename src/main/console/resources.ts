@@ -2,5 +2,6 @@
 import { tokenResource } from './access/tokens/resource'
 import { functionResource } from './functions/resource'
 import type { Resource } from './platform/resources'
+import { siteResource } from './sites/resource'
 
-export const RESOURCES: readonly Resource[] = [tokenResource, functionResource]
+export const RESOURCES: readonly Resource[] = [tokenResource, functionResource, siteResource]

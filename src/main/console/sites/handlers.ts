@@ -1,16 +1,18 @@
 /** Handlers of contract/sites.ts, and who gets them. */
 import type { ConsoleContract } from '../../../contract/console'
-import type { NewSite, Site, sitesContract } from '../../../contract/sites'
+import type { Spec } from '../../../contract/resources'
+import { fullNameOf, siteOf, type NewSite, type Site, type sitesContract } from '../../../contract/sites'
 import type { ClusterSummary } from '../../../contract/summaries'
 import { diff, fail, ok, type Result } from '../../../core/base'
-import type { CallContext, Caller, Handlers } from '../../../wire/handlers'
+import { isLocalUser, type CallContext, type Handlers } from '../../../wire/handlers'
+import { parseServerUrl } from '../../remote/server-url'
 import { mergedHandlers } from './merged'
+import { addressOf } from './resource'
 import { routeToSites } from './router'
 import { noSuchSite, type Sites } from './sites'
 
 /** Only the user that runs the console acts with the tokens of its sites. */
-export const ownsSites = ({ channel, signal }: Caller): boolean =>
-  signal === undefined && channel !== 'api' && channel !== 'remote'
+export const ownsSites = isLocalUser
 
 const refuse = (): Result<never, 'forbidden'> =>
   fail('forbidden', 'Sites belong to the user that runs a console.', 'Add the site in your own desktop app.')
@@ -33,26 +35,34 @@ export const WITHOUT_SITES: Handlers<typeof sitesContract> = {
 const passOn = <Value>(result: Result<Value>): Result<Value, never> => result as Result<Value, never>
 
 function siteHandlers(sites: Sites): Handlers<typeof sitesContract> {
-  const list = (): Site[] => sites.all().map((site) => sites.describe(site))
-  const add = async (site: NewSite, { caller, signal }: CallContext): Promise<Result<Site, 'forbidden'>> =>
-    site.tokenFile !== undefined && caller.channel !== 'terminal'
-      ? fail('forbidden', 'Only the command line can name a token file.')
-      : passOn(await sites.add(site, signal))
+  const list = (): Site[] => sites.listed().map((site) => sites.describe(site))
+  async function add(
+    { token, tokenFile, ...given }: NewSite,
+    { caller, signal }: CallContext,
+  ): Promise<Result<Site, 'forbidden'>> {
+    if (tokenFile !== undefined && caller.channel !== 'terminal')
+      return fail('forbidden', 'Only the command line can name a token file.')
+    const url = parseServerUrl(given.url)
+    if (!url.ok) return passOn(url)
+    const same = sites.get(given.name)?.entry
+    const previous = same?.url === url.value.href ? same : undefined
+    const secret = { value: token, ...(tokenFile !== undefined && { file: tokenFile }) }
+    const spec = { ...given, url: url.value.href, secret, ...(previous?.enabled === false && { enabled: false }) }
+    const saved = await sites.put(spec, previous, signal)
+    return saved.ok ? ok(sites.describe(saved.value)) : passOn(saved)
+  }
   return {
     'sites.list': () => sites.tried().then(() => ok(list())),
     'sites.add': add,
     'sites.setToken': (token, context) => {
-      const stored = sites.get(token.name)?.stored
-      if (!stored) return noSuchSite(token.name)
-      const { clusters: _clusters, lastSeenAtMs: _lastSeenAtMs, seenUntilMs: _seenUntilMs, ...address } = stored
-      return add({ ...address, ...token }, context)
+      const site = sites.get(token.name)
+      return site ? add({ ...addressOf(site.entry), ...token }, context) : noSuchSite(token.name)
     },
     'sites.remove': ({ name }) => passOn(sites.remove(name)),
-    'sites.retry': ({ name }) =>
-      sites
-        .get(name)
-        ?.link.retry()
-        .then(() => ok(null)) ?? noSuchSite(name),
+    'sites.retry': ({ name }) => {
+      const site = sites.usable(name)
+      return site.ok ? site.value.link.retry().then(() => ok(null)) : site
+    },
     'sites.watch': (_input, sink) => {
       let last = list()
       sink.push(last)
@@ -70,6 +80,44 @@ function siteHandlers(sites: Sites): Handlers<typeof sitesContract> {
   }
 }
 
+/** Specs name clusters of this console. A request that fails because it names one of a site says where to go. */
+function resourceHandlers(sites: Sites, own: Handlers<ConsoleContract>): Partial<Handlers<ConsoleContract>> {
+  const explained =
+    <Input extends { readonly name?: string; readonly spec?: Spec }, Value>(
+      handler: (input: Input, context: CallContext) => Result<Value> | Promise<Result<Value>>,
+    ) =>
+    async (input: Input, context: CallContext): Promise<Result<Value>> => {
+      const result = await handler(input, context)
+      if (result.ok || !['not-found', 'invalid-input'].includes(result.error.code)) return result
+      const names = [input.name, input.spec?.['cluster']].filter((each) => typeof each === 'string')
+      const site = sites
+        .listed()
+        .find(({ entry, mirror }) =>
+          names.some(
+            (name) => siteOf(name) === entry.name || mirror.clusters.some((each) => fullNameOf(each) === name),
+          ),
+        )?.entry
+      return site
+        ? fail(
+            'invalid-input',
+            `That belongs to the site ${site.name}, which keeps its own resources.`,
+            `Use its page, or add --server ${site.url}`,
+          )
+        : result
+    }
+  return {
+    'resources.get': explained(own['resources.get']),
+    'resources.add': explained(own['resources.add']),
+    'resources.change': explained(own['resources.change']),
+    'resources.remove': explained(own['resources.remove']),
+  }
+}
+
 /** Returns the handlers for the user that runs the console: its own, extended to the clusters of its sites. */
 export const withSites = (sites: Sites, own: Handlers<ConsoleContract>): Handlers<ConsoleContract> =>
-  routeToSites(sites, { ...own, ...mergedHandlers(sites, own), ...siteHandlers(sites) })
+  routeToSites(sites, {
+    ...own,
+    ...mergedHandlers(sites, own),
+    ...resourceHandlers(sites, own),
+    ...siteHandlers(sites),
+  })

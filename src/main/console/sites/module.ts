@@ -1,22 +1,25 @@
 /** Shows the clusters of other consoles in this one. */
 import type { Module, Modules } from '../module'
 import { runsForCommand } from '../options'
-import { siteDialer, Sites, storedSitesSchema, WITHOUT_SITES } from '.'
+import { siteDialer, Sites, WITHOUT_SITES } from '.'
+import { siteController } from './controller'
+import { siteResource } from './resource'
 
 export class SitesModule implements Module {
   readonly sites: Sites
   readonly #modules: Modules
 
   constructor(modules: Modules) {
-    const { options, document } = modules.platform
+    const { options, resources } = modules.platform
     this.#modules = modules
     this.sites = new Sites({
       ...options,
-      stored: document('sites.json', storedSitesSchema, []),
+      collection: resources.of(siteResource),
       dial: siteDialer(options.version, modules.hosts.tunnels),
       notify: (...args) => modules.alerting.notifier.notify(...args),
       onStatus: () => modules.alerting.badge.refresh(),
     })
+    resources.control(siteResource, siteController(this.sites))
   }
 
   /** For callers who do not own the sites. `withSites` replaces them for the owner. */

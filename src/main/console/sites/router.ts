@@ -7,7 +7,7 @@ import type { Failure, Result } from '../../../core/base'
 import { ok } from '../../../core/base'
 import type { CallContext, Handlers, StreamSink } from '../../../wire/handlers'
 import { siteOfInput, toSite } from './ids'
-import { noSuchSite, type OpenSite, type Sites } from './sites'
+import type { OpenSite, Sites } from './sites'
 
 /** A report from a site is opened as a local file, where it must run nothing and load nothing. */
 const INERT_PAGE = `<!doctype html><meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; img-src data:; form-action 'none'">`
@@ -37,12 +37,12 @@ export function routeToSites(sites: Sites, handlers: Handlers<ConsoleContract>):
       const target = siteOfInput(input)
       if (!target.ok) return target
       if (target.value === null) return own(input, second)
-      const site = sites.get(target.value)
-      if (!site) return noSuchSite(target.value)
+      const site = sites.usable(target.value)
+      if (!site.ok) return site
       const translated = toSite(target.value, input, definition.input)
       return definition.kind === 'call'
-        ? forwardCall(site, name, translated, definition, second)
-        : forwardStream(site, name, translated, second)
+        ? forwardCall(site.value, name, translated, definition, second)
+        : forwardStream(site.value, name, translated, second)
     }
   }
   const entries = Object.entries(consoleContract).map(([name, definition]) => [name, routed(name, definition)])

@@ -4,6 +4,7 @@ import { ROLES } from '../../../contract/access'
 import { clusterId, timeMs } from '../../../contract/fields'
 import { INCIDENTS_LISTED_MAX } from '../../../contract/incidents'
 import { SITE_LIMITS, siteAddressSchema } from '../../../contract/sites'
+import { enabledKey } from '../platform/resources'
 import { storedSecretSchema } from '../platform/stored-secret'
 
 const text = (charactersMax: number) => v.pipe(v.string(), v.maxLength(charactersMax))
@@ -129,7 +130,14 @@ const memorySchema = v.object({
 })
 export type SiteMemory = v.InferOutput<typeof memorySchema>
 
-export const storedSitesSchema = v.array(
-  v.object({ ...siteAddressSchema.entries, token: storedSecretSchema, ...memorySchema.entries }),
-)
-export type StoredSite = v.InferOutput<typeof storedSitesSchema>[number]
+export const NO_MEMORY: SiteMemory = { clusters: [], lastSeenAtMs: null, seenUntilMs: null }
+
+export const storedSiteSchema = v.object({
+  ...siteAddressSchema.entries,
+  token: storedSecretSchema,
+  /** Random, and renewed with the token. */
+  tokenVersion: v.exactOptional(v.string()),
+  ...enabledKey,
+  ...memorySchema.entries,
+})
+export type StoredSite = v.InferOutput<typeof storedSiteSchema>

@@ -7,8 +7,10 @@ import { channelPair, type Channel } from '../../../wire/channel'
 import { clientOver } from '../../../wire/client'
 import type { Handlers, StreamSink } from '../../../wire/handlers'
 import { serveChannel } from '../../../wire/serve'
+import { Collection } from '../platform/resources'
 import { ownsSites, withSites } from './handlers'
 import { fromSite } from './ids'
+import { siteResource } from './resource'
 import type { StoredSite } from './schemas'
 import { Sites } from './sites'
 
@@ -64,8 +66,13 @@ const settle = (ms = 0) => vi.advanceTimersByTimeAsync(ms)
 
 async function start(stored: StoredSite[] = [], servers = { eu: fakeConsole(), us: fakeConsole() }) {
   const [own, notified, dialled] = [fakeConsole(), [] as string[], [] as string[]]
+  let current = [...stored]
+  const collection = new Collection(siteResource, {
+    get: () => current,
+    set: (next) => (stored.splice(0, Infinity, ...(current = next)), ok(null)),
+  })
   const sites = new Sites({
-    stored: { get: () => stored, set: (next) => (stored.splice(0, Infinity, ...next), ok(null)) },
+    collection,
     secrets: { seal: async (text) => btoa(text), unseal: async (text) => atob(text) },
     dial: async ({ name }, token) => {
       dialled.push(token)
@@ -99,7 +106,7 @@ async function start(stored: StoredSite[] = [], servers = { eu: fakeConsole(), u
     const report = await client.call('clusters.status', {})
     return report.ok ? report.value.clusters.find(({ cluster }) => cluster.site === 'eu') : undefined
   }
-  return { ...servers, own, sites, client, stored, notified, dialled, cut, mend, status }
+  return { ...servers, own, sites, collection, client, stored, notified, dialled, cut, mend, status }
 }
 
 beforeEach(() => void vi.useFakeTimers({ now: 1e12 }))
@@ -276,5 +283,55 @@ describe('what a site sends', () => {
     for (let i = 0; i < 12; i++) eu.sinks.get('incidents.notifications')?.push({ incidentId: 'i' })
     await settle()
     expect(notified).toHaveLength(5)
+  })
+})
+
+describe('a change of a site', () => {
+  const { signal } = new AbortController()
+  const moved = { name: 'eu', url: 'https://moved.example/', secret: { value: 'secret-eu' } }
+
+  it('leaves the link as it is if the server refuses, or the site has changed meanwhile', async () => {
+    const { sites, eu } = await start()
+    const before = sites.get('eu')
+    eu.state.refusal = fail('unauthorized', 'No.')
+    expect(await sites.put(moved, before.entry, signal)).toMatchObject({ error: { code: 'unauthorized' } })
+    expect([sites.get('eu') === before, before.link.isUp]).toEqual([true, true])
+    eu.state.refusal = null
+    const late = sites.put(moved, before.entry, signal)
+    sites.setEnabled(before.entry, false)
+    expect(await late).toMatchObject({ error: { code: 'stale' } })
+  })
+
+  it('never connects while it is disabled, and remembers its clusters', async () => {
+    const { sites, client, dialled, status, cut } = await start()
+    sites.setEnabled(sites.get('eu').entry, false)
+    await sites.put({ ...moved, enabled: false }, sites.get('eu').entry, signal)
+    sites.wake()
+    const refused = { error: { message: 'Site eu is disabled.' } }
+    expect(await client.call('sites.retry', { name: 'eu' })).toMatchObject(refused)
+    expect(await client.call('clusters.view', { clusterId: 'eu~cache' })).toMatchObject(refused)
+    await settle(600_000)
+    expect(await client.call('sites.list', {})).toMatchObject({
+      value: [{ state: 'disabled' }, { state: 'connected' }],
+    })
+    expect([dialled, await status()]).toEqual([['secret-eu', 'secret-us'], undefined])
+    await cut()
+    sites.setEnabled(sites.get('eu').entry, true)
+    expect(await status()).toMatchObject({ cluster: { id: 'eu~cache' }, summary: { state: 'unknown' } })
+  })
+
+  it('follows the configuration file, whose token is never stored', async () => {
+    const { collection, client, dialled, stored } = await start()
+    for (const value of ['first', 'first', 'second']) {
+      collection.declare('quorate.yaml', [siteResource.entryOf({ ...moved, secret: { value } })])
+      await settle()
+    }
+    expect(await client.call('sites.setToken', { name: 'eu', token: 'x' })).toMatchObject({
+      error: { code: 'declared' },
+    })
+    expect(JSON.stringify(stored)).not.toMatch(/second|moved/)
+    collection.declare('quorate.yaml', [])
+    await settle()
+    expect(dialled.slice(2)).toEqual(['first', 'second', 'secret-eu'])
   })
 })

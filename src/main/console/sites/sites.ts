@@ -1,27 +1,23 @@
-/** The sites of this console: their stored list, and a link and a mirror for each. */
+/** The sites of this console: a link and a mirror for each entry of their collection. */
+import { randomUUID } from 'node:crypto'
+import { isDeepStrictEqual } from 'node:util'
 import type { AlertState } from '../../../contract/health'
 import type { Incident } from '../../../contract/incidents'
 import type { Run } from '../../../contract/plans'
 import type { Log, SecretStore } from '../../../contract/ports'
 import type { Status } from '../../../contract/ranking'
-import {
-  fullNameOf,
-  SITE_LIMITS,
-  statusWithoutLink,
-  type NewSite,
-  type Site,
-  type SiteState,
-} from '../../../contract/sites'
+import { fullNameOf, SITE_LIMITS, statusWithoutLink, type Site, type SiteState } from '../../../contract/sites'
 import type { ClusterSummary } from '../../../contract/summaries'
 import { fail, ok, type Result } from '../../../core/base'
 import type { LocalizedMessage } from '../../../core/observe'
 import { createTopic } from '../../../wire/topic'
-import { parseServerUrl } from '../../remote/server-url'
+import { isEnabled, type Collection } from '../platform/resources'
 import { isUnsaved, sealSecret, unsealSecret } from '../platform/stored-secret'
 import type { DialSite } from './dial'
-import { Link } from './link'
+import { Link, type Dialled } from './link'
 import { Mirror } from './mirror'
-import type { StoredSite } from './schemas'
+import { siteResource, type SiteEntry, type SiteSpec } from './resource'
+import { NO_MEMORY, type SiteMemory } from './schemas'
 
 /** A command waits at most this long for the first connection to each site. */
 const FIRST_ATTEMPT_TIMEOUT_MS = 8_000
@@ -46,7 +42,7 @@ function messagesOf({ what, sinceMs, untilMs }: Incident): readonly LocalizedMes
 }
 
 export interface SitesPorts {
-  readonly stored: { get(): readonly StoredSite[]; set(next: StoredSite[]): Result<null> }
+  readonly collection: Collection<SiteEntry>
   readonly secrets: SecretStore
   readonly dial: DialSite
   readonly nowMs: () => number
@@ -57,10 +53,17 @@ export interface SitesPorts {
 }
 
 export interface OpenSite {
-  readonly stored: StoredSite
+  /** As it was when the link was made. */
+  readonly entry: SiteEntry
   readonly link: Link
   readonly mirror: Mirror
 }
+
+const memoryOf = (site: OpenSite | undefined): SiteMemory =>
+  site ? { ...site.mirror.memory, lastSeenAtMs: site.link.lastHeardAtMs ?? site.entry.lastSeenAtMs } : NO_MEMORY
+
+const hasSameSettings = (one: SiteEntry, other: SiteEntry): boolean =>
+  isDeepStrictEqual({ ...one, ...NO_MEMORY }, { ...other, ...NO_MEMORY })
 
 export class Sites {
   /** A site's state, or one of its lists, has changed. */
@@ -69,14 +72,20 @@ export class Sites {
   readonly incidents = createTopic<Incident>()
   readonly runs = createTopic<Run>()
   readonly #ports: SitesPorts
-  readonly #open = new Map<string, OpenSite>()
+  /** By name. The link of a disabled site is never started. */
+  #open = new Map<string, OpenSite>()
+  /** By `tokenVersion`: the tokens that end with this process. */
+  readonly #unsavedTokens = new Map<string | undefined, string>()
+  /** While `put` saves a site: the connection that proved it, for its link. */
+  #proof: { readonly name: string; readonly dialled: Dialled } | null = null
   /** Undefined in a console that runs for one command: it connects on demand, and neither notifies nor remembers. */
   #saveTimer: NodeJS.Timeout | undefined
 
   constructor(ports: SitesPorts) {
     this.#ports = ports
+    this.#reconcile()
     this.changes.subscribe(ports.onStatus)
-    for (const stored of ports.stored.get()) this.#open.set(stored.name, this.#openSite(stored))
+    ports.collection.watch(() => this.#reconcile())
   }
 
   /** Connects to every site, and stays connected. */
@@ -103,7 +112,12 @@ export class Sites {
     for (const { link } of this.all()) link.close()
   }
 
+  /** The enabled sites. */
   all(): OpenSite[] {
+    return this.listed().filter(({ entry }) => isEnabled(entry))
+  }
+
+  listed(): OpenSite[] {
     return [...this.#open.values()]
   }
 
@@ -111,19 +125,28 @@ export class Sites {
     return this.#open.get(name)
   }
 
-  describe({ stored, link, mirror }: OpenSite): Site {
+  /** Returns a site whose link may be used. */
+  usable(name: string): Result<OpenSite, 'not-found' | 'site-not-connected'> {
+    const site = this.get(name)
+    if (!site) return noSuchSite(name)
+    return isEnabled(site.entry)
+      ? ok(site)
+      : fail('site-not-connected', `Site ${name} is disabled.`, `Enable it with: quorate site enable ${name}`)
+  }
+
+  describe({ entry, link, mirror }: OpenSite): Site {
     const { isUp, failure } = link
     const downState = failure && (Object.hasOwn(STATES, failure.code) ? STATES[failure.code] : 'unreachable')
     return {
-      name: stored.name,
-      url: stored.url,
-      via: stored.via ?? null,
-      state: isUp ? 'connected' : (downState ?? 'connecting'),
+      name: entry.name,
+      url: entry.url,
+      via: entry.via ?? null,
+      state: isUp ? 'connected' : (downState ?? (isEnabled(entry) ? 'connecting' : 'disabled')),
       failure,
-      lastSeenAtMs: isUp ? null : (link.lastHeardAtMs ?? stored.lastSeenAtMs),
+      lastSeenAtMs: isUp ? null : (link.lastHeardAtMs ?? entry.lastSeenAtMs),
       clusters: mirror.clusters.length,
       server: isUp ? mirror.server : null,
-      isTokenSaved: !isUnsaved(stored.token),
+      isTokenSaved: !isUnsaved(entry.token),
     }
   }
 
@@ -144,74 +167,103 @@ export class Sites {
     )
   }
 
-  async add({ token, tokenFile, ...given }: NewSite, signal: AbortSignal): Promise<Result<Site>> {
-    const url = parseServerUrl(given.url)
-    if (!url.ok) return url
-    const address = { ...given, url: url.value.href }
-    const refusal = this.#refusalOf(address)
-    if (refusal) return refusal
-    const sealed = await sealSecret(this.#ports.secrets, token, tokenFile)
-    const dialled = await this.#ports.dial(address, token, signal)
+  /** Adds a site, or replaces `previous`. It connects first unless it is disabled, and stores nothing if that fails. */
+  async put(
+    { secret, ...settings }: SiteSpec,
+    previous: SiteEntry | undefined,
+    signal: AbortSignal,
+  ): Promise<Result<OpenSite>> {
+    const [{ collection, secrets, dial }, { name }] = [this.#ports, settings]
+    const token = await sealSecret(secrets, secret.value, secret.file)
+    const isSameToken = previous !== undefined && (await this.#tokenOf(previous)) === secret.value
+    const tokenVersion = (isSameToken ? previous.tokenVersion : undefined) ?? randomUUID()
+    const entry = { ...settings, token, tokenVersion, ...NO_MEMORY }
+    const dialled =
+      this.#refusalOf(entry, previous) ??
+      (isEnabled(entry) ? await dial(settings, secret.value.trim(), signal) : ok(null))
     if (!dialled.ok) return dialled
-    const former = this.get(address.name)
-    const memory = former ? this.#recordOf(former) : { clusters: [], lastSeenAtMs: null, seenUntilMs: null }
-    const { clusters, lastSeenAtMs, seenUntilMs } = memory
-    const stored = { ...address, token: sealed, clusters, lastSeenAtMs, seenUntilMs }
-    const site = this.#openSite(stored, isUnsaved(sealed) ? token : undefined)
-    // Checked again, since another site may have been added meanwhile.
-    const saved = this.#refusalOf(address) ?? this.#save(new Map(this.#open).set(address.name, site))
-    if (!saved.ok) {
-      dialled.value.channel.close()
-      return saved
-    }
-    this.#open.set(address.name, site)
-    if (former) site.link.adopt(former.link)
-    await site.link.start(dialled.value)
-    this.#save(this.#open)
-    return ok(this.describe(site))
+    if (isUnsaved(token)) this.#unsavedTokens.set(tokenVersion, secret.value)
+    this.#proof = dialled.value && { name, dialled: dialled.value }
+    // Checked again, since the sites may have changed meanwhile.
+    const saved = this.#refusalOf(entry, previous) ?? collection.set({ ...entry, ...memoryOf(this.get(name)) })
+    this.#proof?.dialled.channel.close()
+    this.#proof = null
+    const site = this.get(name)
+    if (!saved.ok || !site) return saved.ok ? noSuchSite(name) : saved
+    if (isEnabled(entry)) await site.link.start()
+    this.#saveMemories()
+    return ok(site)
+  }
+
+  /** Needs neither the token nor the server. */
+  setEnabled({ secret: _secret, enabled: _enabled, ...entry }: SiteEntry, enabled: boolean): Result<SiteEntry> {
+    return this.#ports.collection.set({ ...entry, ...memoryOf(this.get(entry.name)), ...(!enabled && { enabled }) })
   }
 
   remove(name: string): Result<null> {
     const site = this.get(name)
-    if (!site) return noSuchSite(name)
-    const saved = this.#save(new Map([...this.#open].filter(([each]) => each !== name)))
-    if (!saved.ok) return saved
-    this.#open.delete(name)
-    site.link.close()
-    this.changes.publish(null)
-    return saved
+    return site ? this.#ports.collection.remove(site.entry) : noSuchSite(name)
   }
 
-  #refusalOf({ name, url }: Pick<NewSite, 'name' | 'url'>): Result<never> | null {
-    const same = this.all().find(({ stored }) => stored.name.toLowerCase() === name.toLowerCase())?.stored
-    if (same && (same.name !== name || same.url !== url))
+  #refusalOf(entry: SiteEntry, previous: SiteEntry | undefined): Result<never> | null {
+    const { collection } = this.#ports
+    const current = collection.get(siteResource.key(entry))
+    if (current && current.name !== previous?.name && !collection.isDeclared(current))
       return fail(
         'name-taken',
-        `There is already a site called ${same.name}, at ${same.url}`,
+        `There is already a site called ${current.name}, at ${current.url}`,
         'Choose another name, or remove it first.',
       )
-    return !same && this.#open.size >= SITE_LIMITS.sitesMax
-      ? fail('too-many', `A console has at most ${SITE_LIMITS.sitesMax} sites.`)
-      : null
+    if (previous && previous.name !== entry.name)
+      return fail('invalid-input', `The site ${previous.name} cannot be renamed.`, 'Add another, and remove this one.')
+    if (!current && this.#open.size >= SITE_LIMITS.sitesMax)
+      return fail('too-many', `A console has at most ${SITE_LIMITS.sitesMax} sites.`)
+    // What was remembered meanwhile does not make a change stale.
+    return collection.refusal(entry, previous === this.get(entry.name)?.entry ? current : previous)
   }
 
-  #recordOf({ stored, link, mirror }: OpenSite): StoredSite {
-    return { ...stored, ...mirror.memory, lastSeenAtMs: link.lastHeardAtMs ?? stored.lastSeenAtMs }
+  /** Replaces the link of each site whose settings have changed. Its memory and its streams pass to the next. */
+  #reconcile(): void {
+    const before = this.#open
+    const sites = this.#ports.collection.all().map((each) => {
+      const [former, value] = [before.get(each.name), this.#unsavedTokens.get(each.tokenVersion)]
+      const entry = value === undefined ? each : { ...each, secret: { value } }
+      if (former && this.#proof?.name !== each.name && hasSameSettings(former.entry, entry)) return former
+      return this.#openSite({ ...entry, ...(former && memoryOf(former)) })
+    })
+    this.#open = new Map(sites.map((site) => [site.entry.name, site]))
+    const proof = this.#proof
+    this.#proof = null
+    for (const [name, { entry, link }] of before) {
+      const next = this.get(name)
+      if (next?.link === link) continue
+      if (next?.entry.tokenVersion !== entry.tokenVersion) this.#unsavedTokens.delete(entry.tokenVersion)
+      if (next && isEnabled(next.entry)) next.link.adopt(link)
+      else link.close()
+    }
+    if (proof) void this.get(proof.name)?.link.start(proof.dialled)
+    if (this.#saveTimer !== undefined) for (const { link } of this.all()) void link.start()
+    this.changes.publish(null)
   }
 
-  #save(sites: ReadonlyMap<string, OpenSite>): Result<null> {
-    return this.#ports.stored.set([...sites.values()].map((site) => this.#recordOf(site)))
+  #saveMemories(): void {
+    const { collection, log } = this.#ports
+    const saved = collection.update((stored) =>
+      stored.map((each) => (collection.isDeclared(each) ? each : { ...each, ...memoryOf(this.get(each.name)) })),
+    )
+    if (!saved.ok) log.warn(saved.error.message)
   }
 
   #remember(): void {
-    if (this.#saveTimer === undefined || this.#open.size === 0) return
-    const saved = this.#save(this.#open)
-    if (!saved.ok) this.#ports.log.warn(saved.error.message)
+    if (this.#saveTimer !== undefined) this.#saveMemories()
   }
 
-  /** `unsavedToken` is given if `stored` cannot yield it. */
-  #openSite(stored: StoredSite, unsavedToken?: string): OpenSite {
-    const { secrets, dial, nowMs, log, notify } = this.#ports
+  async #tokenOf({ secret, token }: SiteEntry): Promise<string | null> {
+    return secret?.value ?? unsealSecret(this.#ports.secrets, token)
+  }
+
+  #openSite(entry: SiteEntry): OpenSite {
+    const { dial, nowMs, log, notify } = this.#ports
     let notifiedAtMs: number[] = []
     let wasUp = false
     const onNotable = (incident: Incident): void => {
@@ -222,8 +274,8 @@ export class Sites {
       notify(incident, messagesOf(incident), fullNameOf(cluster))
     }
     const mirror = new Mirror(
-      stored.name,
-      stored,
+      entry.name,
+      entry,
       {
         onLists: () => this.changes.publish(null),
         onSummaries: (summaries) => {
@@ -237,22 +289,22 @@ export class Sites {
       nowMs,
     )
     const link: Link = new Link({
-      site: stored.name,
+      site: entry.name,
       nowMs,
       dial: async (signal) => {
-        const token = unsavedToken ?? (await unsealSecret(secrets, stored.token))
-        return token === null ? TOKEN_MISSING : dial(stored, token.trim(), signal)
+        const token = await this.#tokenOf(entry)
+        return token === null ? TOKEN_MISSING : dial(entry, token.trim(), signal)
       },
       synchronize: (session) => mirror.synchronize(session),
       onChange: () => {
         if (wasUp !== link.isUp) {
-          log.info(`Site ${stored.name} is ${link.isUp ? 'connected' : 'disconnected'}.`)
+          log.info(`Site ${entry.name} is ${link.isUp ? 'connected' : 'disconnected'}.`)
           this.#remember()
         }
         wasUp = link.isUp
         this.changes.publish(null)
       },
     })
-    return { stored, link, mirror }
+    return { entry, link, mirror }
   }
 }

@@ -1,0 +1,25 @@
+/** Changes of sites, and the limit on what a signed-in admin can do with their tokens. */
+import { isDeepStrictEqual } from 'node:util'
+import { fail, ok } from '../../../core/base'
+import { isLocalUser } from '../../../wire/handlers'
+import type { Controller } from '../platform/resources'
+import { addressOf, type SiteEntry, type SiteSpec } from './resource'
+import type { Sites } from './sites'
+
+const TOKEN_STAYS = fail(
+  'forbidden',
+  "A site's stored token belongs to the user that runs this console, and does not follow a changed address.",
+  'Give a token with the change.',
+)
+
+export const siteController = (sites: Sites): Partial<Controller<SiteSpec, SiteEntry>> => ({
+  all: () => sites.listed().map(({ entry }) => entry),
+  put: async (spec, previous, { caller, signal, changes }) => {
+    const moves =
+      previous !== undefined && !isDeepStrictEqual(addressOf(spec), addressOf({ ...previous, name: spec.name }))
+    if (moves && !isLocalUser(caller) && typeof changes['token'] !== 'string') return TOKEN_STAYS
+    const saved = await sites.put(spec, previous, signal)
+    return saved.ok ? ok({ entry: saved.value.entry }) : saved
+  },
+  setEnabled: (entry, enabled) => sites.setEnabled(entry, enabled),
+})
