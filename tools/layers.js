@@ -154,6 +154,8 @@ export const LAYERS = [
     ['src/main/text-file'],
     ['https-proxy-agent', 'nodemailer'],
   ),
+  // A cluster's spec spans the settings of several modules.
+  moduleRow('clusters/resource', [], [CONSOLE, 'src/main/config']),
   moduleRow('sites', [], ['src/main/remote', 'src/main/ssh']),
   // It makes the keys of its clusters, and is their client.
   moduleRow(

@@ -5,12 +5,13 @@ import type { SecretStore } from '../../../src/contract/ports'
 import type { NodeObservation } from '../../../src/core/observation'
 import { localCaller } from '../../../src/main/console/access'
 import { Engines } from '../../../src/main/console/engines'
-import { createRegistry, type RegistryContent } from '../../../src/main/console/clusters/registry'
+import { clusterCollection, createRegistry, type StoredCluster } from '../../../src/main/console/clusters/registry'
+import { Collection } from '../../../src/main/console/platform/resources'
 
 export interface TestDomain {
   readonly engines: Engines
   /** What would be on disk. */
-  readonly disk: { content: RegistryContent }
+  readonly disk: { content: { clusters: StoredCluster[] } }
   readonly observations: NodeObservation[]
   readonly logged: string[]
 }
@@ -26,7 +27,7 @@ export const TEST_SECRET_STORE: SecretStore = {
 
 export function testDomain(
   secrets: SecretStore = TEST_SECRET_STORE,
-  disk: TestDomain['disk'] = { content: { version: 2, clusters: [] } },
+  disk: TestDomain['disk'] = { content: { clusters: [] } },
   nowMs: () => number = Date.now,
 ): TestDomain {
   const observations: NodeObservation[] = []
@@ -35,9 +36,9 @@ export function testDomain(
     logged.push(text)
   }
   const document = {
-    get: () => disk.content,
-    set: (content: RegistryContent) => {
-      disk.content = content
+    get: () => disk.content.clusters,
+    set: (clusters: StoredCluster[]) => {
+      disk.content = { clusters }
       return ok(null)
     },
   }
@@ -45,13 +46,16 @@ export function testDomain(
     secrets,
     nowMs,
     log: { info: log, warn: log, error: log },
-    clusters: createRegistry(document, () => undefined),
+    clusters: createRegistry(new Collection(clusterCollection, document), () => undefined),
     kubernetes: new Kubernetes({ mayRun: async () => false }),
     tunnels: () => {
       throw new Error('No test of this domain goes through another host.')
     },
     onObservation: (observation) => observations.push(observation),
     onExpected: () => undefined,
+    onAttaching: () => undefined,
+    onReconnected: () => undefined,
+    hasOtherSecrets: () => false,
     onAttached: () => undefined,
     onDetached: () => undefined,
   })

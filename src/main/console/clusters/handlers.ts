@@ -14,8 +14,8 @@ export function clusterHandlers(options: ClusterHandlersOptions): Handlers<typeo
   return {
     'clusters.list': () => ok(registry.list()),
     'clusters.rename': ({ clusterId, name }) => registry.rename(clusterId, name),
-    'clusters.group': ({ clusterId, group }) => registry.group(clusterId, group),
-    'clusters.mark': ({ clusterId, critical, approval }) => registry.setCritical(clusterId, critical, approval),
+    'clusters.group': ({ clusterId, group }) => registry.set(clusterId, { group }),
+    'clusters.mark': ({ clusterId, ...marks }) => registry.set(clusterId, marks),
     'clusters.order': ({ clusterIds }) => registry.order(clusterIds),
     'clusters.view': ({ clusterId }) =>
       registry.get(clusterId) ? ok(live.view(clusterId)) : fail('not-found', 'There is no such cluster.'),

@@ -9,14 +9,14 @@ import { isReadOnly, runsForCommand } from '../options'
 import { formatInEnglish } from '../platform/messages'
 import { limitHeapGrowth } from '../platform/system'
 import { consoleEvent, GAP_EVENT_MIN_MS, Recorder } from '.'
-import { Canaries, canariesSchema } from './canary'
-import { Dependencies, dependenciesSchema } from './dependencies'
+import { Canaries, canaryCollection } from './canary'
+import { Dependencies, dependencyCollection } from './dependencies'
 import { groupHandlers } from './group-handlers'
 import { clusterHandlers } from './handlers'
 import { createLive, createSleepDetector, type ClusterUpdate, type Live, type SleepDetector } from './live'
-import { impactHandlers, Placements, placementsSchema } from './placement'
-import { Prometheus, sourcesSchema } from './prometheus'
-import { createRegistry, declaredSchema, detachedSchema, registrySchema, type Registry } from './registry'
+import { impactHandlers, Placements, placementCollection } from './placement'
+import { Prometheus, prometheusCollection } from './prometheus'
+import { clusterCollection, createRegistry, declaredSchema, detachedSchema, type Registry } from './registry'
 import { waitForFirstPolls } from './status'
 import { summaryHandlers } from './summaries'
 
@@ -36,11 +36,11 @@ export class ClustersModule implements Module {
   #sleep: SleepDetector | undefined
 
   constructor(modules: Modules) {
-    const { options, directory, document, notices, settings } = modules.platform
+    const { options, directory, document, resources, notices, settings } = modules.platform
     const { hosts, tunnels, kubernetes } = modules.hosts
     const attached: Engines['attached'] = (clusterId) => modules.engines.engines.attached(clusterId)
     const targetOf: Engines['targetOf'] = (clusterId) => modules.engines.engines.targetOf(clusterId)
-    const list = document('clusters.json', registrySchema, { version: 2, clusters: [] })
+    const list = resources.of(clusterCollection)
     this.#modules = modules
     this.isFirstStart = list.isNew
     this.registry = createRegistry(
@@ -75,7 +75,7 @@ export class ClustersModule implements Module {
       },
     })
     this.placements = new Placements({
-      stored: document('placements.json', placementsSchema, []),
+      stored: resources.of(placementCollection),
       listedZonesOf: this.registry.zonesOf,
       hostZones: () => settings.get().zones,
       viaOf: (clusterId) => targetOf(clusterId)?.via,
@@ -86,17 +86,17 @@ export class ClustersModule implements Module {
       ...options,
       attached,
       viewOf: this.live.view,
-      stored: document('canaries.json', canariesSchema, []),
+      stored: resources.of(canaryCollection),
     })
     this.dependencies = new Dependencies({
       attached,
       clusters: this.registry,
       derivationOf: this.live.lastPublished,
-      stored: document('dependencies.json', dependenciesSchema, []),
+      stored: resources.of(dependencyCollection),
     })
     this.prometheus = new Prometheus({
       ...options,
-      stored: document('prometheus.json', sourcesSchema, []),
+      stored: resources.of(prometheusCollection),
       tunnels,
       kubernetes,
       targetOf,
@@ -202,9 +202,9 @@ export class ClustersModule implements Module {
   }
 
   forget(clusterId: string, keepsHistory: boolean): void {
-    this.placements.forget(clusterId, keepsHistory)
+    this.placements.forget(clusterId)
     this.recorder.forget(clusterId, keepsHistory)
-    for (const part of [this.prometheus, this.canaries, this.dependencies]) part.forget(clusterId)
+    this.dependencies.releaseDependants(clusterId)
   }
 
   stop(): void {

@@ -1,9 +1,9 @@
 /** The engines domain: externally run clusters, which are attached by their members' addresses and then observed. */
-import { randomBytes } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
 import type { attachingContract } from '../../../contract/attaching'
 import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
+import type { CommonErrorCode } from '../../../contract/define'
 import type { enginesContract, ConnectionErrorCode, PasswordFiles, Target } from '../../../contract/engines'
 import { fail, nameKey, ok, type Failure, type Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
@@ -12,27 +12,19 @@ import type { OperableCluster } from '../operations/ports'
 import { runStaggered } from '../platform/time/staggered'
 import { withTimeoutOr } from '../platform/time/with-timeout'
 import { Attachment } from './attach/attachment'
-import { withActualEngine } from './attach/actual-engine'
 import { planDeclarations, withKnownEngines, type DeclaredList, type DeclaredTarget } from './attach/declared'
 import { attachingHandlers } from './attach/handlers'
-import { findPreviousClusterId, identityOf, isSameCluster, type DetachedList } from './attach/cluster-identity'
-import type { Engine } from './engine'
+import { identityOf, isSameCluster, type DetachedList } from './attach/cluster-identity'
 import { PendingSecrets } from './attach/pending-secrets'
 import { MEMBERS_MAX } from './limits'
 import { operableCluster } from './operable'
-import { newMembership } from './polling/membership'
 import { tunnelsTo, type EnginesPorts } from './ports'
-import { runConnectionTest, withAllMembers, type ConnectionTestResult } from './attach/connection-test'
-import {
-  passwordFilesOf,
-  recordSchema,
-  sealSecrets,
-  secretsOf,
-  withoutSecrets,
-  type EngineRecord,
-} from './attach/stored-record'
+import { withAllMembers } from './attach/connection-test'
+import { Connector, type ChangeOptions, type Prepared } from './attach/connector'
+import { passwordFilesOf, recordSchema, secretsOf, type EngineRecord } from './attach/stored-record'
+import { changesRecipients } from './attach/target-change'
 import { engineOf, KNOWN_ENGINES } from './driver-table'
-import { missingSecretError, unknownEngineError } from './connection/errors'
+import { missingSecretError } from './connection/errors'
 
 export { draftFromAddress, exampleAddress, describeAddressFormats, parseAddress, type Address } from './attach/address'
 export { withActualEngine } from './attach/actual-engine'
@@ -52,14 +44,14 @@ const STORED_CLUSTERS_MAX = 200
 const FIRST_POLL_SLOT_MS = 10
 /** How long a new declared cluster may delay the others, while its engine is told from a fork. */
 const DETECTION_TIMEOUT_MS = 3_000
-type Attempt<Value> = Result<Value, ConnectionErrorCode>
+type Refusal = Result<never, 'name-taken' | 'already-attached' | 'too-large' | 'not-found'>
 
 const failed = <Code extends string>(failure: Failure<Code>) => fail(failure.code, failure.message, failure.hint)
 /** The disk write failed, and nothing was changed. */
 const saveFailed = ({ message, hint }: Failure) => fail('internal', message, hint)
 const notFound = (clusterId: string) =>
   fail('not-found', `No attached cluster has the id ${clusterId}.`, 'It may have been detached.')
-const nameTaken = (name: string) =>
+export const nameTaken = (name: string) =>
   fail('name-taken', `A cluster named ${name} already exists.`, 'Choose another name.')
 
 /** A page must not make the console read a file of its choice. */
@@ -69,14 +61,15 @@ const allowedFiles = (files: PasswordFiles | undefined, { caller }: CallContext)
 interface Ports extends EnginesPorts {
   readonly clusters: EnginesPorts['clusters'] & DetachedList & DeclaredList
   readonly onDetached: (clusterId: string, keepsHistory?: boolean) => void
+  /** Called before a cluster is listed. It may have its former id. */
+  readonly onAttaching: (clusterId: string) => void
+  readonly onReconnected: (clusterId: string) => void
+  /** True if other domains store secrets that they send through the cluster's connection. */
+  readonly hasOtherSecrets: (clusterId: string) => boolean
 }
 
 /** What other domains may use of an attached cluster. `target` has no secrets. */
 export type AttachedCluster = Pick<Attachment, 'engine' | 'observed'> & { readonly target: Target }
-
-interface TestedTarget extends ConnectionTestResult {
-  readonly engine: Engine
-}
 
 export class Engines {
   readonly #ports: Ports
@@ -87,12 +80,13 @@ export class Engines {
   /** By id: what each cluster of the configuration file was last connected with. */
   #declared: ReadonlyMap<string, unknown> = new Map()
   #isClosed = false
-  #attaching: Promise<void> = Promise.resolve()
+  readonly connector: Connector
   readonly #pendingSecrets: PendingSecrets
   readonly handlers
 
   constructor(ports: Ports) {
     this.#ports = ports
+    this.connector = new Connector(ports)
     this.#pendingSecrets = new PendingSecrets(ports.secrets)
     this.handlers = { ...this.#handlers, ...attachingHandlers(ports, this.#pendingSecrets) } satisfies Handlers<
       typeof enginesContract & typeof attachingContract
@@ -104,8 +98,8 @@ export class Engines {
     'engines.probe': async ({ target: given, held }) => {
       const target = await this.#pendingSecrets.withPassword(given, held)
       if (!target.ok) return target
-      const actual = await this.#withActualEngine(target.value)
-      const tested = await this.#testTarget(actual)
+      const actual = await this.connector.withActualEngine(target.value)
+      const tested = await this.connector.test(actual)
       return tested.ok
         ? ok(
             await withAllMembers(
@@ -118,23 +112,22 @@ export class Engines {
           )
         : failed(tested.error)
     },
-    // Serialized, so that two concurrent attachments of one cluster cannot both pass the duplicate check.
-    'engines.attach': ({ name, target, held, passwordFiles }, context) => {
-      const attached = this.#attaching.then(() =>
-        this.#pendingSecrets.consume(target, held, async (withPassword) =>
-          this.#attach(name, await this.#withActualEngine(withPassword), allowedFiles(passwordFiles, context)),
-        ),
-      )
-      this.#attaching = attached.then(
-        () => undefined,
-        () => undefined,
-      )
-      return attached
-    },
+    'engines.attach': ({ name, target, held, passwordFiles }, context) =>
+      this.#pendingSecrets.consume(target, held, async (withPassword) => {
+        const prepared = await this.prepareNew(name, withPassword, allowedFiles(passwordFiles, context))
+        return prepared.ok ? this.connect(prepared.value, this.#save) : prepared
+      }),
     'engines.authenticate': ({ clusterId, target, held, passwordFiles }, context) =>
-      this.#pendingSecrets.consume(target, held, (withPassword) =>
-        this.#authenticate(clusterId, withPassword, allowedFiles(passwordFiles, context)),
-      ),
+      this.#pendingSecrets.consume(target, held, async (withPassword) => {
+        const before = this.recordOf(clusterId)
+        return before && changesRecipients(before, target) && this.#ports.hasOtherSecrets(clusterId)
+          ? fail(
+              'forbidden',
+              "With another address, tunnel or TLS setting, someone else may get the cluster's other stored logins.",
+              'Make that change with `quorate cluster change`, which asks about them.',
+            )
+          : this.#reconnect(clusterId, withPassword, allowedFiles(passwordFiles, context))
+      }),
     'engines.addEndpoint': async ({ clusterId, endpoint }) => {
       const attached = this.#attached.get(clusterId)
       if (attached === undefined) return notFound(clusterId)
@@ -149,11 +142,11 @@ export class Engines {
           `The cluster already has ${String(MEMBERS_MAX)} addresses.`,
           'Remove a member that is gone.',
         )
-      return this.#authenticate(
+      return this.#reconnect(
         clusterId,
         { ...target, endpoints: [...new Set([...membership.given, endpoint])] },
         passwordFilesOf(attached.record),
-        [endpoint],
+        { endpointsToTest: [endpoint], isConfirmed: true },
       )
     },
     'engines.forget': async ({ clusterId, nodeId }) => {
@@ -232,7 +225,7 @@ export class Engines {
   ): Promise<{ readonly ids: ReadonlyMap<string, string>; readonly commit: () => void }> {
     const { clusters, nowMs, onAttached, onDetached, onExpected } = this.#ports
     const resolved = await withKnownEngines(targets, clusters, (target) =>
-      withTimeoutOr(this.#withActualEngine(target), DETECTION_TIMEOUT_MS, target),
+      withTimeoutOr(this.connector.withActualEngine(target), DETECTION_TIMEOUT_MS, target),
     )
     const planned = planDeclarations(file, resolved, clusters, nowMs())
     const connections = new Map(
@@ -251,6 +244,7 @@ export class Engines {
         this.#attached.delete(id)
       }
       clusters.declare(
+        file,
         planned.map(
           ({ info: { isManaged: _isManaged, paused: _paused, isDeclared: _isDeclared, ...info }, record }) => ({
             ...info,
@@ -263,12 +257,59 @@ export class Engines {
       for (const [id, attached] of opened) this.#attached.set(id, attached)
       for (const { info, isNew } of planned) {
         onExpected(info.id, this.#attached.get(info.id)?.observed.expected ?? [])
-        if (isNew) onAttached(info)
+        if (!isNew) continue
+        this.#ports.onAttaching(info.id)
+        onAttached(info)
       }
       this.#poll([...opened.values()], opened.size * FIRST_POLL_SLOT_MS)
       if (uncovered.length > 0) void this.resume()
     }
     return { ids: new Map(planned.map(({ info }) => [nameKey(info.name), info.id])), commit }
+  }
+
+  async prepareNew(name: string, target: Target, files: PasswordFiles) {
+    return this.#whyNoRoom(name) ?? this.connector.prepareNew(name, target, files)
+  }
+
+  async prepareChange(clusterId: string, target: Target, files: PasswordFiles, options: ChangeOptions) {
+    const current = this.#attached.get(clusterId)
+    return current ? this.connector.prepareChange(current, target, files, options) : notFound(clusterId)
+  }
+
+  /** Why `connect` would fail now, or null. */
+  refusal({ attachment: { info, engine }, identity, isNew }: Prepared): Refusal | null {
+    if (this.#isClosed || (!isNew && (!this.has(info.id) || this.#declared.has(info.id)))) return notFound(info.id)
+    const same = [...this.#attached.values()].find((each) =>
+      each.info.id === info.id ? isNew : each.engine === engine && isSameCluster(identityOf(each.record), identity),
+    )
+    if (same === undefined) return isNew ? this.#whyNoRoom(info.name) : null
+    const { name } = this.#listed(same)
+    return fail('already-attached', `This cluster is already attached, as ${name}.`, 'Open it in the list of clusters.')
+  }
+
+  /** Switches to a prepared connection if `save` succeeds, without yielding in between. Then it polls the members. */
+  async connect<Code extends string>(prepared: Prepared, save: (attachment: Attachment) => Result<null, Code>) {
+    const { attachment, isNew } = prepared
+    const [{ id }, refusal] = [attachment.info, this.refusal(prepared)]
+    if (refusal !== null) return refusal
+    if (isNew) this.#ports.onAttaching(id)
+    const saved = save(attachment)
+    if (!saved.ok) return saved
+    this.#attached.get(id)?.close()
+    this.#add(attachment)
+    if (isNew) this.#ports.onAttached(attachment.info)
+    else this.#ports.onReconnected(id)
+    await (attachment.record.membership.members.length === 0 ? attachment.observed.discover() : this.observeAll(id))
+    if (this.#attached.get(id) === attachment) attachment.updateVersion()
+    return ok(this.#listed(attachment))
+  }
+
+  /** Also of a cluster that is not observed. Null if it has no record that this version can read. */
+  recordOf(clusterId: string): EngineRecord | null {
+    const attached = this.#attached.get(clusterId)
+    if (attached) return attached.record
+    const parsed = v.safeParse(recordSchema, this.#ports.clusters.recordOf(clusterId))
+    return parsed.success ? parsed.output : null
   }
 
   has(clusterId: string): boolean {
@@ -352,139 +393,36 @@ export class Engines {
     this.#ports.onExpected(attached.info.id, attached.observed.expected)
   }
 
-  #withActualEngine(target: Target): Promise<Target> {
-    return withActualEngine(target, tunnelsTo(target, this.#ports), this.#ports.nowMs())
+  #listed({ info }: Attachment): ClusterInfo {
+    return this.#ports.clusters.list().find(({ id }) => id === info.id) ?? info
   }
 
-  async #testTarget(target: Target): Promise<Attempt<TestedTarget>> {
-    const engine = engineOf(target)
-    if (engine === null) return failed(unknownEngineError(target))
-    const testResult = await runConnectionTest(engine, target, this.#ports.nowMs, tunnelsTo(target, this.#ports))
-    return testResult.ok ? ok({ engine, ...testResult.value }) : failed(testResult.error)
-  }
-
-  /** Tests the connection, and fails unless the target can be attached. */
-  async #requireAttachable(target: Target): Promise<Attempt<TestedTarget>> {
-    const tested = await this.#testTarget(target)
-    return tested.ok && tested.value.failure !== null ? failed(tested.value.failure) : tested
-  }
-
-  async #attach(
-    name: string,
-    target: Target,
-    files: PasswordFiles,
-  ): Promise<Result<ClusterInfo, 'name-taken' | 'already-attached' | 'too-large' | 'internal' | ConnectionErrorCode>> {
-    const { clusters, secrets, nowMs } = this.#ports
-    if (clusters.nameTaken(name)) return nameTaken(name)
-    if (this.#attached.size - this.#declared.size >= STORED_CLUSTERS_MAX)
-      return fail(
-        'too-large',
-        `${String(STORED_CLUSTERS_MAX)} clusters are already attached.`,
-        'Detach one that is no longer needed, or declare the clusters in a configuration file.',
-      )
-    const tested = await this.#requireAttachable(target)
-    if (!tested.ok) return failed(tested.error)
-    const { report, engine } = tested.value
-    const addresses = [...target.endpoints, ...report.membersFound.map((member) => member.endpoint)]
-    const identity = {
-      engineClusterId: report.clusterId,
-      ...(target.via !== undefined && { via: target.via }),
-      addresses,
-    }
-    const same = [...this.#attached.values()].find(
-      (each) => each.engine === engine && isSameCluster(identityOf(each.record), identity),
+  #whyNoRoom(name: string): Refusal | null {
+    if (this.#ports.clusters.nameTaken(name)) return nameTaken(name)
+    if (this.#attached.size - this.#declared.size < STORED_CLUSTERS_MAX) return null
+    return fail(
+      'too-large',
+      `${String(STORED_CLUSTERS_MAX)} clusters are already attached.`,
+      'Detach one that is no longer needed, or declare the clusters in a configuration file.',
     )
-    if (same !== undefined) {
-      const known = clusters.list().find(({ id }) => id === same.info.id)
-      return fail(
-        'already-attached',
-        `This cluster is already attached, as ${known?.name ?? same.info.name}.`,
-        'Open it in the list of clusters.',
-      )
-    }
-    // Another attachment may have taken the name during the connection test.
-    if (clusters.nameTaken(name)) return nameTaken(name)
-    const info: ClusterInfo = {
-      id:
-        findPreviousClusterId(clusters, engine.id, name, identity) ?? `${engine.id}-${randomBytes(6).toString('hex')}`,
-      name,
-      kind: engine.id,
-      isManaged: false,
-      engine: report.engine ?? engine.name,
-      critical: false,
-      group: null,
-      createdAtMs: nowMs(),
-      paused: false,
-    }
-    const texts = secretsOf(target)
-    const record: EngineRecord = {
-      target: { ...withoutSecrets(target), engine: engine.id },
-      ...(await sealSecrets(secrets, texts, files)),
-      membership: newMembership(target.endpoints),
-    }
-    const attached = await Attachment.open(this.#ports, engine, info, record, texts)
-    const saved = clusters.add(info, record)
-    if (!saved.ok) {
-      attached.close()
-      return saveFailed(saved.error)
-    }
-    this.#add(attached)
-    this.#ports.onAttached(info)
-    await attached.observed.discover()
-    if (this.#attached.get(info.id) === attached) attached.updateVersion()
-    return ok(clusters.list().find(({ id }) => id === info.id) ?? attached.info)
   }
 
-  /** Switches to a new target, if one of `endpointsToTest` responds as a member of the same cluster. */
-  async #authenticate(
+  readonly #save = ({ info, record }: Attachment): Result<null, 'internal'> => {
+    const saved = this.#ports.clusters.add(info, record)
+    return saved.ok ? saved : saveFailed(saved.error)
+  }
+
+  async #reconnect(
     clusterId: string,
     target: Target,
     files: PasswordFiles,
-    endpointsToTest = target.endpoints,
-  ): Promise<Result<null, 'not-found' | 'internal' | ConnectionErrorCode>> {
-    const attached = this.#attached.get(clusterId)
-    if (attached === undefined) return notFound(clusterId)
-    const {
-      engine,
-      info,
-      record: { membership },
-    } = attached
-    const tested = await this.#requireAttachable({ ...target, engine: engine.id, endpoints: endpointsToTest })
-    if (!tested.ok) return failed(tested.error)
-    if (membership.engineClusterId !== null && tested.value.report.clusterId !== membership.engineClusterId) {
-      return fail(
-        'different-clusters',
-        'These endpoints belong to another cluster.',
-        'Attach it as a cluster of its own.',
-      )
-    }
-    const secrets = secretsOf(target)
-    const record: EngineRecord = {
-      target: { ...withoutSecrets(target), engine: engine.id },
-      ...(await sealSecrets(this.#ports.secrets, secrets, files)),
-      membership: {
-        ...attached.record.membership,
-        given: [...new Set(target.endpoints)],
-        answeredAt: Object.fromEntries(
-          Object.entries(membership.answeredAt).filter(([endpoint]) => target.endpoints.includes(endpoint)),
-        ),
-      },
-    }
-    const renewed = await Attachment.open(this.#ports, engine, info, record, secrets)
-    const current = this.#attached.get(clusterId)
-    if (current === undefined) {
-      // The cluster was detached meanwhile, and must not be added again here.
-      renewed.close()
-      return notFound(clusterId)
-    }
-    const saved = this.#ports.clusters.add(info, record)
-    if (!saved.ok) {
-      renewed.close()
-      return saveFailed(saved.error)
-    }
-    current.close()
-    this.#attached.set(clusterId, renewed)
-    await this.observeAll(clusterId)
-    return ok(null)
+    options: ChangeOptions = {},
+  ): Promise<Result<null, CommonErrorCode | ConnectionErrorCode>> {
+    const engine = this.#attached.get(clusterId)?.engine.id ?? ''
+    const prepared = await this.prepareChange(clusterId, { ...target, engine }, files, options)
+    const connected = prepared.ok ? await this.connect(prepared.value, this.#save) : prepared
+    if (connected.ok) return ok(null)
+    const { code, message, hint } = connected.error
+    return fail(code === 'already-attached' || code === 'name-taken' ? 'different-clusters' : code, message, hint)
   }
 }

@@ -1,7 +1,11 @@
 /** Attaches clusters of other engines, and polls the members of all clusters. */
 import { consoleEvent } from '../clusters'
+import { canaryCollection } from '../clusters/canary'
+import { prometheusCollection } from '../clusters/prometheus'
 import type { Module, Modules } from '../module'
+import { operationSettingsCollection } from '../operations/settings'
 import { runInBackground } from '../platform/background'
+import { hasSecret, isMissing } from '../platform/stored-secret/held'
 import { Engines } from '.'
 
 export class EnginesModule implements Module {
@@ -34,9 +38,29 @@ export class EnginesModule implements Module {
         live.observe(annotators.reduce((annotated, each) => each.annotate(annotated), observation))
       },
       onExpected: (clusterId, expected) => placements.expect(clusterId, expected),
+      onAttaching: (clusterId) => {
+        // The settings of its former id may have outlived a crash during the detachment.
+        platform.resources.of(operationSettingsCollection).forget(clusterId, false)
+        modules.operations.settings.managers.forget(clusterId)
+      },
+      onReconnected: (clusterId) => {
+        canaries.disconnect(clusterId)
+        clusters.prometheus.disconnect((entry) => entry.clusterId === clusterId)
+        platform.warnOfUnsavedSecrets()
+      },
+      hasOtherSecrets: (clusterId) => {
+        const { operator, replication } = platform.resources.of(operationSettingsCollection).get(clusterId) ?? {}
+        const canary = platform.resources.of(canaryCollection).get(clusterId)
+        const prometheus = platform.resources.of(prometheusCollection).get(clusterId)
+        const holders = [
+          operator?.password,
+          replication?.password,
+          canary,
+          prometheus?.source.isThroughHost && prometheus,
+        ]
+        return holders.some((each) => each && hasSecret(each) && !isMissing(each))
+      },
       onAttached: ({ id, name, isDeclared }) => {
-        // It has its former id, whose settings may have outlived a crash during the detachment.
-        modules.operations.settings.forget(id)
         if (!isDeclared) platform.warnOfUnsavedSecrets()
         recorder.event(
           consoleEvent(

@@ -8,7 +8,7 @@ import { runInBackground } from '../platform/background'
 import { formatInEnglish } from '../platform/messages'
 import { Approvals, approvalsSchema, Operations } from '.'
 import { DrainGuard } from './drain-guard'
-import { detectedManagersSchema, operationSettingsSchema, OperationSettingsStore } from './settings'
+import { detectedManagersSchema, operationSettingsCollection, OperationSettingsStore } from './settings'
 
 export class OperationsModule implements Module {
   readonly settings: OperationSettingsStore
@@ -24,7 +24,7 @@ export class OperationsModule implements Module {
     this.#modules = modules
     this.settings = new OperationSettingsStore({
       ...options,
-      stored: document('operation-settings.json', operationSettingsSchema, []),
+      stored: modules.platform.resources.of(operationSettingsCollection),
       detected: document('managers.json', detectedManagersSchema, []),
       declaredManager,
       polled,
@@ -69,7 +69,7 @@ export class OperationsModule implements Module {
   }
 
   forget(clusterId: string): void {
-    this.settings.forget(clusterId)
+    this.settings.managers.forget(clusterId)
   }
 
   stop(): Promise<void> {

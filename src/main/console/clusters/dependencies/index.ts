@@ -3,6 +3,7 @@
  */
 import * as v from 'valibot'
 import type { ClusterInfo } from '../../../../contract/clusters'
+import type { CommonErrorCode } from '../../../../contract/define'
 import type { dependenciesContract } from '../../../../contract/dependencies'
 import { clusterId as clusterIdSchema } from '../../../../contract/fields'
 import { fail, ok, type Result } from '../../../../core/base'
@@ -10,12 +11,22 @@ import type { NodeObservation } from '../../../../core/observation'
 import type { ClusterDerivation } from '../../../../core/observe'
 import type { Handlers } from '../../../../wire/handlers'
 import type { AttachedCluster } from '../../engines'
+import { defineCollection, type Collection } from '../../platform/resources'
 
-export const dependenciesSchema = v.array(v.object({ clusterId: clusterIdSchema, on: clusterIdSchema }))
-type StoredDependency = v.InferOutput<typeof dependenciesSchema>[number]
+const entrySchema = v.object({ clusterId: clusterIdSchema, on: clusterIdSchema })
+type StoredDependency = v.InferOutput<typeof entrySchema>
+
+export const dependencyCollection = defineCollection<StoredDependency>({
+  kind: 'dependency',
+  stored: { file: 'dependencies', entry: entrySchema },
+  key: ({ clusterId }) => clusterId,
+  countMax: Infinity,
+  sharing: 'this-server',
+  onDetach: 'remove',
+})
 
 export interface DependencyPorts {
-  readonly stored: { get(): readonly StoredDependency[]; set(all: StoredDependency[]): Result<null> }
+  readonly stored: Collection<StoredDependency>
   readonly clusters: { list(): readonly ClusterInfo[]; get(clusterId: string): ClusterInfo | null }
   /** Null if the cluster is not attached. */
   readonly attached: (clusterId: string) => AttachedCluster | null
@@ -25,7 +36,6 @@ export interface DependencyPorts {
 
 export class Dependencies {
   readonly #ports: DependencyPorts
-  #declared: ReadonlyMap<string, string | null> = new Map()
 
   constructor(ports: DependencyPorts) {
     this.#ports = ports
@@ -37,30 +47,29 @@ export class Dependencies {
       return ok({ on, suggested: on === null ? await this.#findStore(clusterId) : null })
     },
     'dependencies.set': ({ clusterId, on }) => {
-      const { attached, clusters } = this.#ports
-      if (attached(clusterId) === null)
+      if (this.#ports.attached(clusterId) === null)
         return fail(
           'not-found',
           'There is no such attached cluster.',
           'Only an attached cluster can depend on another.',
         )
-      if (on !== null && clusters.get(on) === null)
-        return fail('not-found', 'There is no such cluster to depend on.', 'It may have been detached.')
-      const chain = new Set(on === null ? [] : [on])
-      for (const id of chain) chain.add(this.dependencyOf(id) ?? id)
-      if (chain.has(clusterId))
-        return fail(
-          'circular-dependency',
-          'A cluster cannot depend on itself, directly or through others.',
-          'Choose another cluster.',
-        )
-      return this.#save((each) => each.clusterId !== clusterId, on === null ? [] : [{ clusterId, on }])
+      return this.set(clusterId, on)
     },
   } satisfies Handlers<typeof dependenciesContract>
 
-  /** By the id of each declared cluster: the id of its dependency. These replace any stored ones. */
-  declare(dependencies: ReadonlyMap<string, string | null>): void {
-    this.#declared = dependencies
+  set(clusterId: string, on: string | null): Result<null, CommonErrorCode | 'circular-dependency'> {
+    const { clusters, stored } = this.#ports
+    if (on !== null && clusters.get(on) === null)
+      return fail('not-found', 'There is no such cluster to depend on.', 'It may have been detached.')
+    const chain = new Set(on === null ? [] : [on])
+    for (const id of chain) chain.add(this.dependencyOf(id) ?? id)
+    if (chain.has(clusterId))
+      return fail(
+        'circular-dependency',
+        'A cluster cannot depend on itself, directly or through others.',
+        'Choose another cluster.',
+      )
+    return stored.assign(clusterId, on === null ? null : { clusterId, on })
   }
 
   annotate(reported: NodeObservation): NodeObservation {
@@ -82,15 +91,13 @@ export class Dependencies {
     }
   }
 
-  forget(clusterId: string): void {
-    const shouldRetain = (each: StoredDependency): boolean => each.clusterId !== clusterId && each.on !== clusterId
-    if (!this.#ports.stored.get().every(shouldRetain)) this.#save(shouldRetain, [])
+  /** Ends the dependencies on a cluster that has left. */
+  releaseDependants(clusterId: string): void {
+    this.#ports.stored.update((all) => all.filter(({ on }) => on !== clusterId))
   }
 
   dependencyOf(clusterId: string): string | null {
-    const declared = this.#declared.get(clusterId)
-    if (declared !== undefined) return declared
-    return this.#ports.stored.get().find((each) => each.clusterId === clusterId)?.on ?? null
+    return this.#ports.stored.get(clusterId)?.on ?? null
   }
 
   #comparedWithOthers(own: NodeObservation): NodeObservation {
@@ -123,13 +130,5 @@ export class Dependencies {
       }),
     )
     return found.find((id) => id !== null) ?? null
-  }
-
-  #save(
-    shouldRetain: (each: StoredDependency) => boolean,
-    added: readonly StoredDependency[],
-  ): Result<null, 'internal'> {
-    const written = this.#ports.stored.set([...this.#ports.stored.get().filter(shouldRetain), ...added])
-    return written.ok ? ok(null) : fail('internal', written.error.message, written.error.hint)
   }
 }

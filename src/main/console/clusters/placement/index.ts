@@ -1,3 +1,3 @@
 /** The placement domain: the failure domains of all members, and the impact of losing them. */
 export { impactHandlers, impactSubjectOf } from './impact'
-export { Placements, placementsSchema } from './placements'
+export { membersNamed, placementCollection, Placements } from './placements'

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest'
 import { ok } from '../../../../core/base'
 import { locationOf } from '../../../../core/observe'
 import { responding, unreachable } from '../../../../core/observe/cluster.fixture'
-import { Placements, type PlacementPorts } from './placements'
+import { Collection } from '../../platform/resources'
+import { placementCollection, Placements, type PlacementPorts } from './placements'
 
 const MEMBERS = ['127.0.0.1:1', 'db2:1'].map((endpoint, at) => ({
   id: `n${at + 1}`,
@@ -12,9 +13,10 @@ const MEMBERS = ['127.0.0.1:1', 'db2:1'].map((endpoint, at) => ({
 }))
 
 function open(ports: Partial<PlacementPorts> = {}) {
-  let content: ReturnType<PlacementPorts['stored']['get']> = []
+  let content: ReturnType<PlacementPorts['stored']['all']> = []
+  const stored = new Collection(placementCollection, { get: () => content, set: (all) => ((content = all), ok(null)) })
   const placements = new Placements({
-    stored: { get: () => content, set: (all) => ((content = all), ok(null)) },
+    stored,
     listedZonesOf: () => new Map(),
     hostZones: () => ({}),
     viaOf: () => undefined,
@@ -25,7 +27,7 @@ function open(ports: Partial<PlacementPorts> = {}) {
   placements.expect('c1', MEMBERS)
   const set = (nodeId: string, changes: object) =>
     placements.handlers['placement.set']({ clusterId: 'c1', nodeId, ...changes })
-  return { placements, set, locations: () => placements.membersOf('c1').map(locationOf) }
+  return { stored, placements, set, locations: () => placements.membersOf('c1').map(locationOf) }
 }
 
 test('an assignment overrides tags, which override the zone of the host and the address', async () => {
@@ -56,9 +58,9 @@ test('a zone in the list of clusters holds until it is changed', async () => {
 })
 
 test('declared locations replace the stored ones', async () => {
-  const { placements, set, locations } = open()
+  const { stored, set, locations } = open()
   await set('n1', { zone: 'stored' })
-  placements.declare(new Map([['c1', [['m2', { zone: 'declared' }]]]]))
+  stored.declare('quorate.yaml', [{ clusterId: 'c1', nodeId: 'm2', location: { zone: 'declared' } }])
   expect(locations()).toEqual([{}, { host: 'db2', zone: 'declared' }])
 })
 
@@ -66,9 +68,10 @@ test.each([
   [true, { zone: 'a' }],
   [false, {}],
 ])('assignments go with the history (kept: %s)', async (keepsHistory, location) => {
-  const { placements, set, locations } = open()
+  const { stored, placements, set, locations } = open()
   await set('n1', { zone: 'a' })
-  placements.forget('c1', keepsHistory)
+  placements.forget('c1')
+  stored.forget('c1', keepsHistory)
   placements.expect('c1', MEMBERS)
   expect(locations()[0]).toEqual(location)
 })

@@ -15,26 +15,36 @@ import {
 } from '../../../../core/observation'
 import { locationOf, sshHostOf, withLocation } from '../../../../core/observe'
 import type { Handlers } from '../../../../wire/handlers'
+import { defineCollection, type Collection } from '../../platform/resources'
 
-export const placementsSchema = v.array(
-  v.object({
-    clusterId: clusterIdSchema,
-    nodeId: nodeIdSchema,
-    location: v.object(byLevel(v.exactOptional(domainName))),
-  }),
-)
-type StoredPlacement = v.InferOutput<typeof placementsSchema>[number]
+const entrySchema = v.object({
+  clusterId: clusterIdSchema,
+  /** In a declared entry, it may also be the member's name or address. */
+  nodeId: nodeIdSchema,
+  location: v.object(byLevel(v.exactOptional(domainName))),
+})
+type StoredPlacement = v.InferOutput<typeof entrySchema>
 
-/** Locations by the name, id or address of a member. */
-type Declared = readonly (readonly [string, Levels])[]
+export const placementCollection = defineCollection<StoredPlacement>({
+  kind: 'placement',
+  stored: { file: 'placements', entry: entrySchema },
+  // The members of a cluster share a key, so a declared cluster hides all that is stored for it.
+  key: ({ clusterId }) => clusterId,
+  countMax: Infinity,
+  sharing: 'this-server',
+  onDetach: 'with-history',
+})
 
 type Levels = { readonly [Level in DomainLevel]?: string | null | undefined }
 
 const levelsOf = (given: Levels): MemberLocation =>
   Object.fromEntries(DOMAIN_LEVELS.flatMap((level) => (given[level] ? [[level, given[level]]] : [])))
 
+export const membersNamed = (members: readonly ExpectedMember[], name: string): ExpectedMember[] =>
+  filterByName(members, name, (each) => [each.id, each.name, each.endpoint])
+
 export interface PlacementPorts {
-  readonly stored: { get(): readonly StoredPlacement[]; set(all: StoredPlacement[]): Result<null> }
+  readonly stored: Collection<StoredPlacement>
   /** The zones in the list of clusters, by member id. An entry in `stored` replaces one. */
   readonly listedZonesOf: (clusterId: string) => ReadonlyMap<string, string>
   /** The zones of hosts, by host name or SSH destination. */
@@ -56,10 +66,10 @@ interface Entry {
 export class Placements {
   readonly #ports: PlacementPorts
   readonly #entries = new Map<string, Entry>()
-  #declared: ReadonlyMap<string, Declared> = new Map()
 
   constructor(ports: PlacementPorts) {
     this.#ports = ports
+    ports.stored.watch(() => this.refresh())
   }
 
   readonly handlers = {
@@ -71,16 +81,20 @@ export class Placements {
       await this.#ports.loaded()
       const ids = new Set(this.membersOf(clusterId).map(({ id }) => id))
       if (!ids.has(nodeId)) return fail('not-found', 'There is no such member.')
-      const location = levelsOf({ ...this.assignedIn(clusterId).get(nodeId), ...changes })
-      const others = this.#ports.stored
-        .get()
-        .filter((each) => each.clusterId !== clusterId || (each.nodeId !== nodeId && ids.has(each.nodeId)))
-      const saved = this.#ports.stored.set([...others, { clusterId, nodeId, location }])
-      if (!saved.ok) return fail('internal', saved.error.message, saved.error.hint)
-      this.#place(clusterId)
-      return this.#list(clusterId)
+      const assigned = new Map([...this.assignedIn(clusterId)].filter(([id]) => ids.has(id)))
+      const saved = this.assign(clusterId, assigned.set(nodeId, levelsOf({ ...assigned.get(nodeId), ...changes })))
+      return saved.ok ? this.#list(clusterId) : saved
     },
   } satisfies Handlers<Pick<typeof placementContract, 'placement.get' | 'placement.set'>>
+
+  /** Replaces the assignments of a cluster. They are by member id. */
+  assign(clusterId: string, locations: ReadonlyMap<string, Levels>): Result<null, 'internal'> {
+    const ids = new Set([...locations.keys(), ...this.#ports.listedZonesOf(clusterId).keys()])
+    return this.#ports.stored.update((all) => [
+      ...all.filter((each) => each.clusterId !== clusterId),
+      ...Array.from(ids, (nodeId) => ({ clusterId, nodeId, location: levelsOf(locations.get(nodeId) ?? {}) })),
+    ])
+  }
 
   /** Sets the expected members of a cluster. */
   expect(clusterId: string, members: readonly ExpectedMember[]): void {
@@ -99,13 +113,7 @@ export class Placements {
     this.#place(clusterId)
   }
 
-  /** By the id of each declared cluster. These replace any stored assignments. */
-  declare(declared: ReadonlyMap<string, Declared>): void {
-    this.#declared = declared
-    this.refresh()
-  }
-
-  /** Places all members again, after the zones of hosts have changed. */
+  /** Places all members again, after assignments or the zones of hosts have changed. */
   refresh(): void {
     for (const clusterId of this.#entries.keys()) this.#place(clusterId)
   }
@@ -120,31 +128,21 @@ export class Placements {
     return zone ?? this.#zonesByHost().get(sshHost ?? '') ?? (host === undefined ? null : `host ${host}`)
   }
 
-  /** A cluster whose history is retained gets its assignments back if it is attached again. */
-  forget(clusterId: string, keepsHistory: boolean): void {
+  forget(clusterId: string): void {
     this.#entries.delete(clusterId)
-    const { stored } = this.#ports
-    if (!keepsHistory && stored.get().some((each) => each.clusterId === clusterId))
-      stored.set(stored.get().filter((each) => each.clusterId !== clusterId))
   }
 
   /** Returns what the user or the configuration file assigned, by member id. */
   assignedIn(clusterId: string, members = this.membersOf(clusterId)): ReadonlyMap<string, MemberLocation> {
-    const declared = this.#declared.get(clusterId)
-    if (declared !== undefined)
-      return new Map(
-        declared.flatMap(([name, location]) =>
-          filterByName(members, name, (each) => [each.id, each.name, each.endpoint]).map(({ id }) => [
-            id,
-            levelsOf(location),
-          ]),
-        ),
-      )
+    const { stored, listedZonesOf } = this.#ports
+    const idsOf = (entry: StoredPlacement): string[] =>
+      stored.isDeclared(entry) ? membersNamed(members, entry.nodeId).map(({ id }) => id) : [entry.nodeId]
     return new Map<string, MemberLocation>([
-      ...[...this.#ports.listedZonesOf(clusterId)].map(([id, zone]) => [id, { zone }] as const),
-      ...this.#ports.stored
-        .get()
-        .flatMap((each) => (each.clusterId === clusterId ? [[each.nodeId, each.location] as const] : [])),
+      ...[...listedZonesOf(clusterId)].map(([id, zone]) => [id, { zone }] as const),
+      ...stored
+        .all()
+        .filter((each) => each.clusterId === clusterId)
+        .flatMap((each) => idsOf(each).map((id) => [id, each.location] as const)),
     ])
   }
 

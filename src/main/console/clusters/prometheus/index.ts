@@ -1,1 +1,1 @@
-export { Prometheus, sourcesSchema } from './prometheus'
+export { Prometheus, prometheusCollection, type StoredSource } from './prometheus'

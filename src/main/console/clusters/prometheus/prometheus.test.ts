@@ -11,7 +11,8 @@ import { ok } from '../../../../core/base'
 import { DEFAULT_THRESHOLDS, derive } from '../../../../core/observe'
 import { expectedMembers, momentOf, NOW } from '../../../../core/observe/cluster.fixture'
 import { backfillSeries } from './backfill'
-import { Prometheus, type PrometheusPorts } from './prometheus'
+import { Collection } from '../../platform/resources'
+import { Prometheus, prometheusCollection, type PrometheusPorts } from './prometheus'
 import { identityQuery } from './queries'
 
 const MINUTE_MS = 60_000
@@ -48,12 +49,15 @@ async function named(answer: typeof always, recorded: readonly (readonly [from: 
   const atMs = recorded.flatMap(([from, to]) =>
     Array.from({ length: (from - to) * 60 }, (_, second) => NOW - from * MINUTE_MS + second * 1_000),
   )
-  let kept: ReturnType<PrometheusPorts['stored']['get']> = []
+  let kept: ReturnType<PrometheusPorts['stored']['all']> = []
   const ports: PrometheusPorts = {
     nowMs: () => NOW,
     tunnels: () => expect.unreachable(),
     kubernetes: new Kubernetes({ mayRun: () => expect.unreachable() }),
-    stored: { get: () => kept, set: (all) => ok(((kept = all), null)) },
+    stored: new Collection(prometheusCollection, {
+      get: () => kept,
+      set: (all) => ok(((kept = structuredClone(all)), null)),
+    }),
     secrets: { seal: async (text) => btoa(text), unseal: async (sealed) => atob(sealed) },
     targetOf: () => ({ endpoints: [], tls: null, auth: null }),
     viewOf: () => ({ moment, derivation: derive(moment, NOW), thresholds: DEFAULT_THRESHOLDS }),
@@ -68,6 +72,7 @@ async function named(answer: typeof always, recorded: readonly (readonly [from: 
     server.close().closeAllConnections()
   })
   return {
+    stored: ports.stored,
     prometheus,
     source,
     logins,
@@ -104,7 +109,7 @@ it('asks nothing while its own history is whole', async () => {
 })
 
 it('sends a secret to no other server, and forgets it with the cluster', async () => {
-  const { prometheus, source, logins, kept } = await named(always)
+  const { stored, prometheus, source, logins, kept } = await named(always)
   expect(
     await prometheus.handlers['prometheus.check']({
       clusterId: 'c1',
@@ -113,7 +118,7 @@ it('sends a secret to no other server, and forgets it with the cluster', async (
     }),
   ).toMatchObject({ error: { code: 'prometheus-refused' } })
   expect(JSON.stringify(kept())).not.toContain('s3cret')
-  prometheus.forget('c1')
+  stored.forget('c1', true)
   expect([logins, kept()]).toEqual([[], []])
 })
 

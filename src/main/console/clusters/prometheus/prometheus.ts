@@ -11,28 +11,33 @@ import {
   type prometheusContract,
   type PrometheusSource,
 } from '../../../../contract/prometheus'
-import { fail, ok, type Result } from '../../../../core/base'
+import { fail, ok } from '../../../../core/base'
 import type { Handlers } from '../../../../wire/handlers'
 import { tunnelsTo, type EnginesPorts } from '../../engines/ports'
 import { engineOf, ENGINES } from '../../engines/driver-table'
+import { defineCollection, type Collection } from '../../platform/resources'
+import { isMissing, readSecret, sealedFields, withSealed } from '../../platform/stored-secret/held'
 import { backfillSeries, findHistoryGaps, EMPTY_BACKFILL } from './backfill'
 import { checkMemberCoverage } from './check'
 import { LIMITS } from './limits'
 import type { QueryScope } from './queries'
 import { PrometheusClient } from './client'
 
-/** `sealed` is the encrypted secret: null if the system has no secret store, empty if there is no secret. */
-export const sourcesSchema = v.array(
-  v.object({ clusterId: clusterIdSchema, source: prometheusSourceSchema, sealed: v.nullable(v.string()) }),
-)
-type StoredSource = v.InferOutput<typeof sourcesSchema>[number]
+const entrySchema = v.object({ clusterId: clusterIdSchema, source: prometheusSourceSchema, ...sealedFields })
+export type StoredSource = v.InferOutput<typeof entrySchema>
 
-/** By the id of each declared cluster. Null: it has no source. */
-type DeclaredSources = ReadonlyMap<string, { readonly source: PrometheusSource; readonly secret: string } | null>
+export const prometheusCollection = defineCollection<StoredSource>({
+  kind: 'Prometheus server',
+  stored: { file: 'prometheus', entry: entrySchema },
+  key: ({ clusterId }) => clusterId,
+  countMax: Infinity,
+  sharing: 'this-server',
+  onDetach: 'remove',
+})
 
 export interface PrometheusPorts extends Pick<EnginesPorts, 'tunnels' | 'kubernetes' | 'nowMs'> {
   readonly secrets: SecretStore
-  readonly stored: { get(): readonly StoredSource[]; set(all: StoredSource[]): Result<null> }
+  readonly stored: Collection<StoredSource>
   /** Null if the cluster is not attached. */
   readonly targetOf: (clusterId: string) => Target | null
   readonly viewOf: (clusterId: string) => ClusterView | null
@@ -40,8 +45,6 @@ export interface PrometheusPorts extends Pick<EnginesPorts, 'tunnels' | 'kuberne
   readonly recorded: (query: SeriesQuery) => readonly SeriesPoints[]
 }
 
-/** Stands for a sealed secret. The configuration file supplies it at each start, so it is never unsealed. */
-const DECLARED_SECRET = 'declared'
 const NO_SECRET = fail(
   'prometheus-refused',
   'Quorate holds no token or password for this server.',
@@ -55,33 +58,23 @@ const NOT_EXPORTED = fail(
 
 export class Prometheus {
   readonly #ports: PrometheusPorts
-  readonly #servers = new Map<string, PrometheusClient>()
-  /** By cluster: the secrets that were entered or decrypted in this run. */
-  readonly #secrets = new Map<string, string>()
-  readonly #watchers = new Set<() => void>()
-  /** By the id of each declared cluster. */
-  #declared: ReadonlyMap<string, StoredSource | undefined> = new Map()
+  readonly #servers = new Map<StoredSource, PrometheusClient>()
   #isClosed = false
 
   constructor(ports: PrometheusPorts) {
     this.#ports = ports
+    ports.stored.watch(() => this.disconnect((entry) => ports.stored.get(entry.clusterId) !== entry))
   }
 
   readonly handlers = {
     'prometheus.watch': (_input, sink) => {
       const publish = (): void =>
         sink.push({
-          sources: [
-            ...this.#declared.values(),
-            ...this.#ports.stored.get().filter(({ clusterId }) => !this.#declared.has(clusterId)),
-          ]
-            .filter((each) => each !== undefined)
-            .map((each) => this.#toNamedSource(each)),
+          sources: this.#ports.stored.all().map((each) => this.#toNamedSource(each)),
           engines: ENGINES.flatMap(({ id, exported }) => (exported ? [id] : [])),
         })
       publish()
-      this.#watchers.add(publish)
-      return ok(() => void this.#watchers.delete(publish))
+      return ok(this.#ports.stored.watch(publish))
     },
     'prometheus.check': async ({ clusterId, source, secret }) => {
       const [resolvedSecret, scope] = [
@@ -96,16 +89,16 @@ export class Prometheus {
     'prometheus.set': async ({ clusterId, source, secret }) => {
       const resolvedSecret = secret ?? (await this.#secretFor(clusterId, source))
       if (resolvedSecret === null) return NO_SECRET
-      const sealed = resolvedSecret === '' ? '' : await this.#ports.secrets.seal(resolvedSecret)
-      return this.#scopeOf(clusterId, source) === null
-        ? NOT_EXPORTED
-        : this.#save(clusterId, { source, sealed, secret: resolvedSecret })
+      const { secrets, stored } = this.#ports
+      const file = secret === null ? stored.get(clusterId)?.file : undefined
+      const entry = await withSealed(secrets, { clusterId, source }, resolvedSecret, file)
+      return this.#scopeOf(clusterId, source) === null ? NOT_EXPORTED : stored.assign(clusterId, entry)
     },
-    'prometheus.remove': ({ clusterId }) => this.#save(clusterId, null),
+    'prometheus.remove': ({ clusterId }) => this.#ports.stored.assign(clusterId, null),
     'prometheus.series': async (query) => {
       const { clusterId, fromMs } = query
       const toMs = Math.min(query.toMs, this.#ports.nowMs())
-      const stored = this.#findStored(clusterId)
+      const stored = this.#ports.stored.get(clusterId)
       const scope = stored && this.#scopeOf(clusterId, stored.source)
       if (!stored || !scope) return ok(EMPTY_BACKFILL)
       const upQuery = { clusterId, metrics: ['up' as const], nodeIds: null, fromMs, toMs, pointsMax: LIMITS.tilePoints }
@@ -116,52 +109,33 @@ export class Prometheus {
       )
       if (gaps.length === 0) return ok(EMPTY_BACKFILL)
       const secret = await this.#secretFor(clusterId, stored.source)
-      if (this.#isClosed || this.#findStored(clusterId) !== stored) return ok(EMPTY_BACKFILL)
+      if (this.#isClosed || this.#ports.stored.get(clusterId) !== stored) return ok(EMPTY_BACKFILL)
       if (secret === null) return ok({ ...EMPTY_BACKFILL, failure: NO_SECRET.error })
-      const server = this.#servers.get(clusterId) ?? this.#connect(clusterId, stored.source, secret)
-      this.#servers.set(clusterId, server)
+      const server = this.#servers.get(stored) ?? this.#connect(clusterId, stored.source, secret)
+      this.#servers.set(stored, server)
       return ok(await backfillSeries(server, scope, query, gaps))
     },
   } satisfies Handlers<typeof prometheusContract>
 
-  /** These replace any stored sources of the same clusters. */
-  declare(sources: DeclaredSources): void {
-    for (const clusterId of [...this.#declared.keys(), ...sources.keys()]) {
-      this.#servers.get(clusterId)?.close()
-      this.#servers.delete(clusterId)
-      const secret = sources.get(clusterId)?.secret
-      if (secret) this.#secrets.set(clusterId, secret)
-      else this.#secrets.delete(clusterId)
+  /** The next query of these sources connects anew. */
+  disconnect(isMeant: (entry: StoredSource) => boolean): void {
+    for (const entry of [...this.#servers.keys()].filter(isMeant)) {
+      this.#servers.get(entry)?.close()
+      this.#servers.delete(entry)
     }
-    this.#declared = new Map(
-      Array.from(sources, ([clusterId, given]) => [
-        clusterId,
-        given ? { clusterId, source: given.source, sealed: given.secret && DECLARED_SECRET } : undefined,
-      ]),
-    )
-    for (const publish of this.#watchers) publish()
-  }
-
-  forget(clusterId: string): void {
-    if (this.#ports.stored.get().some((each) => each.clusterId === clusterId)) this.#save(clusterId, null)
   }
 
   close(): void {
     this.#isClosed = true
-    for (const server of this.#servers.values()) server.close()
+    this.disconnect(() => true)
   }
 
-  #findStored(clusterId: string): StoredSource | undefined {
-    if (this.#declared.has(clusterId)) return this.#declared.get(clusterId)
-    return this.#ports.stored.get().find((each) => each.clusterId === clusterId)
-  }
-
-  #toNamedSource({ clusterId, source, sealed }: StoredSource): ConfiguredPrometheusSource {
+  #toNamedSource(entry: StoredSource): ConfiguredPrometheusSource {
+    const { clusterId, source, sealed, file } = entry
     return {
       ...source,
       clusterId,
-      secretHeld:
-        sealed === '' ? 'none' : sealed !== null ? 'kept' : this.#secrets.has(clusterId) ? 'memory' : 'missing',
+      secretHeld: sealed === '' ? 'none' : (sealed ?? file) ? 'kept' : isMissing(entry) ? 'missing' : 'memory',
     }
   }
 
@@ -182,7 +156,7 @@ export class Prometheus {
 
   /** Returns null if the secret is lost or was given for a different server, so that no page can send it elsewhere. */
   async #secretFor(clusterId: string, { url, user, isThroughHost, ca }: PrometheusSource): Promise<string | null> {
-    const stored = this.#findStored(clusterId)
+    const stored = this.#ports.stored.get(clusterId)
     if (stored === undefined || stored.sealed === '') return ''
     if (
       stored.source.url !== url ||
@@ -191,28 +165,6 @@ export class Prometheus {
       stored.source.ca !== ca
     )
       return null
-    const secret =
-      this.#secrets.get(clusterId) ??
-      (stored.sealed === null ? null : await this.#ports.secrets.unseal(stored.sealed).catch(() => null))
-    if (secret !== null && this.#findStored(clusterId) === stored) this.#secrets.set(clusterId, secret)
-    return secret
-  }
-
-  #save(
-    clusterId: string,
-    next: (Omit<StoredSource, 'clusterId'> & { readonly secret: string }) | null,
-  ): Result<null, 'internal'> {
-    const { stored } = this.#ports
-    const written = stored.set([
-      ...stored.get().filter((each) => each.clusterId !== clusterId),
-      ...(next === null ? [] : [{ clusterId, source: next.source, sealed: next.sealed }]),
-    ])
-    if (!written.ok) return fail('internal', written.error.message, written.error.hint)
-    this.#servers.get(clusterId)?.close()
-    this.#servers.delete(clusterId)
-    if (next === null) this.#secrets.delete(clusterId)
-    else this.#secrets.set(clusterId, next.secret)
-    for (const publish of this.#watchers) publish()
-    return ok(null)
+    return readSecret(this.#ports.secrets, stored)
   }
 }

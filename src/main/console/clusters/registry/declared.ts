@@ -1,6 +1,6 @@
 /**
- * The clusters of the configuration file, and what was discovered about them. That is saved shortly after each change,
- * since a thousand clusters may report their members at once.
+ * What was discovered about the clusters of the configuration file, present and past. It is saved shortly after each
+ * change, since a thousand clusters may report their members at once.
  */
 import * as v from 'valibot'
 import { clusterFields, type RegistryDocument, type StoredCluster } from './stored'
@@ -20,52 +20,44 @@ const remembered = (cluster: StoredCluster): RememberedCluster => v.parse(declar
 const byId = <Entry extends { readonly id: string }>(entries: readonly Entry[]): Map<string, Entry> =>
   new Map(entries.map((each) => [each.id, each]))
 
-export class DeclaredClusters {
+export class Discoveries {
   readonly #document: RegistryDocument<RememberedCluster[]>
   readonly #onLabelChange: () => void
-  #current = new Map<string, StoredCluster>()
-  /** Declared earlier, oldest first. Their history is retained. */
-  #former: Map<string, RememberedCluster>
+  /** Those that are no longer declared come first, by age. Their history is retained. */
+  #byId: Map<string, RememberedCluster>
   #timer: NodeJS.Timeout | undefined
   #hasNewLabel = false
 
   constructor(document: RegistryDocument<RememberedCluster[]>, onLabelChange: () => void) {
     this.#document = document
     this.#onLabelChange = onLabelChange
-    this.#former = byId(document.get())
-  }
-
-  /** By id, in the file's order. A new map after each `replace`. */
-  get current(): ReadonlyMap<string, StoredCluster> {
-    return this.#current
-  }
-
-  get former(): ReadonlyMap<string, RememberedCluster> {
-    return this.#former
+    this.#byId = byId(document.get())
   }
 
   get all(): RememberedCluster[] {
-    return [...this.#former.values(), ...Array.from(this.#current.values(), remembered)]
+    return [...this.#byId.values()]
+  }
+
+  of(clusterId: string): RememberedCluster | undefined {
+    return this.#byId.get(clusterId)
   }
 
   replace(clusters: readonly StoredCluster[]): void {
     const next = byId(clusters)
     // Without its record, a cluster that is declared again is discovered anew, as one that was rebuilt must be.
-    this.#former = byId(
-      this.all.flatMap(({ record: _record, ...each }) => (next.has(each.id) ? [] : [each])).slice(-FORMER_MAX),
-    )
-    this.#current = next
+    const former = this.all.flatMap(({ record: _record, ...each }) => (next.has(each.id) ? [] : [each]))
+    this.#byId = byId([...former.slice(-FORMER_MAX), ...clusters.map(remembered)])
     this.#saveSoon()
   }
 
   update(cluster: StoredCluster): void {
-    this.#hasNewLabel ||= this.#current.get(cluster.id)?.engine !== cluster.engine
-    this.#current.set(cluster.id, cluster)
+    this.#hasNewLabel ||= this.of(cluster.id)?.engine !== cluster.engine
+    this.#byId.set(cluster.id, remembered(cluster))
     this.#saveSoon()
   }
 
   forget(clusterId: string): void {
-    if (this.#former.delete(clusterId)) this.#saveSoon()
+    if (this.#byId.delete(clusterId)) this.#saveSoon()
   }
 
   /** A write that fails is repeated with the next change. Until then, only a restart would have to discover again. */
@@ -79,6 +71,6 @@ export class DeclaredClusters {
   }
 
   #saveSoon(): void {
-    this.#timer ??= setTimeout(() => this.flush(), SAVE_DELAY_MS + this.#current.size).unref()
+    this.#timer ??= setTimeout(() => this.flush(), SAVE_DELAY_MS + this.#byId.size).unref()
   }
 }

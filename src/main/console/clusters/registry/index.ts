@@ -1,3 +1,3 @@
 export { declaredSchema } from './declared'
-export { createRegistry, type Registry } from './registry'
-export { detachedSchema, registrySchema } from './stored'
+export { createRegistry, type Listing, type Registry } from './registry'
+export { clusterCollection, detachedSchema, type StoredCluster } from './stored'

@@ -2,10 +2,11 @@ import * as v from 'valibot'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { fail, ok } from '../../../../core/base'
 import type { ClusterInfo } from '../../../../contract/clusters'
+import { Collection } from '../../platform/resources'
 import { createRegistry, type Registry } from './registry'
-import { registrySchema, type RegistryContent } from './stored'
+import { clusterCollection, registrySchema, type StoredCluster } from './stored'
 
-let content: RegistryContent
+let content: StoredCluster[]
 let full: boolean
 let changes: number
 let registry: Registry
@@ -23,18 +24,18 @@ const cluster = (id: string, name = id): ClusterInfo => ({
 const ids = (): string[] => registry.list().map((each) => each.id)
 
 beforeEach(() => {
-  content = { version: 2, clusters: [] }
+  content = []
   full = false
   changes = 0
   const document = {
     get: () => content,
-    set: (next: RegistryContent) => {
+    set: (next: StoredCluster[]) => {
       if (full) return fail('no-space', 'The disk is full.')
       content = next
       return ok(null)
     },
   }
-  registry = createRegistry(document, () => void (changes += 1))
+  registry = createRegistry(new Collection(clusterCollection, document), () => void (changes += 1))
   for (const id of ['a', 'b', 'c']) registry.add(cluster(id))
 })
 
@@ -53,7 +54,7 @@ describe('the registry', () => {
 
   it('marks and pauses, and tells of changes only', () => {
     changes = 0
-    registry.setCritical('a', true)
+    registry.set('a', { critical: true })
     registry.pause('a', true)
     registry.pause('a', true)
     expect(registry.get('a')).toMatchObject({ critical: true, paused: true })
@@ -70,5 +71,5 @@ describe('the registry', () => {
 
 it('keeps a list that the next start reads, however long a version a member tells', () => {
   registry.add({ ...cluster('c1'), engine: `Broker ${'9'.repeat(250)}` })
-  expect(v.safeParse(registrySchema, content).issues).toBeUndefined()
+  expect(v.safeParse(registrySchema, { version: 2, clusters: content }).issues).toBeUndefined()
 })

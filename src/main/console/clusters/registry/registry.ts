@@ -1,8 +1,8 @@
-import { isDeepStrictEqual } from 'node:util'
 import { fail, isSameName, nameKey, ok, type Result } from '../../../../core/base'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '../../../../contract/fields'
-import { DeclaredClusters, type RememberedCluster } from './declared'
+import type { Collection } from '../../platform/resources'
+import { Discoveries, type RememberedCluster } from './declared'
 import { ENGINE_CHARACTERS_MAX, type Detached, type RegistryDocument, type StoredCluster } from './stored'
 
 const DETACHED_MAX = 200
@@ -12,6 +12,9 @@ const UNKNOWN_IDENTITY: Detached['identity'] = { engineClusterId: null, addresse
 
 type Outcome<Code extends string = never> = Result<null, 'internal' | Code>
 
+/** What the user sets in the list of clusters. */
+export type Listing = Partial<Pick<ClusterInfo, 'name' | 'group' | 'critical' | 'approval'>>
+
 export type Registry = ReturnType<typeof createRegistry>
 
 function inMemory<Entry>(): RegistryDocument<Entry[]> {
@@ -19,69 +22,54 @@ function inMemory<Entry>(): RegistryDocument<Entry[]> {
   return { get: () => content, set: (next) => ((content = next), ok(null)) }
 }
 
-/** The stored clusters that no declared one hides, by id. */
-function visibleOf(
-  stored: readonly StoredCluster[],
-  declared: DeclaredClusters['current'],
-): Map<string, StoredCluster> {
-  const taken = new Set(Array.from(declared.values(), ({ name }) => nameKey(name)))
-  const renamed = (cluster: StoredCluster): StoredCluster => ({
-    ...cluster,
-    name: cluster.name.slice(0, CLUSTER_NAME_CHARACTERS_MAX - NAMESAKE_SUFFIX.length) + NAMESAKE_SUFFIX,
-  })
-  return new Map(
-    stored
-      .filter(({ id }) => !declared.has(id))
-      .map((each) => [each.id, taken.has(nameKey(each.name)) ? renamed(each) : each]),
-  )
+function withListing(cluster: StoredCluster, listing: Listing): StoredCluster {
+  const { approval, ...changed } = { ...cluster, ...listing }
+  return { ...changed, ...(changed.critical && approval && { approval }) }
 }
 
 export function createRegistry(
-  document: RegistryDocument,
+  clusters: Collection<StoredCluster>,
   onChange: () => void,
   detachedDocument = inMemory<Detached>(),
   declaredDocument = inMemory<RememberedCluster>(),
 ) {
   const paused = new Set<string>()
-  const declared = new DeclaredClusters(declaredDocument, onChange)
-  const storedClusters = (): readonly StoredCluster[] => document.get().clusters
-  let index = { of: [] as readonly StoredCluster[], under: declared.current, byId: new Map<string, StoredCluster>() }
-  /** Indexed, because every poll of every cluster needs several lookups. */
-  const visible = (): ReadonlyMap<string, StoredCluster> => {
-    const [of, under] = [storedClusters(), declared.current]
-    if (index.of !== of || index.under !== under) index = { of, under, byId: visibleOf(of, under) }
-    return index.byId
+  const discoveries = new Discoveries(declaredDocument, onChange)
+  let declaredNames: ReadonlySet<string> = new Set()
+  clusters.watch(onChange)
+  const asListed = (cluster: StoredCluster): StoredCluster => {
+    if (clusters.isDeclared(cluster)) return { ...cluster, ...discoveries.of(cluster.id) }
+    if (declaredNames.size === 0 || !declaredNames.has(nameKey(cluster.name))) return cluster
+    const name = cluster.name.slice(0, CLUSTER_NAME_CHARACTERS_MAX - NAMESAKE_SUFFIX.length) + NAMESAKE_SUFFIX
+    return { ...cluster, name }
   }
-  const find = (id: string): StoredCluster | undefined => declared.current.get(id) ?? visible().get(id)
-  const listed = (): StoredCluster[] => [...declared.current.values(), ...visible().values()]
+  const find = (id: string): StoredCluster | undefined => {
+    const cluster = clusters.get(id)
+    return cluster && asListed(cluster)
+  }
+  const listed = (): StoredCluster[] => clusters.all().map(asListed)
   const info = ({ record, zones: _zones, ...stored }: StoredCluster): ClusterInfo => ({
     ...stored,
     isManaged: record === undefined,
     paused: paused.has(stored.id),
-    ...(declared.current.has(stored.id) && { isDeclared: true }),
+    ...(clusters.isDeclared(stored) && { isDeclared: true }),
   })
   const nameTaken = (name: string, exceptId?: string): boolean =>
     listed().some((each) => each.id !== exceptId && isSameName(each.name, name))
 
-  const save = (clusters: readonly StoredCluster[]): Outcome => {
-    const written = document.set({ version: 2, clusters: [...clusters] })
-    if (!written.ok) return fail('internal', written.error.message, written.error.hint)
-    onChange()
-    return ok(null)
-  }
-  const change = (id: string, edit: (stored: StoredCluster) => StoredCluster): Outcome<'not-found'> =>
-    find(id)
-      ? save(storedClusters().map((each) => (each.id === id ? edit(each) : each)))
-      : fail('not-found', 'There is no such cluster.')
+  const change = (id: string, edit: (stored: StoredCluster) => StoredCluster): Outcome =>
+    clusters.update((all) => all.map((each) => (each.id === id ? edit(each) : each)))
+  const set = (id: string, listing: Listing): Outcome<'not-found'> =>
+    find(id) ? change(id, (each) => withListing(each, listing)) : fail('not-found', 'There is no such cluster.')
   /** Returns the detached clusters. The file may still list one that was attached again. */
   const detached = (): Detached[] => detachedDocument.get().filter(({ id }) => find(id) === undefined)
-  const saveDetached = (clusters: Detached[]): Outcome => {
-    const written = detachedDocument.set(clusters)
+  const saveDetached = (all: Detached[]): Outcome => {
+    const written = detachedDocument.set(all)
     return written.ok ? written : fail('internal', written.error.message, written.error.hint)
   }
   const unregister = (id: string): Outcome => {
     paused.delete(id)
-    return find(id) ? save(storedClusters().filter((each) => each.id !== id)) : ok(null)
+    return clusters.update((all) => all.filter((each) => each.id !== id))
   }
 
   return {
@@ -89,7 +77,7 @@ export function createRegistry(
     /** Also lists the clusters that were once declared. */
     detached: (): Detached[] => [
       ...detached(),
-      ...[...declared.former.values()].flatMap(({ record: _record, ...each }) =>
+      ...discoveries.all.flatMap(({ record: _record, ...each }) =>
         find(each.id) || detachedDocument.get().some(({ id }) => id === each.id)
           ? []
           : [{ ...each, critical: false, group: null, identity: UNKNOWN_IDENTITY }],
@@ -97,20 +85,21 @@ export function createRegistry(
     ],
     /** Returns what is known of a cluster that is no longer listed. */
     former: (id: string): Pick<ClusterInfo, 'name' | 'kind' | 'engine'> | undefined =>
-      declared.former.get(id) ?? detachedDocument.get().find((each) => each.id === id),
-    known: () => ({ stored: storedClusters(), declared: declared.all }),
+      discoveries.of(id) ?? detachedDocument.get().find((each) => each.id === id),
+    known: () => ({ stored: clusters.stored(), declared: discoveries.all }),
     /** Replaces the clusters of the configuration file. One with the id of a stored cluster hides that. */
-    declare: (clusters: readonly StoredCluster[]): void => {
-      declared.replace(clusters)
-      onChange()
+    declare: (file: string, declared: readonly StoredCluster[]): void => {
+      declaredNames = new Set(declared.map(({ name }) => nameKey(name)))
+      discoveries.replace(declared)
+      clusters.declare(file, declared)
     },
     /** Saves what was discovered about the declared clusters. */
-    close: (): void => declared.flush(),
+    close: (): void => discoveries.flush(),
     /** Detaches a cluster. Returns the IDs of the detached clusters that were evicted to make room. */
     detach: (id: string, identity: Detached['identity']): Result<readonly string[], 'internal'> => {
-      const leaving = storedClusters().flatMap(({ record: _record, ...stored }) =>
-        stored.id === id ? [{ ...stored, identity }] : [],
-      )
+      const leaving = clusters
+        .stored()
+        .flatMap(({ record: _record, ...stored }) => (stored.id === id ? [{ ...stored, identity }] : []))
       const all = [...detached(), ...leaving]
       const saved = saveDetached(all.slice(-DETACHED_MAX))
       const removed = saved.ok ? unregister(id) : saved
@@ -123,52 +112,47 @@ export function createRegistry(
     },
     /**
      * Adds a cluster. A registered one retains its name and position, and only its engine and record are updated. A
-     * detached one gets its earlier settings back.
+     * detached one gets its earlier settings back. `listing` overrides both, in the same write.
      */
-    add: ({ id, name, kind, engine, critical, group, createdAtMs }: ClusterInfo, record?: unknown): Outcome => {
+    add: (
+      { id, name, kind, engine, critical, group, createdAtMs }: ClusterInfo,
+      record?: unknown,
+      listing: Listing = {},
+    ): Outcome => {
       const existing = find(id)
       // The version comes from a member. An overlong one would fail validation at the next start, and the cluster
       // would be ignored.
       const updates = { engine: engine.slice(0, ENGINE_CHARACTERS_MAX), ...(record === undefined ? {} : { record }) }
       if (existing === undefined) {
         const { identity: _identity, ...former } = detached().find((each) => each.id === id) ?? { identity: null }
-        return save([...storedClusters(), { id, kind, critical, group, createdAtMs, ...former, name, ...updates }])
+        const added = withListing({ id, kind, critical, group, createdAtMs, ...former, name, ...updates }, listing)
+        return clusters.update((all) => [...all, added])
       }
-      if (declared.current.has(id)) {
-        declared.update({ ...existing, ...updates })
-        return ok(null)
-      }
-      return isDeepStrictEqual(existing, { ...existing, ...updates })
-        ? ok(null)
-        : save(storedClusters().map((each) => (each.id === id ? { ...each, ...updates } : each)))
+      if (!clusters.isDeclared(existing)) return change(id, (each) => withListing({ ...each, ...updates }, listing))
+      discoveries.update({ ...existing, ...updates })
+      return ok(null)
     },
     /** Returns the engine's record of a cluster, or null if there is none. */
     recordOf: (id: string): unknown => find(id)?.record ?? null,
     /** Removes a cluster, also from the detached clusters. */
     remove: (id: string): Outcome => {
-      declared.forget(id)
+      discoveries.forget(id)
       const others = detachedDocument.get().filter((each) => each.id !== id)
       const dropped = others.length < detachedDocument.get().length ? saveDetached(others) : ok(null)
       return dropped.ok ? unregister(id) : dropped
     },
-    rename: (id: string, name: string): Outcome<'not-found' | 'name-taken'> => {
-      if (nameTaken(name, id))
-        return fail('name-taken', `A cluster named ${name} already exists.`, 'Choose another name.')
-      return change(id, (stored) => ({ ...stored, name }))
-    },
-    group: (id: string, group: string | null) => change(id, (stored) => ({ ...stored, group })),
-    setCritical: (id: string, critical: boolean, approval?: boolean) =>
-      change(id, ({ approval: before, ...stored }) => ({
-        ...stored,
-        critical,
-        ...(critical && (approval ?? before) && { approval: true }),
-      })),
+    /** `approval` ends with `critical`. */
+    set: (id: string, listing: Omit<Listing, 'name'>) => set(id, listing),
+    rename: (id: string, name: string, others: Listing = {}): Outcome<'not-found' | 'name-taken'> =>
+      nameTaken(name, id)
+        ? fail('name-taken', `A cluster named ${name} already exists.`, 'Choose another name.')
+        : set(id, { ...others, name }),
     zonesOf: (id: string): ReadonlyMap<string, string> => new Map(find(id)?.zones),
     /** Reorders the stored clusters. Omitted IDs follow the given ones, in their current order. */
     order: (ids: readonly string[]): Outcome => {
-      const byId = new Map(storedClusters().map((each) => [each.id, each]))
+      const byId = new Map(clusters.stored().map((each) => [each.id, each]))
       const first = [...new Set(ids)].flatMap((id) => byId.get(id) ?? [])
-      return save([...first, ...storedClusters().filter((each) => !first.includes(each))])
+      return clusters.update((all) => [...first, ...all.filter((each) => !first.includes(each))])
     },
     /** Marks a cluster as deliberately stopped. Not persisted. */
     pause: (id: string, value: boolean): void => {

@@ -3,13 +3,15 @@ import * as v from 'valibot'
 import { clusterId, clusterName, nodeId } from '../../../../contract/fields'
 import { zoneName } from '../../../../contract/system'
 import type { Result } from '../../../../core/base'
+import { defineCollection } from '../../platform/resources'
 
-/** Storage for the cluster list. A data directory document satisfies it. */
-export interface RegistryDocument<Content = RegistryContent> {
+/** Storage for a list. A data directory document satisfies it. */
+export interface RegistryDocument<Content> {
   get(): Content
   set(content: Content): Result<null, string>
 }
 
+const LISTED_MAX = 1_000
 export const ENGINE_CHARACTERS_MAX = 100
 
 export const clusterFields = {
@@ -35,7 +37,7 @@ export const registrySchema = v.object({
         record: v.exactOptional(v.unknown()),
       }),
     ),
-    v.maxLength(1_000),
+    v.maxLength(LISTED_MAX),
   ),
 })
 /** `detached.json`: detached clusters whose history is retained in case they are attached again. */
@@ -50,5 +52,20 @@ export const detachedSchema = v.array(
   }),
 )
 export type Detached = v.InferOutput<typeof detachedSchema>[number]
-export type RegistryContent = v.InferOutput<typeof registrySchema>
-export type StoredCluster = RegistryContent['clusters'][number]
+export type StoredCluster = v.InferOutput<typeof registrySchema>['clusters'][number]
+
+export const clusterCollection = defineCollection<StoredCluster>({
+  kind: 'cluster',
+  stored: {
+    file: 'clusters',
+    open(document) {
+      const { isNew, get, set } = document('clusters.json', registrySchema, { version: 2, clusters: [] })
+      return { isNew, get: () => get().clusters, set: (clusters) => set({ version: 2, clusters }) }
+    },
+  },
+  key: ({ id }) => id,
+  name: ({ name }) => name,
+  countMax: LISTED_MAX,
+  sharing: 'this-server',
+  onDetach: 'remove',
+})

@@ -26,7 +26,10 @@ export interface DeclaredList {
   /** The clusters that the user attached or created, and those that a configuration file declares or has declared. */
   known(): { readonly stored: readonly KnownCluster[]; readonly declared: readonly KnownCluster[] }
   /** Replaces the declared clusters. One with the id of a stored cluster hides that. */
-  declare(clusters: readonly (KnownCluster & Pick<DeclaredTarget, 'critical' | 'approval' | 'group'>)[]): void
+  declare(
+    file: string,
+    clusters: readonly (KnownCluster & Pick<DeclaredTarget, 'critical' | 'approval' | 'group'>)[],
+  ): void
 }
 
 export interface Declaration {

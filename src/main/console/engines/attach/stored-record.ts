@@ -2,7 +2,8 @@
 import * as v from 'valibot'
 import { targetSchema, type PasswordFiles, type Target } from '../../../../contract/engines'
 import type { SecretStore } from '../../../../contract/ports'
-import { passwordFileOf, sealSecret, storedSecretSchema, unsealSecret } from '../../platform/stored-secret'
+import { passwordFileOf, storedSecretSchema, unsealSecret } from '../../platform/stored-secret'
+import { sealAndHold } from '../../platform/stored-secret/held'
 import type { Membership } from '../polling/membership'
 import { isPemText } from '../connection/tls'
 
@@ -102,12 +103,12 @@ export async function sealSecrets(
   files: PasswordFiles = {},
 ): Promise<Pick<EngineRecord, keyof PlaintextSecrets>> {
   return {
-    password: await sealSecret(store, secrets.password, files.password),
-    key: await sealSecret(store, secrets.key),
+    password: await sealAndHold(store, secrets.password, files.password),
+    key: await sealAndHold(store, secrets.key),
     ...(secrets.secondPassword !== null && {
-      secondPassword: await sealSecret(store, secrets.secondPassword, files.secondPassword),
+      secondPassword: await sealAndHold(store, secrets.secondPassword, files.secondPassword),
     }),
-    ...(secrets.dbPassword !== null && { dbPassword: await sealSecret(store, secrets.dbPassword, files.dbPassword) }),
+    ...(secrets.dbPassword !== null && { dbPassword: await sealAndHold(store, secrets.dbPassword, files.dbPassword) }),
   }
 }
 

@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
 import type { ClusterInfo } from '../../../../contract/clusters'
+import type { CommonErrorCode } from '../../../../contract/define'
 import { loginSchema, type Login } from '../../../../contract/engines'
 import { clusterId as clusterIdSchema, nodeId as nodeIdSchema } from '../../../../contract/fields'
 import {
@@ -18,10 +19,12 @@ import {
 import type { SecretStore } from '../../../../contract/ports'
 import { commandLine } from '../../../../contract/receivers'
 import { fail, ok, type Result } from '../../../../core/base'
-import type { Handlers } from '../../../../wire/handlers'
+import type { Caller, Handlers } from '../../../../wire/handlers'
 import type { SshConnectionPool } from '../../../ssh'
 import type { Logins, OperationsPorts } from '../ports'
-import { isUnsaved, sealSecret, storedSecretSchema, unsealSecret } from '../../platform/stored-secret'
+import { defineCollection, type Collection } from '../../platform/resources'
+import { isUnsaved, storedSecretSchema } from '../../platform/stored-secret'
+import { isMissing, readSecret, sealAndHold } from '../../platform/stored-secret/held'
 import { Managers, type ManagerPorts } from './managers'
 import { runScript, sshError } from './shell'
 
@@ -30,29 +33,30 @@ export { detectedManagersSchema } from './managers'
 const storedLoginSchema = v.object({ user: loginSchema.entries.user, password: storedSecretSchema })
 type StoredLogin = v.InferOutput<typeof storedLoginSchema>
 
-export const operationSettingsSchema = v.array(
-  v.object({
-    clusterId: clusterIdSchema,
-    mode: v.picklist(MODES),
-    manager: v.exactOptional(managerSettingSchema),
-    operator: v.nullable(storedLoginSchema),
-    replication: v.nullable(storedLoginSchema),
-    services: v.array(v.object({ nodeId: nodeIdSchema, service: serviceSchema })),
-  }),
-)
-type Stored = v.InferOutput<typeof operationSettingsSchema>[number]
-type Saved = Result<OperationSettings, 'not-found' | 'internal'>
+const entrySchema = v.object({
+  clusterId: clusterIdSchema,
+  mode: v.picklist(MODES),
+  manager: v.exactOptional(managerSettingSchema),
+  operator: v.nullable(storedLoginSchema),
+  replication: v.nullable(storedLoginSchema),
+  /** In a declared entry, `nodeId` may also be the member's name. */
+  services: v.array(v.object({ nodeId: nodeIdSchema, service: serviceSchema })),
+})
+export type StoredSettings = v.InferOutput<typeof entrySchema>
 
-export interface DeclaredOperationSettings extends Logins, Pick<OperationSettings, 'mode'> {
-  readonly manager: string
-  /** By member name or id. */
-  readonly members: readonly (readonly [string, { readonly service?: Service }])[]
-}
+export const operationSettingsCollection = defineCollection<StoredSettings>({
+  kind: 'setting of operations',
+  stored: { file: 'operation-settings', entry: entrySchema },
+  key: ({ clusterId }) => clusterId,
+  countMax: Infinity,
+  sharing: 'this-server',
+  onDetach: 'remove',
+})
 
 export interface OperationSettingsPorts extends ManagerPorts {
   /** Resolves once every cluster has been polled, or has had its time. */
   readonly polled: () => Promise<void>
-  readonly stored: { get(): readonly Stored[]; set(all: Stored[]): Result<null> }
+  readonly stored: Collection<StoredSettings>
   readonly secrets: SecretStore
   readonly cluster: (clusterId: string) => Pick<ClusterInfo, 'name' | 'isManaged'> | null | undefined
   readonly members: (clusterId: string) => readonly { readonly id: string; readonly name?: string }[]
@@ -73,9 +77,6 @@ const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}]/u
 export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' | 'logins' | 'shell'> {
   readonly managers: Managers
   readonly #ports: OperationSettingsPorts
-  /** Null: it could not be read. */
-  readonly #passwords = new WeakMap<StoredLogin, string | null>()
-  #declared: ReadonlyMap<string, DeclaredOperationSettings> = new Map()
   #isPrompting = false
 
   constructor(ports: OperationSettingsPorts) {
@@ -86,22 +87,22 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
   readonly handlers = {
     'operations.settings': async ({ clusterId }) => {
       const { operator, replication } = this.#find(clusterId)
-      for (const login of [operator, replication]) if (login) await this.#password(login)
+      for (const login of [operator, replication]) if (login) await readSecret(this.#ports.secrets, login.password)
       return this.#ports.cluster(clusterId) ? ok(this.settings(clusterId)) : NO_CLUSTER
     },
-    'operations.setMode': ({ clusterId, mode }) => this.#save(clusterId, { mode }),
+    'operations.setMode': ({ clusterId, mode }) => this.#changed(clusterId, { mode }),
     'operations.manager': ({ clusterId }) => this.#managerStatus(clusterId),
     'operations.setManager': async ({ clusterId, manager }) => {
       if (this.#ports.cluster(clusterId)?.isManaged) return MANAGED
-      const saved = this.#save(clusterId, { manager })
+      const saved = this.#changed(clusterId, { manager })
       if (!saved.ok) return saved
       if (manager === 'auto') this.managers.redetect(clusterId)
       return this.#managerStatus(clusterId)
     },
     'operations.setLogins': async ({ clusterId, operator, replication }, { caller }) => {
       if (this.#ports.cluster(clusterId)?.isManaged) return MANAGED
-      const seal = (login: NewLogin | null) => login && this.#seal(login, caller.channel === 'terminal')
-      return this.#save(clusterId, {
+      const seal = (login: NewLogin | null) => login && this.seal(login, caller.channel === 'terminal')
+      return this.#changed(clusterId, {
         ...(operator !== undefined && { operator: await seal(operator) }),
         ...(replication !== undefined && { replication: await seal(replication) }),
       })
@@ -112,19 +113,34 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
       if (cluster.isManaged) return MANAGED
       if (service && !this.#ports.members(clusterId).some(({ id }) => id === nodeId))
         return fail('not-found', 'The cluster has no such member.', 'It may have been removed.')
-      const isUnchanged = isDeepStrictEqual(service, this.settings(clusterId).services[nodeId])
-      if (service && !isUnchanged && caller.channel !== 'terminal' && !(await this.#promptForApproval(service))) {
-        const command = ['quorate', 'cluster', 'service', cluster.name, nodeId, ...serviceArguments(service).flat()]
-        return fail('not-approved', 'The commands were not approved.', `Run in a terminal: ${commandLine(command)}`)
-      }
+      const refusal =
+        service && (await this.whyUnapproved({ id: clusterId, name: cluster.name }, nodeId, service, caller))
+      if (refusal) return refusal
       const others = this.#find(clusterId).services.filter((each) => each.nodeId !== nodeId)
-      return this.#save(clusterId, { services: service ? [...others, { nodeId, service }] : others })
+      return this.#changed(clusterId, { services: service ? [...others, { nodeId, service }] : others })
     },
   } satisfies Handlers<typeof operationSettingsContract>
 
-  /** By the id of each declared cluster. These replace any stored settings of the same clusters. */
-  declare(settings: ReadonlyMap<string, DeclaredOperationSettings>): void {
-    this.#declared = settings
+  /** New host commands come from a terminal, or need the user's consent. */
+  async whyUnapproved(
+    cluster: Pick<ClusterInfo, 'id' | 'name'>,
+    nodeId: string,
+    service: Service,
+    { channel }: Caller,
+  ): Promise<Result<never, 'not-approved'> | null> {
+    const isUnchanged = isDeepStrictEqual(service, this.settings(cluster.id).services[nodeId])
+    if (isUnchanged || channel === 'terminal' || (await this.#promptForApproval(service))) return null
+    const command = ['quorate', 'cluster', 'service', cluster.name, nodeId, ...serviceArguments(service).flat()]
+    return fail('not-approved', 'The commands were not approved.', `Run in a terminal: ${commandLine(command)}`)
+  }
+
+  change(clusterId: string, change: Partial<StoredSettings>): Result<unknown, CommonErrorCode> {
+    return this.#ports.stored.set({ ...this.#find(clusterId), ...change })
+  }
+
+  async seal({ user, password, passwordFile }: NewLogin, mayNameFile: boolean): Promise<StoredLogin> {
+    const file = mayNameFile ? passwordFile : undefined
+    return { user, password: await sealAndHold(this.#ports.secrets, password || null, file) }
   }
 
   readonly settings = (clusterId: string): OperationSettings => {
@@ -134,9 +150,7 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
       mode,
       operatorUser: operator?.user ?? null,
       replicationUser: replication?.user ?? null,
-      lacksSecret: logins.some((login) =>
-        this.#passwords.has(login) ? this.#passwords.get(login) === null : isUnsaved(login.password),
-      ),
+      lacksSecret: logins.some(({ password }) => isMissing(password)),
       isInMemory: logins.some(({ password }) => isUnsaved(password)),
       services: Object.fromEntries(services.map(({ nodeId, service }) => [nodeId, service])),
     }
@@ -146,7 +160,7 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
   readonly logins = async (clusterId: string): Promise<Logins> => {
     const unseal = async (login: StoredLogin | null): Promise<Login | null> => {
       if (login === null) return null
-      const password = await this.#password(login)
+      const password = await readSecret(this.#ports.secrets, login.password)
       if (password !== null) return { user: login.user, password }
       throw new Error(`The password of ${login.user} is unavailable. Enter it again with \`quorate cluster operator\`.`)
     }
@@ -161,15 +175,8 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
     return runScript(connection.value, `${await prelude()}\n${script}`, signal, { isSpared: true })
   }
 
-  forget(clusterId: string): void {
-    this.managers.forget(clusterId)
-    const { stored } = this.#ports
-    const others = stored.get().filter((each) => each.clusterId !== clusterId)
-    if (others.length < stored.get().length) stored.set(others)
-  }
-
   #managerSetting(clusterId: string): string {
-    return (this.#declared.get(clusterId) ?? this.#find(clusterId)).manager ?? 'auto'
+    return this.#ports.stored.get(clusterId)?.manager ?? 'auto'
   }
 
   async #managerStatus(clusterId: string): Promise<Result<ManagerStatus, 'not-found'>> {
@@ -178,55 +185,24 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
     return this.#ports.cluster(clusterId) ? ok({ setting, manager: this.managers.of(clusterId) }) : NO_CLUSTER
   }
 
-  #fromDeclared(clusterId: string, { mode, operator, replication, members }: DeclaredOperationSettings): Stored {
-    const held = (login: Login | null): StoredLogin | null => {
-      if (login === null) return null
-      const entry: StoredLogin = { user: login.user, password: { kind: 'none' } }
-      this.#passwords.set(entry, login.password)
-      return entry
+  #find(clusterId: string): StoredSettings {
+    const { stored, cluster, members } = this.#ports
+    const entry = stored.get(clusterId)
+    if (entry === undefined) {
+      const mode = cluster(clusterId)?.isManaged ? 'operate' : 'read-only'
+      return { clusterId, mode, operator: null, replication: null, services: [] }
     }
-    const services = this.#ports.members(clusterId).flatMap(({ id, name }) => {
-      const service = members.find(([key]) => key === id || key === name)?.[1].service
-      return service ? [{ nodeId: id, service }] : []
+    if (!stored.isDeclared(entry)) return entry
+    const services = members(clusterId).flatMap(({ id, name }) => {
+      const found = entry.services.find(({ nodeId }) => nodeId === id || nodeId === name)
+      return found ? [{ ...found, nodeId: id }] : []
     })
-    return { clusterId, mode, operator: held(operator), replication: held(replication), services }
+    return { ...entry, services }
   }
 
-  #find(clusterId: string): Stored {
-    const declared = this.#declared.get(clusterId)
-    if (declared) return this.#fromDeclared(clusterId, declared)
-    return (
-      this.#ports.stored.get().find((each) => each.clusterId === clusterId) ?? {
-        clusterId,
-        mode: this.#ports.cluster(clusterId)?.isManaged ? 'operate' : 'read-only',
-        operator: null,
-        replication: null,
-        services: [],
-      }
-    )
-  }
-
-  #save(clusterId: string, change: Partial<Stored>): Saved {
-    const { stored, cluster } = this.#ports
-    if (!cluster(clusterId)) return NO_CLUSTER
-    const others = stored.get().filter((each) => each.clusterId !== clusterId)
-    const written = stored.set([...others, { ...this.#find(clusterId), ...change }])
-    return written.ok ? ok(this.settings(clusterId)) : fail('internal', written.error.message, written.error.hint)
-  }
-
-  async #seal({ user, password, passwordFile }: NewLogin, mayNameFile: boolean): Promise<StoredLogin> {
-    const file = mayNameFile ? passwordFile : undefined
-    const login = { user, password: await sealSecret(this.#ports.secrets, password || null, file) }
-    this.#passwords.set(login, password)
-    return login
-  }
-
-  /** A password that could not be read is tried again each time. */
-  async #password(login: StoredLogin): Promise<string | null> {
-    if (login.password.kind === 'none') return this.#passwords.get(login) ?? ''
-    const password = this.#passwords.get(login) ?? (await unsealSecret(this.#ports.secrets, login.password))
-    this.#passwords.set(login, password)
-    return password
+  #changed(clusterId: string, change: Partial<StoredSettings>): Result<OperationSettings, CommonErrorCode> {
+    const saved = this.#ports.cluster(clusterId) ? this.change(clusterId, change) : NO_CLUSTER
+    return saved.ok ? ok(this.settings(clusterId)) : saved
   }
 
   /** Allows one prompt at a time, so that a page cannot flood the screen with dialogs. */

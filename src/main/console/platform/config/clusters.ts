@@ -2,6 +2,7 @@
 import { kubernetesAddressesOf } from '../../../../contract/engines'
 import { nameKey } from '../../../../core/base'
 import type { Config, DeclaredCluster } from '../../../config'
+import { declareSettings } from '../../clusters/resource/declared'
 import type { Modules } from '../../module'
 
 /** Applies the keys `settings`, `rules` and `clusters`. All domains change in one step, so no poll sees a mixture. */
@@ -24,10 +25,6 @@ export async function declareClusters(config: Config, modules: Modules): Promise
     rules,
     byId((each) => each),
   )
-  modules.clusters.dependencies.declare(byId(({ dependsOn }) => (dependsOn === null ? null : idOf(dependsOn))))
-  modules.operations.settings.declare(byId((each) => each))
-  modules.clusters.placements.declare(byId(({ members }) => members))
-  modules.clusters.canaries.declare(byId(({ canary }) => canary))
-  modules.clusters.prometheus.declare(byId(({ prometheus }) => prometheus))
+  declareSettings(modules.platform.resources, file, clusters, idOf)
   modules.platform.settings.declare(file, settings)
 }

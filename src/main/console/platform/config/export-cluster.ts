@@ -5,12 +5,12 @@ import { addressOf, type EngineDescription } from '../../../../contract/engines'
 import { formatExactly } from '../../../../core/base'
 import type { MemberLocation } from '../../../../core/observation'
 import { compact, type Mapping, type Variables } from '../../../config/write'
-import type { canariesSchema } from '../../clusters/canary'
+import type { StoredCanary } from '../../clusters/canary'
 import type { EngineRecord } from '../../engines/attach/stored-record'
 import { isPemText } from '../../engines/connection/tls'
 import type { entrySchema } from '../../alerting/health/rule-registry'
-import type { operationSettingsSchema } from '../../operations/settings'
-import type { sourcesSchema } from '../../clusters/prometheus'
+import type { StoredSettings } from '../../operations/settings'
+import type { StoredSource } from '../../clusters/prometheus'
 import { passwordFileOf, type StoredSecret } from '../stored-secret'
 
 type RuleEntry = v.InferOutput<typeof entrySchema>
@@ -23,9 +23,9 @@ export interface StoredCluster {
   readonly locations: ReadonlyMap<string, MemberLocation>
   /** The name of an exported cluster. */
   readonly dependsOn: string | undefined
-  readonly operations: v.InferOutput<typeof operationSettingsSchema>[number] | undefined
-  readonly canary: v.InferOutput<typeof canariesSchema>[number] | undefined
-  readonly prometheus: v.InferOutput<typeof sourcesSchema>[number] | undefined
+  readonly operations: StoredSettings | undefined
+  readonly canary: StoredCanary | undefined
+  readonly prometheus: StoredSource | undefined
   readonly rules: readonly RuleEntry[]
 }
 

@@ -19,16 +19,16 @@ import {
   writeConfig,
   type Mapping,
 } from '../../../config/write'
-import { canariesSchema } from '../../clusters/canary'
+import { canaryCollection } from '../../clusters/canary'
 import type { OpenDocument } from '../data-directory'
-import { dependenciesSchema } from '../../clusters/dependencies'
+import { dependencyCollection } from '../../clusters/dependencies'
 import { NOTHING_PUBLISHED, storedInstancesSchema, storedPublishingSchema } from '../../traffic/discovery'
 import { engineOf } from '../../engines'
 import { recordSchema } from '../../engines/attach/stored-record'
 import { entrySchema } from '../../alerting/health/rule-registry'
-import { operationSettingsSchema } from '../../operations/settings'
+import { operationSettingsCollection } from '../../operations/settings'
 import type { Placements } from '../../clusters/placement'
-import { sourcesSchema } from '../../clusters/prometheus'
+import { prometheusCollection } from '../../clusters/prometheus'
 import type { Registry } from '../../clusters/registry'
 import type { Resources } from '../resources'
 import { exportCluster, exportRules, type StoredCluster } from './export-cluster'
@@ -60,14 +60,14 @@ function exportSettings(settings: Settings): Mapping {
 }
 
 function storedClusters(
-  { registry, placements, document }: ExportSources,
+  { registry, placements, resources }: ExportSources,
   rules: StoredCluster['rules'],
 ): StoredCluster[] {
   const attached = registry.list().filter(({ isManaged }) => !isManaged)
-  const operations = document('operation-settings.json', operationSettingsSchema, []).get()
-  const canaries = document('canaries.json', canariesSchema, []).get()
-  const sources = document('prometheus.json', sourcesSchema, []).get()
-  const dependencies = document('dependencies.json', dependenciesSchema, []).get()
+  const operations = resources.of(operationSettingsCollection).all()
+  const canaries = resources.of(canaryCollection).all()
+  const sources = resources.of(prometheusCollection).all()
+  const dependencies = resources.of(dependencyCollection).all()
   return attached.flatMap((info) => {
     const record = v.safeParse(recordSchema, info.isDeclared ? null : registry.recordOf(info.id))
     const engine = record.success ? engineOf(record.output.target) : null

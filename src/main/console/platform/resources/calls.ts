@@ -23,6 +23,9 @@ export interface CallsPorts {
 type Change = InputOf<(typeof resourcesContract)['resources.change']>
 type Target = Pick<Change, 'name' | 'revision'>
 
+/** Stands for a cluster that the caller may not see. */
+const HIDDEN_NAME = '•••'
+
 export class ResourceCalls {
   readonly #resource: Resource
   readonly #ports: CallsPorts
@@ -68,7 +71,7 @@ export class ResourceCalls {
 
   change({ spec, keepSecrets = false, ...target }: Change): Promise<Result<SavedResource>> {
     const found = this.#find(target.name)
-    const edit = new Edit(this.#schema, found.ok ? this.#specOf(found.value) : {}, spec)
+    const edit = new Edit(this.#schema, found.ok ? this.#specOf(found.value) : {}, spec, this.#resource)
     const { enabled, ...others } = edit.changes
     const changesMore = Object.keys(others).length > 0
     return this.#write('change', found, edit.changes, async (entry) => {
@@ -156,7 +159,11 @@ export class ResourceCalls {
   }
 
   #specOf(entry: object): Spec {
-    return this.#resource.specOf(entry, this.#ports.resources.clusters)
+    const { clusters } = this.#ports.resources
+    return this.#resource.specOf(entry, {
+      ...clusters,
+      nameOf: (clusterId) => (this.#visibleIds?.has(clusterId) === false ? HIDDEN_NAME : clusters.nameOf(clusterId)),
+    })
   }
 
   #itemOf(entry: object): ResourceItem {

@@ -42,6 +42,11 @@ export class Collection<Entry extends object = object> {
     return this.#merge().all
   }
 
+  /** Also those that declared ones hide. */
+  stored(): readonly Entry[] {
+    return this.#list.get()
+  }
+
   enabled(): readonly Entry[] {
     return this.all().filter(isEnabled)
   }
@@ -91,6 +96,19 @@ export class Collection<Entry extends object = object> {
     const index = stored.findIndex((each) => this.#definition.key(each) === key)
     const saved = this.#whyNotSet(entry) ?? this.#save(index < 0 ? [...stored, entry] : stored.with(index, entry))
     return saved.ok ? ok(entry) : saved
+  }
+
+  /** Stores the entry of a key, or with null removes it. */
+  assign(key: string, entry: Entry | null): Result<null, CommonErrorCode> {
+    const current = this.get(key)
+    const saved = entry ? this.set(entry) : this.remove(...(current ? [current] : []))
+    return saved.ok ? ok(null) : saved
+  }
+
+  /** Returns a function that brings back what is stored now. */
+  checkpoint(): () => Result<null, 'internal'> {
+    const before = this.#list.get()
+    return () => (this.#list.get() === before ? ok(null) : this.#save([...before]))
   }
 
   /** Removes all of these, or none. */

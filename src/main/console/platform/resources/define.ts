@@ -88,6 +88,11 @@ export interface Resource<Parsed = unknown, Entry extends object = object> exten
   readonly startsProcesses?: boolean
   /** Whether these changes need approval where the entry's cluster asks for that. Null: its removal. */
   approval?(changes: Spec | null): boolean
+  /**
+   * For a spec of independent parts: the other keys that a change of these has to parse. The rest may then hold a lost
+   * secret or a missing file. Default: all.
+   */
+  relatedKeys?(changed: readonly string[]): readonly string[]
   /** Default: a list under `plural`. Null: the file has no place for it. */
   readonly section?: Section<Parsed> | null
   /** Null if its cluster is not attached. Without this, the kind's module declares the entries itself. */

@@ -7,6 +7,7 @@ import { fail, ok, type Result } from '../../../../core/base'
 import type { Caller } from '../../../../wire/handlers'
 import { parseKeys } from '../../../config/parse'
 import { isPlainKey } from '../../../config/keys'
+import type { Resource } from './define'
 import { difference, KeptSecret, masked, patched, replaceKeys, valueAt } from './spec'
 
 const MISTAKES_MAX = 10
@@ -28,13 +29,19 @@ export class Edit<Parsed> {
   readonly #before: Spec
   readonly #patch: Spec
   readonly #after: Spec
+  /** The part of `#after` that is parsed. */
+  readonly #part: Spec
 
-  constructor(schema: v.GenericSchema<unknown, Parsed>, before: Spec, patch: Spec) {
+  constructor(schema: v.GenericSchema<unknown, Parsed>, before: Spec, patch: Spec, resource?: Pick<Resource, 'relatedKeys'>) {
     this.#schema = schema
     this.#before = before
     this.#patch = patch
     this.#after = patched(masked(before), patch)
     this.changes = difference(masked(before), this.#after)
+    const related = resource?.relatedKeys?.(Object.keys(this.changes))
+    this.#part = Object.fromEntries(
+      Object.entries(this.#after).filter(([key]) => key in this.changes || (related?.includes(key) ?? true)),
+    )
   }
 
   /** No file is read and no secret is unsealed for a caller that may not make the change. */
@@ -84,7 +91,7 @@ export class Edit<Parsed> {
 
   async #unsealed(secrets: SecretStore): Promise<Result<Spec>> {
     const values = new Map<string, string>()
-    for (const { path, value, marks } of fieldsOf(this.#schema, this.#after)) {
+    for (const { path, value, marks } of fieldsOf(this.#schema, this.#part)) {
       const kept = valueAt(this.#before, path)
       if (value !== STORED || !(kept instanceof KeptSecret || marks.includes('secret'))) continue
       const secret = kept instanceof KeptSecret ? await kept.read(secrets) : null
@@ -93,7 +100,7 @@ export class Edit<Parsed> {
       values.set(path.join('\0'), secret)
     }
     return ok(
-      replaceKeys(this.#after, (key, _value, above) => {
+      replaceKeys(this.#part, (key, _value, above) => {
         const secret = values.get([...above, key].join('\0'))
         return secret === undefined ? undefined : { [key]: secret }
       }),

@@ -1,0 +1,148 @@
+/** Tests a target and makes its record, for a new cluster or an attached one. It stores nothing. */
+import { randomBytes } from 'node:crypto'
+import type { ClusterInfo } from '../../../../contract/clusters'
+import type { ConnectionErrorCode, PasswordFiles, Target } from '../../../../contract/engines'
+import { fail, ok, type Result } from '../../../../core/base'
+import { withTimeoutOr } from '../../platform/time/with-timeout'
+import { unknownEngineError } from '../connection/errors'
+import { engineOf } from '../driver-table'
+import type { Engine } from '../engine'
+import { CONNECTION_TEST_TIMEOUT_MS } from '../limits'
+import { newMembership, type Membership } from '../polling/membership'
+import { tunnelsTo, type EnginesPorts } from '../ports'
+import { withActualEngine } from './actual-engine'
+import { Attachment } from './attachment'
+import { findPreviousClusterId, identityOf, type AttachedIdentity, type DetachedList } from './cluster-identity'
+import { runConnectionTest, type ConnectionTestResult } from './connection-test'
+import { sealSecrets, secretsOf, withoutSecrets, type EngineRecord } from './stored-record'
+import { ANOTHER_CLUSTER, membershipAfter } from './target-change'
+
+type Attempt<Value> = Promise<Result<Value, ConnectionErrorCode>>
+type Ports = EnginesPorts & { readonly clusters: DetachedList }
+
+interface TestedTarget extends ConnectionTestResult {
+  readonly engine: Engine
+}
+
+/** A connection that is tested, but not in use. It holds no socket. */
+export interface Prepared {
+  readonly attachment: Attachment
+  readonly isNew: boolean
+  /** No other attached cluster may have it. */
+  readonly identity: AttachedIdentity
+}
+
+export interface ChangeOptions {
+  /** The user vouches for the new addresses. */
+  readonly isConfirmed?: boolean
+  /** One of them must respond. Default: all. */
+  readonly endpointsToTest?: readonly string[]
+}
+
+export class Connector {
+  readonly #ports: Ports
+
+  constructor(ports: Ports) {
+    this.#ports = ports
+  }
+
+  withActualEngine(target: Target): Promise<Target> {
+    return withActualEngine(target, tunnelsTo(target, this.#ports), this.#ports.nowMs())
+  }
+
+  async test(target: Target): Attempt<TestedTarget> {
+    const engine = engineOf(target)
+    if (engine === null) {
+      const { code, message, hint } = unknownEngineError(target)
+      return fail(code, message, hint)
+    }
+    const tested = await runConnectionTest(engine, target, this.#ports.nowMs, tunnelsTo(target, this.#ports))
+    return tested.ok ? ok({ engine, ...tested.value }) : tested
+  }
+
+  async prepareNew(name: string, given: Target, files: PasswordFiles): Attempt<Prepared> {
+    const { clusters, nowMs } = this.#ports
+    const target = await this.withActualEngine(given)
+    const tested = await this.#requireAttachable(target)
+    if (!tested.ok) return tested
+    const { report, engine } = tested.value
+    const identity = {
+      engineClusterId: report.clusterId,
+      ...(target.via !== undefined && { via: target.via }),
+      addresses: [...target.endpoints, ...report.membersFound.map((member) => member.endpoint)],
+    }
+    const info: ClusterInfo = {
+      id:
+        findPreviousClusterId(clusters, engine.id, name, identity) ?? `${engine.id}-${randomBytes(6).toString('hex')}`,
+      name,
+      kind: engine.id,
+      isManaged: false,
+      engine: report.engine ?? engine.name,
+      critical: false,
+      group: null,
+      createdAtMs: nowMs(),
+      paused: false,
+    }
+    const attachment = await this.#open({ engine, info }, target, files, newMembership(target.endpoints))
+    return ok({ attachment, identity, isNew: true })
+  }
+
+  /** Fails unless the target leads to the same cluster. */
+  async prepareChange(
+    current: Attachment,
+    given: Target,
+    files: PasswordFiles,
+    { isConfirmed = false, endpointsToTest = given.endpoints }: ChangeOptions,
+  ): Attempt<Prepared> {
+    const { engine, record: before } = current
+    const target = engineOf(given)?.fork === engine.id ? await this.withActualEngine(given) : given
+    if (target.engine !== engine.id) return ANOTHER_CLUSTER
+    const tested = await this.#requireAttachable({ ...target, endpoints: [...endpointsToTest] })
+    if (!tested.ok) return tested
+    const membersAt = async (endpoint: string): Promise<string[]> =>
+      this.withTrial(await this.#open(current, target, {}, newMembership([endpoint])), ({ record }) =>
+        record.membership.members.flatMap(({ addresses }) => addresses),
+      )
+    const engineClusterId = tested.value.report.clusterId
+    const membership = await membershipAfter({ before, target, engineClusterId, isConfirmed, membersAt })
+    if (!membership.ok) return membership
+    const attachment = await this.#open(current, target, files, membership.value)
+    // Clusters that overlap already must still be able to change their logins.
+    const known = before.target.via === target.via ? identityOf(before).addresses : []
+    const addresses = target.endpoints.filter((each) => !known.includes(each))
+    return ok({ attachment, identity: { ...identityOf(attachment.record), addresses }, isNew: false })
+  }
+
+  /** Discovers the members on connections of its own, of which nothing is stored or published. */
+  async withTrial<Value>(of: Attachment, use: (trial: Attachment) => Value | Promise<Value>): Promise<Value> {
+    const clusters = { ...this.#ports.clusters, add: () => ok(null) }
+    const ports = { ...this.#ports, clusters, onObservation: () => undefined, onExpected: () => undefined }
+    const trial = await Attachment.open(ports, of.engine, of.info, of.record, of.target && secretsOf(of.target))
+    try {
+      await withTimeoutOr(trial.observed.discover(), 2 * CONNECTION_TEST_TIMEOUT_MS, undefined)
+      return await use(trial)
+    } finally {
+      trial.close()
+    }
+  }
+
+  async #requireAttachable(target: Target): Attempt<TestedTarget> {
+    const tested = await this.test(target)
+    return tested.ok && tested.value.failure !== null ? { ok: false, error: tested.value.failure } : tested
+  }
+
+  async #open(
+    { engine, info }: Pick<Attachment, 'engine' | 'info'>,
+    target: Target,
+    files: PasswordFiles,
+    membership: Membership,
+  ): Promise<Attachment> {
+    const secrets = secretsOf(target)
+    const record: EngineRecord = {
+      target: { ...withoutSecrets(target), engine: engine.id },
+      ...(await sealSecrets(this.#ports.secrets, secrets, files)),
+      membership,
+    }
+    return Attachment.open(this.#ports, engine, info, record, secrets)
+  }
+}

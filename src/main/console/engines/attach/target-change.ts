@@ -1,0 +1,73 @@
+/** Decides whether a changed target still leads to its cluster. */
+import { isDeepStrictEqual } from 'node:util'
+import { isSocketFile, type ConnectionTestReport, type Target } from '../../../../contract/engines'
+import { isLoopbackHost } from '../../../../contract/loopback'
+import { fail, ok, type Result } from '../../../../core/base'
+import { canonicalEndpoint, canonicalHost, newMembership, type Membership } from '../polling/membership'
+import { identityOf } from './cluster-identity'
+import type { EngineRecord } from './stored-record'
+
+export interface TargetChange {
+  readonly before: EngineRecord
+  readonly target: Target
+  /** The engine's cluster id at the new target. */
+  readonly engineClusterId: ConnectionTestReport['clusterId']
+  /** The user vouches for the new addresses. */
+  readonly isConfirmed: boolean
+  /** Returns the addresses of the members that are found through this endpoint alone. */
+  readonly membersAt: (endpoint: string) => Promise<readonly string[]>
+}
+
+export const ANOTHER_CLUSTER = fail(
+  'different-clusters',
+  'These endpoints belong to another cluster.',
+  'Attach it as a cluster of its own.',
+)
+
+const unconfirmed = (reason: string) =>
+  fail(
+    'different-clusters',
+    `${reason}, so it may lead to another cluster. That would get the routes and the history of this one.`,
+    'Attach another cluster on its own. If it is the same, set sameCluster to true in `quorate cluster change`.',
+  )
+
+const isOnOwnHost = (endpoint: string): boolean => isSocketFile(endpoint) || isLoopbackHost(canonicalHost(endpoint))
+const knownAddresses = (record: EngineRecord): string[] => identityOf(record).addresses.map(canonicalEndpoint)
+const newEndpoints = (before: EngineRecord, { endpoints }: Target): string[] =>
+  endpoints.filter((each) => !knownAddresses(before).includes(canonicalEndpoint(each)))
+const hasOtherRoute = (before: Target, target: Target): boolean =>
+  (['via', 'sshConfig', 'kubeconfig'] as const).some((key) => before[key] !== target[key])
+const trustOf = ({ tls }: Target): unknown => tls && [tls.ca, tls.serverName || null, tls.verify ?? 'full']
+
+/** True if a login that is sent to the new target may reach somebody else. */
+export const changesRecipients = (before: EngineRecord, target: Target): boolean =>
+  newEndpoints(before, target).length > 0 ||
+  hasOtherRoute(before.target, target) ||
+  (before.target.tls !== null && !isDeepStrictEqual(trustOf(before.target), trustOf(target)))
+
+/**
+ * Returns the membership to go on with. An equal cluster id proves nothing: some engines have one for all clusters,
+ * and a restored copy has that of its original. So each new endpoint must also lead to a known member.
+ */
+export async function membershipAfter(change: TargetChange): Promise<Result<Membership, 'different-clusters'>> {
+  const { before, target, engineClusterId, isConfirmed, membersAt } = change
+  const [{ membership }, known, given] = [before, knownAddresses(before), [...new Set(target.endpoints)]]
+  if (membership.engineClusterId !== null && engineClusterId !== membership.engineClusterId) return ANOTHER_CLUSTER
+  if (!isConfirmed && hasOtherRoute(before.target, target))
+    return unconfirmed('The tunnel or its configuration differs')
+  const checked = newEndpoints(before, target).map(async (endpoint) => {
+    // Every host has the same loopback addresses.
+    const isSameHost = before.target.endpoints.some(
+      (each) => canonicalHost(each) === canonicalHost(endpoint) || (isOnOwnHost(each) && isOnOwnHost(endpoint)),
+    )
+    const found = (await membersAt(endpoint)).filter((each) => isSameHost || !isOnOwnHost(each))
+    return found.some((each) => known.includes(canonicalEndpoint(each))) ? [] : [endpoint]
+  })
+  const strangers = (await Promise.all(checked)).flat()
+  if (!isConfirmed && strangers.length > 0)
+    return unconfirmed(`No known member is found through ${strangers.join(', ')}`)
+  // The whole cluster has moved, and what answers at the old addresses is no longer part of it.
+  if (given.every((each) => strangers.includes(each))) return ok({ ...newMembership(given), engineClusterId })
+  const answeredAt = Object.entries(membership.answeredAt).filter(([endpoint]) => given.includes(endpoint))
+  return ok({ ...membership, given, answeredAt: Object.fromEntries(answeredAt) })
+}

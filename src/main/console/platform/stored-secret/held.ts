@@ -1,0 +1,72 @@
+/** The text of stored secrets. It is held with the object that stores one, so it comes and goes with that entry. */
+import { createHmac, randomBytes } from 'node:crypto'
+import * as v from 'valibot'
+import type { SecretStore } from '../../../../contract/ports'
+import { isUnsaved, passwordFileOf, sealSecret, unsealSecret, type StoredSecret } from '.'
+
+/** A secret as fields of its entry. */
+export const sealedFields = {
+  /** Null if the system has no secret store; empty if there is no secret. */
+  sealed: v.nullable(v.string()),
+  /** The file to read a secret from that could not be sealed. */
+  file: v.exactOptional(v.string()),
+}
+type SealedFields = v.InferOutput<v.ObjectSchema<typeof sealedFields, undefined>>
+export type SecretHolder = StoredSecret | SealedFields
+
+/** Null: it could not be read. */
+const texts = new WeakMap<SecretHolder, string | null>()
+const FINGERPRINT_KEY = randomBytes(32)
+
+const fingerprintOf = (text: string): string => createHmac('sha256', FINGERPRINT_KEY).update(text).digest('hex')
+
+function holding<Holder extends SecretHolder>(holder: Holder, text: string | null): Holder {
+  texts.set(holder, text)
+  return holder
+}
+
+export function storedSecretOf(holder: SecretHolder): StoredSecret {
+  if ('kind' in holder) return holder
+  const { sealed, file } = holder
+  if (sealed === null) return { kind: 'memory', ...(file !== undefined && { file }) }
+  return sealed === '' ? { kind: 'none' } : { kind: 'sealed', sealed }
+}
+
+export const sealAndHold = async (store: SecretStore, text: string | null, file?: string): Promise<StoredSecret> =>
+  holding(await sealSecret(store, text, file), text)
+
+/** Returns the entry with its `sealedFields`. */
+export async function withSealed<Entry extends object>(
+  store: SecretStore,
+  entry: Entry,
+  text: string,
+  from?: string,
+): Promise<Entry & SealedFields> {
+  const secret = await sealSecret(store, text || null, from)
+  const [sealed, file] = [secret.kind === 'sealed' ? secret.sealed : text && null, passwordFileOf(secret)]
+  return holding({ ...entry, sealed, ...(file !== undefined && { file }) }, text)
+}
+
+/** For a secret of the configuration file, which is never unsealed. Entries differ if their secrets do. */
+export const withDeclared = <const Entry extends object>(entry: Entry, text: string): Entry & { sealed: string } =>
+  holding({ ...entry, sealed: text && fingerprintOf(text) }, text)
+
+/** Yields '' if there is no secret, and null if it is unavailable. That is tried again each time. */
+export async function readSecret(store: SecretStore, holder: SecretHolder): Promise<string | null> {
+  const stored = storedSecretOf(holder)
+  const text = stored.kind === 'none' ? '' : (texts.get(holder) ?? (await unsealSecret(store, stored)))
+  texts.set(holder, text)
+  return text
+}
+
+/** True if it ended with an earlier process, or could not be read the last time. */
+export const isMissing = (holder: SecretHolder): boolean =>
+  texts.has(holder) ? texts.get(holder) === null && hasSecret(holder) : isUnsaved(storedSecretOf(holder))
+
+export const hasSecret = (holder: SecretHolder): boolean => storedSecretOf(holder).kind !== 'none'
+
+/** Changes with what is stored, or else with what is held, and reveals nothing of the secret. */
+export function versionOf(holder: SecretHolder): string {
+  const [stored, text] = [storedSecretOf(holder), texts.get(holder)]
+  return stored.kind === 'sealed' ? stored.sealed : (passwordFileOf(stored) ?? (text ? fingerprintOf(text) : ''))
+}
