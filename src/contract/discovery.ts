@@ -207,6 +207,8 @@ export interface InstanceStatus extends Instance {
   /** Why the last check failed. */
   readonly error: string | null
   readonly isDeclared: boolean
+  /** False while its service is disabled. It is then not checked, and stays `pending`. */
+  readonly enabled?: boolean
 }
 
 export const LISTEN_RULE = 'Give a port, or an IP address and a port, such as 127.0.0.1:8600.'

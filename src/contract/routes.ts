@@ -96,7 +96,7 @@ export const routeFields = {
   callAs: v.exactOptional(serviceName),
 }
 
-export const routeSchema = v.object({ name: routeName, ...routeFields })
+export const routeSchema = v.object({ name: routeName, ...routeFields, enabled: v.exactOptional(v.boolean()) })
 export type Route = Readonly<v.InferOutput<typeof routeSchema>>
 
 /** Returns why the fields do not fit together, or null. */
@@ -184,7 +184,7 @@ export type RouteErrorCode = (typeof ROUTE_ERRORS)[number]
 /**
  * - `holding`: new connections wait for a planned switchover.
  * - `empty`: the proxy runs, and has nobody to connect to.
- * - `stopped`: the proxy does not run, and this console does not start it.
+ * - `stopped`: the proxy does not run, and this console does not start it, or the route is disabled.
  * - `unknown`: the proxy could not be asked, or has not been yet.
  */
 export const ROUTE_STATES = ['serving', 'holding', 'empty', 'failed', 'stopped', 'unknown'] as const

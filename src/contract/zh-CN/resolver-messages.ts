@@ -45,6 +45,7 @@ export default {
   'resolve.member.lag-unknown': '无法以上限所用的单位得知其复制延迟。',
   'resolve.service.healthy': '{total} 个实例中有 {count} 个通过检查。',
   'resolve.service.failing': '没有实例通过检查。',
+  'resolve.service.disabled': '该服务已停用。',
   'resolve.service.no-tag': '没有实例带有标签 {tag}。',
   'resolve.instance.passing': '通过检查。',
   'resolve.instance.unchecked': '未设置检查。',

@@ -73,7 +73,8 @@ const targetsOf = ({ targets }: RouteStatus): string =>
     .join(', ')
 const placeOf = ({ listen, host }: Route): string => (host === undefined ? listen : `${listen} on ${host}`)
 
-function warningsOf({ name, state, problem, targets, reasons, failover }: RouteStatus): string[] {
+function warningsOf({ name, state, problem, targets, reasons, failover, enabled }: RouteStatus): string[] {
+  if (enabled === false) return state === 'stopped' ? [] : [`! ${name}: It is disabled, but its proxy may still run.\n`]
   return [
     ...(problem ? [`${problem.message} ${problem.hint ?? ''}`] : []),
     ...(state === 'stopped' ? ['Its proxy does not run. The window or `quorate serve` starts it.'] : []),
@@ -147,7 +148,7 @@ const list: Work = async (client, nameOf) => {
       name,
       route.serveAs === undefined ? placeOf(route) : `${placeOf(route)} as ${route.serveAs}`,
       route.callAs === undefined ? subject : `${subject}, as ${route.callAs}`,
-      state === 'serving' && route.isStale ? 'serving (stale)' : state,
+      route.enabled === false ? 'disabled' : state === 'serving' && route.isStale ? 'serving (stale)' : state,
       targetsOf(route) || '-',
       String(traffic?.connections ?? '-'),
       String(traffic?.errors ?? '-'),

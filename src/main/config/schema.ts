@@ -5,13 +5,11 @@ import { sectionOf } from '../console/platform/resources'
 import { RESOURCES } from '../console/resources'
 import { clustersSection } from './clusters'
 import { drainGuardSection } from './drain-guard'
-import { discoverySection, servicesSection } from './discovery'
+import { discoverySection } from './discovery'
 import { optional, type Source } from './fields'
 import { haSection } from './ha'
 import { oidcSection } from './oidc'
 import { heartbeatSection, receiversSection } from './receivers'
-import { meshSection } from './mesh'
-import { routesSection } from './routes'
 import { rulesSection } from './rules'
 import { serverSection } from './server'
 import { settingsSection } from './settings'
@@ -26,7 +24,6 @@ export const configSchema = (source: Source) =>
     settings: optional(settingsSection, 'Polling, history and language.'),
     clusters: optional(clustersSection(source), 'The clusters to observe.'),
     rules: optional(rulesSection, 'Changes to the alert rules for all clusters, by code.'),
-    services: optional(servicesSection, 'Your own services, whose healthy instances resolve like members.'),
     discovery: optional(
       discoverySection(source),
       'Publishes where each name points: by DNS, HTTP checks or a catalog.',
@@ -39,8 +36,6 @@ export const configSchema = (source: Source) =>
       drainGuardSection(source),
       'A webhook that holds back Kubernetes evictions which stop writes.',
     ),
-    routes: optional(routesSection(source), 'Ports of HAProxy that lead to the right member.'),
-    mesh: optional(meshSection, 'The rules of the service mesh.'),
     functionSettings: optional(functionSettingsSection, 'The overall limit of functions, and their prices.'),
     ha: optional(haSection(source), 'Several servers with this file, which elect one to notify and to run operations.'),
   })

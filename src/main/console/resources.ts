@@ -3,5 +3,15 @@ import { tokenResource } from './access/tokens/resource'
 import { functionResource } from './functions/resource'
 import type { Resource } from './platform/resources'
 import { siteResource } from './sites/resource'
+import { serviceResource } from './traffic/discovery/resource'
+import { meshRuleResource } from './traffic/routes/mesh/resource'
+import { routeResource } from './traffic/routes/resource'
 
-export const RESOURCES: readonly Resource[] = [tokenResource, functionResource, siteResource]
+export const RESOURCES: readonly Resource[] = [
+  tokenResource,
+  functionResource,
+  siteResource,
+  serviceResource,
+  routeResource,
+  meshRuleResource,
+]

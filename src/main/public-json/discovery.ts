@@ -14,7 +14,7 @@ export const publicAnswer = ({ endpoints, excluded, reason, isStale, via }: Answ
   excluded: excluded.map(withText),
 })
 
-export const publicInstance = ({ name, address, tags, check, health, error, isDeclared }: InstanceStatus) => ({
+export const publicInstance = ({ name, address, tags, check, health, error, isDeclared, enabled }: InstanceStatus) => ({
   name,
   address,
   tags,
@@ -22,4 +22,5 @@ export const publicInstance = ({ name, address, tags, check, health, error, isDe
   health,
   error,
   isDeclared,
+  enabled: enabled ?? true,
 })

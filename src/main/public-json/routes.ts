@@ -20,6 +20,7 @@ export const publicRoute = (route: RouteStatus, nameOf: NameOf) => ({
   serveAs: route.serveAs ?? null,
   callAs: route.callAs ?? null,
   isDeclared: route.isDeclared,
+  enabled: route.enabled ?? true,
   state: route.state,
   error: route.problem && { ...route.problem, hint: route.problem.hint ?? null },
   reason: route.reasons.map(formatInEnglish).join(' '),

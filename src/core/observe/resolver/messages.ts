@@ -46,6 +46,7 @@ export const RESOLVER_MESSAGE_PARAMETERS = {
   'resolve.member.lag-unknown': [],
   'resolve.service.healthy': ['count', 'total'],
   'resolve.service.failing': [],
+  'resolve.service.disabled': [],
   'resolve.service.no-tag': ['tag'],
   'resolve.instance.passing': [],
   'resolve.instance.unchecked': [],
@@ -122,6 +123,7 @@ export const RESOLVER_MESSAGES_EN = {
   'resolve.service.healthy':
     '{count} of {total} instances passes its check. | {count} of {total} instances pass their checks.',
   'resolve.service.failing': 'No instance passes its check.',
+  'resolve.service.disabled': 'The service is disabled.',
   'resolve.service.no-tag': 'No instance has the tag {tag}.',
   'resolve.instance.passing': 'Passes its check.',
   'resolve.instance.unchecked': 'Has no check.',

@@ -30,7 +30,8 @@ function checkText({ check }: InstanceStatus): string {
   return `${check.kind === 'http' ? check.url : `tcp://${check.address}`} every ${formatExactly(check.intervalMs)}`
 }
 
-const healthText = ({ health, error }: InstanceStatus): string => (error === null ? health : `${health} (${error})`)
+const healthText = ({ health, error, enabled }: InstanceStatus): string =>
+  enabled === false ? 'disabled' : error === null ? health : `${health} (${error})`
 
 function checkKey(name: string, address?: string): Result<never> | null {
   if (!v.is(serviceName, name)) return fail('usage', 'The name is not valid.', LABEL_RULE)
@@ -58,7 +59,9 @@ async function register(
   const status = registered.value
   if (!isLive) warn('No console is running. The instance is checked and served once one is.')
   const next =
-    status.check.kind === 'ttl' && status.health === 'pending' ? ' It is healthy from its first heartbeat.' : ''
+    status.check.kind === 'ttl' && status.health === 'pending' && status.enabled !== false
+      ? ' It is healthy from its first heartbeat.'
+      : ''
   return messageOutcome(`Registered ${status.name} at ${status.address}: ${healthText(status)}.${next}`, {
     instance: publicInstance(status),
   })

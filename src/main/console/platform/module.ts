@@ -85,7 +85,7 @@ export class PlatformModule implements Module {
 
   handlers() {
     const { notices, settings, document, resources } = this
-    const { clusters, alerting, traffic, access, engines } = this.#modules
+    const { clusters, alerting, access, engines } = this.#modules
     this.#statuses = createTopic<SystemStatus>()
     return {
       ...this.metrics.handlers,
@@ -99,8 +99,6 @@ export class PlatformModule implements Module {
         document,
         settings: settings.get(),
         receivers: alerting.receivers.handlers['receivers.list']().value,
-        routes: traffic.routes.stored(),
-        meshRules: traffic.mesh.rules(),
       })),
     }
   }

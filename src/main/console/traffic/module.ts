@@ -4,8 +4,11 @@ import type { ClusterUpdate } from '../clusters/live'
 import type { Module, Modules } from '../module'
 import { runsForCommand } from '../options'
 import { openDiscovery, type Discovery } from './discovery/handlers'
+import { serviceResource } from './discovery/resource'
 import type { Mesh, Routes } from './routes'
-import { declareRoutes, openRoutes } from './routes/handlers'
+import { openRoutes } from './routes/handlers'
+import { meshRuleResource, meshRulesIn } from './routes/mesh/resource'
+import { routeResource } from './routes/resource'
 
 export class TrafficModule implements Module {
   readonly discovery: Discovery
@@ -14,7 +17,7 @@ export class TrafficModule implements Module {
   readonly #modules: Modules
 
   constructor(modules: Modules) {
-    const { options, directory, document, ha, notices } = modules.platform
+    const { options, directory, document, ha, notices, resources } = modules.platform
     const { registry, live, recorder, activeRecorder } = modules.clusters
     const { engines } = modules.engines
     this.#modules = modules
@@ -27,12 +30,14 @@ export class TrafficModule implements Module {
       health: modules.alerting.health,
       ha,
       notices,
+      services: resources.of(serviceResource),
       latestRun: (clusterId) => modules.operations.operations.latestRun(clusterId),
       viaOf: (clusterId) => engines.targetOf(clusterId)?.via,
     })
     ;[this.routes, this.mesh] = openRoutes({
       options,
       directory,
+      resources,
       document,
       ha,
       registry,
@@ -42,6 +47,9 @@ export class TrafficModule implements Module {
       managed: modules.managed.clusters,
       record: (event) => activeRecorder?.event(event),
     })
+    resources.control(serviceResource, this.discovery.services.controller)
+    resources.control(routeResource, this.routes.controller)
+    resources.control(meshRuleResource, this.mesh.controller)
   }
 
   handlers() {
@@ -49,9 +57,8 @@ export class TrafficModule implements Module {
   }
 
   configure(config: Config): void {
-    this.discovery.declare(config.file, config.discovery ?? {}, config.services ?? [])
-    this.mesh.declare(config.file, config.mesh?.rules ?? [])
-    declareRoutes(config, this.routes, this.#modules.clusters.registry)
+    this.discovery.publishers.declare(config.file, config.discovery ?? {})
+    this.mesh.configure(config.file, meshRulesIn({ ...config }))
   }
 
   start(): Promise<void> {

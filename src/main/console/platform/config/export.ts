@@ -3,14 +3,12 @@ import path from 'node:path'
 import * as v from 'valibot'
 import type { ExportedConfig } from '../../../../contract/config'
 import type { Receiver } from '../../../../contract/receivers'
-import type { Route } from '../../../../contract/routes'
 import { SETTINGS_DEFAULTS, type Settings } from '../../../../contract/system'
 import { formatExactly, UNIT_MS } from '../../../../core/base'
 import type { Config } from '../../../config'
-import { exportPublishing, exportServices } from '../../../config/discovery'
+import { exportPublishing } from '../../../config/discovery'
 import { isMapping } from '../../../config/keys'
 import { exportReceivers } from '../../../config/receivers'
-import { exportRoute } from '../../../config/routes'
 import {
   compact,
   relativeFilesIn,
@@ -22,7 +20,7 @@ import {
 import { canaryCollection } from '../../clusters/canary'
 import type { OpenDocument } from '../data-directory'
 import { dependencyCollection } from '../../clusters/dependencies'
-import { NOTHING_PUBLISHED, storedInstancesSchema, storedPublishingSchema } from '../../traffic/discovery'
+import { NOTHING_PUBLISHED, storedPublishingSchema } from '../../traffic/discovery'
 import { engineOf } from '../../engines'
 import { recordSchema } from '../../engines/attach/stored-record'
 import { entrySchema } from '../../alerting/health/rule-registry'
@@ -32,7 +30,6 @@ import { prometheusCollection } from '../../clusters/prometheus'
 import type { Registry } from '../../clusters/registry'
 import type { Resources } from '../resources'
 import { exportCluster, exportRules, type StoredCluster } from './export-cluster'
-import type { MeshRule } from '../../../../core/mesh'
 
 export interface ExportSources {
   readonly resources: Resources
@@ -42,9 +39,6 @@ export interface ExportSources {
   readonly document: OpenDocument
   readonly settings: Settings
   readonly receivers: readonly Receiver[]
-  readonly routes: readonly Route[]
-  /** Declared and stored. */
-  readonly meshRules: readonly MeshRule[]
 }
 
 const mappingsIn = (list: unknown): Mapping[] => (Array.isArray(list) ? list.filter(isMapping) : [])
@@ -104,25 +98,10 @@ function storedReceivers({ registry, receivers }: ExportSources): ReturnType<typ
   )
 }
 
-/** Leaves out the routes of a cluster that the file does not declare. */
-const storedRoutes = ({ registry, routes }: ExportSources): object[] =>
-  routes.flatMap((route) => {
-    const cluster = registry.list().find(({ id, isManaged }) => id === route.clusterId && !isManaged)
-    return route.clusterId !== null && cluster === undefined ? [] : exportRoute(route, cluster?.name ?? null)
-  })
-
-function discoverySections({ document, config }: ExportSources, written: Mapping, variables: Variables): Mapping {
+function discoverySections({ document }: ExportSources, written: Mapping, variables: Variables): Mapping {
   const stored = document('discovery.json', storedPublishingSchema, NOTHING_PUBLISHED).get()
-  const isDeclared = (name: string): boolean => config?.services?.some((each) => each.name === name) === true
-  const instances = document('services.json', storedInstancesSchema, []).get()
   const declared = isMapping(written['discovery']) ? written['discovery'] : {}
-  return {
-    services: [
-      ...mappingsIn(written['services']),
-      ...exportServices(instances.filter(({ name }) => !isDeclared(name))),
-    ],
-    discovery: { ...exportPublishing(stored, Object.keys(declared), variables), ...declared },
-  }
+  return { discovery: { ...exportPublishing(stored, Object.keys(declared), variables), ...declared } }
 }
 
 export function exportConfig(sources: ExportSources): ExportedConfig {
@@ -149,8 +128,6 @@ export function exportConfig(sources: ExportSources): ExportedConfig {
       ...mappingsIn(receivers).map((each) => withoutSecretUrl(each, String(each['name']), variables)),
       ...(stored.receivers ?? []),
     ],
-    routes: [...mappingsIn(written['routes']), ...storedRoutes(sources)],
-    mesh: sources.meshRules.length > 0 ? { rules: sources.meshRules } : undefined,
     heartbeat: isMapping(heartbeat) ? withoutSecretUrl(heartbeat, 'heartbeat', variables) : stored.heartbeat,
   }
   const missing = { variables: [...variables.names], files: relativeFilesIn(stored) }

@@ -1,5 +1,6 @@
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
+import { marked } from '../../../../contract/marks'
 import { ok } from '../../../../core/base'
 import { createTopic } from '../../../../wire/topic'
 import { SharedLists } from './lists'
@@ -7,7 +8,13 @@ import type { KeyValue, Store, Transaction } from './ports'
 import { Replica } from './replica'
 
 const schema = v.array(
-  v.object({ id: v.string(), note: v.string(), clusterId: v.optional(v.string()), enabled: v.optional(v.boolean()) }),
+  v.object({
+    id: v.string(),
+    note: v.string(),
+    clusterId: v.optional(v.string()),
+    enabled: v.optional(v.boolean()),
+    path: v.optional(marked(v.string(), 'local')),
+  }),
 )
 const entry = (id: string, note = '') => ({ id, note })
 const settle = (): Promise<void> => new Promise(setImmediate)
@@ -208,4 +215,16 @@ test.each([
   await settle()
   expect(one.list.get()).toEqual([entry('a', 'kept')])
   expect(one.warnings).toHaveLength(1)
+})
+
+test('a server takes no name of a local file from another', async () => {
+  const [store, own] = [memoryStore(), { ...entry('x'), path: '/own' }]
+  const [one, two, fresh] = [server([own]), server([own]), server()]
+  for (const each of [one, two, fresh]) await each.join(store)
+  expect([fresh.ids(), fresh.warnings[0]]).toEqual([[], expect.stringContaining('names a local file')])
+  for (const change of [{ note: 'taken' }, { path: '/other' }]) {
+    one.list.set([{ ...own, ...change }])
+    await settle()
+    expect(two.list.get()).toEqual([{ ...own, note: 'taken' }])
+  }
 })

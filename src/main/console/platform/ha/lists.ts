@@ -7,6 +7,7 @@ import { randomBytes } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
 import type { OpenSharedList, SharedList } from '../../../../contract/ha'
+import { fieldsOf } from '../../../../contract/marks'
 import type { Log } from '../../../../contract/ports'
 import { fromJson, ok, toJson, type Result } from '../../../../core/base'
 import { createTopic, type Topic } from '../../../../wire/topic'
@@ -292,14 +293,30 @@ export class SharedLists {
     }
   }
 
-  #read({ prefix, schema }: List, key: string): Identified | undefined {
+  #read(list: List, key: string): Identified | undefined {
+    const { prefix, schema } = list
     const stored = this.#ports.replica.get(key)
     if (stored === undefined) return undefined
     const parsed = v.safeParse(schema, [this.#decode(stored.value)])
     const entry = parsed.success ? parsed.output[0] : undefined
-    if (entry !== undefined && keyOf(prefix, entry) === key) return entry
+    if (entry !== undefined && keyOf(prefix, entry) === key) return this.#withoutForeignFiles(list, entry)
     this.#ports.log.warn(`The entry ${JSON.stringify(key.slice(0, 200))} in etcd is invalid, and is ignored.`)
     return undefined
+  }
+
+  /** etcd never names a file or a command of this server. In place of such an entry, the server keeps its own. */
+  #withoutForeignFiles({ name, isEdited, schema, entries }: List, entry: Identified): Identified | undefined {
+    const localsOf = (each?: Identified): string[] =>
+      fieldsOf(schema, [each]).flatMap(({ path, value, marks }) =>
+        value && marks.includes('local') ? toJson([path, value]) : [],
+      )
+    const named = isEdited ? localsOf(entry) : []
+    if (named.length === 0) return entry
+    const own = entries.find(({ id }) => id === entry.id)
+    if (named.every((each) => localsOf(own).includes(each))) return entry
+    const subject = `The entry ${JSON.stringify(entry.id.slice(0, 200))} of the ${name} in etcd`
+    this.#ports.log.warn(`${subject} names a local file, and is ignored. Declare it in the configuration file.`)
+    return own
   }
 
   #encode(entry: unknown): Buffer | undefined {

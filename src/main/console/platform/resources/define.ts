@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import type { Access } from '../../../../contract/define'
+import type { OpenSharedList } from '../../../../contract/ha'
 import { marked } from '../../../../contract/marks'
 import type { Spec } from '../../../../contract/resources'
 import type { Result } from '../../../../core/base'
@@ -29,7 +30,7 @@ export interface CollectionDefinition<Entry extends object = object> {
   } & (
     | { readonly entry: v.GenericSchema<unknown, Entry> }
     /** For a file that is more than a list. */
-    | { open(document: OpenDocument): StoredList<Entry> }
+    | { open(document: OpenDocument, openShared: OpenSharedList): StoredList<Entry> }
   )
   /** The identity, which a change keeps. A declared entry hides a stored one with the same key. */
   key(entry: Entry): string

@@ -123,7 +123,7 @@ export class Resources {
 
   #open({ stored, sharing }: CollectionDefinition): StoredList<object> {
     const { document, openShared } = this.#ports
-    if ('open' in stored) return stored.open(document)
+    if ('open' in stored) return stored.open(document, openShared)
     return sharing === 'all-servers'
       ? openShared(stored.file, v.array(stored.entry as v.GenericSchema<unknown, { id: string }>), { isEdited: true })
       : document(`${stored.file}.json`, v.array(stored.entry), [])

@@ -6,11 +6,12 @@ import { fail, ok, type Result } from '../../../../core/base'
 import type { ClusterMoment } from '../../../../core/observation'
 import { DEFAULT_THRESHOLDS, INITIAL_DERIVATION_STATE } from '../../../../core/observe'
 import type { CallContext } from '../../../../wire/handlers'
+import { Collection } from '../../platform/resources'
 import { Discovery, type DiscoveryPorts } from './discovery'
 import type { Incumbent } from './incumbents'
 import { probe } from './probe'
 import { NOTHING_PUBLISHED } from './publishers'
-import type { StoredInstance } from './services'
+import { serviceResource, type Service } from './resource'
 
 export const CONTEXT = {} as CallContext
 
@@ -33,7 +34,7 @@ function inMemory<Content>(initial: Content) {
 export const newDisk = () => ({
   events: [] as RecordedEvent[],
   moments: [] as ClusterMoment[],
-  storedInstances: inMemory<StoredInstance[]>([]),
+  storedServices: inMemory<Service[]>([]),
   storedIncumbents: inMemory<Incumbent[]>([]),
   down: new Set<string>(),
   storedPublishing: inMemory(NOTHING_PUBLISHED),
@@ -46,8 +47,10 @@ export async function startDiscovery(ports: Partial<DiscoveryPorts> = {}, disk =
     return { moment: { ...moment, atMs }, thresholds: DEFAULT_THRESHOLDS, prior: INITIAL_DERIVATION_STATE }
   }
   const nothing = (): undefined => undefined
+  const services = new Collection(serviceResource, disk.storedServices)
   const discovery = new Discovery({
     ...disk,
+    services,
     probe,
     isResident: true,
     flags: {},
@@ -77,6 +80,7 @@ export async function startDiscovery(ports: Partial<DiscoveryPorts> = {}, disk =
   await discovery.start()
   return {
     discovery,
+    services,
     disk,
     register: async (draft: InstanceDraft) =>
       discovery.handlers['services.register'](valueOf(parseInstance(draft)), CONTEXT),

@@ -117,10 +117,24 @@ describe('a service', () => {
   ])('is refused with %j', (change) => expect(parseInstance({ ...web, ...change }).ok).toBe(false))
 
   it('may not take the name of a cluster, nor change a declared one', async () => {
-    const { register, discovery } = await startDiscovery()
-    discovery.declare('quorate.yaml', {}, [valueOf(parseInstance({ ...web, check: 'none' }))])
+    const { register, services } = await startDiscovery()
+    services.declare('quorate.yaml', [{ name: 'web', instances: [valueOf(parseInstance({ ...web, check: 'none' }))] }])
     expect(await register({ ...web, name: 'Orders-DB' })).toMatchObject({ error: { code: 'name-taken' } })
     expect(await register(web)).toMatchObject({ error: { code: 'declared' } })
+  })
+
+  it('keeps its name while it is disabled, without checks, answers or an alert', async () => {
+    const probe = vi.fn(() => Promise.resolve('refused'))
+    const { register, discovery, services, disk } = await startDiscovery({ probe })
+    await register(web)
+    expect(disk.down.size).toBe(1)
+    services.update((all) => all.map((each) => ({ ...each, enabled: false })))
+    expect(await register({ ...web, address: '127.0.0.1:2' })).toMatchObject({ value: { enabled: false } })
+    expect(valueOf(discovery.resolve({ service: 'web' }))).toMatchObject({
+      endpoints: [],
+      reason: { key: 'resolve.service.disabled' },
+    })
+    expect([disk.down.size, probe.mock.calls.length, discovery.find('web')?.clusterId]).toEqual([0, 1, null])
   })
 
   it('changes its health only at the thresholds, and keeps it when it is registered again', async () => {

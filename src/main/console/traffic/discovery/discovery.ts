@@ -1,11 +1,5 @@
 /** Answers queries for clusters and services alike, and tells subscribers and publishers of each change. */
-import {
-  DNS_ZONE,
-  type discoveryContract,
-  type DiscoveryName,
-  type Instance,
-  type Query,
-} from '../../../../contract/discovery'
+import { DNS_ZONE, type discoveryContract, type DiscoveryName, type Query } from '../../../../contract/discovery'
 import { ok, type Result } from '../../../../core/base'
 import { emptyAnswer, type Answer, type HealthIssue } from '../../../../core/observe'
 import type { Handlers } from '../../../../wire/handlers'
@@ -22,18 +16,17 @@ import type { Directory } from './directory'
 import { rivalIssues } from './issues'
 import { assignLabels, type Named } from './labels'
 import { Moves, type MovePorts } from './moves'
-import { Publishers, type DeclaredPublishing, type PublisherPorts } from './publishers'
+import { Publishers, type PublisherPorts } from './publishers'
 import { instanceEndpoint, Services, type ServicePorts } from './services'
 
 export interface DiscoveryPorts
   extends
     ClusterPorts,
     MovePorts,
-    Pick<ServicePorts, 'probe' | 'isResident' | 'shared'>,
+    Pick<ServicePorts, 'services' | 'probe' | 'isResident' | 'shared'>,
     Omit<PublisherPorts, 'stored' | 'directory'> {
   /** Oldest first. */
   readonly clusters: () => readonly { readonly id: string; readonly name: string; readonly paused: boolean }[]
-  readonly storedInstances: ServicePorts['stored']
   readonly storedPublishing: PublisherPorts['stored']
   /** The services whose alert an earlier console has left open. */
   readonly downServices: () => readonly string[]
@@ -55,7 +48,7 @@ export class Discovery implements Directory {
   readonly confirmVerb: ReturnType<typeof confirmVerb>
   readonly #ports: DiscoveryPorts
   readonly #clusters: ClusterResolutions
-  readonly #services: Services
+  readonly services: Services
   readonly #moves: Moves
   readonly #subscriptions = new Map<string, Set<Subscription>>()
   /** What the publishers were last told of, by subject. */
@@ -69,15 +62,14 @@ export class Discovery implements Directory {
     this.confirmVerb = confirmVerb(this.#clusters)
     this.#moves = new Moves(ports)
     this.publishers = new Publishers({ ...ports, stored: ports.storedPublishing, directory: this })
-    this.#services = new Services({
+    this.services = new Services({
       ...ports,
-      stored: ports.storedInstances,
       isClusterLabel: (name) => this.find(name) !== undefined,
       lastAddresses: (name) => this.#moves.instancesAt(name, null)?.map(({ address }) => address) ?? [],
       onChange: (name) => this.#onServiceChange(name),
     })
     this.handlers = {
-      ...this.#services.handlers,
+      ...this.services.handlers,
       ...this.publishers.handlers,
       'discovery.names': ({ atMs }) => {
         const gone = (atMs === undefined ? [] : this.#moves.servicesAt(atMs)).filter((name) => !this.find(name))
@@ -106,18 +98,12 @@ export class Discovery implements Directory {
       this.#ports.setServiceDown(name, true)
       this.#alertOn(name, this.#answer({ service: name }))
     }
-    this.#services.start()
+    this.services.start()
     if (this.#ports.isResident) await this.publishers.start()
   }
 
-  declare(file: string, publishing: DeclaredPublishing, instances: readonly Instance[]): void {
-    this.#services.declare(file, instances)
-    this.publishers.declare(file, publishing)
-    this.namesChanged()
-  }
-
   resolve(query: Query): ResolveResult {
-    return 'service' in query ? this.#services.resolve(query.service, query.tag) : this.#clusters.resolve(query)
+    return 'service' in query ? this.services.resolve(query.service, query.tag) : this.#clusters.resolve(query)
   }
 
   /**
@@ -204,21 +190,21 @@ export class Discovery implements Directory {
   }
 
   close(): Promise<void> {
-    this.#services.close()
+    this.services.close()
     this.#subscriptions.clear()
     return this.publishers.close()
   }
 
   #assigned() {
     if (this.#labels === null) {
-      const byLabel = assignLabels(this.#services.names(), this.#ports.clusters())
+      const byLabel = assignLabels(this.services.names(), this.#ports.clusters())
       this.#labels = { byLabel, byCluster: new Map([...byLabel].map(([label, { clusterId }]) => [clusterId, label])) }
     }
     return this.#labels
   }
 
   async #settled(query: Query): Promise<void> {
-    if ('service' in query) return this.#services.checked(query.service)
+    if ('service' in query) return this.services.checked(query.service)
     const isPolled = (): boolean => this.#ports.clusters().some(({ id, paused }) => id === query.clusterId && !paused)
     await waitUntil(() => this.#clusters.isSettled(query.clusterId) || !isPolled(), {
       timeoutMs: FIRST_POLLS_MS + 1_000,
@@ -284,7 +270,7 @@ export class Discovery implements Directory {
   }
 
   #onServiceChange(service: string): void {
-    const [query, exists] = [{ service }, this.#services.has(service)]
+    const [query, exists] = [{ service }, this.services.has(service)]
     if (exists !== (this.find(service)?.clusterId === null)) this.namesChanged()
     this.#notify(subjectOf(query))
     const answer = this.#answer(query)

@@ -10,14 +10,15 @@ import type { Live } from '../../clusters/live'
 import { isReadOnly, runsForCommand, type ConsoleOptions } from '../../options'
 import type { Registry } from '../../clusters/registry'
 import type { Notices } from '../../platform/system'
-import { Discovery, NOTHING_PUBLISHED, storedInstancesSchema, storedPublishingSchema } from '.'
+import { Discovery, NOTHING_PUBLISHED, storedPublishingSchema } from '.'
 import { incumbentsSchema } from './incumbents'
 import { SERVICE_DOWN, serviceDown } from './issues'
 import { probe } from './probe'
+import type { ServicePorts } from './services'
 
 export type { Discovery }
 
-interface Parts {
+interface Parts extends Pick<ServicePorts, 'services'> {
   readonly options: ConsoleOptions
   readonly document: OpenDocument
   readonly registry: Registry
@@ -51,7 +52,6 @@ export const openDiscovery = ({
     shared: ha,
     isActive: () => [null, 'active'].includes(ha.role()),
     clusters: registry.list,
-    storedInstances: ha.openList('services', storedInstancesSchema),
     storedIncumbents: ha.openList('primaries', incumbentsSchema),
     sharedNameOf: (clusterId) => ha.nameOf(clusterId),
     isJoining: () => ha.role() === 'electing',

@@ -1,16 +1,13 @@
 /** The user's own services: their registered and declared instances, and the answers for them. */
 import { isDeepStrictEqual } from 'node:util'
-import * as v from 'valibot'
-import { declaredError } from '../../../../contract/declared'
+import type { CommonErrorCode } from '../../../../contract/define'
 import {
-  instanceSchema,
   INSTANCES_MAX,
   SERVICE_INSTANCES_MAX,
   type discoveryContract,
   type Instance,
   type InstanceStatus,
 } from '../../../../contract/discovery'
-import type { SharedList } from '../../../../contract/ha'
 import { fail, ok, type Result } from '../../../../core/base'
 import {
   UNKNOWN_LAG,
@@ -20,18 +17,17 @@ import {
   type LocalizedMessage,
 } from '../../../../core/observe'
 import type { Handlers } from '../../../../wire/handlers'
+import type { Collection, Controller } from '../../platform/resources'
 import { InstanceMonitor } from './instance-monitor'
 import type { Probe } from './probe'
-
-export const storedInstancesSchema = v.array(v.object({ id: v.string(), ...instanceSchema.entries }))
-export type StoredInstance = v.InferOutput<typeof storedInstancesSchema>[number]
+import { instanceIdOf, withStoredQueries, type Service } from './resource'
 
 /** A registration is confirmed without its first check if that takes longer. */
 const FIRST_CHECK_WAIT_MS = 3_000
 const HEARTBEATS = 'heartbeats/'
 
 export interface ServicePorts {
-  readonly stored: SharedList<StoredInstance>
+  readonly services: Collection<Service>
   readonly probe: Probe
   /** False in a console for one command, which checks only the services that it is asked about. */
   readonly isResident: boolean
@@ -50,7 +46,7 @@ export interface ServicePorts {
   readonly onChange: (name: string) => void
 }
 
-const idOf = ({ name, address }: Pick<Instance, 'name' | 'address'>): string => `${name}/${address}`
+const byId = (one: Instance, other: Instance): number => instanceIdOf(one).localeCompare(instanceIdOf(other))
 const reason = (key: string, parameters: LocalizedMessage['parameters'] = {}): LocalizedMessage => ({
   key: `resolve.${key}`,
   parameters,
@@ -69,17 +65,16 @@ export const instanceEndpoint = (address: string, tags: readonly string[] = []):
 
 export class Services {
   readonly #ports: ServicePorts
-  /** By service, then by address. */
+  /** By service, then by address. A disabled service has none, and keeps its name. */
   #monitors = new Map<string, Map<string, InstanceMonitor>>()
   /** Instances that were loaded at the start, each with whether it was last recorded as healthy. */
   readonly #inherited = new WeakMap<InstanceMonitor, boolean>()
-  #declared: { readonly file: string; readonly instances: readonly Instance[] } = { file: '', instances: [] }
   #isStarted = false
 
   constructor(ports: ServicePorts) {
     this.#ports = ports
     this.#reconcile()
-    ports.stored.onChange(() => this.#reconcile())
+    ports.services.watch(() => this.#reconcile())
     ports.shared.onKeys((keys) => {
       for (const key of keys.filter((each) => each.startsWith(HEARTBEATS))) {
         const [[, name = '', address = ''], sentAtMs] = [key.split('/'), ports.shared.read(key)]
@@ -95,46 +90,49 @@ export class Services {
   readonly handlers = {
     'services.list': async () => {
       await Promise.all(this.names().map((name) => this.checked(name)))
-      return ok(this.#all().map((each) => this.#statusOf(each)))
+      const instances = this.#ports.services.all().flatMap((each) => each.instances)
+      return ok(instances.sort(byId).map((each) => this.#statusOf(each)))
     },
     'services.register': async (instance) => {
       const { name, address } = instance
-      const others = this.#ports.stored.get().filter(({ id }) => id !== idOf(instance))
-      if (this.#isDeclared(name)) return declaredError(`The service ${name}`, this.#declared.file)
-      if (!this.#monitors.has(name) && this.#ports.isClusterLabel(name))
-        return fail('name-taken', `A cluster has the name ${name}.`, 'Choose another name.')
-      if (others.length >= INSTANCES_MAX || others.filter((each) => each.name === name).length >= SERVICE_INSTANCES_MAX)
-        return fail(
-          'too-many',
-          `A console holds at most ${INSTANCES_MAX} instances, and ${SERVICE_INSTANCES_MAX} of one service.`,
-          'Deregister some, or keep a fleet of this size in Consul.',
-        )
-      const saved = this.#save([...others, { id: idOf(instance), ...instance }])
+      const previous = this.#ports.services.get(name)
+      const others = previous?.instances.filter((each) => each.address !== address) ?? []
+      const saved = this.#put({ ...previous, name, instances: [...others, instance] })
       if (!saved.ok) return saved
       await this.checked(name)
-      const monitor = this.#monitors.get(name)?.get(address)
-      return monitor ? ok(this.#statusOf(monitor)) : fail('not-found', 'The instance was deregistered meanwhile.')
+      const current = this.#instance(name, address)
+      return current ? ok(this.#statusOf(current)) : fail('not-found', 'The instance was deregistered meanwhile.')
     },
     'services.deregister': ({ name, address }) => {
-      if (this.#isDeclared(name)) return declaredError(`The service ${name}`, this.#declared.file)
-      const all = this.#ports.stored.get()
-      const removed = all.filter((each) => each.name === name && (address === undefined || each.address === address))
-      if (removed.length === 0) return this.#notFound(name, address)
-      const saved = this.#save(all.filter((each) => !removed.includes(each)))
+      const previous = this.#ports.services.get(name)
+      if (previous === undefined) return this.#notFound(name)
+      const removed = previous.instances.filter((each) => address === undefined || each.address === address)
+      const saved = this.#save({ ...previous, instances: previous.instances.filter((each) => !removed.includes(each)) })
       if (!saved.ok) return saved
-      for (const each of removed) if (each.check.kind === 'ttl') this.#share(each, null)
-      return ok(removed.map((each) => each.address))
+      return removed.length === 0 ? this.#notFound(name, address) : ok(removed.map((each) => each.address))
     },
     'services.heartbeat': ({ name, address }) => {
-      const monitor = this.#monitors.get(name)?.get(address)
-      if (monitor === undefined) return this.#notFound(name, address)
-      if (monitor.instance.check.kind !== 'ttl')
+      const instance = this.#instance(name, address)
+      if (instance === undefined) return this.#notFound(name, address)
+      if (instance.check.kind !== 'ttl')
         return fail('no-ttl', `${address} has no TTL check.`, 'Register it again with a TTL.')
-      monitor.beat()
-      this.#share(monitor.instance, this.#ports.nowMs())
-      return ok(this.#statusOf(monitor))
+      this.#monitors.get(name)?.get(address)?.beat()
+      this.#share(instance, this.#ports.nowMs())
+      return ok(this.#statusOf(instance))
     },
   } satisfies Handlers<Pick<typeof discoveryContract, Extract<keyof typeof discoveryContract, `services.${string}`>>>
+
+  readonly controller: Partial<Controller<Service, Service>> = {
+    put: async (given, previous) => {
+      const service = this.#ports.services.refusal(given, previous) ?? withStoredQueries(given, previous)
+      if (!service.ok) return service
+      const saved = this.#put(service.value)
+      if (!saved.ok) return saved
+      if (this.#ports.isResident) await this.checked(given.name)
+      return ok({ entry: service.value })
+    },
+    remove: (service) => this.#save({ ...service, instances: [] }),
+  }
 
   /** Begins the checks. Until its first result, an instance counts as it was last recorded. */
   start(): void {
@@ -143,12 +141,6 @@ export class Services {
       for (const [address, monitor] of monitors) this.#inherited.set(monitor, healthy.includes(address))
     }
     this.#isStarted = true
-    this.#reconcile()
-  }
-
-  /** A declared service hides the stored instances of its name. */
-  declare(file: string, instances: readonly Instance[]): void {
-    this.#declared = { file, instances }
     this.#reconcile()
   }
 
@@ -173,7 +165,9 @@ export class Services {
 
   resolve(name: string, tag?: string): Result<Answer, 'not-found'> {
     const monitors = [...(this.#monitors.get(name)?.values() ?? [])]
-    if (monitors.length === 0) return this.#notFound(name)
+    if (!this.has(name)) return this.#notFound(name)
+    if (monitors.length === 0)
+      return ok({ endpoints: [], excluded: [], reason: reason('service.disabled'), isStale: false, via: null })
     const [endpoints, excluded]: [Endpoint[], Candidate[]] = [[], []]
     let [total, isStale] = [0, false]
     for (const monitor of monitors) {
@@ -217,8 +211,8 @@ export class Services {
     return [...this.#monitors.values()].flatMap((each) => [...each.values()])
   }
 
-  #isDeclared(name: string): boolean {
-    return this.#declared.instances.some((each) => each.name === name)
+  #instance(name: string, address: string): Instance | undefined {
+    return this.#ports.services.get(name)?.instances.find((each) => each.address === address)
   }
 
   #notFound(name: string, address?: string): Result<never, 'not-found'> {
@@ -229,33 +223,54 @@ export class Services {
   }
 
   /** The query of a check's address may hold a secret. */
-  #statusOf({ instance, health, error }: InstanceMonitor): InstanceStatus {
-    const { check } = instance
+  #statusOf(instance: Instance): InstanceStatus {
+    const { name, address, check } = instance
+    const monitor = this.#monitors.get(name)?.get(address)
+    const { health = 'pending', error = null } = monitor ?? {}
+    const isDeclared = this.#ports.services.isDeclared({ name, instances: [] })
     const shown = check.kind === 'http' ? { ...check, url: check.url.replace(/\?.*/, '?…') } : check
-    return { ...instance, check: shown, health, error, isDeclared: this.#isDeclared(instance.name) }
+    return { ...instance, check: shown, health, error, isDeclared, ...(!monitor && { enabled: false }) }
   }
 
   #share(instance: Instance, sentAtMs: number | null): void {
-    if (this.#ports.shared.role() !== null) void this.#ports.shared.write(HEARTBEATS + idOf(instance), sentAtMs)
+    if (this.#ports.shared.role() !== null) void this.#ports.shared.write(HEARTBEATS + instanceIdOf(instance), sentAtMs)
   }
 
-  #save(instances: StoredInstance[]): Result<null, 'internal'> {
-    const saved = this.#ports.stored.set(instances)
-    this.#reconcile()
-    return saved.ok ? saved : fail('internal', saved.error.message, saved.error.hint)
+  #put(service: Service): Result<unknown, CommonErrorCode | 'name-taken' | 'too-many'> {
+    const [{ services, isClusterLabel }, { name, instances }] = [this.#ports, service]
+    const others = services
+      .all()
+      .flatMap((each) => (each.name === name || services.isDeclared(each) ? [] : each.instances))
+    if (!this.has(name) && isClusterLabel(name))
+      return fail('name-taken', `A cluster has the name ${name}.`, 'Choose another name.')
+    if (others.length + instances.length > INSTANCES_MAX || instances.length > SERVICE_INSTANCES_MAX)
+      return fail(
+        'too-many',
+        `A console holds at most ${INSTANCES_MAX} instances, and ${SERVICE_INSTANCES_MAX} of one service.`,
+        'Deregister some, or keep a fleet of this size in Consul.',
+      )
+    return this.#save(service)
+  }
+
+  /** A service goes with its last instance. */
+  #save(service: Service): Result<unknown, CommonErrorCode> {
+    const { services } = this.#ports
+    const before = services.get(service.name)?.instances ?? []
+    const saved = service.instances.length === 0 ? services.remove(service) : services.set(service)
+    for (const each of before)
+      if (each.check.kind === 'ttl' && !this.#instance(each.name, each.address)) this.#share(each, null)
+    return saved
   }
 
   /** An instance that is registered again keeps its health, unless its check has changed. */
   #reconcile(): void {
-    const { stored, probe, isResident, onChange } = this.#ports
-    const declaredNames = new Set(this.#declared.instances.map(({ name }) => name))
-    const own = stored.get().flatMap(({ id: _id, ...instance }) => (declaredNames.has(instance.name) ? [] : [instance]))
+    const { services, probe, isResident, onChange } = this.#ports
+    const names = services.all().map(({ name }) => name)
+    const instances = services.enabled().flatMap((each) => each.instances)
     const [before, unused] = [this.#monitors, new Set(this.#all())]
-    const changed = new Set<string>()
-    this.#monitors = new Map()
-    for (const instance of [...this.#declared.instances, ...own].sort((one, other) =>
-      idOf(one).localeCompare(idOf(other)),
-    )) {
+    this.#monitors = new Map(names.sort().map((name) => [name, new Map()]))
+    const changed = new Set([...before.keys(), ...names].filter((name) => before.has(name) !== this.has(name)))
+    for (const instance of instances.sort(byId)) {
       const { name, address, check } = instance
       let monitor = before.get(name)?.get(address)
       if (!isDeepStrictEqual(monitor?.instance, instance)) changed.add(name)
@@ -263,7 +278,7 @@ export class Services {
         monitor = new InstanceMonitor(instance, { probe, onResult: () => onChange(name) })
       monitor.instance = instance
       unused.delete(monitor)
-      this.#monitors.set(name, (this.#monitors.get(name) ?? new Map<string, InstanceMonitor>()).set(address, monitor))
+      this.#monitors.get(name)?.set(address, monitor)
     }
     for (const monitor of unused) {
       monitor.close()

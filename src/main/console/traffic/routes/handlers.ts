@@ -2,41 +2,41 @@
 import type { ConsoleMessageKey } from '../../../../contract/console-messages'
 import { parseLagLimit, type Query } from '../../../../contract/discovery'
 import type { Route } from '../../../../contract/routes'
-import { fail, isSameName, ok } from '../../../../core/base'
+import { fail, ok } from '../../../../core/base'
 import { DEFAULT_LAG_LIMIT, LAG_UNITS, type Answer, type Endpoint } from '../../../../core/observe'
-import type { Config } from '../../../config'
 import { consoleEvent, type NewEvent } from '../../clusters'
-import type { DataDirectory, OpenDocument } from '../../platform/data-directory'
-import type { Discovery } from '../discovery'
+import type { Registry } from '../../clusters/registry'
 import type { AttachedCluster, Engines } from '../../engines'
-import type { Ha } from '../../platform/ha'
 import type { Hosts } from '../../hosts'
 import type { ManagedClusters } from '../../managed'
 import { isReadOnly, runsForCommand, type ConsoleOptions } from '../../options'
-import type { Registry } from '../../clusters/registry'
+import type { DataDirectory, OpenDocument } from '../../platform/data-directory'
+import type { Ha } from '../../platform/ha'
+import { isEnabled, type Resources } from '../../platform/resources'
+import type { Discovery } from '../discovery'
 import {
-  declaredMeshRulesSchema,
   LOCAL_HOST,
   Mesh,
   meshAuthoritiesSchema,
   meshKeysSchema,
   NO_MESH_KEYS,
-  storedMeshRulesSchema,
   proxiesSchema,
   Routes,
   sshHost,
-  storedRoutesSchema,
   type Place,
   type PrimaryChecks,
   type ProxyHost,
   type Resolution,
   type RoutesPorts,
 } from '.'
+import { meshRuleResource, openDeclaredRules } from './mesh/resource'
+import { routeResource } from './resource'
 
 export interface RoutesDomains {
   readonly options: ConsoleOptions
   readonly directory: DataDirectory
   readonly document: OpenDocument
+  readonly resources: Resources
   readonly ha: Ha
   readonly registry: Registry
   readonly engines: Engines
@@ -137,18 +137,18 @@ function hostFinder(hosts: Hosts): RoutesPorts['hostAt'] {
 }
 
 function openMesh(
-  { options, document, ha, record }: RoutesDomains,
+  { options, document, resources, ha, record }: RoutesDomains,
   routes: () => Routes,
   authority: RoutesPorts['authority'],
 ): Mesh {
   return new Mesh({
-    rules: ha.openList('mesh-rules', storedMeshRulesSchema),
+    rules: resources.of(meshRuleResource),
     authorities: ha.openList('mesh-authorities', meshAuthoritiesSchema),
     keys: document('mesh-keys.json', meshKeysSchema, NO_MESH_KEYS),
-    declared: document('mesh-declared.json', declaredMeshRulesSchema, { file: '', rules: [] }),
+    declared: openDeclaredRules(document),
     nowMs: options.nowMs,
     authority,
-    routes: () => routes().list(),
+    routes: () => routes().list().filter(isEnabled),
     reconcilerOf: ({ name }) => routes().reconcilerOf(name),
     onDenials: ({ name, clusterId }, { kind, ...denials }) =>
       record(
@@ -169,9 +169,10 @@ export function openRoutes(domains: RoutesDomains): [Routes, Mesh] {
     return runsForCommand(options.mode) ? 'change' : 'run'
   }
   const mesh = openMesh(domains, () => routes, authority)
-  if (options.config === undefined && !runsForCommand(options.mode)) mesh.declare('', [])
+  if (options.config === undefined && !runsForCommand(options.mode)) mesh.configure('', [])
   const routes: Routes = new Routes({
-    stored: ha.openList('routes', storedRoutesSchema),
+    routes: domains.resources.of(routeResource),
+    clusters: domains.resources.clusters,
     proxies: domains.document('proxies.json', proxiesSchema, []),
     directory: directory.file('routes'),
     hasPeers: () => ha.role() !== null,
@@ -205,16 +206,4 @@ export function openRoutes(domains: RoutesDomains): [Routes, Mesh] {
   })
   ha.onChange(routes.refresh)
   return [routes, mesh]
-}
-
-/** A route whose cluster is not attached waits for it. */
-export function declareRoutes({ file, routes: declared = [] }: Config, routes: Routes, registry: Registry): void {
-  const idOf = (name: string): string => registry.list().find((each) => isSameName(each.name, name))?.id ?? name
-  routes.declare(file, () =>
-    declared.map(({ cluster, ...route }) =>
-      cluster === undefined
-        ? { ...route, clusterId: null, to: 'any' }
-        : { to: 'primary', ...route, clusterId: idOf(cluster) },
-    ),
-  )
 }

@@ -1,5 +1,6 @@
 /** The HAProxy of one route: a daemon in master-worker mode, with a private folder. Nothing ties it to the console. */
 import { createHash } from 'node:crypto'
+import { isUnspecifiedHost, parseHostPort } from '../../../../contract/discovery'
 import { shellQuote } from '../../../ssh'
 import { retry } from '../../platform/time/wait'
 import { RouteError, type ProxyHost } from './ports'
@@ -14,6 +15,7 @@ const COMMANDS_PER_LINE = 20
 const SOCKET_PATH_BYTES_MAX = 90
 const LOAD_WAIT = { timeoutMs: 10_000, intervalMs: 20 }
 const MISSING = 127
+const BIND_FAILURE = /cannot bind socket \((.*?)\)/
 
 /** Debian installs it outside an ordinary user's PATH. */
 const FIND_PROGRAM = `PATH=$PATH:/usr/sbin:/usr/local/sbin:/usr/local/bin:/opt/homebrew/bin
@@ -138,15 +140,26 @@ export class Haproxy {
       `"$haproxy" -W -D -f "$PWD/${FILE}" -p pid -S ${shellQuote(`${socket},mode,600`)} >start.log 2>&1 ||`,
       '  { cat start.log; exit 1; }',
     ).catch((error: unknown) => {
-      const reason = /cannot bind socket \((.*?)\)/.exec(String(error))?.[1]
-      if (reason === undefined) throw error
-      throw new RouteError(
-        /in use/i.test(reason) ? 'port-in-use' : 'proxy-failed',
-        `${listen} cannot be opened on ${this.#host.name}: ${reason.toLowerCase()}.`,
-        'Choose a free port above 1023, at an address of that machine.',
-      )
+      const reason = BIND_FAILURE.exec(String(error))?.[1]
+      throw reason === undefined ? error : this.#notOpened(listen, reason)
     })
     return this.#loaded(({ steering }) => steering?.isSettled !== false)
+  }
+
+  /** Throws if it could not move to another IP address at its port. A reload that cannot bind pauses the port. */
+  async requireMovable(from: string, to: string): Promise<void> {
+    const [wasAny, isAny] = [from, to].map((each) => isUnspecifiedHost(parseHostPort(each)?.host ?? ''))
+    const port = (parseHostPort(to)?.port ?? 0).toString(16).padStart(4, '0')
+    // The last line always fails, so the trial serves nothing.
+    const trial = ['global', 'noreuseport', 'maxconn 1', 'listen trial', `bind ${to}`, 'bind /dev/null/trial']
+    const output = await this.#run(
+      `printf '%s\\n' ${trial.map(shellQuote).join(' ')} >trial.cfg; "$haproxy" -db -f trial.cfg 2>&1; rm trial.cfg`,
+      `echo "listeners $(cat /proc/net/tcp${to.startsWith('[') ? '*' : ''} | grep -ciE ':${port} 0+:0000 0A')"`,
+    )
+    const [reason, listeners] = [BIND_FAILURE.exec(output)?.[1], Number(/^listeners (\d+)/m.exec(output)?.[1])]
+    // A wildcard address collides with the proxy's own listener, which a reload takes over.
+    const isOwn = /in use/i.test(reason ?? '') && (wasAny || isAny) && listeners <= 1
+    if (reason !== undefined && !isOwn) throw this.#notOpened(to, reason)
   }
 
   /** Loads the file into a new worker, which takes over the port. Open connections stay with the former one. */
@@ -173,13 +186,15 @@ export class Haproxy {
     await this.#run('rm -f hold.*')
   }
 
-  /** Stops it, and deletes its folder. */
-  async remove(): Promise<void> {
+  /** Stops it, and deletes its folder. The port closes at once, and open connections get `drainSeconds` to finish. */
+  async remove(drainSeconds = 0): Promise<void> {
     const { folder, socket } = await this.layout()
     const { exitCode } = await this.#host.run(
       [
         `cd ${shellQuote(folder)} 2>/dev/null || exit 0`,
         IS_RUNNING,
+        `[ ${drainSeconds} = 0 ] || { is_running && kill -s USR1 "$pid"; }`,
+        `end=$(($(date +%s) + ${drainSeconds})); while is_running && [ "$(date +%s)" -lt $end ]; do sleep 0.1; done`,
         'stop; is_running && exit 1',
         `rm -f ${shellQuote(socket)}; rmdir ${shellQuote(socket.slice(0, socket.lastIndexOf('/')))} 2>/dev/null`,
         `cd / && rm -rf ${shellQuote(folder)}`,
@@ -200,6 +215,14 @@ export class Haproxy {
       'proxy-failed',
       `HAProxy could not be set up on ${this.#host.name}: ${alertsIn(output)}`,
       'Quorate needs HAProxy 2.6 or newer, and a writable folder.',
+    )
+  }
+
+  #notOpened(listen: string, reason: string): RouteError {
+    return new RouteError(
+      /in use/i.test(reason) ? 'port-in-use' : 'proxy-failed',
+      `${listen} cannot be opened on ${this.#host.name}: ${reason.toLowerCase()}.`,
+      'Choose a free port above 1023, at an address of that machine.',
     )
   }
 

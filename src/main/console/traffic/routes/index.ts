@@ -1,10 +1,7 @@
 /** Routes: the stored and declared ones, each with a HAProxy of its own, so that a fault in one touches no other. */
 import * as v from 'valibot'
-import { declaredError } from '../../../../contract/declared'
 import type { CommonErrorCode } from '../../../../contract/define'
-import type { SharedList } from '../../../../contract/ha'
 import {
-  ROUTE_LIMITS,
   routeName,
   routeSchema,
   whyInconsistent,
@@ -17,33 +14,27 @@ import { fail, ok, type Result } from '../../../../core/base'
 import type { NodeObservation } from '../../../../core/observation'
 import type { CallContext, Handlers } from '../../../../wire/handlers'
 import type { Participant } from '../../operations'
+import { isEnabled, type Clusters, type Collection, type Controller } from '../../platform/resources'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { Haproxy } from './haproxy'
 import { routesParticipant } from './participant'
 import { failureOf, withRole } from './ports'
-import { pastOf } from './status'
 import { HOST_RETRY_MS_MAX, Reconciler, type ReconcilerPorts } from './reconciler'
+import { whyNotReplace } from './replacement'
+import { storedRouteOf, type RouteSpec, type StoredRoute } from './resource'
+import { idleStatusOf, pastOf } from './status'
 
 export type { Check, RouteExtension } from './configuration'
 export { LOCAL_HOST, sshHost } from './hosts'
-export {
-  declaredMeshRulesSchema,
-  Mesh,
-  meshAuthoritiesSchema,
-  meshKeysSchema,
-  NO_MESH_KEYS,
-  storedMeshRulesSchema,
-} from './mesh'
+export { Mesh, meshAuthoritiesSchema, meshKeysSchema, NO_MESH_KEYS } from './mesh'
 export type { Destination, Place, PrimaryChecks, ProxyHost, Resolution } from './ports'
 
 const HOME_FOLDER = '.quorate/routes'
 const TICK_MS = 1_000
 const LIST_TIMEOUT_MS = 3_000
 const CLOSE_TIMEOUT_MS = 2_000
-
-/** `id` is the name. */
-export const storedRoutesSchema = v.array(v.object({ id: v.string(), ...routeSchema.entries }))
-type StoredRoute = v.InferOutput<typeof storedRoutesSchema>[number]
+/** For the connections at the former port of a route. Nothing could close them after a later failover. */
+const DRAIN_SECONDS = 10
 
 /** The proxies that may be running, so that one is stopped even if its route went away while no console ran. */
 export const proxiesSchema = v.array(
@@ -59,7 +50,8 @@ export const proxiesSchema = v.array(
 type Proxy = v.InferOutput<typeof proxiesSchema>[number]
 
 export interface RoutesPorts extends Omit<ReconcilerPorts, 'isDraining'> {
-  readonly stored: SharedList<StoredRoute>
+  readonly routes: Collection<StoredRoute>
+  readonly clusters: Clusters
   readonly proxies: { get(): readonly Proxy[]; set(all: Proxy[]): Result<null> }
   /** The folder in the data directory for the proxies on this machine. */
   readonly directory: string
@@ -77,7 +69,7 @@ interface Entry {
   unsubscribe: () => void
 }
 
-type ChangeCode = CommonErrorCode | RouteErrorCode | 'route-exists' | 'standby'
+type ChangeCode = CommonErrorCode | RouteErrorCode | 'standby' | 'name-taken' | 'stale'
 
 const STANDBY = fail(
   'standby',
@@ -86,6 +78,7 @@ const STANDBY = fail(
 )
 const noSuchRoute = (name: string) => fail('not-found', `There is no route named ${name}.`, 'See: quorate route list')
 const keyOf = ({ host, folder }: Proxy): string => JSON.stringify([host, folder])
+const withoutId = ({ id: _id, ...route }: StoredRoute): Route => route
 const portOf = (listen: string): string => listen.slice(listen.lastIndexOf(':') + 1)
 
 export class Routes {
@@ -96,8 +89,7 @@ export class Routes {
   readonly #draining = new Set<string>()
   /** By key: the attempts to stop a proxy. */
   readonly #stopping = new Map<string, Promise<boolean>>()
-  #declared: { readonly file: string; readonly routes: () => readonly Route[] } = { file: '', routes: () => [] }
-  /** The route that is being added. Its proxy runs before it is stored. */
+  /** The route that is being added or changed. Its proxy runs before it is stored. */
   #pending: Route | null = null
   #changing: Promise<unknown> = Promise.resolve()
   #sweepsAtMs = 0
@@ -108,9 +100,11 @@ export class Routes {
   constructor(ports: RoutesPorts) {
     this.#ports = {
       ...ports,
-      onEvent: (route, ...event) => void (route === this.#pending || ports.onEvent(route, ...event)),
+      onEvent: (route, kind, detail) => {
+        if (route !== this.#pending || kind === 'moved') ports.onEvent(route, kind, detail)
+      },
     }
-    ports.stored.onChange(() => this.refresh())
+    ports.routes.watch(() => this.refresh())
     this.participant = routesParticipant({
       resolve: ports.resolve,
       reconcilersOf: (clusterId) => this.#reconcilers().filter(({ route }) => route.clusterId === clusterId),
@@ -121,9 +115,8 @@ export class Routes {
 
   readonly handlers = {
     'routes.list': async () => {
-      const reconcilers = this.#reconcilers().filter(({ route }) => route !== this.#pending)
-      await withTimeoutOr(Promise.all(reconcilers.map((each) => each.sync())), LIST_TIMEOUT_MS, [])
-      return ok(reconcilers.map((each) => this.#statusOf(each)))
+      await withTimeoutOr(Promise.all(this.#reconcilers().map((each) => each.sync())), LIST_TIMEOUT_MS, [])
+      return ok(this.list().map((each) => this.#statusOf(each)))
     },
     'routes.past': ({ name, atMs }) => {
       const route = this.list().find((each) => each.name === name)
@@ -133,21 +126,33 @@ export class Routes {
     'routes.remove': ({ name }) => this.#inTurn(() => this.#remove(name)),
   } satisfies Handlers<typeof routesContract>
 
-  /** Sorted by name. */
+  readonly controller: Partial<Controller<RouteSpec, StoredRoute>> = {
+    put: async (spec, previous, context) => {
+      const entry = storedRouteOf(spec, this.#ports.clusters)
+      if (
+        entry.copyKey &&
+        previous?.copyKey &&
+        entry.host !== undefined &&
+        (entry.host !== previous.host || entry.clusterId !== previous.clusterId)
+      )
+        return fail(
+          'invalid-input',
+          `This change would copy a client key to ${entry.host}.`,
+          'Remove copyKey with it, and set that again afterwards.',
+        )
+      const saved = await this.#inTurn(() => this.#put(entry, previous, context))
+      return saved.ok ? ok({ entry }) : saved
+    },
+    setEnabled: (entry, enabled, context) => this.#inTurn(() => this.#put({ ...entry, enabled }, entry, context)),
+    remove: ({ name }) => this.#inTurn(() => this.#remove(name)),
+  }
+
+  /** Sorted by name, with the disabled ones. */
   list(): readonly Route[] {
-    return [...this.stored(), ...this.#declared.routes()].sort((one, other) => one.name.localeCompare(other.name))
-  }
-
-  /** Without those that a declared route of the same name replaces. */
-  stored(): readonly Route[] {
-    const declared = new Set(this.#declared.routes().map(({ name }) => name))
-    return this.#ports.stored.get().flatMap(({ id: _id, ...route }) => (declared.has(route.name) ? [] : route))
-  }
-
-  /** `routes` is asked each time, because a cluster that it names may be attached later. */
-  declare(file: string, routes: () => readonly Route[]): void {
-    this.#declared = { file, routes }
-    this.refresh()
+    return this.#ports.routes
+      .all()
+      .map(withoutId)
+      .sort((one, other) => one.name.localeCompare(other.name))
   }
 
   /** Begins to keep the proxies. Call it once the configuration is in force: a proxy without a route is stopped. */
@@ -163,7 +168,7 @@ export class Routes {
     for (const each of this.#reconcilers()) void each.sync()
     if (this.#ports.authority() === 'run' && performance.now() >= this.#sweepsAtMs)
       for (const each of this.#orphans()) void this.#stop(each)
-    if (this.#entries.size + this.#ports.proxies.get().length + this.#declared.file.length > 0)
+    if (this.#entries.size + this.#ports.proxies.get().length + this.#ports.routes.enabled().length > 0)
       this.#timer = setTimeout(this.refresh, TICK_MS).unref()
   }
 
@@ -188,12 +193,10 @@ export class Routes {
     await withTimeoutOr(Promise.all(entries.map(({ reconciler }) => reconciler.close())), CLOSE_TIMEOUT_MS, [])
   }
 
-  #statusOf(reconciler: Reconciler): RouteStatus {
-    return { ...reconciler.status(), isDeclared: this.#isDeclared(reconciler.route.name) }
-  }
-
-  #isDeclared(name: string): boolean {
-    return this.#declared.routes().some((each) => each.name === name)
+  #statusOf(route: Route): RouteStatus {
+    const proxy = this.#proxyOf(route)
+    const status = this.#entries.get(keyOf(proxy))?.reconciler.status() ?? idleStatusOf(route, this.#isRecorded(proxy))
+    return { ...status, isDeclared: this.#ports.routes.isDeclared({ id: route.name, ...route }) }
   }
 
   #proxyOf({ name, listen, host, sshConfig }: Route): Proxy {
@@ -223,7 +226,7 @@ export class Routes {
   /** Returns a reconciler for each route, and drops those of routes that are gone. */
   #reconcilers(): Reconciler[] {
     if (this.#isClosed) return []
-    const routes = [...this.list(), ...(this.#pending ? [this.#pending] : [])]
+    const routes = [...this.list().filter(isEnabled), ...(this.#pending ? [this.#pending] : [])]
     const wanted = new Map(routes.map((route) => [keyOf(this.#proxyOf(route)), route]))
     for (const [key, { reconciler, unsubscribe }] of this.#entries) {
       if (wanted.has(key)) continue
@@ -267,10 +270,10 @@ export class Routes {
   }
 
   /** Resolves to false if it may still run. It then stays on record, and is tried again. */
-  #stop(proxy: Proxy): Promise<boolean> {
+  #stop(proxy: Proxy, drainSeconds = 0): Promise<boolean> {
     const [{ proxies, hostAt }, key] = [this.#ports, keyOf(proxy)]
     const stop = async (): Promise<boolean> => {
-      await new Haproxy(hostAt(proxy), this.#folderOf(proxy)).remove()
+      await new Haproxy(hostAt(proxy), this.#folderOf(proxy)).remove(drainSeconds)
       if (!this.#isClosed) proxies.set(proxies.get().filter((each) => keyOf(each) !== key))
       return true
     }
@@ -306,8 +309,8 @@ export class Routes {
     given: string | undefined,
     fields: Omit<Route, 'name'>,
     context: CallContext,
-  ): Promise<Result<RouteStatus, ChangeCode>> {
-    const { stored, authority, validate } = this.#ports
+  ): Promise<Result<RouteStatus, Exclude<ChangeCode, 'name-taken' | 'stale'> | 'route-exists'>> {
+    const { authority, validate } = this.#ports
     if (authority() === 'watch') return STANDBY
     const isService = fields.service !== undefined
     const mistake =
@@ -318,60 +321,107 @@ export class Routes {
     const target = await validate({ name: '', ...fields }, context)
     if (!target.ok) return target
     const route = { name: given ?? this.#nameFor(target.value, fields), ...fields }
-    const others = this.list()
-    const rival = others.find(({ host, listen }) => host === route.host && listen === route.listen)
-    if (rival) return fail('port-in-use', `The route ${rival.name} listens on ${route.listen}.`, 'Choose another port.')
-    if (others.some(({ name }) => name === route.name))
-      return fail(
-        'route-exists',
-        `A route named ${route.name} already exists.`,
-        'Choose another name, or remove it first.',
-      )
-    if (others.length >= ROUTE_LIMITS.routesMax)
-      return fail('too-large', `There are already ${ROUTE_LIMITS.routesMax} routes.`, 'Remove one first.')
-    const proxy = this.#proxyOf(route)
-    await this.#stopping.get(keyOf(proxy))
-    const tried = await this.#try(route, proxy)
-    const saved = tried.ok ? stored.set([...stored.get(), { id: route.name, ...route }]) : tried
-    const wasStarted = this.#pending !== null
-    this.#pending = null
-    this.refresh()
-    if (tried.ok && saved.ok) return tried
-    if (wasStarted) await this.#stop(proxy)
-    return tried.ok ? fail('internal', saved.ok ? '' : saved.error.message) : tried
+    const saved = await this.#put({ id: route.name, ...route }, undefined, context)
+    if (saved.ok) return ok(this.#statusOf(route))
+    const { code, message, hint } = saved.error
+    return fail(code === 'name-taken' || code === 'stale' ? 'route-exists' : code, message, hint)
   }
 
-  /** Starts the proxy of a route that is not stored yet, if this console may. */
-  async #try(route: Route, proxy: Proxy): Promise<Result<RouteStatus, RouteErrorCode>> {
+  #whyRefused(entry: StoredRoute, previous: StoredRoute | undefined): Result<never, ChangeCode> | null {
+    const { routes, authority, hasPeers } = this.#ports
+    if (authority() === 'watch') return STANDBY
+    if (hasPeers() && entry.sshConfig !== undefined && entry.sshConfig !== previous?.sshConfig)
+      return fail(
+        'invalid-input',
+        'The other servers take no file name from etcd, so a shared route has no SSH configuration of its own.',
+        "Declare the route in the configuration file, or put its host into each server's ~/.ssh/config.",
+      )
+    const rival = routes
+      .enabled()
+      .find(({ name, host, listen }) => name !== previous?.name && host === entry.host && listen === entry.listen)
+    return rival && isEnabled(entry)
+      ? fail('port-in-use', `The route ${rival.name} listens on ${entry.listen}.`, 'Choose another port.')
+      : routes.refusal(entry, previous)
+  }
+
+  /** Stores a route once its proxy serves it. At the same port that is a reload; at another, a second proxy. */
+  async #put(
+    entry: StoredRoute,
+    previous: StoredRoute | undefined,
+    context: CallContext,
+  ): Promise<Result<StoredRoute, ChangeCode>> {
+    const refusal = this.#whyRefused(entry, previous)
+    if (refusal !== null) return refusal
+    const tried = isEnabled(entry) ? await this.#try(withoutId(entry), context) : ok(null)
+    const saved = tried.ok ? (this.#whyRefused(entry, previous) ?? this.#ports.routes.put(entry, previous)) : tried
+    const unused = saved.ok ? previous && isEnabled(previous) && previous : this.#pending
+    this.#pending = null
+    if (unused) await this.#retire(unused, saved.ok && isEnabled(entry) ? DRAIN_SECONDS : 0)
+    return saved
+  }
+
+  /** Stops the proxy of a route that is not in force, unless the one in force has it too. False if it may still run. */
+  async #retire(route: Route, drainSeconds = 0): Promise<boolean> {
+    const proxy = this.#proxyOf(route)
+    this.#reconcilers()
+    if (this.#ports.routes.enabled().some((each) => keyOf(this.#proxyOf(each)) === keyOf(proxy))) {
+      await this.#entries.get(keyOf(proxy))?.reconciler.rewrite()
+      return false
+    }
+    this.#record(proxy)
+    return this.#stop(proxy, drainSeconds)
+  }
+
+  /** Has a proxy serve a route that is not stored yet, if this console may. */
+  async #try(route: Route, context: CallContext): Promise<Result<unknown, ChangeCode>> {
+    const { validate, resolve } = this.#ports
+    const proxy = this.#proxyOf(route)
+    const target = await validate(route, context)
+    if (!target.ok) return target
+    await this.#stopping.get(keyOf(proxy))
+    const former = this.reconcilerOf(route.name)
+    await former?.retry()
+    const refusal =
+      (former && whyNotReplace(former.status(), route, resolve(route))) ?? (await this.#whyUnservable(route, proxy))
+    if (refusal !== null) return refusal
+    this.#pending = route
+    const { reconciler } = this.#entryFor(keyOf(proxy), route)
+    await reconciler.rewrite()
+    const { problem, state } = reconciler.status()
+    if (problem !== null) return { ok: false, error: problem }
+    if (!former?.state || (reconciler.isUpToDate && (reconciler === former || resolve(route).destinations !== null)))
+      return ok(null)
+    return state === 'stopped'
+      ? fail('proxy-failed', 'Only a running console moves a proxy.', 'Start the window or `quorate serve`.')
+      : fail('member-unreachable', `The console does not see the members of ${route.name}.`, 'Try again once it does.')
+  }
+
+  async #whyUnservable(route: Route, proxy: Proxy): Promise<Result<never, RouteErrorCode> | null> {
     const { resolve, extend } = this.#ports
     try {
       const trial = new Reconciler(route, this.#folderOf(proxy), { ...this.#ports, isDraining: () => false })
       await trial.haproxy.requireInstalled()
-      if (!this.#isRecorded(proxy) && (await trial.haproxy.inspect()) !== null)
+      const own = this.#entries.get(keyOf(proxy))?.reconciler
+      if (own?.state && own.route.listen !== route.listen)
+        await own.haproxy.requireMovable(own.route.listen, route.listen)
+      if (!own && !this.#isRecorded(proxy) && (await trial.haproxy.inspect()) !== null)
         return fail('port-in-use', `The proxy of another console listens on ${route.listen}.`, 'Choose another port.')
       // Any member may become the one that it leads to.
       await trial.requireReachable(extend?.(route)?.upstreams ?? resolve(withRole(route, 'any')).destinations ?? [])
     } catch (error) {
       return { ok: false, error: failureOf(error) }
     }
-    this.#pending = route
-    const { reconciler } = this.#entryFor(keyOf(proxy), route)
-    await reconciler.sync()
-    const status = this.#statusOf(reconciler)
-    return status.problem === null ? ok(status) : { ok: false, error: status.problem }
+    return null
   }
 
   async #remove(name: string): Promise<Result<{ isStopped: boolean }, 'standby' | CommonErrorCode>> {
-    const { stored, authority } = this.#ports
-    const route = this.list().find((each) => each.name === name)
+    const { routes, authority } = this.#ports
+    const route = routes.get(name)
     if (route === undefined) return noSuchRoute(name)
-    if (this.#isDeclared(name)) return declaredError(`The route ${name}`, this.#declared.file)
-    if (authority() === 'watch') return STANDBY
-    const proxy = this.#proxyOf(route)
-    this.#record(proxy)
-    const saved = stored.set(stored.get().filter((each) => each.name !== name))
-    if (!saved.ok) return fail('internal', saved.error.message, saved.error.hint)
-    this.#reconcilers()
-    return ok({ isStopped: await this.#stop(proxy) })
+    if (authority() === 'watch' && !routes.isDeclared(route)) return STANDBY
+    // The folder of a disabled route may be another console's by now.
+    const mayRun = isEnabled(route) || this.#isRecorded(this.#proxyOf(route))
+    const removed = routes.remove(route)
+    return removed.ok ? ok({ isStopped: !mayRun || (await this.#retire(route)) }) : removed
   }
 }

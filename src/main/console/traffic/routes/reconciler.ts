@@ -134,6 +134,13 @@ export class Reconciler {
     return this.sync()
   }
 
+  /** Like `retry`, after a change of the route: the file is written at once, and a failed start is tried again. */
+  async rewrite(): Promise<void> {
+    await this.#current
+    this.#written.atMs = this.#startedAtMs = -Infinity
+    return this.retry()
+  }
+
   get #findings(): Findings {
     return {
       state: this.#state,

@@ -140,6 +140,18 @@ export function statusOf(route: Route, findings: Findings): Omit<RouteStatus, 'i
   }
 }
 
+/** For a disabled route. `mayRun`: its proxy has not been seen to stop. */
+export const idleStatusOf = (route: Route, mayRun: boolean): Omit<RouteStatus, 'isDeclared'> => ({
+  ...route,
+  state: mayRun ? 'unknown' : 'stopped',
+  problem: null,
+  reasons: [],
+  isStale: false,
+  targets: [],
+  traffic: null,
+  proxy: null,
+})
+
 /** `resolve` answers for the past moment. */
 export function pastOf(route: Route, resolve: (route: Route) => Resolution): PastRoute {
   const { destinations, reasons, isStale } = resolve(route)

@@ -2,21 +2,13 @@
  * The service mesh. A route that serves as an identity accepts only mutual TLS, and enforces the rules. A route that
  * calls as an identity leads to the routes that serve as its service.
  */
-import * as v from 'valibot'
-import { declaredError } from '../../../../../contract/declared'
-import type { SharedList } from '../../../../../contract/ha'
-import {
-  MESH_RULES_MAX,
-  meshRuleSchema,
-  type meshContract,
-  type MeshCall,
-  type MeshStatus,
-  type RuleChange,
-} from '../../../../../contract/mesh'
+import type { CommonErrorCode } from '../../../../../contract/define'
+import type { MeshCall, meshContract, MeshStatus, RuleChange } from '../../../../../contract/mesh'
 import type { Route } from '../../../../../contract/routes'
 import { fail, ok, UNIT_MS, type Result } from '../../../../../core/base'
 import { ANY_IDENTITY, verdictOf, type MeshRule } from '../../../../../core/mesh'
 import type { Handlers } from '../../../../../wire/handlers'
+import type { Collection, Controller } from '../../../platform/resources'
 import { withTimeoutOr } from '../../../platform/time/with-timeout'
 import type { RouteExtension } from '../configuration'
 import type { Destination } from '../ports'
@@ -24,6 +16,7 @@ import type { Reconciler, ReconcilerPorts } from '../reconciler'
 import { CallCounter, NO_CALLS, sumOf } from './calls'
 import { Certificates, type CertificatePorts } from './certificates'
 import { inboundExtension, outboundExtension } from './extension'
+import { openDeclaredRules, ruleKeyOf, storedRuleOf, type StoredRule } from './resource'
 
 export { meshAuthoritiesSchema, meshKeysSchema, NO_MESH_KEYS } from './certificates'
 
@@ -32,13 +25,6 @@ const READ_INTERVAL_MS = 2_000
 const READ_TIMEOUT_MS = 3_000
 /** A caller that keeps trying makes one event in this time. */
 const EVENT_INTERVAL_MS = 10 * UNIT_MS.min
-
-export const storedMeshRulesSchema = v.array(v.object({ id: v.string(), ...meshRuleSchema.entries }))
-type StoredRule = v.InferOutput<typeof storedMeshRulesSchema>[number]
-
-/** The rules of the configuration file. They are stored, so that a command without the file does not lift them. */
-export const declaredMeshRulesSchema = v.object({ file: v.string(), rules: v.array(meshRuleSchema) })
-type Declared = v.InferOutput<typeof declaredMeshRulesSchema>
 
 export interface Denials {
   readonly kind: 'denied' | 'would-deny'
@@ -49,8 +35,8 @@ export interface Denials {
 }
 
 export interface MeshPorts extends CertificatePorts, Pick<ReconcilerPorts, 'authority'> {
-  readonly rules: SharedList<StoredRule>
-  readonly declared: { get(): Declared; set(declared: Declared): unknown }
+  readonly rules: Collection<StoredRule>
+  readonly declared: ReturnType<typeof openDeclaredRules>
   readonly routes: () => readonly Route[]
   readonly reconcilerOf: (route: Route) => Pick<Reconciler, 'haproxy' | 'sync' | 'isUpToDate'> | undefined
   readonly onDenials: (route: Route, denials: Denials) => void
@@ -65,10 +51,7 @@ interface Watch {
 }
 
 type Pair = Pick<MeshRule, 'from' | 'to'>
-type ChangeCode = 'standby' | 'declared' | 'not-found' | 'too-large' | 'internal'
 
-const isSamePair = (one: Pair, other: Pair): boolean => one.from === other.from && one.to === other.to
-const idOf = ({ from, to, audit }: Omit<MeshRule, 'action'>): string => `${from} ${to}${audit ? ' audit' : ''}`
 const byPair = (one: Pair, other: Pair): number => one.to.localeCompare(other.to) || one.from.localeCompare(other.from)
 
 export class Mesh {
@@ -76,13 +59,12 @@ export class Mesh {
   readonly #certificates: Certificates
   /** By the name and callee of a route. */
   readonly #watches = new Map<string, Watch>()
-  #declared: Declared
   #timer: NodeJS.Timeout | undefined
   #isClosed = false
 
   constructor(ports: MeshPorts) {
     this.#ports = ports
-    this.#declared = ports.declared.get()
+    this.#declare(ports.declared.get())
     this.#certificates = new Certificates(ports)
   }
 
@@ -92,31 +74,31 @@ export class Mesh {
       return ok(this.#status())
     },
     'mesh.setRule': (rule) =>
-      this.#change(rule, (stored) => {
-        const others = stored.filter((each) => !isSamePair(each, rule) || (rule.audit && !each.audit))
-        return others.length < MESH_RULES_MAX
-          ? ok([...others, { id: idOf(rule), ...rule }])
-          : fail('too-large', `There are already ${MESH_RULES_MAX} rules.`, 'Use * for many callers, or remove one.')
+      this.#change(rule, (rules) => {
+        const saved = rules.set(storedRuleOf(rule))
+        return saved.ok && !rule.audit ? rules.remove(storedRuleOf({ ...rule, audit: true })) : saved
       }),
-    'mesh.removeRule': (rule) =>
-      this.#change(rule, (stored) => {
-        const others = stored.filter((each) => idOf(each) !== idOf(rule))
-        const message = `There is no ${rule.audit ? 'audit' : 'enforced'} rule from ${rule.from} to ${rule.to}.`
-        return others.length < stored.length ? ok(others) : fail('not-found', message, 'See: quorate route mesh')
-      }),
+    'mesh.removeRule': (rule) => this.#remove(rule),
   } satisfies Handlers<typeof meshContract>
 
-  /** The declared rules of a pair replace its stored ones. */
-  rules(): readonly MeshRule[] {
-    const stored = this.#ports.rules.get().filter((each) => !this.#isDeclared(each))
-    return [...this.#declared.rules, ...stored].map(({ from, to, action, audit }) => ({ from, to, action, audit }))
+  readonly controller: Partial<Controller<MeshRule, StoredRule>> = {
+    put: async (rule, previous) => {
+      const entry = storedRuleOf(rule)
+      const changed = await this.#change(rule, (rules) => rules.put(entry, previous))
+      return changed.ok ? ok({ entry }) : changed
+    },
+    remove: (rule) => this.#remove(rule),
   }
 
-  /** The proxies get the rules with their next pass. */
-  declare(file: string, rules: readonly MeshRule[]): void {
-    const before = this.#declared
-    this.#declared = { file, rules: [...rules] }
-    if (before.rules.length + rules.length > 0) this.#ports.declared.set(this.#declared)
+  rules(): readonly MeshRule[] {
+    return this.#ports.rules.all().map(({ id: _id, ...rule }) => rule)
+  }
+
+  /** Takes the rules of the configuration file. The proxies get them with their next pass. */
+  configure(file: string, rules: readonly MeshRule[]): void {
+    const { declared } = this.#ports
+    if (declared.get().rules.length + rules.length > 0) declared.set({ file, rules: [...rules] })
+    this.#declare({ file, rules })
   }
 
   /** Throws instead of letting a route of the mesh run without TLS. */
@@ -159,25 +141,32 @@ export class Mesh {
       .filter(({ serveAs }) => serveAs !== undefined && [serveAs, ANY_IDENTITY].includes(callee))
   }
 
-  #isDeclared(pair: Pair): boolean {
-    return this.#declared.rules.some((each) => isSamePair(each, pair))
+  /** The declared rules of a pair replace both of its stored ones. */
+  #declare({ file, rules }: { readonly file: string; readonly rules: readonly MeshRule[] }): void {
+    const siblings = rules.map((each) => ruleKeyOf({ ...each, audit: !each.audit }))
+    this.#ports.rules.declare(file, rules.map(storedRuleOf), siblings)
+  }
+
+  #remove(rule: Omit<MeshRule, 'action'>): Promise<Result<RuleChange, CommonErrorCode | 'standby'>> {
+    return this.#change(rule, (rules) => {
+      const found = rules.get(ruleKeyOf(rule))
+      const message = `There is no ${rule.audit ? 'audit' : 'enforced'} rule from ${rule.from} to ${rule.to}.`
+      return found ? rules.remove(found) : fail('not-found', message, 'See: quorate route mesh')
+    })
   }
 
   /** Resolves once the proxies enforce the change, and the connections that it denies are closed. */
-  async #change(
+  async #change<Code extends string>(
     pair: Pair,
-    edit: (stored: readonly StoredRule[]) => Result<StoredRule[], ChangeCode>,
-  ): Promise<Result<RuleChange, ChangeCode>> {
+    edit: (rules: Collection<StoredRule>) => Result<unknown, Code>,
+  ): Promise<Result<RuleChange, Code | 'standby'>> {
     const { rules, authority, reconcilerOf } = this.#ports
     // The reload resets HAProxy's counters.
     await this.#readAll()
     if (authority() === 'watch')
       return fail('standby', 'Only the active server changes rules, and this one is not.', 'Use the active server.')
-    if (this.#isDeclared(pair)) return declaredError(`The rule from ${pair.from} to ${pair.to}`, this.#declared.file)
-    const edited = edit(rules.get())
-    if (!edited.ok) return edited
-    const saved = rules.set(edited.value)
-    if (!saved.ok) return fail('internal', saved.error.message, saved.error.hint)
+    const saved = edit(rules)
+    if (!saved.ok) return saved
     const affected = this.#inbound(pair.to)
     await Promise.all(affected.map(async (route) => reconcilerOf(route)?.sync()))
     await this.#readAll()
@@ -259,7 +248,9 @@ export class Mesh {
           routes: routes.filter(({ serveAs, callAs }) => (serveAs ?? callAs) === name).map((each) => each.name),
           expiresAtMs: this.#certificates.expiryOf(name),
         })),
-      rules: rules.map((each) => ({ ...each, isDeclared: this.#isDeclared(each) })).sort(byPair),
+      rules: rules
+        .map((each) => ({ ...each, isDeclared: this.#ports.rules.isDeclared(storedRuleOf(each)) }))
+        .sort(byPair),
       calls: [...callees].flatMap((to) => this.#callsTo(to, rules)).sort(byPair),
     }
   }
