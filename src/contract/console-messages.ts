@@ -168,6 +168,7 @@ export const CONSOLE_MESSAGES = {
     'The failover lost at least {count} transaction that {name} had committed and {leader} lacks, {seenKey}. | The failover lost at least {count} transactions that {name} had committed and {leader} lacks, {seenKey}.',
   'incident.loss.seen-before': 'as seen {beforeMs} before the failure',
   'incident.loss.seen-after': 'as seen while both were primary',
+  'incident.loss.seen-on': 'as seen on {standby}',
   'incident.loss.none':
     'No write is known to be missing: {leader} has all that {name} had {beforeMs} before the failure.',
   'incident.loss.unknown.position':

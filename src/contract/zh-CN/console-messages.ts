@@ -153,6 +153,7 @@ export default {
   'incident.loss.entries': '故障转移至少丢失了 {count} 个事务：{name} 已提交，而 {leader} 没有（{seenKey}）。',
   'incident.loss.seen-before': '依据故障前 {beforeMs}的观测',
   'incident.loss.seen-after': '依据两者同为主节点时的观测',
+  'incident.loss.seen-on': '依据在 {standby} 上的观测',
   'incident.loss.none': '未发现写入丢失：{name} 在故障前 {beforeMs}持有的数据，{leader} 都有。',
   'incident.loss.unknown.position': '无法得知是否丢失了写入：没有观测到 {leader} 之前的主节点的位置。',
   'incident.loss.unknown.fork': '无法得知是否丢失了写入：{leader} 没有报告可供比较的分叉点。',

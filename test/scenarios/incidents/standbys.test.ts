@@ -15,8 +15,8 @@ const failOver = (cluster: Standbys, forkedAt = bytes(1_000)): Standbys =>
   cluster
     .pass(11, { down: { n1: 'refused' }, primary: null })
     .pass(5, { primary: 'n3', timeline: 2n, groups: { n3: { forkedAt } } })
-const firing = ({ recorder }: Standbys): string[] => {
-  const listed = recorder.health.handlers['health.list']({ clusterId: null, resolvedSinceMs: 0, limit: 100 })
+const firing = ({ evaluator }: Standbys): string[] => {
+  const listed = evaluator.health.handlers['health.list']({ clusterId: null, resolvedSinceMs: 0, limit: 100 })
   return listed.value.flatMap(({ code, firedAtMs }) => (firedAtMs === null ? [] : [code])).sort()
 }
 function events({ recorder }: Standbys): string[] {
@@ -95,10 +95,10 @@ describe('blindness', () => {
   })
 
   test('drops an alert that only waited, once the others report the member up', () => {
-    const { recorder } = new Standbys()
+    const { evaluator } = new Standbys()
       .pass(1, { down: { n2: 'timeout' } })
       .pass(30, { says: { n1: { peerStatus: { n2: 'up' } } } })
-    expect(recorder.health.open().map(({ code }) => code)).toEqual(['not-observed'])
+    expect(evaluator.health.open().map(({ code }) => code)).toEqual(['not-observed'])
   })
 
   test('a frozen primary is one incident, although it is only out of sight until the others give it up', () => {
@@ -179,6 +179,21 @@ describe('lost writes', () => {
     expect(cluster.incidents()[0]?.lostWrites).toEqual([
       { ...ids, verdict: 'lost', atLeast: 2_048, unit: 'bytes', seenBeforeMs: 500 },
     ])
+  })
+
+  test.for([
+    [null, 'lost at least 2 KiB of log that n1 had written and n3 lacks, as seen on n2.'],
+    ['n3', NONE_MISSING],
+  ] as const)('after the last poll show on a standby, unless it has a new source: %s', ([leaderId, says]) => {
+    const cluster = new Standbys().pass(5, {
+      down: { n1: 'refused' },
+      primary: 'n3',
+      timeline: 2n,
+      written: bytes(3_048),
+      groups: { n2: { leaderId }, n3: { forkedAt: bytes(1_000) } },
+    })
+    expect(cluster.cards().join()).toContain(says)
+    expect(firing(cluster).includes('data-lost')).toBe(leaderId === null)
   })
 
   test('cannot be known without a fork point of the same log, which may come late', () => {
@@ -318,7 +333,7 @@ describe('a store that fails', () => {
     const cluster = stack()
     const shown = new Map<string, Incident>()
     expect(
-      cluster.recorder.incidents.handlers['incidents.watch']({}, {
+      cluster.evaluator.incidents.handlers['incidents.watch']({}, {
         push: (each: Incident) => shown.set(each.id, each),
       } as never),
     ).toEqual(ok(expect.anything()))
@@ -361,7 +376,8 @@ describe('a store that fails', () => {
 
   test('leaves the incident to the dependent cluster when its history is deleted', () => {
     const cluster = stack().pass(10, { store: 'refused', primary: null }).pass(20, { store: 'ok', primary: 'n1' })
-    cluster.recorder.forget('etcd')
+    cluster.evaluator.forget('etcd', false)
+    cluster.recorder.forget('etcd', false)
     expect(cluster.incidents()).toMatchObject([{ clusterId: 'c1', cause: 'dependency-down' }])
   })
 })

@@ -1,6 +1,6 @@
 /**
- * Determines whether a failover lost writes, by comparing the last seen position of the former primary with the fork
- * point of the new one. Pure.
+ * Determines whether a failover lost writes, by comparing the last seen positions of the former primary and its
+ * standbys with the fork point of the new one. Pure.
  */
 import {
   isUnknown,
@@ -14,6 +14,9 @@ import { incidentMessage, type RecordedLoss } from './incident-record'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { memberName, type IncidentSnapshot } from './symptoms'
 
+/** Heartbeats or a shutdown checkpoint can add this much log after the last poll of an idle primary. */
+const IDLE_BYTES_MAX = 1_024
+
 /** A member as it was last seen while it was primary. */
 interface Primary {
   readonly nodeId: string
@@ -21,9 +24,20 @@ interface Primary {
   /** Its position when a client may last have written. Heartbeats move only `position`. */
   written: Position | null
   showsCommits?: boolean
+  /** A client had just written when it was last seen. */
+  wasBusy?: boolean
   seenAtMs: number
   /** When it was first seen unreachable or demoted; null while it responds as primary. */
   failedAtMs: number | null
+  /**
+   * By standby: what it has applied of this primary's log, which may go beyond the last poll of the primary. Only those
+   * in `followers` are still read.
+   */
+  readonly copies: Map<string, Position>
+  /** The standbys that followed it, and have since been seen at every poll without another source. */
+  readonly followers: Set<string>
+  /** It has responded since `failedAtMs`. */
+  hasReturned?: true
 }
 
 export interface Failover {
@@ -67,6 +81,7 @@ export function lostAmount(fork: Position, lastPosition: Position): bigint | nul
 
 const positionIn = ({ log }: GroupObservation): Position | null =>
   isUnknown(log.committed) ? knownOr(log.last, null) : log.committed
+const isStandby = ({ role }: GroupObservation): boolean => role === 'standby' || role === 'replica'
 const hasPrimary = ({ rule, kind = 'data', route }: GroupObservation): boolean =>
   rule === 'primary' && route === undefined && isWritableKind(kind)
 
@@ -83,9 +98,13 @@ export class FailoverTracker {
       ({ from, atMs: promotedAtMs }) =>
         atMs - Math.max(promotedAtMs, from === null ? 0 : (from.failedAtMs ?? atMs)) < LIMITS.forkWaitMs,
     )
-    for (const [groupId, { primary }] of this.groups)
-      if (primary !== null) updatePrimary(primary, groupId, observations)
-    for (const { from, groupId } of this.recent) if (from !== null) updatePrimary(from, groupId, observations)
+    const update = (primary: Primary | null, groupId: string): void => {
+      if (primary === null) return
+      updatePrimary(primary, groupId, observations)
+      updateCopies(primary, groupId, observations)
+    }
+    for (const [groupId, { primary }] of this.groups) update(primary, groupId)
+    for (const { from, groupId } of this.recent) update(from, groupId)
     for (const observation of observations)
       for (const group of observation.groups) if (hasPrimary(group)) this.recordRole(observation, group, isGuarded)
   }
@@ -94,7 +113,7 @@ export class FailoverTracker {
     const { groupId, role, forkedAt } = group
     const known = this.groups.get(groupId) ?? { primary: null, standbys: new Set() }
     this.groups.set(groupId, known)
-    if (role === 'standby' || role === 'replica') known.standbys.add(nodeId)
+    if (isStandby(group)) known.standbys.add(nodeId)
     if (role !== 'primary') return
     const from = known.primary
     const isPromoted = known.standbys.delete(nodeId) && from?.nodeId !== nodeId
@@ -107,6 +126,8 @@ export class FailoverTracker {
         written: positionIn(group),
         seenAtMs: atMs,
         failedAtMs: null,
+        copies: new Map(),
+        followers: new Set(),
       }
     }
     // It has joined the other primary in a ring, and not replaced it.
@@ -132,8 +153,46 @@ function updatePrimary(primary: Primary, groupId: string, observations: readonly
   const committedAtMs = observation.progress?.committedAtMs
   const showsCommits = committedAtMs !== undefined
   // That time is rounded down to the second.
-  if (!showsCommits || (committedAtMs ?? -Infinity) > primary.seenAtMs - 1_000) primary.written = position
-  Object.assign(primary, { position, showsCommits, seenAtMs: observation.atMs })
+  const wasBusy = (committedAtMs ?? -Infinity) > primary.seenAtMs - 1_000
+  if (!showsCommits || wasBusy) primary.written = position
+  Object.assign(primary, { position, showsCommits, wasBusy, seenAtMs: observation.atMs })
+}
+
+function updateCopies(primary: Primary, groupId: string, observations: readonly NodeObservation[]): void {
+  const { copies, followers, failedAtMs } = primary
+  if (failedAtMs !== null && observations.some(({ nodeId, groups }) => nodeId === primary.nodeId && groups.length > 0))
+    primary.hasReturned = true
+  if (primary.hasReturned) return
+  for (const { nodeId, groups } of observations) {
+    const group = groups.find((each) => each.groupId === groupId)
+    const follows = group?.leaderId === primary.nodeId || (group?.leaderId === null && followers.has(nodeId))
+    if (!follows || !isStandby(group) || group.isFedFromArchive) {
+      followers.delete(nodeId)
+      continue
+    }
+    followers.add(nodeId)
+    const applied = knownOr(group.log.applied, null)
+    if (applied !== null) copies.set(nodeId, applied)
+  }
+}
+
+/** Returns the standby that has the most beyond the fork point, if that is more than the primary was seen to have. */
+function bestWitness(
+  { position, copies, failedAtMs }: Primary,
+  fork: Position,
+  toId: string,
+): { readonly nodeId: string; readonly missing: bigint } | undefined {
+  const seen = position && lostAmount(fork, position)
+  if (seen === null || failedAtMs === null) return undefined
+  // A standby's errant transactions are not the primary's.
+  const ofPrimary = ({ streams, ...copy }: Position): Position => {
+    const counts = Object.entries(streams?.counts ?? {}).filter(([id]) => position?.streams?.counts[id] !== undefined)
+    return { ...copy, ...(streams && { streams: { ...streams, counts: Object.fromEntries(counts) } }) }
+  }
+  return [...copies]
+    .map(([nodeId, copy]) => ({ nodeId, missing: lostAmount(fork, ofPrimary(copy)) ?? 0n }))
+    .filter(({ nodeId, missing }) => nodeId !== toId && missing > seen)
+    .sort((one, other) => Number(other.missing - one.missing))[0]
 }
 
 /**
@@ -163,7 +222,8 @@ export function assessLostWrites(
   const beforeMs = Math.round(
     Math.min(from.failedAtMs ?? Math.max(atMs, from.seenAtMs), from.seenAtMs > atMs ? Infinity : atMs) - from.seenAtMs,
   )
-  const [count, name] = [Number(missing), memberName(snapshot, from.nodeId)]
+  const witness = forkedAt === null ? undefined : bestWitness(from, forkedAt, toId)
+  const [count, name] = [Number(witness?.missing ?? missing), memberName(snapshot, from.nodeId)]
   const finding = {
     ...ids,
     verdict: count > 0 ? 'lost' : 'none-known',
@@ -175,12 +235,27 @@ export function assessLostWrites(
     return from.failedAtMs === null
       ? null
       : { finding, sentence: incidentMessage('incident.loss.none', { leader, name, beforeMs }) }
-  const seenKey = from.seenAtMs > atMs ? 'incident.loss.seen-after' : 'incident.loss.seen-before'
+  const unseen = count - Number(missing)
+  const mayBeIdle =
+    unseen === 0 ||
+    (from.showsCommits === true && !from.wasBusy && lastPosition.unit === 'bytes' && unseen <= IDLE_BYTES_MAX)
+  const seenKey = witness
+    ? 'incident.loss.seen-on'
+    : from.seenAtMs > atMs
+      ? 'incident.loss.seen-after'
+      : 'incident.loss.seen-before'
   const amount = lastPosition.unit === 'bytes' ? { amount: formatBytes(count) } : { count }
   return {
     finding,
-    isIdle: (forkedAt && from.written && lostAmount(forkedAt, from.written)) === 0n,
-    sentence: incidentMessage(`incident.loss.${lastPosition.unit}`, { ...amount, leader, name, seenKey, beforeMs }),
+    isIdle: mayBeIdle && (forkedAt && from.written && lostAmount(forkedAt, from.written)) === 0n,
+    sentence: incidentMessage(`incident.loss.${lastPosition.unit}`, {
+      ...amount,
+      leader,
+      name,
+      seenKey,
+      beforeMs,
+      ...(witness && { standby: memberName(snapshot, witness.nodeId) }),
+    }),
   }
 }
 
