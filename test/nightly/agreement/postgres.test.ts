@@ -360,7 +360,8 @@ const ASYNCHRONOUS: readonly Situation<Cluster>[] = [
     name: 'the other standby has diverged from the promoted one',
     writes: 'accepted',
     canLose: 0,
-    alerts: ['data-lost', 'node-failed', 'standby-astray'],
+    // No standby follows the new primary, so routes wait for a confirmation.
+    alerts: ['data-lost', 'node-failed', 'primary-unconfirmed', 'standby-astray'],
     passing: ['two-primaries'],
     arrange: async (cluster) => {
       const { db } = cluster

@@ -89,7 +89,10 @@ function successor(evidence: Evidence): PrimaryVerdict | undefined {
   if (followed) return chosen(followed, 'followed')
   if (!isIncumbentDown(evidence) || claimants.some((each) => wasPrimary(each, evidence))) return undefined
   const eligible = claimants.filter((each) => !wasAbandoned(each, evidence))
-  const supported = sole(eligible.filter((each) => replicasOf(each, groupState).length > 0))
+  // A standby that has diverged seems to stream for a moment at each attempt, but never reaches the new epoch.
+  const isSupported = (claimant: MemberState): boolean =>
+    replicasOf(claimant, groupState).some((each) => !isLater(epochOf(claimant), epochOf(each)))
+  const supported = sole(eligible.filter(isSupported))
   if (supported) return chosen(supported, 'followed')
   const needsNoReplica = managerOf(groupState.moment.observations)?.failsOver || groupState.memberStates.length === 1
   const only = needsNoReplica ? sole(eligible) : undefined

@@ -178,6 +178,10 @@ describe('with a primary and standbys', () => {
   const orphan = (id: string, of: string) => server(id, null, one, { peerStatus: { [of]: 'down' } })
   const crashed = [away('a', 'refused'), orphan('b', 'a'), orphan('c', 'a')]
 
+  it('does not count a standby that connects to the promoted one, but stays on its own timeline', () => {
+    expect(primaryAfter(healthy, crashed, failedOver.with(2, server('c', 'b', one)))).toBe('')
+  })
+
   it('follows a promotion only with a witness and a replica, and ignores the returning primary', () => {
     expect(primaryAfter(healthy, failedOver)).toBe('a stale')
     expect(primaryAfter(healthy, crashed, crashed.with(1, server('b', 'b', two)))).toBe('')
