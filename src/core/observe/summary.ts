@@ -274,6 +274,9 @@ const suspensionMessages = ({ issues, groupState: { byId } }: SummaryInput): Loc
     return isSuspended(member) && member?.group?.writesRefused === code ? [sentence] : []
   })
 
+const explanationOf = ({ issues }: SummaryInput, issue: HealthIssue | undefined): LocalizedMessage[] =>
+  issues.filter(({ key }) => key === issue?.explainedBy).map(({ sentence }) => sentence)
+
 function problemMessages(input: SummaryInput): LocalizedMessage[] {
   const { groupState, margin, limit } = input
   if (isUnrecorded(groupState)) return [membersMessage('margin.unrecorded', unreachableMembers(groupState))]
@@ -285,7 +288,6 @@ function problemMessages(input: SummaryInput): LocalizedMessage[] {
     (failure === null ||
       issue.code === 'standby-astray' ||
       (issue.severity === 'critical' && !COVERED_BY_FAILURE_CLAUSE.includes(issue.code)))
-  const reasons = input.issues.filter(({ key }) => issue?.code === 'standby-astray' && key === issue.explainedBy)
   const messages = criticalDomainMessages(input, 'margin.domain.but')
   // The other margin messages say more than the number, so they stay.
   const isCombined =
@@ -296,10 +298,7 @@ function problemMessages(input: SummaryInput): LocalizedMessage[] {
     typeof groupState.rule === 'string' &&
     (groupState.view?.unasked ?? 0) === 0
   return [
-    ...new Set([
-      ...(showsIssue ? [issue, ...reasons].map(({ sentence }) => sentence) : []),
-      ...suspensionMessages(input),
-    ]),
+    ...new Set([...(showsIssue ? [issue.sentence, ...explanationOf(input, issue)] : []), ...suspensionMessages(input)]),
     ...partitionMessages(input, failure),
     ...marginMessages(isCombined ? { ...input, limit: { canLose: margin.canLose, messages } } : input, failure),
     ...ineligibleMessages(groupState),
@@ -379,6 +378,7 @@ function summaryWithoutQuorum(input: SummaryInput, { outage }: StartTimes): Loca
   const isNoneReady =
     typeof groupState.rule === 'object' && groupState.voters.every(({ group }) => group?.writesRefused !== undefined)
   const [failure, refusal] = [failureClause(input), refusalMessages(input)]
+  const leaderless = input.issues.find(({ code }) => code === 'no-leader')
   return (
     splitBrainMessage(input) ??
     joinMessages(
@@ -387,7 +387,9 @@ function summaryWithoutQuorum(input: SummaryInput, { outage }: StartTimes): Loca
         : forMs > 0
           ? message('writes.stopped-for', { forMs })
           : message('writes.stopped'),
-      ...(refusal.length > 0 && (!lacksMajority(groupState) || isNoneReady) ? refusal : [outageMessage(input)]),
+      ...(refusal.length > 0 && (!lacksMajority(groupState) || isNoneReady)
+        ? refusal
+        : [outageMessage(input), ...explanationOf(input, leaderless)]),
       ...input.issues.flatMap((issue) => (issue.code === 'dependency-down' ? [issue.sentence] : [])),
       ...partitionMessages(input, failure),
       ...clauseAsMessages(failure),

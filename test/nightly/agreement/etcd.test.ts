@@ -286,6 +286,25 @@ table(
 
 table(
   () => Cluster.start(),
+  withStrace({
+    name: 'all disks are slow, and no election succeeds',
+    async arrange(cluster, watched) {
+      const { name } = await cluster.at(0)
+      await cluster.slowDown(1)
+      cluster.etcd.signal(name, 'SIGSTOP')
+      await watched.untilSeen('an election', async () => (await watched.see()).derivation.state === 'no-quorum')
+      cluster.etcd.signal(name, 'SIGCONT')
+    },
+    writes: 'refused',
+    says: /No leader.*WAL fsync 3 s/,
+    alerts: ['etcd.slow-election', 'no-leader'],
+    passing: ['node-failed', 'not-observed', 'members-disagree'],
+  }),
+)
+
+table(
+  // With a timeout below the time of a flush, chance decides whether the leader stays.
+  () => Cluster.start({ electionMs: 7_000 }),
   withStrace(
     ...['the leader', 'a follower'].map((where, rank): Situation<Cluster> => ({
       name: `all disks are slow, and writes at ${where} time out`,

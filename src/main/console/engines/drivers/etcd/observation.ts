@@ -21,6 +21,7 @@ import { availabilityOf, isUnstarted, backendQuotaOf } from './availability'
 import { chartValues } from './charts'
 import type { PeerStatus } from './metrics-parser'
 import { NO_LEADER, parseAlarm, type EtcdMember } from './protocol'
+import { electionReadings } from './progress'
 import { metricReadings } from './rules'
 
 const GROUP_ID = 'raft'
@@ -249,7 +250,12 @@ export function buildObservation(response: EtcdResponse, known: readonly KnownMe
       quotaBytes: backendQuotaOf(response) ?? NOT_REPORTED,
     },
     peerStatus: currentPeerStatus(response, known),
-    readings: [...readings, ...noticeReadings(response), ...metricReadings(health?.vitals ?? {})],
+    readings: [
+      ...readings,
+      ...electionReadings(response),
+      ...noticeReadings(response),
+      ...metricReadings(health?.vitals ?? {}),
+    ],
     ...(clientAddress !== undefined && isDialable(clientAddress) && { clientAddress }),
     ...((raft?.leadtransferee ?? NO_LEADER) !== NO_LEADER && { isSwitchingOver: true }),
     ...(health && { vitals: { ...health.vitals, ...(endsFirst && { 'certificate-ends-at': peerEndsAtMs }) } }),

@@ -1,5 +1,5 @@
 /** Derives the facts of progress from successive responses of one member. */
-import type { ProgressFacts, ProgressReason, ReplicaFacts } from '../../../../../core/observation'
+import type { ProgressFacts, ProgressReason, Reading, ReplicaFacts } from '../../../../../core/observation'
 import { isLeader, isUnstarted } from './availability'
 import { NO_LEADER, parseAlarm } from './protocol'
 import type { EtcdResponse } from './response'
@@ -11,6 +11,15 @@ const SLOW_FLUSH_MS = 1_000
 const SLOW_FOR_MS = 10_000
 
 export const hasSlowFlushes = ({ health }: EtcdResponse): boolean => (health?.lastFlushMs ?? 0) >= SLOW_FLUSH_MS
+
+const flushDetail = ({ health }: EtcdResponse): string =>
+  `WAL fsync ${Math.round((health?.lastFlushMs ?? 0) / 1_000)} s`
+
+/** A vote counts only once it is on disk. */
+export const electionReadings = (response: EtcdResponse): Reading[] =>
+  response.status.leader === NO_LEADER && !response.status.isLearner && hasSlowFlushes(response)
+    ? [{ rule: 'etcd.slow-election', about: null, detail: flushDetail(response) }]
+    : []
 
 /** A leader counts its own entry only once that is on disk (since 3.6), but sends it to the followers before. */
 function unappliedCount({
@@ -73,7 +82,7 @@ export class ProgressReader {
     const soon = hasSlowFlushes(response) ? {} : { afterMs: STALLED_AFTER_MS }
     const reason: ProgressReason = {
       rule: 'etcd.leader-stalled',
-      ...(hasSlowFlushes(response) && { detail: `WAL fsync ${Math.round((health?.lastFlushMs ?? 0) / 1_000)} s` }),
+      ...(hasSlowFlushes(response) && { detail: flushDetail(response) }),
     }
     const [leads, isOpen] = [isLeader(response), leader !== NO_LEADER && !errors.some((each) => parseAlarm(each))]
     const waits = leads && isOpen && count > 0 && (isStill || this.isSlow(nowMs))

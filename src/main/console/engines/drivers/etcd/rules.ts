@@ -119,6 +119,27 @@ export const RULES: readonly EngineRule[] = [
     },
   },
   {
+    code: 'etcd.slow-election',
+    severity: 'warning',
+    pendingForMs: 2_000,
+    explains: ['no-leader'],
+    ...QUORATE_RULE,
+    translations: {
+      en: {
+        title: 'Slow disk without a leader',
+        message: 'Flushes are slow on {reporters}, where no leader is known ({detail}).',
+        cause: 'Each vote is flushed to disk first, so an election can time out before the votes arrive.',
+        advice: 'Relieve those disks, or move the data directories to faster ones.',
+      },
+      'zh-CN': {
+        title: '磁盘缓慢且没有领导者',
+        message: '{reporters} 刷盘缓慢，且没有已知的领导者（{detail}）。',
+        cause: '每张选票都要先刷盘，因此选举可能在选票到达之前超时。',
+        advice: '请减轻这些磁盘的负载，或将数据目录移到更快的磁盘。',
+      },
+    },
+  },
+  {
     code: 'etcd.follower-stalled',
     severity: 'warning',
     pendingForMs: 5_000,
