@@ -84,10 +84,10 @@ export class WritesWatch {
   }
 
   /** Stranded entries stay until the cut heals. A commit at the new leader shows that clients have moved on. */
-  judgeStranded({ stranded }: GroupFacts, atMs: number): Finding | null {
+  judgeStranded({ stranded, strandedReason }: GroupFacts, atMs: number): Finding | null {
     const sinceMs = (this.#strandedSinceMs = stranded ? (this.#strandedSinceMs ?? atMs) : undefined)
     return sinceMs !== undefined && atMs - Math.max(sinceMs, this.#last.atMs) >= PATIENCE_MS.stranded
-      ? { ...findingOf('commit', sinceMs, {}, stranded), stops: 'some' }
+      ? { ...findingOf('commit', sinceMs, strandedReason, stranded), stops: 'some' }
       : null
   }
 

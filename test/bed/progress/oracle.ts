@@ -17,7 +17,6 @@ export const KNOWN_MISSES: Readonly<Record<string, string>> = {
 /** By recording: the signal for lack of which only the engine's own rules find the stop. Its page says so too. */
 const NEEDS_OWN_RULES: Readonly<Record<string, string>> = {
   'galera.one-way-cut': 'a count of the writes that read_only rejects',
-  'mysql-group.one-way-cut': 'progress of a member outside the majority',
   'rabbitmq.full-leader': 'publishes that an alarm blocks',
 }
 

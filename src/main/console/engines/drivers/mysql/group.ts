@@ -2,7 +2,7 @@
  * Converts the responses of a Group Replication member to an observation. Pure. A change of primary does not change the
  * view, so a single-primary group has no epoch.
  */
-import type { GroupObservation, Ineligibility, Reading } from '../../../../../core/observation'
+import type { GroupFacts, GroupObservation, Ineligibility, Reading } from '../../../../../core/observation'
 import type { MemberResponse } from '../../engine'
 import type { KnownMember } from '../../polling/membership'
 import { buildLag, buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
@@ -114,6 +114,11 @@ function bootstrapOf(own: ServerReport, others: readonly ServerReport[], context
   return bootstrapReading(context, members, own.server.group_replication_group_seeds.split(',').length, includes)
 }
 
+const strandedOf = ({ waiting }: PollContext, others: readonly ServerReport[]): GroupFacts => ({
+  stranded: waiting.reduce((sum, { count = 1 }) => sum + count, 0),
+  ...(others.some(({ isPrimary }) => isPrimary) && { strandedReason: { rule: 'mysql.stranded-writes' } }),
+})
+
 /** Also stores the member's own report in `reports`. */
 export function buildGroupResponse(
   status: Status,
@@ -172,10 +177,6 @@ export function buildGroupResponse(
   const readings: (Reading | false)[] = [
     own === undefined && (bootstrapOf(report, others, context) ?? { rule: 'mysql.outside-group', detail: state }),
     isCutOff && { rule: 'mysql.no-majority', detail: own.MEMBER_ROLE },
-    isCutOff &&
-      isPrimary &&
-      context.waiting.length > 0 &&
-      others.some((each) => each.isPrimary) && { rule: 'mysql.stranded-writes' },
     state === 'RECOVERING' && { rule: 'mysql.recovering' },
     queued !== null && queued > 0 && { rule: 'mysql.applier-queue', value: queued },
     isBehind && throttles(server, backlog.value) && { rule: 'mysql.flow-control', ...backlog },
@@ -189,7 +190,10 @@ export function buildGroupResponse(
     clusterId: server.group_replication_group_name,
     ...identityOf(status, context),
     members: listed,
-    progress: progressOf(server, context, writes && { commits: countOf(executed), heldBy: false }, { applied }),
+    progress: {
+      ...progressOf(server, context, writes && { commits: countOf(executed), heldBy: false }, { applied }),
+      ...(isCutOff && isPrimary && strandedOf(context, others)),
+    },
     report: buildServerObservation(server, context, {
       groups: [
         {
