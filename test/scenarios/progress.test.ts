@@ -96,6 +96,12 @@ describe('writes', () => {
     expect(pass(1, () => ({ n2: { commits: 5, failedWrites: { total: 64 } } })).writes).toBe('accepted')
   })
 
+  test('that fail at a follower are no second issue while its leader is stalled', () => {
+    const failing = (total) => ({ n1: { failedWrites: { total } } })
+    expect(afterWork()(40, (second) => ({ ...stuck(), ...failing(second) })).ever).toEqual(['writes-stalled'])
+    expect(afterWork()(40, (second) => ({ ...busy(second), ...failing(second) })).ever).toEqual(['writes-failing'])
+  })
+
   test('at a leader that cannot be polled are unknown, unless its followers receive them', () => {
     const pass = afterWork()
     expect(pass(40, (second) => ({ n2: 'timeout', last: 100 + second })).writes).toBe('accepted')
@@ -103,6 +109,23 @@ describe('writes', () => {
     expect(still).toMatchObject({ writes: 'unknown', evidence: 'none' })
     expect(still.says).toContain('the leader may be idle, or hang')
     expect(pass(1, busy).writes).toBe('accepted')
+  })
+
+  test('of a busy shard do not vouch for the unpolled leader of another', () => {
+    const tracker = new ProgressTracker()
+    const inShard = (groupId, seen) => ({ ...seen, groups: seen.groups.map((group) => ({ ...group, groupId })) })
+    for (const shard of ['a', 'b', 'c'])
+      tracker.judge(inShard(shard, leader(`${shard}1`, { atMs: NOW })), { commits: 0 })
+    const doubts = Array.from({ length: 25 }, (_, second) => {
+      const atMs = NOW + 1_000 * second
+      tracker.judge(inShard('c', leader('c1', { atMs })), { commits: second })
+      return Object.entries({ a: 100, b: 100 + second }).map(([shard, last]) => {
+        tracker.judge(unreachable(`${shard}1`, 'timeout', atMs))
+        const follower = inShard(shard, responding(`${shard}2`, { atMs, leader: `${shard}1`, last }))
+        return tracker.judge(follower).groups[0].writesInDoubt
+      })
+    })
+    expect(doubts.at(-1)).toEqual(['leader-unobserved', undefined])
   })
 
   test('that are stranded at a former leader are partial, until the new one commits', () => {

@@ -4,7 +4,7 @@ import { ALARM_CODES, isUnknown, knownOr, unreachableReasonOf } from '../observa
 import { accusationsOf, MISBEHAVIOUR } from './accusations'
 import { smallerMarginMessage, blockedWritesDiagnosis } from './configuration'
 import { dependencyDownIssues } from './dependency'
-import { engineIssues } from './engine-issues'
+import { engineIssues, violatedRules } from './engine-issues'
 import { isCutBetween, isCutFromLeader, linkIssues } from './link-issues'
 import { lacksMajority } from './margin'
 import { notObservedIssues } from './not-observed'
@@ -261,6 +261,19 @@ function outageDiagnosis(
     : { code: 'no-leader', sentence: message('issue.no-leader', counts), ...electionDiagnosis(groupState) }
 }
 
+/** True if the only voter that is missing cannot tell who leads, and its engine warns of that. */
+function isOneWithoutLeader({ counted, leaderTerm, thresholds }: GroupState): boolean {
+  const [only, other] = counted.filter(({ id }) => leaderTerm?.agreeing.has(id) !== true)
+  if (other !== undefined || !only?.group || !only.observation) return false
+  return (
+    isUnknown(only.group.leaderId) &&
+    only.group.writesRefused === undefined &&
+    violatedRules(only.observation, thresholds).some(
+      ([{ about }, { severity }]) => about === undefined && severity !== 'info',
+    )
+  )
+}
+
 function quorumIssues({ groupState, state, margin, disagreements }: IssueInput): HealthIssue[] {
   const { clusterId } = groupState.moment
   const by = groupState.voters.filter((member) => member.answering).map((member) => member.id)
@@ -288,6 +301,7 @@ function quorumIssues({ groupState, state, margin, disagreements }: IssueInput):
     disagreements.some(({ about }) => about !== 'members')
   if (
     unreachable + Number(others) === 1 ||
+    isOneWithoutLeader(groupState) ||
     (unreachable === 0 && !others && (ineligibleMembers(groupState).size > 0 || hasFaultyMember(groupState)))
   )
     return []

@@ -46,6 +46,12 @@ function rejectionIssue(groupState: GroupState, member: MemberState, error: stri
   }
 }
 
+/** The writes that such a member forwards fail for the reason that its leader reports. */
+const followsStalledLeader = ({ byId }: GroupState, { id, group }: MemberState): boolean =>
+  typeof group?.leaderId === 'string' &&
+  group.leaderId !== id &&
+  byId.get(group.leaderId)?.group?.stalledSinceMs !== undefined
+
 export function progressIssues({ groupState }: { readonly groupState: GroupState }): HealthIssue[] {
   const { memberStates, byId, thresholds } = groupState
   const issues = new Map<string, HealthIssue>()
@@ -57,6 +63,7 @@ export function progressIssues({ groupState }: { readonly groupState: GroupState
       const { rule, memberId } = finding
       if (rule !== undefined && (thresholds.engineRules?.[rule] ?? thresholds.rulesOff?.includes(rule))) continue
       if (memberId !== undefined && byId.get(memberId)?.answering !== true) continue
+      if (finding.kind === 'some-failing' && followsStalledLeader(groupState, member)) continue
       const issue = issueOf(groupState, member, finding)
       if (!issues.has(issue.key)) issues.set(issue.key, issue)
     }

@@ -70,7 +70,10 @@ export class ProgressTracker {
   judge(observation: NodeObservation, facts: ProgressFacts = {}): NodeObservation {
     this.#undecided.delete(observation.nodeId)
     return observation.reachability === 'ok'
-      ? this.#unobserved.judge(this.#responding(observation, facts))
+      ? this.#unobserved.judge(
+          this.#responding(observation, facts),
+          (id) => this.#groups.get(id)?.lastCommit.atMs ?? -Infinity,
+        )
       : this.#unreached(observation)
   }
 

@@ -161,6 +161,8 @@ test('a cut-off leader is shown as that; managers that wait for it still respond
   const { text, margin, codes } = await swarm.observe()
   expect([text, margin.canLose]).toEqual([expect.stringMatching(/^Writes go on\. m3 leads\./), 0])
   expect(codes).toContain('docker.cut-off')
+  swarm.replies['/nodes'] = (name) => (name === 'm1' ? null : nodes('m3', ['m1']))
+  expect((await swarm.observe()).codes.filter((code) => code !== 'high-latency')).toEqual(['docker.leaderless'])
 })
 
 test('a locked manager does not count, and an empty cluster id is no other cluster', async () => {
