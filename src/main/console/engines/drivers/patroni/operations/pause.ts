@@ -10,6 +10,8 @@ import { CHECK_TIMEOUT_MS, leads, membersOf, othersRespond, readCluster, readSta
 
 /** A member notices the change in its next loop. */
 const NOTICE = { timeoutMs: 90_000, intervalMs: 100 }
+/** Remembers that Patroni has rejected every request. It would reject the needless undo too. */
+const REJECTED = 'configure-rejected'
 
 interface Facts {
   /** It receives the request. */
@@ -90,8 +92,16 @@ function stepsFor(isPaused: boolean, members: readonly Member[], facts: Facts): 
       title: text('Change the dynamic configuration', '更改动态配置'),
       command: formatChange(patchFor(isPaused)),
       isDone: (context) => reports(context, recipient, isPaused),
-      send: (context) => patch(context, isPaused),
+      async send(context) {
+        const isFirst = context.recall(REJECTED) !== 'false'
+        context.remember(REJECTED, 'false')
+        await patch(context, isPaused).catch((error: unknown) => {
+          if (isFirst && error instanceof OperationError && error.hadNoEffect) context.remember(REJECTED, 'true')
+          throw error
+        })
+      },
       async undo(context) {
+        if (context.recall(REJECTED) === 'true') return
         const unsafe = isPaused ? await whyNotResumable(context, members) : null
         if (unsafe !== null) throw new OperationError(unsafe)
         await patch(context, !isPaused)
