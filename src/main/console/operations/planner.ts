@@ -21,7 +21,7 @@ import { checkConditions, isSatisfied } from './preflight'
 import { NO_OTHER_OPERATION, type Busy, noSuchVerb } from './refusals'
 import { Session } from './session'
 import { electionConditions } from './shared'
-import { successorConditions } from './stalled-members'
+import { stallWarnings, successorConditions } from './stalled-members'
 import {
   OperationError,
   text,
@@ -193,7 +193,11 @@ export async function makePlan(
     const operation = { cluster: snapshot, verb: verb.id, input: resolved.input }
     const participants = ports.participants?.() ?? []
     const additions = additionsTo(own, operation, participants)
-    const warnings = [...(cluster.warnings?.(snapshot) ?? []), ...(own.warnings ?? [])]
+    const warnings = [
+      ...(cluster.warnings?.(snapshot) ?? []),
+      ...(own.warnings ?? []),
+      ...stallWarnings(own, snapshot, request),
+    ]
     const procedure = withAdditions(withChecks({ ...own, warnings }, operation, participants), additions)
     const basis = { snapshot, request, facts, ...(additions.length > 0 && { additions }) }
     const asked = [

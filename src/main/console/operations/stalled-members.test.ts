@@ -3,7 +3,7 @@ import type { GroupObservation, Ineligibility, NodeObservation } from '../../../
 import { derive } from '../../../core/observe'
 import { leader, momentOf, NOW, responding } from '../../../core/observe/cluster.fixture'
 import { costOfStopping } from './restart/readiness'
-import { stalledLast, successorConditions } from './stalled-members'
+import { stalledLast, stallWarnings, successorConditions } from './stalled-members'
 import type { Context } from './verb'
 
 const stall = (reason: Ineligibility['reason'], memberId = 'n1'): Ineligibility => ({
@@ -33,6 +33,13 @@ test('a stalled member is the last choice, and needs a waiver', async () => {
   for (const to of ['n1', undefined])
     await expect(verdictOn(view, to)).rejects.toThrow('n1 cannot take over: no new writes are applied.')
   expect(await verdictOn(view, 'n3')).toBeUndefined()
+})
+
+test('a plan warns once of a stalled bystander', () => {
+  const view = viewOf({ ineligible: [stall('unhealthy'), stall('replay-stopped')] })
+  const warnings = (memberId: string) =>
+    stallWarnings({ candidate: { memberId, why: null } }, view, { waive: [] }).map(({ en }) => en)
+  expect(['n3', 'n1'].map(warnings)).toEqual([['n1 cannot take over: no new writes are applied.'], []])
 })
 
 test('a diverged member is refused', async () => {

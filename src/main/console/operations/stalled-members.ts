@@ -1,8 +1,17 @@
 /** Keeps a plan from making a leader of a member that is stalled or has diverged, whatever its engine says of it. */
+import type { Translations } from '../../../contract/engines'
 import { CHINESE } from '../../../contract/zh-CN'
 import type { ClusterMoment, Ineligibility } from '../../../core/observation'
 import { reasonKeyOf, renderMessage, storesNothing } from '../../../core/observe'
-import { memberName, OperationError, text, type Condition, type Procedure, type VerbRequest } from './verb'
+import {
+  memberName,
+  OperationError,
+  text,
+  type ClusterSnapshot,
+  type Condition,
+  type Procedure,
+  type VerbRequest,
+} from './verb'
 
 const CODE = 'successor-progresses'
 const CHECK_TIMEOUT_MS = 15_000
@@ -21,6 +30,26 @@ function stallsIn({ observations }: ClusterMoment, groupId?: string): Ineligibil
     .filter(
       ({ memberId, reason, isStalled }) => isStalled === true || (reason === 'diverged' && diverged.includes(memberId)),
     )
+}
+
+function describeStall(view: Pick<ClusterSnapshot, 'moment' | 'derivation'>, stall: Ineligibility): Translations {
+  const why = {
+    key: 'margin.stalled',
+    parameters: { names: memberName(view, stall.memberId), reasonKey: reasonKeyOf(stall) },
+  }
+  return text(renderMessage(why), renderMessage(why, CHINESE.sentences))
+}
+
+/** Names the stalled members beside the candidate: they cannot replace it if it fails. */
+export function stallWarnings(
+  { candidate }: Pick<Procedure<unknown>, 'candidate'>,
+  view: Pick<ClusterSnapshot, 'moment' | 'derivation'>,
+  { group }: VerbRequest,
+): Translations[] {
+  if (candidate === undefined) return []
+  const byMember = new Map(stallsIn(view.moment, group).map((each) => [each.memberId, each]))
+  byMember.delete(candidate.memberId)
+  return [...byMember.values()].map((each) => describeStall(view, each))
 }
 
 /** Moves the stalled and diverged members to the end of a ranking. */
@@ -52,11 +81,7 @@ export function successorConditions<Control>(
     const view = await context.observe()
     const stall = stallIn(view.moment)
     if (stall === undefined) return null
-    const why = {
-      key: 'margin.stalled',
-      parameters: { names: memberName(view, stall.memberId), reasonKey: reasonKeyOf(stall) },
-    }
-    const message = text(renderMessage(why), renderMessage(why, CHINESE.sentences))
+    const message = describeStall(view, stall)
     if (!stall.isStalled)
       return { message, advice: text('Rebuild it first, or choose another member.', '请先重建它，或选择其他成员。') }
     throw new OperationError({
