@@ -237,9 +237,9 @@ export const AVAILABILITY_MESSAGES_EN = {
   'advice.route.failed': 'Read the error on the Services page, or with: quorate route list',
   'advice.route.astray':
     'Restore the connection from the console to the host of the proxy. The route then moves by itself.',
-  'issue.canary.refused': '{name} rejects the test write: {error}',
+  'issue.canary.refused': '{name} rejects the test write: {error}.',
   'issue.canary.blocked': 'The test write to {name} has been blocked for {forMs}.',
-  'issue.canary.failed': 'The canary cannot write to {name}: {error}',
+  'issue.canary.failed': 'The canary cannot write to {name}: {error}.',
   'cause.canary.refused': 'The engine rejects writes, for the reason in its error.',
   'cause.canary.blocked': 'The commit waits for a lock, the disk or a synchronous replica.',
   'cause.canary.failed': 'Its login, grant or connection fails. That says nothing about other writes.',

@@ -107,7 +107,7 @@ export function canaryIssues({ groupState }: { readonly groupState: GroupState }
         `issue.canary.${canary.outcome}`,
         canary.outcome === 'blocked'
           ? { name, forMs: Math.max(0, groupState.nowMs - canary.atMs) }
-          : { name, error: canary.error },
+          : { name, error: canary.error.replace(/\.$/, '') },
       ),
     },
   ]
