@@ -60,7 +60,7 @@ export class EtcdTestCluster {
   readonly members: EtcdMemberProcess[] = []
   readonly directory: string
   readonly options: EtcdOptions
-  readonly #token = `quorate-test-${String(process.pid)}-${Math.random().toString(36).slice(2)}`
+  readonly token = `quorate-test-${String(process.pid)}-${Math.random().toString(36).slice(2)}`
   #login: readonly string[] = []
   readonly #onExit = (): void => {
     this.#killAll()
@@ -139,7 +139,7 @@ export class EtcdTestCluster {
         '--initial-cluster-state',
         state,
         '--initial-cluster-token',
-        this.#token,
+        this.token,
         '--heartbeat-interval',
         '50',
         '--election-timeout',

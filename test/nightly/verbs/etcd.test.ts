@@ -6,7 +6,7 @@ import { OPERATOR, operatedEtcd, writtenKeys } from '../../integration/engines/s
 import { blockersOf, CLUSTER, outputOf, type OperatedConsole } from '../../integration/engines/support/operations'
 import { restartAll, sameNames, setHostCommands } from '../../integration/engines/support/operations-restart'
 import { underWriter, Writer } from '../../integration/engines/support/operations-writer'
-import { etcdInstalled, EtcdTestCluster, makeCertificates } from '../../integration/support/etcd-cluster'
+import { etcdInstalled, makeCertificates, type EtcdTestCluster } from '../../integration/support/etcd-cluster'
 import { temporaryFolder } from '../../integration/support/folders'
 import { until } from '../../integration/support/until'
 
@@ -25,17 +25,21 @@ async function beginAdding(quorate: OperatedConsole, peerUrl: string): Promise<s
   return id
 }
 
-/** Returns the writer's keys in a server that runs on the restored snapshot. */
-async function restoredKeys(file: string): Promise<string[]> {
-  const etcd = await EtcdTestCluster.start({ members: 1 })
-  onTestFinished(() => etcd.close())
-  await etcd.kill('n1')
-  const [member, directory] = [etcd.member('n1'), path.join(etcd.directory, 'restored')]
-  const peer = peerUrlOf(member)
-  etcd.must(
-    `snapshot restore ${file} --name n1 --data-dir ${directory} --initial-cluster n1=${peer} --initial-advertise-peer-urls ${peer}`,
-  )
-  etcd.restart('n1', ['--data-dir', directory])
+/**
+ * Restores every member from the snapshot, and returns the writer's keys. The members keep their ids, because Debian's
+ * etcdctl writes new ones only to the v2 store, which etcd 3.7 does not read.
+ */
+async function restoredKeys(etcd: EtcdTestCluster, file: string): Promise<string[]> {
+  const cluster = etcd.members.map((each) => `${each.name}=${peerUrlOf(each)}`).join()
+  for (const { name } of etcd.members) await etcd.kill(name)
+  for (const each of etcd.members) {
+    const directory = path.join(etcd.directory, `restored-${each.name}`)
+    etcd.must(
+      `snapshot restore ${file} --name ${each.name} --data-dir ${directory} --initial-cluster ${cluster} --initial-cluster-token ${etcd.token} --initial-advertise-peer-urls ${peerUrlOf(each)}`,
+    )
+    etcd.restart(each.name, ['--data-dir', directory])
+  }
+  const member = etcd.member('n1')
   return writtenKeys(
     await until(
       'the restored keys',
@@ -113,8 +117,7 @@ describe.skipIf(!etcdInstalled())('etcd', () => {
 
     expect(await writer.finish()).toMatchObject({ lost: 0 })
     const held = new Set(await store.readAll())
-    await etcd.close()
-    const restored = new Set(await restoredKeys(file))
+    const restored = new Set(await restoredKeys(etcd, file))
     expect(before.length).toBeGreaterThan(0)
     expect([before.filter((key) => !restored.has(key)), [...restored].filter((key) => !held.has(key))]).toEqual([
       [],
@@ -192,7 +195,8 @@ describe.skipIf(!etcdInstalled())('etcd', () => {
       blockersOf((await quorate.plan(...argv, '--waive', 'bystanders-respond')).plan)
     expect(
       await Promise.all([
-        blockers('switchover', '--to', third),
+        // The leader may report it as stalled too, which can be waived.
+        blockers('switchover', '--to', third, '--waive', 'successor-progresses'),
         blockers('remove', first),
         blockers('defragment', first),
       ]),
