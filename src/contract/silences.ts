@@ -34,11 +34,17 @@ export const silenceSchema = v.object({
   createdAtMs: timeMs,
   /** Absent if the console or an earlier version created it. */
   createdBy: v.exactOptional(v.string()),
+  /** Who changed it last. */
+  changedBy: v.exactOptional(v.string()),
+  /** Its first start, if its effect has changed since. `fromMs` is then the time of that change. */
+  beganAtMs: v.exactOptional(timeMs),
+  /** False: it silences nothing. */
+  enabled: v.exactOptional(v.boolean()),
 })
 export type Silence = Readonly<v.InferOutput<typeof silenceSchema>>
 export type SilenceScope = Pick<Silence, 'clusterId' | 'members' | 'rule'>
 
-/** A null `fromMs` means now. With `replaces`, that silence expires atomically. */
+/** A null `fromMs` means now. With `replaces`, that silence is changed, unless it has expired. */
 const newSilenceSchema = v.object({
   ...silenceFields,
   fromMs: v.nullable(timeMs),
@@ -46,9 +52,10 @@ const newSilenceSchema = v.object({
 })
 export type NewSilence = v.InferOutput<typeof newSilenceSchema>
 
-export const isSilenceActive = ({ fromMs, untilMs }: Silence, atMs: number): boolean => fromMs <= atMs && atMs < untilMs
+export const isSilenceActive = ({ fromMs, untilMs, enabled }: Silence, atMs: number): boolean =>
+  enabled !== false && fromMs <= atMs && atMs < untilMs
 /** True if the silence was scheduled in advance, as a maintenance window. */
-export const isMaintenance = ({ fromMs, createdAtMs }: Silence): boolean => fromMs > createdAtMs
+export const isMaintenance = ({ fromMs, beganAtMs = fromMs, createdAtMs }: Silence): boolean => beganAtMs > createdAtMs
 
 export type Silenceable = Pick<AlertState, 'clusterId' | 'nodeId' | 'peerId' | 'members'> & {
   readonly code: string | null

@@ -23,7 +23,7 @@ import {
   type Source,
 } from './fields'
 import { isMapping } from './keys'
-import { rulesSection } from './rules'
+import { rulesSection } from '../console/alerting/health/rule-resource'
 
 type Entries = Readonly<Record<string, unknown>>
 

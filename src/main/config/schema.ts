@@ -10,7 +10,6 @@ import { optional, type Source } from './fields'
 import { haSection } from './ha'
 import { oidcSection } from './oidc'
 import { heartbeatSection, receiversSection } from './receivers'
-import { rulesSection } from './rules'
 import { serverSection } from './server'
 import { settingsSection } from './settings'
 
@@ -23,7 +22,6 @@ export const configSchema = (source: Source) =>
     server: optional(serverSection(source), 'Where the server listens, and how it is reached.'),
     settings: optional(settingsSection, 'Polling, history and language.'),
     clusters: optional(clustersSection(source), 'The clusters to observe.'),
-    rules: optional(rulesSection, 'Changes to the alert rules for all clusters, by code.'),
     discovery: optional(
       discoverySection(source),
       'Publishes where each name points: by DNS, HTTP checks or a catalog.',

@@ -1,5 +1,7 @@
 /** Every kind of resource. */
 import { tokenResource } from './access/tokens/resource'
+import { ruleResource } from './alerting/health/rule-resource'
+import { silenceResource } from './alerting/health/silence-resource'
 import { functionResource } from './functions/resource'
 import type { Resource } from './platform/resources'
 import { siteResource } from './sites/resource'
@@ -8,6 +10,8 @@ import { meshRuleResource } from './traffic/routes/mesh/resource'
 import { routeResource } from './traffic/routes/resource'
 
 export const RESOURCES: readonly Resource[] = [
+  ruleResource,
+  silenceResource,
   tokenResource,
   functionResource,
   siteResource,

@@ -9,10 +9,11 @@ import { onTestFinished, vi } from 'vitest'
 import type { Incident } from '../../../src/contract/incidents'
 import { MEMORY_ONLY_SECRET_STORE } from '../../../src/contract/ports'
 import { SETTINGS_DEFAULTS } from '../../../src/contract/system'
-import { fail, ok } from '../../../src/core/base'
+import { fail } from '../../../src/core/base'
 import type { ExpectedMember } from '../../../src/core/observation'
 import { DEFAULT_THRESHOLDS } from '../../../src/core/observe'
 import { Evaluator } from '../../../src/main/console/alerting/evaluator'
+import { inMemoryCollections } from '../../../src/main/console/alerting/health/collections.fixture'
 import { Notifier } from '../../../src/main/console/alerting/notifier'
 import { reportHandlers } from '../../../src/main/console/alerting/report/handlers'
 import { ENGINES } from '../../../src/main/console/engines/driver-table'
@@ -115,7 +116,7 @@ export class Watching {
       anomalies: () => anomalies,
       notify: (incident, messages) => notifier.notify(incident, messages, cluster(incident.clusterId).name),
       hosts: () => [],
-      openStoredList: () => ({ isNew: true, get: () => [], set: () => ok(null) }),
+      collections: inMemoryCollections(),
       lab: () => this.lab,
       onPlanned: (id) => this.live.markPlannedChange(id),
     })

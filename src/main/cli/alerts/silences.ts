@@ -105,11 +105,11 @@ async function list(records: HistoryContext): Promise<Result<Outcome>> {
   )
   const rows = silences.map((each) => [
     each.id,
-    isSilenceActive(each, nowMs) ? 'active' : 'planned',
+    each.enabled === false ? 'disabled' : isSilenceActive(each, nowMs) ? 'active' : 'planned',
     localTime(each.fromMs),
     localTime(each.untilMs),
     ...scopeOf(each, records),
-    each.createdBy ?? '-',
+    [...new Set([each.createdBy, each.changedBy])].filter(Boolean).join(', ') || '-',
     each.reason,
   ])
   return ok(

@@ -41,7 +41,7 @@ function done(verb: string, saved: SavedResource): Outcome {
   return saved.issued === undefined ? outcome : { ...outcome, stderr: `${sentence} Its secret is shown only now.\n` }
 }
 
-export function actionsOn({ kind, plural, columns, startsProcesses }: Resource, { data, revision, keepSecrets }: Flags) {
+export function actionsOn({ kind, plural, columns, removal, startsProcesses }: Resource, { data, revision, keepSecrets }: Flags) {
   async function run<Value>(
     intent: 'reads' | 'removes' | 'stores',
     request: (client: ConsoleClient) => Promise<Result<Value>>,
@@ -104,7 +104,7 @@ export function actionsOn({ kind, plural, columns, startsProcesses }: Resource, 
       run(
         'removes',
         (client) => client.call('resources.remove', { kind, name, ...expected }, PATIENT),
-        (item) => done('Removed', item),
+        (item) => done(removal?.done ?? 'Removed', item),
       ),
   }
 }

@@ -91,7 +91,7 @@ function verbs(dataDirectory: string, finish: Finish, own?: Resource): Command[]
       .option(...REVISION)
       .option('--keep-secrets', 'let its stored secrets follow a changed address'),
     ...(own?.canDisable === false ? [] : switches.map((each) => each.argument(...NAME).option(...REVISION))),
-    verb('remove', `remove ${one}`, (resource, flags, [name = '']) => actionsOn(resource, flags).remove(name))
+    verb('remove', own?.removal?.help ?? `remove ${one}`, (resource, flags, [name = '']) => actionsOn(resource, flags).remove(name))
       .argument(...NAME)
       .option(...REVISION),
   ]

@@ -27,7 +27,8 @@ import type { ClusterUpdate } from '../clusters/live'
 import type { Recorder } from '../clusters/recorder'
 import { ENGINES } from '../engines/driver-table'
 import type { Anomalies } from '../foresight/anomalies'
-import { Health, type AlertPersistence, type AlertTransition, type OpenStoredList, type Sharing } from './health'
+import type { Resources } from '../platform/resources'
+import { Health, type AlertPersistence, type AlertTransition, type Sharing } from './health'
 import {
   explainsIssues,
   Incidents,
@@ -45,8 +46,7 @@ export interface EvaluatorPorts {
   readonly thresholds: (clusterId: string) => Thresholds
   readonly anomalies: () => Anomalies
   readonly notify: (incident: Incident, messages: readonly LocalizedMessage[]) => void
-  /** Opens one of the user's stored alert settings. */
-  readonly openStoredList: OpenStoredList
+  readonly collections: Pick<Resources, 'of'>
   readonly sharing?: Sharing
   readonly cluster: (clusterId: string) => ClusterInfo | null
   /** Also knows the detached clusters whose history was retained. */
@@ -85,7 +85,7 @@ export class Evaluator {
     this.ports = ports
     this.health = new Health({
       alerts: this.ports.recorder.history?.alerts ?? NO_ALERT_PERSISTENCE,
-      openStoredList: ports.openStoredList,
+      collections: ports.collections,
       sharing: ports.sharing,
       isKnown: (clusterId) => ports.cluster(clusterId) !== null,
       engineRules: (clusterId) => [

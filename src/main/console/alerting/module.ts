@@ -8,6 +8,9 @@ import { isReadOnly } from '../options'
 import { badgeOf, BadgePublisher } from './badge'
 import { Evaluator } from './evaluator'
 import { Receivers, type Health, type OpenStoredList } from './health'
+import { ruleController, silenceController } from './health/controllers'
+import { ruleResource } from './health/rule-resource'
+import { silenceResource } from './health/silence-resource'
 import type { Incidents } from './incidents'
 import { Notifier } from './notifier'
 import { reportHandlers } from './report/handlers'
@@ -22,7 +25,7 @@ export class AlertingModule implements Module {
   readonly #modules: Modules
 
   constructor(modules: Modules) {
-    const { options, document, settings, ha } = modules.platform
+    const { options, document, settings, ha, resources } = modules.platform
     const { registry, live, recorder, describe, thresholds, pollIntervalMs } = modules.clusters
     const openStoredList: OpenStoredList = (name, schema) => document(`${name}.json`, schema, [])
     this.#modules = modules
@@ -33,7 +36,7 @@ export class AlertingModule implements Module {
       describe,
       thresholds,
       pollIntervalMs,
-      openStoredList,
+      collections: resources,
       sharing: ha,
       cluster: registry.get,
       lab: (clusterId) => modules.managed.clusters.cluster(clusterId)?.state() ?? null,
@@ -45,6 +48,9 @@ export class AlertingModule implements Module {
       notify: (incident, messages) => this.notifier.notify(incident, messages, registry.get(incident.clusterId)?.name),
     })
     this.health = this.evaluator.health
+    const isOwn = (clusterId: string): boolean => describe(clusterId) !== undefined
+    resources.control(ruleResource, ruleController(this.health.rules, resources.clusters, isOwn))
+    resources.control(silenceResource, silenceController(this.health, resources.clusters))
     this.incidents = this.evaluator.incidents
     this.receivers = this.#openReceivers(openStoredList)
     this.badge = new BadgePublisher(

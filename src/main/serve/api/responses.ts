@@ -107,6 +107,8 @@ export const RESOURCES = {
     rule: optionalText,
     reason: text,
     createdBy: v.exactOptional(text),
+    changedBy: v.exactOptional(text),
+    enabled: v.exactOptional(v.boolean()),
     fromMs: time,
     untilMs: time,
   }),

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import type { AlertState } from '../../../../contract/health'
-import { SILENCE_LIMITS, type NewSilence } from '../../../../contract/silences'
+import { isMaintenance, isSilenceActive, SILENCE_LIMITS, type NewSilence } from '../../../../contract/silences'
 import type { ClusterDerivation, HealthIssue, TopologyNode } from '../../../../core/observe'
 import { unknown } from '../../../../core/observation'
 import { Health, type AlertPersistence } from './health'
-import { inMemoryLists } from './stored-list.fixture'
+import { inMemoryCollections } from './collections.fixture'
 
 const MINUTE = 60_000
 
@@ -40,7 +40,7 @@ function world(files = new Map<string, unknown[]>()): {
       new Health({
         engineRules: () => [],
         alerts,
-        openStoredList: inMemoryLists(files),
+        collections: inMemoryCollections(files),
         isKnown: (id) => id !== 'gone',
         nowMs: () => clock.nowMs,
         isPaused: (id) => paused.has(id),
@@ -328,6 +328,41 @@ describe('silences', () => {
     expect(quiet(health)).toBe('node-failed:n1')
     const end = () => health.handlers['silences.end']({ silenceId: added.ok ? added.value.id : '' }).ok
     expect([end(), quiet(health), end()]).toEqual([true, '', false])
+  })
+
+  test('a change keeps the id, and what was silenced before it', () => {
+    const here = world()
+    const health = here.start()
+    watch(here, health, 1, ISSUES)
+    const [startMs, untilMs] = [here.clock.nowMs, here.clock.nowMs + 60 * MINUTE]
+    silence(here, health, { rule: 'node-failed', untilMs })
+    const id = health.silences.list()[0]?.id
+    const changes = [
+      { untilMs: untilMs + 1 },
+      { rule: 'quorum-lost' },
+      { enabled: false },
+      { enabled: true },
+      { fromMs: untilMs },
+    ]
+    const quieted = changes.map((change) => {
+      here.clock.nowMs += MINUTE
+      for (const each of health.silences.unexpired()) health.silence({ ...each, ...change }, each, 'bob')
+      expect(health.silences.unexpired()).toMatchObject([{ id, changedBy: 'bob' }])
+      return quiet(health)
+    })
+    expect(quieted).toEqual(['dead', 'quorum', '', 'quorum', ''])
+    const stored = here.start().silences.list()
+    const rulesAt = (minute: number): string =>
+      stored.flatMap((each) => (isSilenceActive(each, startMs + minute * MINUTE) ? each.rule : [])).join()
+    expect([0, 1, 2, 3, 4, 5].map(rulesAt)).toEqual([
+      'node-failed',
+      'node-failed',
+      'quorum-lost',
+      '',
+      'quorum-lost',
+      '',
+    ])
+    expect(stored.map(isMaintenance)).toEqual([true, false, false, false])
   })
 
   test('one that cannot match, is over, has no real end or is one too many is refused', () => {

@@ -14,6 +14,7 @@ import { diff, fail, ok, type Result } from '../../../../core/base'
 import { DEFAULT_THRESHOLDS, type ClusterDerivation, type HealthIssue, type Thresholds } from '../../../../core/observe'
 import type { CommonErrorCode } from '../../../../contract/define'
 import type { CallContext, Handlers } from '../../../../wire/handlers'
+import type { Resources } from '../../platform/resources'
 import { Acknowledgements, type Sharing } from './acknowledgements'
 import {
   createPendingAlert,
@@ -24,10 +25,11 @@ import {
   stepAlerts,
   type AlertTracker,
 } from './alerts'
-import type { OpenStoredList } from './stored-list'
 import { noSuchRule, RuleRegistry } from './rule-registry'
+import { ruleResource } from './rule-resource'
 import { engineLimits, thresholdsOf } from './rules'
-import { Silences } from './silences'
+import { silenceResource } from './silence-resource'
+import { Silences, type WantedSilence } from './silences'
 
 /** Storage for alerts, such as the history's `alerts`. No method throws. */
 export interface AlertPersistence {
@@ -43,8 +45,7 @@ export interface AlertPersistence {
 
 export interface HealthPorts {
   readonly alerts: AlertPersistence
-  /** Opens a stored list of user settings. */
-  readonly openStoredList: OpenStoredList
+  readonly collections: Pick<Resources, 'of'>
   readonly sharing?: Sharing | undefined
   readonly isKnown: (clusterId: string) => boolean
   /** Returns the rules of a cluster's engine, or those of all engines for null. */
@@ -109,9 +110,9 @@ export class Health {
   /** Restores the alerts that were open when the console last ran, without notifying again. */
   constructor(ports: HealthPorts) {
     this.ports = ports
-    this.rules = new RuleRegistry(ports.openStoredList, ports.engineRules)
+    this.rules = new RuleRegistry(ports.collections.of(ruleResource), ports.engineRules)
     const { sharing } = ports
-    this.silences = new Silences(sharing?.openList ?? ports.openStoredList, ports.nowMs, () => this.applySilences())
+    this.silences = new Silences(ports.collections.of(silenceResource), ports.nowMs, () => this.applySilences())
     this.acknowledgements = sharing && new Acknowledgements(sharing, () => this.applyAcknowledgements())
     const left = ports.alerts.open()
     this.silences.migrateLegacySilences(left)
@@ -151,18 +152,11 @@ export class Health {
     'health.useRuleSet': ({ clusterId, set }) =>
       this.rejectUnknownCluster(clusterId) ?? this.rules.useSet(clusterId, set),
     'silences.list': () => ok(this.silences.list()),
-    'silences.add': (requested, context?: CallContext) => {
-      if (requested.rule !== null && !this.rules.rulesFor(null).has(requested.rule))
-        return noSuchRule(requested.rule, this.rules.rulesFor(requested.clusterId).values())
-      const added = this.rejectUnknownCluster(requested.clusterId) ?? this.silences.add(requested, context?.caller.name)
-      this.applySilences()
-      return added
+    'silences.add': ({ replaces, ...wanted }, context?: CallContext) => {
+      const previous = this.silences.unexpired().find(({ id }) => id === replaces)
+      return this.silence(wanted, previous, context?.caller.name)
     },
-    'silences.end': ({ silenceId }) => {
-      const ended = this.silences.end(silenceId)
-      this.applySilences()
-      return ended
-    },
+    'silences.end': ({ silenceId }) => this.silences.end(silenceId),
     'silences.watch': (_input, sink) => {
       let lastPublished = this.silences.list()
       sink.push(lastPublished)
@@ -364,6 +358,18 @@ export class Health {
     )
   }
 
+  /** Adds a silence, or changes `previous`. */
+  silence(wanted: WantedSilence, previous: Silence | undefined, by?: string): Result<Silence, CommonErrorCode> {
+    if (wanted.rule !== null && !this.rules.rulesFor(null).has(wanted.rule))
+      return noSuchRule(wanted.rule, this.rules.rulesFor(wanted.clusterId).values())
+    return this.rejectUnknownCluster(wanted.clusterId) ?? this.silences.put(wanted, previous, by)
+  }
+
+  /** Empty until the cluster is observed. */
+  membersOf(clusterId: string): readonly AlertMember[] {
+    return this.members.get(clusterId) ?? []
+  }
+
   /** Activates and expires silences. Call it each second. */
   tick(): void {
     const inForce = this.silences.active()
@@ -380,7 +386,6 @@ export class Health {
   /** Resolves the alerts of a removed cluster. Call it before its history is deleted. */
   forget(clusterId: string): void {
     this.rules.forget(clusterId)
-    this.silences.forget(clusterId)
     this.acknowledgements?.forget(clusterId)
     this.resolveAll(clusterId)
   }

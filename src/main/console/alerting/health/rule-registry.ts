@@ -3,34 +3,28 @@
  * global overrides, the cluster's preset rule set, and the user's overrides for that cluster. An override stores only
  * the fields that differ; the others are inherited.
  */
-import * as v from 'valibot'
 import { declaredError } from '../../../../contract/declared'
 import type { CommonErrorCode } from '../../../../contract/define'
 import type { EngineRule } from '../../../../contract/engines'
-import { RULE_SET_NAMES, ruleFields, type AlertRule, type RuleSetName } from '../../../../contract/health'
-import { fail, type Result } from '../../../../core/base'
-import { writeList, type OpenStoredList, type StoredList } from './stored-list'
+import type { AlertRule, RuleSetName } from '../../../../contract/health'
+import { fail, ok, type Result } from '../../../../core/base'
+import type { Collection } from '../../platform/resources'
+import {
+  declaredRules,
+  isDeclaredIn,
+  overridesOf,
+  ruleEntries,
+  ruleKey,
+  valuesOf,
+  type ClusterRules,
+  type Override,
+  type RuleEntry,
+} from './rule-resource'
 import { RULE_SETS } from './rule-sets'
 import { asAlertRule, DEFAULT_RULES } from './rules'
 
-/** An entry overrides the rule `code`, or selects the `set` of its cluster. */
-export const entrySchema = v.object({
-  clusterId: v.nullish(v.string(), null),
-  ...v.partial(v.object({ code: v.string(), set: v.picklist(RULE_SET_NAMES), ...ruleFields })).entries,
-})
-type Entry = v.InferOutput<typeof entrySchema>
-/** Overrides by rule code. */
-type DeclaredRules = Readonly<Record<string, Partial<Entry> | undefined>>
-interface Declared {
-  readonly file: string
-  readonly rules: DeclaredRules
-  /** By the id of each declared cluster. */
-  readonly clusters: ReadonlyMap<string, { readonly ruleSet: RuleSetName | null; readonly rules: DeclaredRules }>
-}
-const FIELDS = Object.keys(ruleFields) as (keyof typeof ruleFields)[]
-
 /** A rule without a limit ignores an override of the limit. */
-const applyOverride = (rule: AlertRule, change: Partial<Entry> = {}): AlertRule => ({
+const applyOverride = (rule: AlertRule, change: Override = {}): AlertRule => ({
   ...(rule.source !== undefined && { source: rule.source }),
   code: rule.code,
   enabled: change.enabled ?? rule.enabled,
@@ -41,11 +35,8 @@ const applyOverride = (rule: AlertRule, change: Partial<Entry> = {}): AlertRule 
 })
 
 function differences(before: AlertRule, after: AlertRule) {
-  const valueOf = (rule: AlertRule, field: (typeof FIELDS)[number]) =>
-    field === 'limit' ? rule.limit?.value : rule[field]
-  return FIELDS.flatMap((field) =>
-    valueOf(before, field) === valueOf(after, field) ? [] : [[field, valueOf(after, field)] as const],
-  )
+  const old = new Map(Object.entries(valuesOf(before)))
+  return Object.entries(valuesOf(after)).filter(([field, value]) => old.get(field) !== value)
 }
 
 export const noSuchRule = (code: string, rules: Iterable<AlertRule>) =>
@@ -57,70 +48,85 @@ export const noSuchRule = (code: string, rules: Iterable<AlertRule>) =>
 
 /** A `clusterId` of null stands for all clusters. */
 export class RuleRegistry {
-  private readonly stored: StoredList<Entry>
+  private readonly entries: Collection<RuleEntry>
   private readonly engineRules: (clusterId: string | null) => readonly EngineRule[]
-  private entries: readonly Entry[]
-  private declared: Declared = { file: '', rules: {}, clusters: new Map() }
   private readonly resolved = new Map<string | null, ReadonlyMap<string, AlertRule>>()
+  private file = ''
 
-  constructor(open: OpenStoredList, engineRules: RuleRegistry['engineRules']) {
+  constructor(entries: Collection<RuleEntry>, engineRules: RuleRegistry['engineRules']) {
+    this.entries = entries
     this.engineRules = engineRules
-    this.stored = open('alert-rules', v.array(entrySchema))
-    this.entries = this.stored.get()
+    entries.watch(() => this.resolved.clear())
   }
 
-  /** The overrides of the configuration file replace the stored ones of the same rules, and of the same clusters. */
-  declare(file: string, rules: Declared['rules'], clusters: Declared['clusters']): void {
-    this.declared = { file, rules, clusters }
+  /** `clusters` has each declared cluster, by id. */
+  declare(config: { readonly file: string }, clusters: ReadonlyMap<string, ClusterRules>): void {
+    const scopes = [[null, { rules: declaredRules(config), ruleSet: null }] as const, ...clusters]
+    const entries = scopes.flatMap(([clusterId, keys]) => ruleEntries(clusterId, keys))
+    this.file = config.file
+    this.entries.declare(
+      config.file,
+      entries,
+      [...clusters.keys()].map((clusterId) => ruleKey(clusterId)),
+    )
+    // A cluster's engine may have changed.
     this.resolved.clear()
   }
 
   rulesFor(clusterId: string | null): ReadonlyMap<string, AlertRule> {
-    const rules =
-      this.resolved.get(clusterId) ??
-      new Map(
-        this.inherited(clusterId).map((base) => {
-          const rule = applyOverride(base, this.override(clusterId, base.code))
-          return [
-            rule.code,
-            {
-              ...rule,
-              isChanged: differences(base, rule).length > 0,
-              ...(this.isDeclared(clusterId, rule.code) && { isDeclared: true }),
-            },
-          ]
-        }),
-      )
+    const rules = this.resolved.get(clusterId) ?? this.resolve(clusterId)
     this.resolved.set(clusterId, rules)
     return rules
   }
 
+  /** The clusters that have an override or a preset. */
+  tunedClusterIds(): string[] {
+    return [...new Set(this.entries.all().flatMap(({ clusterId }) => clusterId ?? []))]
+  }
+
   setOf(clusterId: string): RuleSetName | null {
-    const declared = this.declared.clusters.get(clusterId)
-    return declared ? declared.ruleSet : (this.entry(clusterId, undefined)?.set ?? null)
+    return this.entries.get(ruleKey(clusterId))?.set ?? null
   }
 
   useSet(clusterId: string, set: RuleSetName | null): Result<null, CommonErrorCode> {
-    return this.save([...this.entriesExcept(clusterId, undefined), ...(set === null ? [] : [{ clusterId, set }])])
+    const entry = { id: ruleKey(clusterId), clusterId }
+    const saved = set === null ? this.entries.remove(entry) : this.entries.set({ ...entry, set })
+    return saved.ok ? ok(null) : saved
   }
 
-  /** A null `change` resets the rule to its inherited values. */
-  change(clusterId: string | null, code: string, change: Partial<Entry> | null): Result<null, CommonErrorCode> {
+  /** Replaces a rule's override, and returns the effective rule. */
+  put(clusterId: string | null, code: string, override: Override): Result<AlertRule, CommonErrorCode> {
     const base = this.inherited(clusterId).find((each) => each.code === code)
     if (base === undefined) return noSuchRule(code, this.inherited(clusterId))
-    if (this.isDeclared(clusterId, code)) return declaredError(`The rule ${code}`, this.declared.file)
-    const overrides =
-      change === null ? [] : differences(base, applyOverride(this.rulesFor(clusterId).get(code) ?? base, change))
-    return this.save([
-      ...this.entriesExcept(clusterId, code),
-      ...(overrides.length === 0 ? [] : [{ clusterId, code, ...Object.fromEntries(overrides) }]),
-    ])
+    if (isDeclaredIn(this.entries, clusterId, code)) return declaredError(`The rule ${code}`, this.file)
+    const rule = applyOverride(base, override)
+    const fields = differences(base, rule)
+    const entry = { id: ruleKey(clusterId, code), clusterId, code, ...Object.fromEntries(fields) }
+    const saved = fields.length === 0 ? this.entries.remove(entry) : this.entries.set(entry)
+    return saved.ok ? ok(rule) : saved
+  }
+
+  /** Omitted fields are unchanged. A null `change` resets the rule to its inherited values. */
+  change(clusterId: string | null, code: string, change: Override | null): Result<null, CommonErrorCode> {
+    const current = this.rulesFor(clusterId).get(code)
+    const saved = this.put(clusterId, code, current && change ? valuesOf(applyOverride(current, change)) : {})
+    return saved.ok ? ok(null) : saved
   }
 
   forget(clusterId: string): void {
     this.resolved.delete(clusterId)
-    if (this.entries.some((each) => each.clusterId === clusterId))
-      this.save(this.entries.filter((each) => each.clusterId !== clusterId))
+  }
+
+  private resolve(clusterId: string | null): ReadonlyMap<string, AlertRule> {
+    const overrides = new Map(overridesOf(this.entries, clusterId).map((each) => [each.code, each]))
+    return new Map(
+      this.inherited(clusterId).map((base) => {
+        const rule = applyOverride(base, overrides.get(base.code))
+        const isChanged = overrides.has(base.code) && differences(base, rule).length > 0
+        const isDeclared = isDeclaredIn(this.entries, clusterId, base.code)
+        return [rule.code, { ...rule, isChanged, ...(isDeclared && { isDeclared }) }]
+      }),
+    )
   }
 
   private inherited(clusterId: string | null): readonly AlertRule[] {
@@ -135,29 +141,5 @@ export class RuleRegistry {
     return builtIn.map((rule) =>
       applyOverride(this.rulesFor(null).get(rule.code) ?? rule, set === null ? {} : RULE_SETS[rule.code]?.[set]),
     )
-  }
-
-  private isDeclared(clusterId: string | null, code: string): boolean {
-    return clusterId === null ? code in this.declared.rules : this.declared.clusters.has(clusterId)
-  }
-
-  private override(clusterId: string | null, code: string): Partial<Entry> | undefined {
-    if (!this.isDeclared(clusterId, code)) return this.entry(clusterId, code)
-    return (clusterId === null ? this.declared : this.declared.clusters.get(clusterId))?.rules[code]
-  }
-
-  private entry(clusterId: string | null, code: string | undefined): Entry | undefined {
-    return this.entries.find((each) => each.clusterId === clusterId && each.code === code)
-  }
-
-  private entriesExcept(clusterId: string | null, code: string | undefined): Entry[] {
-    return this.entries.filter((each) => each.clusterId !== clusterId || each.code !== code)
-  }
-
-  private save(entries: readonly Entry[]): Result<null, 'internal'> {
-    const written = writeList(this.stored, entries)
-    if (written.ok) this.entries = entries
-    this.resolved.clear()
-    return written
   }
 }

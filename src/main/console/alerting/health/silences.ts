@@ -1,37 +1,57 @@
 /** The silences of all clusters, persisted across restarts. */
 import { randomBytes } from 'node:crypto'
-import * as v from 'valibot'
+import { isDeepStrictEqual } from 'node:util'
 import type { CommonErrorCode } from '../../../../contract/define'
 import type { AlertState } from '../../../../contract/health'
-import {
-  isSilenceActive,
-  SILENCE_LIMITS,
-  silenceSchema,
-  type NewSilence,
-  type Silence,
-} from '../../../../contract/silences'
+import { isSilenceActive, SILENCE_LIMITS, type NewSilence, type Silence } from '../../../../contract/silences'
 import { fail, ok, type Result } from '../../../../core/base'
-import { writeList, type StoredList } from './stored-list'
+import { isEnabled, type Collection } from '../../platform/resources'
+import { silenceResource } from './silence-resource'
 
-const listSchema: v.GenericSchema<unknown, Silence[]> = v.array(silenceSchema)
+/** Without `enabled`, a change leaves that as it is. */
+export type WantedSilence = Omit<NewSilence, 'replaces'> & Pick<Silence, 'enabled'>
+
+const newId = (): string => randomBytes(4).toString('hex')
 const latestFirst = (one: Silence, other: Silence): number => other.fromMs - one.fromMs
+const effectOf = (silence: Silence): unknown => [silence.clusterId, silence.members, silence.rule, isEnabled(silence)]
+
+/** Returns the part of a silence that has had an effect, if any. */
+const elapsedPart = (silence: Silence, nowMs: number): Silence[] =>
+  isSilenceActive(silence, nowMs) ? [{ ...silence, untilMs: nowMs }] : []
+
+/**
+ * Returns what replaces `previous`. No change reaches into the past: if the effect changes, the elapsed part stays as
+ * an expired silence with an id of its own.
+ */
+function succeed(previous: Silence, next: Silence, nowMs: number): [Silence, ...Silence[]] {
+  if (previous.fromMs > nowMs) return [next]
+  const { fromMs, beganAtMs } = previous
+  const elapsed = elapsedPart({ ...previous, id: newId() }, nowMs)
+  if (next.fromMs > nowMs) return [next, ...elapsed]
+  return isDeepStrictEqual(effectOf(previous), effectOf(next))
+    ? [{ ...next, fromMs, ...(beganAtMs !== undefined && { beganAtMs }) }]
+    : [{ ...next, beganAtMs: beganAtMs ?? fromMs }, ...elapsed]
+}
+
+function whyInvalid({ fromMs, untilMs }: Silence, nowMs: number): Result<never, 'invalid-input'> | null {
+  if (untilMs <= nowMs) return fail('invalid-input', 'The silence would end in the past.', 'Choose a later time.')
+  if (untilMs <= fromMs) return fail('invalid-input', 'The silence would end before it begins.', 'Choose a later end.')
+  return untilMs > nowMs + SILENCE_LIMITS.aheadMsMax
+    ? fail('invalid-input', 'A silence ends within a year.', 'Choose an earlier end, or disable the rule.')
+    : null
+}
 
 export class Silences {
-  private readonly stored: StoredList<Silence>
+  private readonly stored: Collection<Silence>
   private readonly nowMs: () => number
   private all: readonly Silence[]
 
-  /** `onChange` is called when another server has changed them. */
-  constructor(
-    open: (name: 'silences', schema: typeof listSchema) => StoredList<Silence>,
-    nowMs: () => number,
-    onChange: () => void,
-  ) {
-    this.stored = open('silences', listSchema)
+  constructor(stored: Collection<Silence>, nowMs: () => number, onChange: () => void) {
+    this.stored = stored
     this.nowMs = nowMs
-    this.all = this.stored.get().toSorted(latestFirst)
-    this.stored.onChange?.(() => {
-      this.all = this.stored.get().toSorted(latestFirst)
+    this.all = stored.all().toSorted(latestFirst)
+    stored.watch(() => {
+      this.all = stored.all().toSorted(latestFirst)
       onChange()
     })
   }
@@ -40,44 +60,46 @@ export class Silences {
     return this.all
   }
 
+  unexpired(): readonly Silence[] {
+    const nowMs = this.nowMs()
+    return this.all.filter(({ untilMs }) => untilMs > nowMs)
+  }
+
   active(): readonly Silence[] {
     const nowMs = this.nowMs()
     return this.all.filter((each) => isSilenceActive(each, nowMs))
   }
 
-  add({ replaces, ...requested }: NewSilence, createdBy?: string): Result<Silence, CommonErrorCode> {
+  /** Adds a silence, or changes `previous`, which has not expired. */
+  put(wanted: WantedSilence, previous?: Silence, by?: string): Result<Silence, CommonErrorCode> {
+    const { clusterId, members, rule, reason, untilMs, fromMs, enabled = previous?.enabled } = wanted
     const nowMs = this.nowMs()
-    const silence = {
-      id: randomBytes(4).toString('hex'),
-      ...requested,
-      fromMs: Math.max(nowMs, requested.fromMs ?? 0),
-      createdAtMs: nowMs,
+    const { id, createdAtMs, createdBy } = previous ?? { id: newId(), createdAtMs: nowMs, createdBy: by }
+    const silence: Silence = {
+      id,
+      clusterId,
+      members,
+      rule,
+      reason,
+      untilMs,
+      fromMs: Math.max(nowMs, fromMs ?? 0),
+      createdAtMs,
       ...(createdBy !== undefined && { createdBy }),
+      ...(previous && by !== undefined && { changedBy: by }),
+      ...(enabled === false && { enabled }),
     }
-    if (silence.untilMs <= nowMs)
-      return fail('invalid-input', 'The silence would end in the past.', 'Choose a later time.')
-    if (silence.untilMs <= silence.fromMs)
-      return fail('invalid-input', 'The silence would end before it begins.', 'Choose a later end.')
-    if (silence.untilMs > nowMs + SILENCE_LIMITS.aheadMsMax)
-      return fail('invalid-input', 'A silence ends within a year.', 'Choose an earlier end, or disable the rule.')
-    const others = this.withSilenceEnded(replaces, nowMs)
-    if (others.filter(({ untilMs }) => untilMs > nowMs).length >= SILENCE_LIMITS.silencesMax) {
+    if (!previous && this.unexpired().length >= SILENCE_LIMITS.silencesMax)
       return fail('too-large', `There are already ${SILENCE_LIMITS.silencesMax} silences.`, 'End some of them first.')
-    }
-    const persisted = this.save([silence, ...others])
-    return persisted.ok ? ok(silence) : persisted
+    const parts = previous ? succeed(previous, silence, nowMs) : ([silence] as const)
+    const saved = whyInvalid(silence, nowMs) ?? this.replace(id, parts)
+    return saved.ok ? ok(parts[0]) : saved
   }
 
   end(silenceId: string): Result<null, CommonErrorCode> {
-    const nowMs = this.nowMs()
-    if (!this.all.some(({ id, untilMs }) => id === silenceId && untilMs > nowMs))
-      return fail('not-found', 'There is no such silence.', 'It may have expired already.')
-    return this.save(this.withSilenceEnded(silenceId, nowMs))
-  }
-
-  forget(clusterId: string): void {
-    if (this.all.some((each) => each.clusterId === clusterId))
-      this.save(this.all.filter((each) => each.clusterId !== clusterId))
+    const silence = this.unexpired().find(({ id }) => id === silenceId)
+    return silence
+      ? this.replace(silenceId, elapsedPart(silence, this.nowMs()))
+      : fail('not-found', 'There is no such silence.', 'It may have expired already.')
   }
 
   /** Migrates the silences of earlier versions, which were per alert and stored in the alert. */
@@ -85,7 +107,7 @@ export class Silences {
     if (!this.stored.isNew) return
     for (const { clusterId, nodeId, code, silencedUntilMs: untilMs } of alerts) {
       if (untilMs !== null)
-        this.add({
+        this.put({
           clusterId,
           members: nodeId === null ? [] : [nodeId],
           rule: code,
@@ -96,19 +118,12 @@ export class Silences {
     }
   }
 
-  private withSilenceEnded(silenceId: string | undefined, nowMs: number): Silence[] {
-    return this.all.flatMap((each) =>
-      each.id !== silenceId ? [each] : each.fromMs > nowMs ? [] : [{ ...each, untilMs: Math.min(each.untilMs, nowMs) }],
+  /** Those that expired first make room. */
+  private replace(silenceId: string, parts: readonly Silence[]): Result<null, 'internal'> {
+    return this.stored.update((stored) =>
+      [...parts, ...stored.filter(({ id }) => id !== silenceId)]
+        .sort((one, other) => other.untilMs - one.untilMs)
+        .slice(0, silenceResource.countMax),
     )
-  }
-
-  private save(silences: readonly Silence[]): Result<null, 'internal'> {
-    const next = [...silences]
-      .sort((one, other) => other.untilMs - one.untilMs)
-      .slice(0, 2 * SILENCE_LIMITS.silencesMax)
-      .sort(latestFirst)
-    const written = writeList(this.stored, next)
-    if (written.ok) this.all = next
-    return written
   }
 }

@@ -7,7 +7,7 @@ import type { Modules } from '../../module'
 
 /** Applies the keys `settings`, `rules` and `clusters`. All domains change in one step, so no poll sees a mixture. */
 export async function declareClusters(config: Config, modules: Modules): Promise<void> {
-  const { file, clusters = [], rules = {}, settings = {} } = config
+  const { file, clusters = [], settings = {} } = config
   const prepared = await modules.engines.engines.prepareDeclared(file, clusters)
   const idOf = (name: string): string => prepared.ids.get(nameKey(name)) ?? ''
   const byId = <Value>(pick: (cluster: DeclaredCluster) => Value): ReadonlyMap<string, Value> =>
@@ -21,8 +21,7 @@ export async function declareClusters(config: Config, modules: Modules): Promise
   )
   modules.alerting.evaluator.batch(prepared.commit)
   modules.alerting.health.rules.declare(
-    file,
-    rules,
+    config,
     byId((each) => each),
   )
   declareSettings(modules.platform.resources, file, clusters, idOf)

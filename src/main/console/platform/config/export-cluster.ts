@@ -1,19 +1,15 @@
 /** Describes a stored cluster in the keys of the configuration file. */
-import type * as v from 'valibot'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import { addressOf, type EngineDescription } from '../../../../contract/engines'
-import { formatExactly } from '../../../../core/base'
 import type { MemberLocation } from '../../../../core/observation'
 import { compact, type Mapping, type Variables } from '../../../config/write'
 import type { StoredCanary } from '../../clusters/canary'
 import type { EngineRecord } from '../../engines/attach/stored-record'
 import { isPemText } from '../../engines/connection/tls'
-import type { entrySchema } from '../../alerting/health/rule-registry'
+import { exportRules, type RuleEntry } from '../../alerting/health/rule-resource'
 import type { StoredSettings } from '../../operations/settings'
 import type { StoredSource } from '../../clusters/prometheus'
 import { passwordFileOf, type StoredSecret } from '../stored-secret'
-
-type RuleEntry = v.InferOutput<typeof entrySchema>
 
 export interface StoredCluster {
   readonly info: ClusterInfo
@@ -28,14 +24,6 @@ export interface StoredCluster {
   readonly prometheus: StoredSource | undefined
   readonly rules: readonly RuleEntry[]
 }
-
-export const exportRules = (entries: readonly RuleEntry[]): Mapping =>
-  Object.fromEntries(
-    entries.flatMap(({ code, enabled, notify, pendingForMs, resolveAfterMs, limit }) => {
-      const [pendingFor, resolveAfter] = [pendingForMs, resolveAfterMs].map((ms) => ms && formatExactly(ms))
-      return code === undefined ? [] : [[code, compact({ enabled, notify, pendingFor, resolveAfter, limit })]]
-    }),
-  )
 
 function addressText({ engine, record: { target, membership } }: StoredCluster): string {
   const hosts = membership.given.length > 0 ? membership.given : target.endpoints

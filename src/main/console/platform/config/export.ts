@@ -23,13 +23,13 @@ import { dependencyCollection } from '../../clusters/dependencies'
 import { NOTHING_PUBLISHED, storedPublishingSchema } from '../../traffic/discovery'
 import { engineOf } from '../../engines'
 import { recordSchema } from '../../engines/attach/stored-record'
-import { entrySchema } from '../../alerting/health/rule-registry'
+import { ruleResource } from '../../alerting/health/rule-resource'
 import { operationSettingsCollection } from '../../operations/settings'
 import type { Placements } from '../../clusters/placement'
 import { prometheusCollection } from '../../clusters/prometheus'
 import type { Registry } from '../../clusters/registry'
 import type { Resources } from '../resources'
-import { exportCluster, exportRules, type StoredCluster } from './export-cluster'
+import { exportCluster, type StoredCluster } from './export-cluster'
 
 export interface ExportSources {
   readonly resources: Resources
@@ -105,11 +105,11 @@ function discoverySections({ document }: ExportSources, written: Mapping, variab
 }
 
 export function exportConfig(sources: ExportSources): ExportedConfig {
-  const { config, document, settings } = sources
+  const { config, settings } = sources
   const variables = new Variables()
   const written = (config ? withAbsolutePaths(config.written, path.dirname(config.file)) : {}) as Mapping
-  const { clusters, rules, receivers, heartbeat } = written
-  const storedRules = document('alert-rules.json', v.array(entrySchema), []).get()
+  const { clusters, receivers, heartbeat } = written
+  const storedRules = sources.resources.of(ruleResource).all()
   const stored = storedReceivers(sources)
   const sections = {
     ...written,
@@ -119,10 +119,6 @@ export function exportConfig(sources: ExportSources): ExportedConfig {
       ...mappingsIn(clusters),
       ...storedClusters(sources, storedRules).map((each) => exportCluster(each, variables)),
     ],
-    rules: {
-      ...exportRules(storedRules.filter(({ clusterId }) => clusterId === null)),
-      ...(isMapping(rules) && rules),
-    },
     ...discoverySections(sources, written, variables),
     receivers: [
       ...mappingsIn(receivers).map((each) => withoutSecretUrl(each, String(each['name']), variables)),

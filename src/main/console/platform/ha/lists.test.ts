@@ -51,6 +51,7 @@ function server(
   clusterId = 'c',
   disk = { state: file({ writer: null, pending: [] }), list: file(entries) },
   serverName = 'a',
+  listName = 'tokens',
 ) {
   const [replica, warnings, conflicts] = [new Replica(), [] as string[], [] as string[]]
   const lists = new SharedLists({
@@ -62,7 +63,7 @@ function server(
     onConflict: (_list, name) => conflicts.push(name),
     clusters: { nameOf: (id) => (id === clusterId ? 'cache' : null), idOf: () => clusterId },
   })
-  const list = lists.open('tokens', schema, { isEdited: true })
+  const list = lists.open(listName, schema, { isEdited: true })
   return {
     list,
     warnings,
@@ -99,6 +100,22 @@ test('servers that join contribute their entries, and hear only of the changes o
   await settle()
   expect(other.ids()).toEqual(['a', 'c', '密 b/'])
   expect(heard).toEqual(['other'])
+})
+
+test('an upgraded server contributes a list that was local, but only once', async () => {
+  const { store } = await pair(entry('a'))
+  const disk = { state: file({ writer: 'earlier' as never, pending: [] }), list: file<object[]>([entry('quota')]) }
+  const start = () => server([], 'c', disk, 'a', 'alert-rules')
+  const [upgraded, other] = [start(), server([], 'c', undefined, 'b', 'alert-rules')]
+  await upgraded.join(store)
+  await other.join(store)
+  expect([upgraded.ids(), other.ids()]).toEqual([['quota'], ['quota']])
+  upgraded.leave()
+  other.list.set([])
+  await settle()
+  const restarted = start()
+  await restarted.join(store)
+  expect([restarted.ids(), other.ids()]).toEqual([[], []])
 })
 
 test('a server that was away brings back no removed entry, even if it has changed it', async () => {

@@ -20,6 +20,8 @@ const LISTS = 'lists/'
 const WRITERS = 'writers/'
 /** For each list. Beyond it, the oldest changes are dropped. */
 const PENDING_MAX = 5_000
+/** Lists that earlier versions did not share. A server that joined then has yet to contribute its entries. */
+const FORMERLY_LOCAL = ['alert-rules']
 
 const changeSchema = v.object({
   number: v.number(),
@@ -33,7 +35,12 @@ const changeSchema = v.object({
 type Change = v.InferOutput<typeof changeSchema>
 
 /** `writer` is null until the server first reaches etcd. */
-export const haStateSchema = v.object({ writer: v.nullable(v.string()), pending: v.array(changeSchema) })
+export const haStateSchema = v.object({
+  writer: v.nullable(v.string()),
+  pending: v.array(changeSchema),
+  /** Those of `FORMERLY_LOCAL` that it has contributed. */
+  contributed: v.optional(v.array(v.string())),
+})
 type State = v.InferOutput<typeof haStateSchema>
 
 interface Stored<Content> {
@@ -94,6 +101,7 @@ export class SharedLists {
   readonly #ports: ListsPorts
   readonly #lists: List[] = []
   #writer: string | null
+  #contributed: string[]
   /** By key, oldest first. */
   #pending: Map<string, Change>
   #lastNumber: number
@@ -103,7 +111,8 @@ export class SharedLists {
 
   constructor(ports: ListsPorts) {
     this.#ports = ports
-    const { writer, pending } = ports.state.get()
+    const { writer, pending, contributed = [] } = ports.state.get()
+    this.#contributed = contributed
     this.#writer = writer
     this.#pending = new Map(pending.map((each) => [each.key, each]))
     this.#lastNumber = pending.at(-1)?.number ?? 0
@@ -154,9 +163,11 @@ export class SharedLists {
       this.#pending = new Map([...this.#pending].filter(([, { number }]) => number > applied))
     }
     // A new server contributes what it has, and so does the first one to find etcd empty.
-    if (this.#writer === null || replica.under(WRITERS).length === 0)
-      for (const { prefix, entries } of this.#lists)
-        for (const [key, entry] of byKey(prefix, entries)) if (!replica.get(key)) this.#enqueue(key, entry, true)
+    const isFirst = this.#writer === null || replica.under(WRITERS).length === 0
+    const due = FORMERLY_LOCAL.filter((name) => !this.#contributed.includes(name))
+    for (const { prefix, entries } of this.#lists.filter(({ name }) => isFirst || due.includes(name)))
+      for (const [key, entry] of byKey(prefix, entries)) if (!replica.get(key)) this.#enqueue(key, entry, true)
+    this.#contributed = [...this.#contributed, ...due]
     this.#writer ??= randomBytes(8).toString('hex')
     this.#saveState()
     const cached = this.#lists.flatMap(({ prefix, entries }) => [...byKey(prefix, entries).keys()])
@@ -332,6 +343,10 @@ export class SharedLists {
   }
 
   #saveState(): Result<null> {
-    return this.#ports.state.set({ writer: this.#writer, pending: [...this.#pending.values()] })
+    return this.#ports.state.set({
+      writer: this.#writer,
+      pending: [...this.#pending.values()],
+      contributed: this.#contributed,
+    })
   }
 }
