@@ -377,6 +377,7 @@ function historyHandlers(fakeState: FakeState): PartialHandlers {
         functions: [],
         settings: { concurrency: 16, prices: null, isDeclared: false },
         isActive: true,
+        missingVetoes: [],
       })),
     'functions.runs': () => ok([]),
     'functions.usage': () => ok([]),
