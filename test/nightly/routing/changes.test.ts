@@ -127,9 +127,10 @@ describe.skipIf(!haproxyInstalled())('a route in use', () => {
     expect(await cli('route', 'list')).toMatchObject({ stdout: expect.stringContaining('disabled'), stderr: '' })
   })
 
-  test('is changed without a console, but not moved', async () => {
-    const { service, listen, cli } = await start()
+  test('is changed by the console of a single command, but not moved', async () => {
+    const { data, service, listen, cli } = await start()
     await service.stop()
+    await startConsole(data, { mode: 'command' })
     expect(await cli('route', 'set', 'web', 'service=green')).toMatchObject({ code: 0, stderr: '' })
     expect((await cli('route', 'set', 'web', `listen=${await freeAddress()}`)).stderr).toContain('Only a running')
     expect(await responseAt(listen)).toBe('green')

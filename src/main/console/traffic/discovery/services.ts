@@ -268,7 +268,7 @@ export class Services {
     const names = services.all().map(({ name }) => name)
     const instances = services.enabled().flatMap((each) => each.instances)
     const [before, unused] = [this.#monitors, new Set(this.#all())]
-    this.#monitors = new Map(names.sort().map((name) => [name, new Map()]))
+    this.#monitors = new Map(names.sort().map((name) => [name, new Map<string, InstanceMonitor>()]))
     const changed = new Set([...before.keys(), ...names].filter((name) => before.has(name) !== this.has(name)))
     for (const instance of instances.sort(byId)) {
       const { name, address, check } = instance

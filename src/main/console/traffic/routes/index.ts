@@ -380,6 +380,8 @@ export class Routes {
     if (!target.ok) return target
     await this.#stopping.get(keyOf(proxy))
     const former = this.reconcilerOf(route.name)
+    // A console that has just started waits for its first answer here.
+    if (former) await validate(former.route, context)
     await former?.retry()
     const refusal =
       (former && whyNotReplace(former.status(), route, resolve(route))) ?? (await this.#whyUnservable(route, proxy))

@@ -16,7 +16,7 @@ import type { Reconciler, ReconcilerPorts } from '../reconciler'
 import { CallCounter, NO_CALLS, sumOf } from './calls'
 import { Certificates, type CertificatePorts } from './certificates'
 import { inboundExtension, outboundExtension } from './extension'
-import { openDeclaredRules, ruleKeyOf, storedRuleOf, type StoredRule } from './resource'
+import { ruleKeyOf, storedRuleOf, type openDeclaredRules, type StoredRule } from './resource'
 
 export { meshAuthoritiesSchema, meshKeysSchema, NO_MESH_KEYS } from './certificates'
 
