@@ -8,20 +8,8 @@ export default {
   'margin.standbys.used-up': '{count} 个备库在跟随，但故障已耗尽冗余。',
   'impact.elects-stalled': '已停滞的成员将会当选，且无法接受写入。请先进行主备切换。',
   'reachability.error': '{error}',
-  'cause.poll-error': '轮询因该错误而失败。进程可能仍在运行。',
-  'advice.poll-error': '重启任何组件之前，请先在该成员的日志中查找此错误。',
   'cause.stands-still': '它不只是慢：其复制已停滞。',
   'advice.stands-still': '查看其日志，并检查其复制在等待什么。在此期间不要提升它。',
-  'advice.restore-attached':
-    '恢复成员，直到多数成员响应。仅当它们永久丢失时，才先复制其余成员的数据，再按引擎的法定人数丢失恢复流程操作：这可能丢失已确认的写入。',
-  'cause.no-majority-side': '成员报告了网络分区，且没有任何一侧选出领导者。',
-  'cause.no-election': '成员有响应，但没有成员报告正在参与选举。',
-  'advice.no-election': '查看它们的日志，了解其未加入组的原因。',
-  'cause.standbys-unlisted': '所有已知的备库都在跟随，但主节点认可的同步备库不足。',
-  'advice.compare-standbys': '将主节点设置中同步备库的名称和数量与已连接的节点对比，并确认它们已追上。',
-  'cause.all-standbys': '所有已知成员都以备库身份响应：主节点已被降级，或尚未接入。',
-  'advice.choose-primary':
-    '无法判断哪一个是旧主节点。请确认客户端应使用哪一个，并停止向其余节点写入。重建任何节点之前，先复制所有节点的数据。',
   'cause.view-not-formed': '所有已知成员都有响应，但未形成视图：它们无法互相连接，或曾同时宕机。',
   'advice.form-view': '先检查成员之间的网络。仅当网络正常且仍未形成视图时，才在提交最多的那一个成员上引导新视图。',
 }

@@ -1,7 +1,8 @@
+import { sharedRuleMessages } from '../../core/observe'
 import consoleSentences from './console-messages'
 import sentences from './messages'
 
 export const CHINESE = {
-  sentences: { ...sentences, ...consoleSentences },
+  sentences: { ...sentences, ...sharedRuleMessages('zh-CN'), ...consoleSentences },
   units: { ms: '毫秒', s: '秒', min: '分钟', h: '小时', d: '天' },
 }

@@ -113,18 +113,6 @@ export interface ProgressFacts extends GroupFacts {
   readonly requests?: readonly RequestOutcome[]
 }
 
-export const PROGRESS_CODES = [
-  'writes-stalled',
-  'writes-failing',
-  'writes-waiting',
-  'connections-rejected',
-  'member-stalled',
-  'member-diverged',
-  'delivery-stalled',
-  'request-failing',
-] as const
-export type ProgressCode = (typeof PROGRESS_CODES)[number]
-
 /** The kinds of finding, each with the issue that it raises unless its reason names a rule. */
 export const FINDING_CODES = {
   stalled: 'writes-stalled',
@@ -143,7 +131,8 @@ export const FINDING_CODES = {
   delivered: 'delivery-stalled',
   request: 'request-failing',
   health: 'request-failing',
-} as const satisfies Readonly<Record<string, ProgressCode>>
+} as const
+export type ProgressCode = (typeof FINDING_CODES)[keyof typeof FINDING_CODES]
 export type FindingKind = keyof typeof FINDING_CODES
 
 export interface Finding extends Omit<ProgressReason, 'afterMs'> {

@@ -11,6 +11,7 @@ import {
   samplesOf,
   samplesOfLag,
   renderMessage,
+  ENGLISH_MESSAGES,
   MESSAGE_PARAMETERS,
   timelineOf,
   type DerivationState,
@@ -227,7 +228,8 @@ describe('sentences', () => {
   })
 
   test('no key is the beginning of another, so that catalogues may be trees', () => {
-    for (const key of keys) expect(keys.filter((other) => other.startsWith(`${key}.`))).toEqual([])
+    const all = Object.keys(ENGLISH_MESSAGES)
+    for (const key of all) expect(all.filter((other) => other.startsWith(`${key}.`))).toEqual([])
   })
 
   test('a sentence of a later version still says something', () => {

@@ -1,98 +1,14 @@
 /** Issues of a cluster's hosts, from the hosts' own metrics. The members may not notice them for a long time. */
 import type { ClusterMoment } from '../observation'
+import { issueFinder } from './rule-issues'
+import type { HostStatus } from './rules/rule'
 import type { HealthIssue, Thresholds } from './types'
-import { CONSOLE, message } from './message-builders'
 
-/** A host's latest metrics, and whether it still responds. */
-export interface HostStatus {
-  readonly name: string
-  readonly isReachable: boolean
-  /** Null if unknown. */
-  readonly diskShare: number | null
-  readonly memoryShare: number | null
-  readonly cpuShare: number | null
-  readonly clock: { readonly aheadMs: number; readonly uncertaintyMs: number } | null
-}
-
-/** The resources that a host can exhaust. */
-const RESOURCE_RULES = [
-  {
-    code: 'host-disk',
-    figure: 'diskShare',
-    threshold: 'hostDiskShare',
-    cause: 'cause.disk-fills',
-    advice: 'advice.free-disk',
-  },
-  {
-    code: 'host-memory',
-    figure: 'memoryShare',
-    threshold: 'hostMemoryShare',
-    cause: 'cause.host-busy',
-    advice: 'advice.relieve-host',
-  },
-  {
-    code: 'host-cpu',
-    figure: 'cpuShare',
-    threshold: 'hostCpuShare',
-    cause: 'cause.host-busy',
-    advice: 'advice.relieve-host',
-  },
-] as const
+const issuesOfHost = issueFinder((rule) => rule.detectOnHost)
 
 /** Returns the issues of hosts. An unreachable host keeps its issues: missing data is not a recovery. */
-export function hostIssuesOf(clusterId: string, hosts: readonly HostStatus[], thresholds: Thresholds): HealthIssue[] {
-  const { hostClockMs } = thresholds
-  return hosts.flatMap(({ name, isReachable, clock, ...shares }): HealthIssue[] => {
-    const found: HealthIssue[] = []
-    if (!isReachable) {
-      found.push({
-        key: `host-away:${name}`,
-        code: 'host-away',
-        severity: 'warning',
-        clusterId,
-        by: [CONSOLE],
-        sentence: message('issue.host-away', { name }),
-        cause: 'cause.tunnel',
-        advice: 'advice.see-hosts',
-      })
-    }
-    for (const { code, figure, threshold, cause, advice } of RESOURCE_RULES) {
-      const [value, limit] = [shares[figure], thresholds[threshold]]
-      if (value === null || value < limit) continue
-      found.push({
-        key: `${code}:${name}`,
-        code,
-        severity: 'warning',
-        clusterId,
-        by: [name],
-        cause,
-        advice,
-        measure: { value, limit, unit: 'share' },
-        sentence: message(`issue.${code}`, { name, share: Math.floor(value * 100), limit: Math.round(limit * 100) }),
-      })
-    }
-    const offMs = clock === null ? 0 : Math.abs(clock.aheadMs)
-    // An offset that the RTT can explain is not a clock fault.
-    if (clock !== null && offMs - clock.uncertaintyMs > hostClockMs) {
-      found.push({
-        key: `host-clock:${name}`,
-        code: 'host-clock',
-        severity: 'warning',
-        clusterId,
-        by: [name],
-        sentence: message(`issue.host-clock.${clock.aheadMs > 0 ? 'ahead' : 'behind'}`, {
-          name,
-          offMs: Math.round(offMs),
-          limitMs: hostClockMs,
-        }),
-        cause: 'cause.clock',
-        advice: 'advice.check-clock',
-        measure: { value: offMs, limit: hostClockMs, unit: 'ms' },
-      })
-    }
-    return found
-  })
-}
+export const hostIssuesOf = (clusterId: string, hosts: readonly HostStatus[], thresholds: Thresholds): HealthIssue[] =>
+  hosts.flatMap((host) => issuesOfHost(host, { clusterId, name: host.name }, thresholds))
 
 /**
  * True if the members' observations already show the state of the route to a host. If it is broken, their own issue

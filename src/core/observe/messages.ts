@@ -11,6 +11,7 @@ import { FORESIGHT_MESSAGES_EN } from './foresight-messages'
 import { RESOLVER_MESSAGES_EN } from './resolver/messages'
 import { GROUP_MESSAGES_EN } from './group-messages'
 import type { MessageKey } from './message-keys'
+import { sharedRuleMessages } from './rules'
 import { SHARD_MESSAGES_EN } from './shards/messages'
 import type { LocalizedMessage } from './types'
 
@@ -150,6 +151,7 @@ export const ENGLISH_MESSAGES = {
   ...RESOLVER_MESSAGES_EN,
   ...GROUP_MESSAGES_EN,
   ...SHARD_MESSAGES_EN,
+  ...sharedRuleMessages('en'),
   'group.says': 'Group {group}: {groupKey}',
   'refill.others': 'the others to report their views',
   'refill.view': 'a later view',
@@ -197,177 +199,24 @@ export const ENGLISH_MESSAGES = {
   'about.members': 'the membership',
   'about.leaders-in-one-reign': 'the leader of the same epoch',
 
-  'issue.node-failed': '{name} is not responding: {whyKey}.',
-  'issue.data-lost.leader':
-    'Acknowledged writes are lost. {name} has {had} entries committed, and {leader}, a later leader, has only {has}.',
-  'issue.data-lost.told':
-    'Acknowledged writes are lost. {name} has committed entries that {leader}, a later leader, lacks.',
-  'issue.data-lost.own': '{name} has lost data: it had {had} committed entries on its disk, and has only {has} now.',
-  'issue.other-cluster':
-    'The address of {name}, {endpoint}, serves another cluster. Clients that connect there use other data.',
-  'issue.member-damaged': 'The data of {name} is damaged. It does not vote until it is rebuilt.',
-  'issue.alarm.still-armed': 'The database has room again, but the alarm {alarm} still stops writes.',
-  'issue.alarm.nospace': 'The database is full (alarm {alarm}); writes have stopped.',
-  'issue.alarm.corrupt': 'The data of the members differs (alarm {alarm}); writes have stopped.',
-  'issue.partition': '{names} is isolated from {others}. | {names} are isolated from {others}.',
-  'issue.partitions':
-    'The members form {sides} sides that cannot reach each other in time: {names}, apart from {others}.',
-  'issue.link-cut': '{from} and {to} cannot reach each other.',
-  'issue.link-failed': '{to} receives nothing from {from}.',
-  'issue.high-latency.node': '{name} takes {rttMs} to respond; the limit is {limitMs}.',
-  'issue.high-latency.link': 'The latency (RTT) from {from} to {to} is {rttMs}; the limit is {limitMs}.',
-  'issue.low-availability':
-    'Low availability. {answering} of {voters} voters responds ({share} %). | Low availability. {answering} of {voters} voters respond ({share} %).',
-  'issue.quorum-lost':
-    'Quorum lost. {answering} of {voters} voters responds; {needed} are needed. Writes have stopped. | Quorum lost. {answering} of {voters} voters respond; {needed} are needed. Writes have stopped.',
-  'issue.quorum-lost-one':
-    'Quorum lost. {answering} of {voters} voters respond; {needed} is needed. Writes have stopped.',
-  'issue.quorum-lost-all':
-    'Quorum lost. The only member is not responding. Writes have stopped. | Quorum lost. None of {voters} members responds. Writes have stopped.',
-  'issue.no-leader':
-    'No leader. {answering} of {voters} voters respond, and fewer than {needed} agree on a leader. Writes have stopped.',
-  'issue.quorum-at-risk':
-    'Quorum at risk. {agreeing} of {voters} voters agree, and {needed} are needed. Losing one more stops writes.',
-  'issue.quorum-at-risk-one':
-    'Quorum at risk. {agreeing} of {voters} voters agree, and {needed} is needed. Losing one more stops writes.',
-  'issue.members-disagree.leader': 'Members disagree on the leader. {views}.',
-  'issue.members-disagree.fence': 'Members disagree on the current epoch. {views}.',
-  'issue.members-disagree.members': 'Members disagree on the membership. {views}.',
-  'issue.members-disagree.leaders-in-one-reign': 'Two leaders in one epoch. {views}.',
-  'issue.replication-lag': '{name} is {entries} entries behind; the limit is {limit}.',
-  'issue.host-away': '{name} is not responding over SSH.',
-  'issue.host-memory': '{name} uses {share} % of its memory; the limit is {limit} %.',
-  'issue.host-cpu': '{name} uses {share} % of its CPU; the limit is {limit} %.',
-  'issue.host-disk': 'The disk of {name} is {share} % full; the limit is {limit} %.',
-  'issue.slow-disk': 'The disk of {name} is slow: a flush takes {flushMs}; the limit is {limitMs}.',
-  'issue.quota.share': 'The database of {name} uses {share} % of its quota (warning from {limit} %).',
-  'issue.quota.disk-full': 'The disk of {name} is full.',
-  'issue.certificate-expiry.soon': 'The certificate of {name} expires in {spanMs}.',
-  'issue.certificate-expiry.over': 'The certificate of {name} expired {spanMs} ago.',
-  'issue.leader-changes':
-    'The leader changed {count} time within {withinMs}; the limit is {limit}. | The leader changed {count} times within {withinMs}; the limit is {limit}.',
-  'issue.host-clock.ahead': 'The clock of {name} is {offMs} ahead of this one; the limit is {limitMs}.',
-  'issue.host-clock.behind': 'The clock of {name} is {offMs} behind this one; the limit is {limitMs}.',
-  'issue.misbehaviour': '{name} broke the protocol, according to {by}. {text}',
-  'issue.engine-alarm': '{name} reports the alarm {alarm}: {text}',
-  'issue.two-primaries.alike': '{names} each accept writes as primary. Their data is diverging.',
-  'issue.two-primaries.views': '{names} accept writes in separate views. Their data is diverging.',
-  'issue.two-primaries.one-old':
-    '{names} each accept writes as primary. {name} is still in {fenceKey} {fence}, which {fenceKey} {later} has replaced.',
-  'issue.standby-astray.left-behind':
-    '{name} is left behind in {fenceKey} {fence}; {leader} writes in {fenceKey} {later}.',
-  'issue.standby-astray.detached': '{name} receives nothing from the primary {leader}.',
-
-  'cause.process-down': 'The process has exited, or does not listen at this address.',
-  'cause.hangs-or-cut-off': 'The process hangs or is paused, or the network drops its packets.',
-  'cause.credentials': 'The user, password or certificate is no longer accepted.',
-  'cause.other-cluster': 'The member was started as a new cluster, or the address now leads to another server.',
-  'cause.no-secret': 'This system has no secret store, or the store is locked.',
   'cause.tunnel': 'The SSH connection to its host is down.',
   'cause.host-busy': 'Members or other programs need more than the host has.',
   'cause.disk-fills': 'Logs, snapshots or other programs fill the disk that holds the home directory.',
-  'cause.slow-disk': 'Other work shares the disk, or the disk is throttled or failing.',
-  'cause.database-grows': 'The data has grown, or old revisions are not compacted.',
-  'cause.not-renewed': 'The certificate was not renewed, or the member still uses the old one.',
-  'cause.late-heartbeats': 'Leaders fail, or their heartbeats come late because of disk, load or network.',
   'cause.clock': 'The host, or this computer, is not synchronized with a time server.',
-  'cause.stopped': 'The process was stopped on purpose.',
-  'cause.ended': 'The process was killed, crashed, or could not start.',
-  'cause.damaged':
-    'Its disk lost or changed what was written, or files in its data directory were changed, removed or replaced.',
-  'cause.data-lost':
-    'A disk lost what was written to it, or an old or shortened data directory was put in the place of the right one.',
-  'cause.not-told': 'The cause is unknown.',
-  'cause.network-cut-both': 'The network between them may drop packets, or their machines may be too busy to respond.',
-  'cause.network-cut': 'The network between the two may drop packets in this direction, or a machine may be too busy.',
-  'cause.overload-or-distance': 'The host is overloaded, its disk is slow, or the path is long or congested.',
   'cause.several-down': 'Members are down, or cannot be reached from here.',
-  'cause.majority-down': 'A majority of the voters is down or cannot be reached.',
-  'cause.election-not-won':
-    'An election is under way or cannot be won, for example because members cannot reach each other.',
-  'cause.members-missing': 'One or more voters do not respond or do not follow the leader.',
-  'cause.protocol-violated':
-    'Data may have diverged: two nodes with one identity, a restored old data directory, or a defect.',
-  'cause.partition-or-election': 'A network partition, or an election that has not reached every member.',
-  'cause.membership-change': 'A membership change that has not reached every member.',
-  'cause.slow-follower': 'The follower is slow, was offline, or its link has too little bandwidth for the load.',
-  'cause.lies': 'The member does not follow the protocol, its key is compromised, or its accuser is Byzantine.',
-  'cause.alarm.still-armed': 'Every member is well below its quota. The alarm does not end by itself.',
-  'cause.alarm.nospace': 'The database has reached its quota: the data has grown, or old revisions are not compacted.',
-  'cause.alarm.corrupt': 'A disk has changed the data of a member, or its data directory was replaced.',
-  'cause.other-build': 'A member runs another version, or has another list of members.',
-  'cause.engine-says': 'The engine itself reports it.',
-  'cause.standbys-missing': 'Replication is synchronous, and the standbys that must confirm are down or disconnected.',
-  'cause.primary-gone': 'The primary is down, hangs, or has become a standby.',
   'cause.source-unattached':
     'The source is down, has another address from here, or does not accept the monitoring user.',
-  'cause.old-primary': 'A standby was promoted, and the old primary was not stopped or has started again.',
   'cause.no-view': 'Half or more of the last view failed at the same time, or the network is split.',
-  'cause.two-views': 'A part of the cluster was started as a cluster of its own while the rest kept running.',
-  'cause.standby.left-behind':
-    'After a failover it still follows the old primary, or it holds writes that the new one lacks.',
-  'cause.standby.detached': 'It cannot reach the primary, is not allowed to replicate, or follows another server.',
 
-  'advice.check-node': 'Check the process and its log on its host; start it again if it has exited.',
-  'advice.check-old-primary':
-    'Check the process and its log on its host. If it was the primary and another has taken over, start it only as a standby of that one.',
-  'advice.refill':
-    'Rebuild it from the others, in the Lab or with the command quorate cluster member refill. If too few others are left for that, quorate cluster recover shows the options.',
-  'advice.save-data':
-    'Stop writing to the cluster and copy the data directory of this member before anything else: it still holds what the others lost. Then replace the member.',
-  'advice.replace-member':
-    'Replace it: neither what it acknowledged nor how it voted can be relied on. Then determine what was lost.',
-  'advice.check-credentials': 'Enter the credentials again.',
-  'advice.check-tunnel': 'Check the SSH connection to the host.',
-  'advice.see-hosts': 'Open the Hosts page: it shows at which step the connection fails.',
   'advice.relieve-host': 'Find the largest processes on the host, or move a member to another host.',
-  'advice.free-disk': 'Free some space on the host: a member stops when it cannot write.',
-  'advice.relieve-disk': 'Move other work off that disk. If the member is the leader, transfer leadership.',
-  'advice.compact':
-    'Raise the quota, or compact the revisions that no client needs and defragment one member at a time. Writes stop when it is full.',
-  'advice.free-disk-and-start': 'Free space on that disk, then start the member again.',
-  'advice.renew-certificate': 'Renew the certificate, one member at a time.',
-  'advice.steady-leader': 'Check flush times and network latency. Raise the election timeout if they come near it.',
   'advice.check-clock': 'Check that the time service runs on the host, and on this computer.',
   'advice.check-network': 'Check the load of the hosts, and the network between them: routes, firewalls, packet loss.',
-  'advice.check-load': 'Check processor, disk and network load of the host.',
   'advice.restore-members': 'Bring the missing members back before anything else is changed.',
-  'advice.restore-majority':
-    'Bring members back until a majority responds. Only if they are lost permanently, force a recovery without them: quorate cluster recover shows what that loses.',
-  'advice.check-links': 'Check the links between the members, and their clocks and disks.',
-  'advice.stop-writes': 'Stop writing to this cluster, and find out which member holds the correct data.',
-  'advice.compare-matrix':
-    'Compare the members in the disagreement matrix; check the links of the member that differs.',
-  'advice.check-follower': 'Check disk and network of the follower, and whether the lag shrinks.',
-  'advice.replace-liar':
-    'Stop the member, and do not trust what it holds. If only one member accuses it, doubt that one too. After a repair, trust it again in the Lab.',
-  'advice.other-cluster':
-    'Keep clients away from that address, and check which server it leads to. Save what they wrote there before you rebuild the member. If the address was listed by mistake, or the cluster was replaced on purpose, detach the cluster and attach it again.',
-  'advice.alarm.still-armed': 'Disarm the alarm (alarm disarm). No further compaction is needed.',
-  'advice.alarm.nospace':
-    'Compact, then defragment one member at a time, or raise the quota. Once all are below it, disarm the alarm, and writes resume.',
-  'advice.alarm.corrupt':
-    'Compare the hashes of all members, since the leader may be the one that differs. Stop that member, keep a copy of its data, and replace it. Then disarm the alarm.',
   'advice.restore-votes': 'Bring a missing member back. With witnesses, a cluster can remove more members.',
-  'advice.compare-members': 'Compare the versions of the members, and their member lists.',
-  'advice.see-engine': 'Follow the manual of the engine for this alarm.',
-  'advice.restore-standbys':
-    'Bring a standby back. Lower the number of synchronous standbys only if you accept the risk of loss.',
-  'advice.promote':
-    'Start the primary again. If it is lost, make sure that it stays down and that no other program fails over, then promote the standby that is furthest ahead.',
   'advice.attach-source':
     'Check that the source runs. Then choose “Add a member’s address”, or specify the addresses of both on the command line.',
-  'advice.watch-failover':
-    'Wait for the failover. If none comes, check the failover manager, and whether a standby is eligible for promotion.',
-  'advice.stop-old-primary':
-    'Stop writes to the old primary immediately. Keep a copy of its data, then rewind or rebuild it as a standby of the new one.',
   'advice.restore-view':
     'Bring the missing members back. If they are lost and stay down, bootstrap a new view on the one member that has committed most.',
-  'advice.keep-one-view':
-    'Stop writes to one part immediately. Keep a copy of its data, then let its members join the other part with empty data directories.',
-  'advice.standby.left-behind':
-    'Point it at the new primary. If it cannot follow, copy its data before you rewind or rebuild it: both discard the writes that only it holds.',
-  'advice.standby.detached': 'Read its log, and check which primary it is set to follow.',
 
   'event.leader-elected': '{leader} was elected leader in {fenceKey} {fence}.',
   'event.new-primary': '{leader} is the primary now, in {fenceKey} {fence}.',

@@ -1,16 +1,13 @@
-/**
- * Issues from member metrics: a slow disk, a quota, an expiring certificate, a clock offset, and frequent leader
- * changes.
- */
-import { knownOr, NO_SPACE, memberMetricOf, type NodeObservation } from '../observation'
+/** Issues that the rules find in each member's last response, and frequent leader changes. */
+import type { NodeObservation } from '../observation'
 import type { GroupState } from './group-state'
-import type { HealthIssue, Thresholds } from './types'
+import { issueFinder } from './rule-issues'
+import type { HealthIssue } from './types'
 
-const DAY_MS = 86_400_000
 const LIMITS = { leaderChangesWithinMs: 15 * 60_000, leaderChangesKeptMax: 1_000, plannedBeforeMs: 2_000 } as const
 
 export interface MetricIssueState {
-  /** Each member's last response. Becoming unreachable renews no certificate and frees no space. */
+  /** Each member's last response. */
   readonly responses: ReadonlyMap<string, NodeObservation>
   /** The last leader; null if there has been none, or if it was stopped on purpose. */
   readonly leaderId: string | null
@@ -59,85 +56,6 @@ export function advanceMetricIssueState(
   }
 }
 
-type Finding = Pick<HealthIssue, 'code' | 'sentence' | 'cause' | 'advice' | 'measure'> & {
-  readonly severity?: 'critical'
-}
-
-function slowDisk(lastResponse: NodeObservation, { slowDiskMs: limit }: Thresholds): Finding | null {
-  const value = knownOr(memberMetricOf(lastResponse, 'flush-sustained-ms'), 0)
-  return value <= limit
-    ? null
-    : {
-        code: 'slow-disk',
-        sentence: { key: 'issue.slow-disk', parameters: { flushMs: Math.round(value), limitMs: limit } },
-        cause: 'cause.slow-disk',
-        advice: 'advice.relieve-disk',
-        measure: { value, limit, unit: 'ms' },
-      }
-}
-
-function quota({ storage }: NodeObservation, { quotaShare: limit }: Thresholds): Finding | null {
-  const value = Number(knownOr(storage.usedBytes, Number.NaN)) / Number(knownOr(storage.quotaBytes, Number.NaN))
-  return !Number.isFinite(value) || value < limit
-    ? null
-    : {
-        code: 'quota',
-        sentence: {
-          key: 'issue.quota.share',
-          parameters: { share: Math.floor(value * 100), limit: Math.round(limit * 100) },
-        },
-        cause: 'cause.database-grows',
-        advice: 'advice.compact',
-        measure: { value, limit, unit: 'share' },
-      }
-}
-
-const DISK_FULL: Finding = {
-  code: 'quota',
-  severity: 'critical',
-  sentence: { key: 'issue.quota.disk-full', parameters: {} },
-  cause: 'cause.disk-fills',
-  advice: 'advice.free-disk-and-start',
-}
-
-function certificate(
-  lastResponse: NodeObservation,
-  { certificateDays: limit }: Thresholds,
-  nowMs: number,
-): Finding | null {
-  const leftMs = knownOr(memberMetricOf(lastResponse, 'certificate-ends-at'), Infinity) - nowMs
-  return leftMs >= limit * DAY_MS
-    ? null
-    : {
-        code: 'certificate-expiry',
-        sentence: {
-          key: `issue.certificate-expiry.${leftMs > 0 ? 'soon' : 'over'}`,
-          parameters: { spanMs: Math.round(Math.abs(leftMs)) },
-        },
-        cause: 'cause.not-renewed',
-        advice: 'advice.renew-certificate',
-        measure: { value: leftMs / DAY_MS, limit, unit: 'days' },
-        ...(leftMs <= 0 && { severity: 'critical' }),
-      }
-}
-
-function clock(lastResponse: NodeObservation, { clockOffsetMs: limit }: Thresholds): Finding | null {
-  const aheadMs = knownOr(memberMetricOf(lastResponse, 'clock-offset-ms'), 0)
-  const value = Math.abs(aheadMs)
-  return value <= limit
-    ? null
-    : {
-        code: 'clock-offset',
-        sentence: {
-          key: `issue.host-clock.${aheadMs > 0 ? 'ahead' : 'behind'}`,
-          parameters: { offMs: value, limitMs: limit },
-        },
-        cause: 'cause.clock',
-        advice: 'advice.check-clock',
-        measure: { value, limit, unit: 'ms' },
-      }
-}
-
 function leaderChanges(
   { moment, thresholds: { leaderChanges: limit } }: GroupState,
   { leaderId, leaderChangesAtMs: { length: count } }: MetricIssueState,
@@ -162,6 +80,9 @@ function leaderChanges(
       ]
 }
 
+const lastingIssues = issueFinder((rule) => rule.detectLasting)
+const currentIssues = issueFinder((rule) => rule.detect)
+
 export function metricIssuesOf(groupState: GroupState, prior: MetricIssueState): HealthIssue[] {
   const {
     thresholds,
@@ -169,29 +90,12 @@ export function metricIssuesOf(groupState: GroupState, prior: MetricIssueState):
     moment: { clusterId },
   } = groupState
   const known = advanceMetricIssueState(prior, groupState)
-  const ofMembers = groupState.memberStates.flatMap(({ id, name, answering, observation }) => {
-    const lastResponse = known.responses.get(id)
-    const isFull = observation?.reachability === 'ended' && observation.alarms.some(({ code }) => code === NO_SPACE)
-    const findings = [
-      isFull ? DISK_FULL : lastResponse && quota(lastResponse, thresholds),
-      lastResponse && certificate(lastResponse, thresholds, nowMs),
-      ...(lastResponse && answering ? [slowDisk(lastResponse, thresholds), clock(lastResponse, thresholds)] : []),
-    ]
-    return findings.flatMap((found): HealthIssue[] =>
-      found
-        ? [
-            {
-              key: `${found.code}:${id}`,
-              severity: 'warning',
-              clusterId,
-              nodeId: id,
-              by: [id],
-              ...found,
-              sentence: { ...found.sentence, parameters: { name, ...found.sentence.parameters } },
-            },
-          ]
-        : [],
-    )
+  const { responses } = known
+  const ofMembers = groupState.memberStates.flatMap(({ id, name, answering, observation: latest }) => {
+    const [response, about] = [responses.get(id), { clusterId, nodeId: id, name }]
+    const issues = lastingIssues({ response, latest, responses, nowMs }, about, thresholds)
+    if (response && answering) issues.push(...currentIssues({ response, latest, responses, nowMs }, about, thresholds))
+    return issues
   })
   return [...ofMembers, ...leaderChanges(groupState, known)]
 }

@@ -1,8 +1,9 @@
 /** Issues from the findings of `core/progress/`. A finding that names an engine's rule is in the readings instead. */
-import { FINDING_CODES, PROGRESS_CODES, type Finding } from '../observation'
+import { FINDING_CODES, type Finding } from '../observation'
 import { isEngineRule } from './engine-issues'
 import { nameOf, type GroupState, type MemberState } from './group-state'
 import { message } from './message-builders'
+import { PROGRESS_RULES } from './rules/progress'
 import type { HealthIssue, IssueCode } from './types'
 import { isConfirmedSince } from './writes'
 
@@ -71,7 +72,7 @@ export function progressIssues({ groupState }: { readonly groupState: GroupState
   return [...issues.values()]
 }
 
-const isOfProgress = ({ code }: HealthIssue): boolean => PROGRESS_CODES.some((each) => each === code)
+const isOfProgress = ({ code }: HealthIssue): boolean => PROGRESS_RULES.some((each) => each.code === code)
 const isOutage = ({ code, key }: HealthIssue): boolean =>
   (code === 'quorum-lost' || code === 'no-leader') && !key.endsWith('@watchers')
 /** The issues of a member that has lost its leader. */

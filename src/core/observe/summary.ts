@@ -17,6 +17,7 @@ import { lacksMajority } from './margin'
 import { notObservedIssues } from './not-observed'
 import { coPrimariesMessage, standbyMessages, primaryOutageDiagnosis } from './primary'
 import { hasFaultyMember, ineligibleMessages } from './promotion'
+import { sharedRule } from './rules'
 import { formatNames, membersMessage, epochParameters, message } from './message-builders'
 import { startTimesOf, leaderTermKey, type StartTimes } from './start-times'
 import {
@@ -34,9 +35,8 @@ import { canaryMessages, writesInDoubtRule, isReadOnly, possiblyHungMembers, ref
 /** Beyond this age, a time of day is ambiguous. */
 const TIME_OF_DAY_MS_MAX = 12 * 3_600_000
 /** A single slow response raises these issues, so they count only after `TRANSIENT_GRACE_MS`. */
-const TRANSIENT_ISSUES: readonly IssueCode[] = ['high-latency', 'replication-lag']
 const isTransient = ({ code, measure }: HealthIssue): boolean =>
-  TRANSIENT_ISSUES.includes(code) || (isEngineRule(code) && measure !== undefined)
+  sharedRule(code)?.isTransient ?? (isEngineRule(code) && measure !== undefined)
 const TRANSIENT_GRACE_MS = 5_000
 /** Critical issues for which `failureClause` has a shorter message. */
 const COVERED_BY_FAILURE_CLAUSE: readonly IssueCode[] = ['data-lost', 'member-damaged', 'misbehaviour']

@@ -10,7 +10,6 @@ import type {
   Measured,
   MemberLocation,
   Position,
-  ProgressCode,
   Reachability,
   Role,
   ReplicationRoute,
@@ -19,6 +18,8 @@ import type {
   SyncState,
   Writes,
 } from '../observation'
+import type { SharedRuleCode, ThresholdName } from './rules'
+import type { LimitUnit, Severity } from './rules/rule'
 import type { MetricName } from './metrics'
 import type { ShardsDerivation } from './shards/types'
 
@@ -186,53 +187,8 @@ export interface LogPositions {
   readonly last: Measured<Position>
 }
 
-export type IssueCode =
-  | 'data-lost'
-  | 'node-failed'
-  | 'other-cluster'
-  | 'member-damaged'
-  | 'link-failed'
-  | 'link-unstable'
-  | 'high-latency'
-  | 'low-availability'
-  | 'no-leader'
-  | 'members-disagree'
-  | 'quorum-at-risk'
-  | 'quorum-lost'
-  | 'replication-lag'
-  | 'engine-alarm'
-  | 'misbehaviour'
-  | 'host-away'
-  | 'host-disk'
-  | 'host-memory'
-  | 'host-cpu'
-  | 'runs-out'
-  | 'anomaly'
-  | 'host-clock'
-  | 'leader-changes'
-  | 'slow-disk'
-  | 'quota'
-  | 'certificate-expiry'
-  | 'clock-offset'
-  | 'two-primaries'
-  | 'primary-unconfirmed'
-  | 'standby-astray'
-  | EngineRuleCode
-  | 'not-observed'
-  | 'cannot-take-over'
-  | ProgressCode
-  | 'canary-refused'
-  | 'canary-failed'
-  | 'route-down'
-  | 'operation-unfinished'
-  | 'dependency-down'
-  | 'transaction-in-doubt'
-  | 'saga-stuck'
-  | 'move-waits'
-  | 'move-taken-back'
-  | 'group-over-bound'
-
-export type Severity = 'info' | 'warning' | 'critical'
+export type IssueCode = SharedRuleCode | EngineRuleCode
+export type { LimitUnit, Severity }
 
 export interface HealthIssue {
   /** Stable over time for the same condition: the code and its subject. */
@@ -268,8 +224,6 @@ export interface HealthIssue {
   readonly pendingForMsMax?: number
 }
 
-export type LimitUnit = 'ms' | 'share' | 'entries' | 'days' | 'changes' | 'bytes' | 'count'
-
 /** Defines when the readings for an engine rule are an issue. */
 export interface EngineLimit {
   readonly severity: Severity
@@ -302,34 +256,14 @@ export interface EngineLimit {
   readonly appendsDetail?: true
 }
 
-export interface Thresholds {
+/** With the limit in force of each shared rule that names a `threshold`. */
+export interface Thresholds extends Readonly<Record<ThresholdName, number>> {
   /** A response older than this is stale. */
   readonly staleAfterMs: number
   /** A one-off check, with no earlier or later moments: a warning counts without a grace period. */
   readonly isSingleLook?: true
   /** Rules that the user has disabled. Their warnings do not raise a cluster to `watch`. */
   readonly rulesOff?: readonly string[]
-  /** While it has its default, a member's learnt limit replaces it. */
-  readonly highLatencyMs: number
-  /** The fraction of responding members below which availability is low. */
-  readonly lowAvailabilityShare: number
-  readonly lagEntries: number
-  /** The fractions of a host's disk, memory and CPU that may be in use. */
-  readonly hostDiskShare: number
-  readonly hostMemoryShare: number
-  readonly hostCpuShare: number
-  /** How far the clock of a host may differ from the console's. */
-  readonly hostClockMs: number
-  /** The most leader changes allowed in 15 minutes. */
-  readonly leaderChanges: number
-  /** The maximum sustained flush latency of a member. */
-  readonly slowDiskMs: number
-  /** The fraction of its quota that a database may fill. */
-  readonly quotaShare: number
-  /** The minimum remaining validity of a certificate. */
-  readonly certificateDays: number
-  /** How far the clock of a member may differ from the console's. */
-  readonly clockOffsetMs: number
   /** The enabled rules of the cluster's engine, by code. */
   readonly engineRules?: Readonly<Record<string, EngineLimit>>
 }

@@ -63,10 +63,6 @@ export const RESOLVER_MESSAGE_PARAMETERS = {
   'resolve.primary.designated': ['name'],
   'resolve.primary.kept': ['name'],
   'resolve.none.unconfirmed': ['name'],
-  'issue.primary-unconfirmed': ['name', 'command'],
-  'issue.primary-abandoned': ['name', 'command', 'last'],
-  'cause.primary-unconfirmed': [],
-  'advice.primary-unconfirmed': [],
   'notice.service-down': ['name'],
   'cause.service-down': [],
   'advice.service-down': [],
@@ -140,14 +136,6 @@ export const RESOLVER_MESSAGES_EN = {
   'resolve.primary.designated': 'An operation has made {name} the primary.',
   'resolve.primary.kept': 'The engine does not confirm a primary now. {name} stays for as long as it claims the role.',
   'resolve.none.unconfirmed': '{name} claims to be the primary, but nothing confirms its promotion.',
-  'issue.primary-unconfirmed':
-    '{name} claims to be the primary, but routes and names do not lead there. If they should, run: {command}',
-  'issue.primary-abandoned':
-    '{name} claims to be the primary, but lacks the writes of {last}. Only if {last} is lost for good, run: {command}',
-  'cause.primary-unconfirmed':
-    'It was promoted or restarted outside Quorate, and nothing proves that it has replaced the primary.',
-  'advice.primary-unconfirmed':
-    'Find out which member has the writes to keep, and stop the other. Then confirm the one that you keep.',
   'notice.service-down': 'The service {name} has no healthy instance.',
   'cause.service-down': 'Every instance fails its check, or has stopped sending heartbeats.',
   'advice.service-down': 'See the errors with quorate service list. Start an instance, or deregister the service.',

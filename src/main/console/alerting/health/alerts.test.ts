@@ -88,62 +88,6 @@ describe('one alert', () => {
       expect([tracker.open.size, changed[0]?.phase]).toEqual([0, 'resolved'])
     }
   })
-
-  test('there is a rule for every kind of issue, and none twice', () => {
-    const codes = DEFAULT_RULES.map(({ code }) => code)
-    expect([...codes].sort()).toEqual([
-      'anomaly',
-      'canary-failed',
-      'canary-refused',
-      'cannot-take-over',
-      'certificate-expiry',
-      'clock-offset',
-      'connections-rejected',
-      'data-lost',
-      'delivery-stalled',
-      'dependency-down',
-      'engine-alarm',
-      'group-over-bound',
-      'high-latency',
-      'host-away',
-      'host-clock',
-      'host-cpu',
-      'host-disk',
-      'host-memory',
-      'leader-changes',
-      'link-failed',
-      'link-unstable',
-      'low-availability',
-      'member-damaged',
-      'member-diverged',
-      'member-stalled',
-      'members-disagree',
-      'misbehaviour',
-      'move-taken-back',
-      'move-waits',
-      'no-leader',
-      'node-failed',
-      'not-observed',
-      'operation-unfinished',
-      'other-cluster',
-      'primary-unconfirmed',
-      'quorum-at-risk',
-      'quorum-lost',
-      'quota',
-      'replication-lag',
-      'request-failing',
-      'route-down',
-      'runs-out',
-      'saga-stuck',
-      'slow-disk',
-      'standby-astray',
-      'transaction-in-doubt',
-      'two-primaries',
-      'writes-failing',
-      'writes-stalled',
-      'writes-waiting',
-    ])
-  })
 })
 
 /**

@@ -11,7 +11,13 @@ import {
 } from '../../../../contract/health'
 import { silenceEndMs, type Silence, type silencesContract } from '../../../../contract/silences'
 import { diff, fail, ok, type Result } from '../../../../core/base'
-import { DEFAULT_THRESHOLDS, type ClusterDerivation, type HealthIssue, type Thresholds } from '../../../../core/observe'
+import {
+  DEFAULT_THRESHOLDS,
+  sharedRule,
+  type ClusterDerivation,
+  type HealthIssue,
+  type Thresholds,
+} from '../../../../core/observe'
 import type { CommonErrorCode } from '../../../../contract/define'
 import type { CallContext, Handlers } from '../../../../wire/handlers'
 import type { Resources } from '../../platform/resources'
@@ -65,8 +71,6 @@ export type AlertTransition =
   | 'alert-silenced'
   | 'alert-unsilenced'
 
-/** Issues that are expected while members are still starting. */
-const EXPECTED_WHILE_STARTING = ['quorum-at-risk', 'low-availability', 'no-leader', 'not-observed']
 /**
  * Each listener iterates over all open alerts, and a window receives all of them. From this many alerts on, publishing
  * is throttled.
@@ -193,7 +197,7 @@ export class Health {
       isExpected: ({ code, nodeId }) =>
         code === 'node-failed'
           ? starting.includes(nodeId ?? '')
-          : starting.length > 0 && EXPECTED_WHILE_STARTING.includes(code),
+          : starting.length > 0 && sharedRule(code)?.isExpectedAtStart === true,
       canEvaluate: ({ nodeId, peerId, phase }) => {
         // An unobserved member has not recovered, so a firing alert stays. A pending alert has lost its evidence.
         if (

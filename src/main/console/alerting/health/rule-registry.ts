@@ -8,6 +8,7 @@ import type { CommonErrorCode } from '../../../../contract/define'
 import type { EngineRule } from '../../../../contract/engines'
 import type { AlertRule, RuleSetName } from '../../../../contract/health'
 import { fail, ok, type Result } from '../../../../core/base'
+import { sharedRule } from '../../../../core/observe'
 import type { Collection } from '../../platform/resources'
 import {
   declaredRules,
@@ -20,7 +21,6 @@ import {
   type Override,
   type RuleEntry,
 } from './rule-resource'
-import { RULE_SETS } from './rule-sets'
 import { asAlertRule, DEFAULT_RULES } from './rules'
 
 /** A rule without a limit ignores an override of the limit. */
@@ -139,7 +139,10 @@ export class RuleRegistry {
     if (clusterId === null) return builtIn
     const set = this.setOf(clusterId)
     return builtIn.map((rule) =>
-      applyOverride(this.rulesFor(null).get(rule.code) ?? rule, set === null ? {} : RULE_SETS[rule.code]?.[set]),
+      applyOverride(
+        this.rulesFor(null).get(rule.code) ?? rule,
+        set === null ? {} : sharedRule(rule.code)?.presets?.[set],
+      ),
     )
   }
 }

@@ -1,8 +1,7 @@
 /** Keeps the expected effects of an operation from raising alerts, and so from opening an incident. Pure. */
 import { isRunning, type Run } from '../../../../contract/plans'
-import type { HealthIssue } from '../../../../core/observe'
+import { sharedRule, type HealthIssue } from '../../../../core/observe'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
-import { NEVER_SUPPRESSED } from './switchover'
 
 /** A cluster's latest run, and when it last made progress. */
 export interface RunProgress {
@@ -45,4 +44,5 @@ export function explainsIssues(
 export const unexpectedIssues = (
   issues: readonly HealthIssue[],
   firingKeys: ReadonlySet<string>,
-): readonly HealthIssue[] => issues.filter(({ key, code }) => firingKeys.has(key) || NEVER_SUPPRESSED.includes(code))
+): readonly HealthIssue[] =>
+  issues.filter(({ key, code }) => firingKeys.has(key) || sharedRule(code)?.isNeverSuppressed)

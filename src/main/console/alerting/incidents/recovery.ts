@@ -1,20 +1,9 @@
 /** Keeps a failure and its recovery in one incident, until the failed members have caught up. Pure. */
-import { CatchUp, isEngineRule } from '../../../../core/observe'
+import { CatchUp, isEngineRule, sharedRule } from '../../../../core/observe'
 import type { TrackedIncident } from './correlation'
 import { isOutage, type IncidentRecord } from './incident-record'
 import { INCIDENT_LIMITS } from './limits'
-import { findOutageSymptom, NOT_OBSERVED, type IncidentSnapshot, type Symptom } from './symptoms'
-
-/** No recovery explains these, and each must notify by itself. */
-const NEW_FAILURES = [
-  'two-primaries',
-  'data-lost',
-  'member-diverged',
-  'dependency-down',
-  'operation-unfinished',
-  'runs-out',
-  NOT_OBSERVED,
-]
+import { findOutageSymptom, type IncidentSnapshot, type Symptom } from './symptoms'
 
 const responds = ({ derivation }: IncidentSnapshot, nodeId: string): boolean =>
   derivation.topology.nodes.some(({ id, reachability }) => id === nodeId && reachability === 'ok')
@@ -35,7 +24,7 @@ export function findRecoveryFor(
   const mayBeRejoin =
     family === 'other' || family === 'effect' || isEngineRule(cause) || alert?.code === 'members-disagree'
   const isDemotionDue = awaitsDemotion(symptom, snapshot)
-  if (alert === undefined || !isPresent || !mayBeRejoin || (NEW_FAILURES.includes(cause) && !isDemotionDue))
+  if (alert === undefined || !isPresent || !mayBeRejoin || (sharedRule(cause)?.isNewFailure && !isDemotionDue))
     return undefined
   return open.findLast(({ record }) => {
     const back = record.recovery?.nodeIds.filter((id) => responds(snapshot, id)) ?? []

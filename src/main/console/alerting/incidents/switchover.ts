@@ -3,20 +3,9 @@
  */
 import type { AlertState } from '../../../../contract/health'
 import type { ClusterMoment } from '../../../../core/observation'
-import { leaderOf, type ClusterDerivation, type HealthIssue } from '../../../../core/observe'
+import { leaderOf, sharedRule, type ClusterDerivation, type HealthIssue } from '../../../../core/observe'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { countWritableGroups } from './leader-terms'
-
-/** Issue codes that a switchover never suppresses. */
-export const NEVER_SUPPRESSED = [
-  'data-lost',
-  'member-damaged',
-  'misbehaviour',
-  'other-cluster',
-  'not-observed',
-  'dependency-down',
-  'operation-unfinished',
-]
 
 /** A period in which writes pause or the leaders change. */
 interface LeaderChange {
@@ -101,7 +90,7 @@ export class SwitchoverTracker {
       (code === 'node-failed' && !this.leaving.includes(nodeId)) ||
       (code === 'two-primaries' && !nodeIds.some((id) => this.former.includes(id)))
     return issues.filter(
-      (issue) => firing.has(issue.key) || NEVER_SUPPRESSED.includes(issue.code) || isUnrelated(issue),
+      (issue) => firing.has(issue.key) || sharedRule(issue.code)?.isNeverSuppressed === true || isUnrelated(issue),
     )
   }
 

@@ -3,7 +3,7 @@ import type { AlertState } from '../../../../contract/health'
 import type { IncidentChange } from '../../../../contract/incidents'
 import type { ActiveFault, ManagedClusterState } from '../../../../contract/managed'
 import { FINDING_CODES, type ClusterMoment } from '../../../../core/observation'
-import type { ClusterDerivation, ClusterEvent, LocalizedMessage } from '../../../../core/observe'
+import { sharedRule, type ClusterDerivation, type ClusterEvent, type LocalizedMessage } from '../../../../core/observe'
 import { FAMILIES, incidentMessage, type Family, type IncidentDiagnosis } from './incident-record'
 import { INCIDENT_LIMITS } from './limits'
 
@@ -42,40 +42,9 @@ export interface Symptom extends Omit<IncidentDiagnosis, 'rank'> {
   readonly relatedKeys?: readonly string[]
 }
 
-/** `*` stands for any engine. */
-const FAMILY_OF: Readonly<Record<string, Family>> = {
-  'node-failed': 'member',
-  'other-cluster': 'member',
-  'member-damaged': 'member',
-  'host-away': 'member',
-  'k8s.not-ready': 'member',
-  '*.not-running': 'member',
-  'link-failed': 'network',
-  'link-unstable': 'effect',
-  misbehaviour: 'lie',
-  'slow-disk': 'disk',
-  quota: 'space',
-  'host-disk': 'space',
-  'clock-offset': 'clock',
-  'host-clock': 'clock',
-  'certificate-expiry': 'certificate',
-  'no-leader': 'effect',
-  'quorum-lost': 'effect',
-  'quorum-at-risk': 'effect',
-  'low-availability': 'effect',
-  'members-disagree': 'effect',
-  'replication-lag': 'effect',
-  'high-latency': 'effect',
-  anomaly: 'effect',
-  'primary-unconfirmed': 'effect',
-  'standby-astray': 'effect',
-  'cannot-take-over': 'effect',
-  'canary-refused': 'effect',
-  'writes-stalled': 'effect',
-  'writes-failing': 'effect',
-  'member-stalled': 'effect',
-  'request-failing': 'effect',
-}
+/** The rules of engines by which a member is down. */
+const MEMBER_DOWN = /^(k8s\.not-ready|\w+\.not-running)$/
+const familyOf = (code: string): Family => sharedRule(code)?.family ?? (MEMBER_DOWN.test(code) ? 'member' : 'other')
 /** The key prefix of partition issues. */
 export const PARTITION_KEY_PREFIX = 'link-failed:partition'
 const NO_SPACE = /^(no-?space|disk-nearly-full)$/i
@@ -245,11 +214,7 @@ function alertSymptom(snapshot: IncidentSnapshot, alert: AlertState): Symptom {
     sinceMs,
     advice,
     likelyCause: alert.cause,
-    family: isFull
-      ? 'space'
-      : issue?.isEffect || isStall
-        ? 'effect'
-        : (FAMILY_OF[code] ?? FAMILY_OF[code.replace(/^\w+\./, '*.')] ?? 'other'),
+    family: isFull ? 'space' : issue?.isEffect || isStall ? 'effect' : familyOf(code),
     cause: isFull ? 'disk-full' : key.startsWith(PARTITION_KEY_PREFIX) ? 'partition' : code,
     nodeIds: [...(onHost ?? issue?.nodeIds ?? [nodeId, peerId].filter((id) => id !== null))],
     isConfirmed: alert.phase === 'firing',
@@ -286,24 +251,14 @@ export function collectSymptoms(snapshot: IncidentSnapshot): Symptom[] {
   return [...faultSymptoms(snapshot), ...alerts.sort((one, other) => order(one) - order(other))]
 }
 
-/** Causes that are more specific than the others of their family. */
-const SPECIFIC_CAUSES = [
-  'disk-full',
-  'member-damaged',
-  'other-cluster',
-  'host-away',
-  'partition',
-  'stepped-down',
-  'dependency-down',
-]
+/** True for a cause that says more than the others of its family. */
+const isSpecific = (cause: string): boolean =>
+  sharedRule(cause)?.isSpecific ?? ['disk-full', 'partition', 'stepped-down'].includes(cause)
 
 export function rankOf({ faultId, family, cause, isConfirmed, isStall = false }: Symptom): number {
   if (faultId !== undefined) return 0
   const isWeak = !isConfirmed || family === 'effect'
-  return (
-    2 * (1 + FAMILIES.indexOf(family) + (isWeak ? FAMILIES.length : 0)) -
-    Number(isStall || SPECIFIC_CAUSES.includes(cause))
-  )
+  return 2 * (1 + FAMILIES.indexOf(family) + (isWeak ? FAMILIES.length : 0)) - Number(isStall || isSpecific(cause))
 }
 
 export function toDiagnosis(symptom: Symptom): IncidentDiagnosis {

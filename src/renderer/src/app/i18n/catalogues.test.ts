@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { CONSOLE_MESSAGES } from '../../../../contract/console-messages'
-import { MESSAGE_PARAMETERS } from '../../../../core/observe'
+import { MESSAGE_PARAMETERS, sharedRuleMessages } from '../../../../core/observe'
 import chinese from './zh-CN'
 import english from './en'
 import { createAppI18n, setLanguage, systemLanguage } from './index'
@@ -39,7 +39,11 @@ describe('the catalogues', () => {
     ['zh-CN', chinese],
   ] as const)('tell every sentence of the derivations in %s', (_language, catalogue) => {
     expect(Object.keys(catalogue.sentences).sort()).toEqual(
-      [...Object.keys(MESSAGE_PARAMETERS), ...Object.keys(CONSOLE_MESSAGES)].sort(),
+      [
+        ...Object.keys(MESSAGE_PARAMETERS),
+        ...Object.keys(sharedRuleMessages('en')),
+        ...Object.keys(CONSOLE_MESSAGES),
+      ].sort(),
     )
     for (const [key, parameters] of Object.entries(MESSAGE_PARAMETERS) as [
       keyof typeof MESSAGE_PARAMETERS,

@@ -2,6 +2,7 @@
 import type { EngineRule } from '../../../../contract/engines'
 import type { AlertState } from '../../../../contract/health'
 import type { VerbDescription, VerbInput } from '../../../../contract/plans'
+import { sharedRule } from '../../../../core/observe'
 
 export interface Advice {
   readonly verb: string
@@ -13,8 +14,7 @@ export interface Advice {
 /** Alerts that all engines share have no rule of an engine. */
 function sharedVerbOf({ code, sentence, advice }: AlertState): string | undefined {
   if (advice === 'advice.promote') return 'failover'
-  if (code === 'primary-unconfirmed') return 'confirm-primary'
-  return code === 'quota' || sentence.key === 'issue.alarm.nospace' ? 'free-space' : undefined
+  return sentence.key === 'issue.alarm.nospace' ? 'free-space' : sharedRule(code)?.verb
 }
 
 /** Returns the advice of the alerts whose rule names a verb, by cluster id. */

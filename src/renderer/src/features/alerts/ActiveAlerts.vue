@@ -3,6 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { AlertState } from '../../../../contract/health'
+import { sharedRule } from '../../../../core/observe'
 import { useMessageFormatter, useTime } from '../../composables'
 import BrowserPermission from '../../components/incidents/BrowserPermission.vue'
 import { Badge, Panel } from '../../ui'
@@ -26,8 +27,7 @@ const rows = computed(() =>
 )
 const disabledRuleNames = computed(() =>
   (rules.value ?? [])
-    // The rule `anomaly` is off by default.
-    .filter(({ code, enabled }) => !enabled && code !== 'anomaly')
+    .filter(({ code, enabled }) => !enabled && sharedRule(code)?.enabled !== false)
     .map(({ code }) => ruleLabels.title(code))
     .join(t('incidents.comma')),
 )

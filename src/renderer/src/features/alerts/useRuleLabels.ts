@@ -1,15 +1,15 @@
-import { useI18n } from 'vue-i18n'
-import { isEngineRule } from '../../../../core/observe'
-import { useMessageFormatter } from '../../composables'
+import { isEngineRule, sharedRule } from '../../../../core/observe'
+import { useMessageFormatter, useTranslation } from '../../composables'
 
-/** Returns the localized title and description of a rule, whether it is built in or defined by an engine. */
+/** Returns the localized title and description of a rule, whether it is shared or defined by an engine. */
 export function useRuleLabels(): Record<'title' | 'hint', (code: string) => string> {
-  const { t } = useI18n()
-  const formatMessage = useMessageFormatter()
-  return {
-    title: (code) =>
-      isEngineRule(code) ? formatMessage({ key: `rule.${code}`, parameters: {} }) : t(`alerts.codes.${code}`),
-    hint: (code) =>
-      isEngineRule(code) ? formatMessage({ key: `cause.${code}`, parameters: {} }) : t(`alerts.codeHints.${code}`),
-  }
+  const [translate, formatMessage] = [useTranslation(), useMessageFormatter()]
+  const label =
+    (field: 'title' | 'description', enginePrefix: string) =>
+    (code: string): string => {
+      const texts = sharedRule(code)?.translations
+      if (texts) return translate({ en: texts.en[field], 'zh-CN': texts['zh-CN'][field] })
+      return isEngineRule(code) ? formatMessage({ key: `${enginePrefix}.${code}`, parameters: {} }) : code
+    }
+  return { title: label('title', 'rule'), hint: label('description', 'cause') }
 }

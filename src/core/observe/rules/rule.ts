@@ -1,0 +1,106 @@
+/** The record of a shared alert rule. Its code, threshold, settings, texts and reference page derive from it. */
+import type { NodeObservation } from '../../observation'
+
+export type Severity = 'info' | 'warning' | 'critical'
+export type LimitUnit = 'ms' | 'share' | 'entries' | 'days' | 'changes' | 'bytes' | 'count'
+
+/** A host's latest metrics, and whether it still responds. */
+export interface HostStatus {
+  readonly name: string
+  readonly isReachable: boolean
+  /** Null if unknown. */
+  readonly diskShare: number | null
+  readonly memoryShare: number | null
+  readonly cpuShare: number | null
+  readonly clock: { readonly aheadMs: number; readonly uncertaintyMs: number } | null
+}
+
+interface MemberStatus<Response> {
+  /** Its last response. */
+  readonly response: Response
+  /** The outcome of its last poll, which may have failed. */
+  readonly latest: NodeObservation | null
+  /** The last responses of all members, by id. */
+  readonly responses: ReadonlyMap<string, NodeObservation>
+  readonly nowMs: number
+}
+
+/** `message`, `cause` and `advice` are message keys. */
+export interface Violation {
+  /** Default: warning. */
+  readonly severity?: Severity
+  readonly message: string
+  /** The `name` of the member or host is added. */
+  readonly parameters?: Readonly<Record<string, string | number>>
+  readonly cause: string
+  readonly advice: string
+  /** What was measured, in the unit of the limit. */
+  readonly value?: number
+  /** The member or host does not report it itself. */
+  readonly isSeenByConsole?: true
+}
+
+/** `limit` is the one in force; NaN for a rule without a threshold. */
+export type Detector<Subject> = (subject: Subject, limit: number) => Violation | null
+
+type Tuning = Readonly<Partial<Record<'limit' | 'pendingForMs' | 'resolveAfterMs', number>>>
+type Presets = Readonly<Record<'local' | 'same-site' | 'wan', Tuning>>
+
+/** A key with a dot is a message key. Messages that several rules use are in `messages.ts`. */
+type Texts = Readonly<Record<'title' | 'description' | `${string}.${string}`, string>>
+
+/**
+ * A rule about one member or host has its detector here. One that rests on the derived state of a group is raised
+ * through `issues.ts`, and one that needs history by the console.
+ */
+export interface SharedRule<Code extends string = string, Threshold extends string = string> {
+  /** Without a dot, which marks an engine's rule. */
+  readonly code: Code
+  readonly enabled?: false
+  /** Long enough to outlast an election: under half a second on loopback, a few seconds in etcd. */
+  readonly pendingForMs: number
+  readonly resolveAfterMs: number
+  /** One failure raises several alerts, so only the most informative ones notify. */
+  readonly notify: boolean
+  /** `threshold` adds a field to `Thresholds`, by which the limit in force reaches the detector. */
+  readonly limit?: { readonly value: number; readonly unit: LimitUnit; readonly threshold?: Threshold }
+  /** For a rule that depends on the network distance between members. */
+  readonly presets?: Presets
+  /** What an attached cluster needs for it to be listed. `engine`: its driver names the rule in `sharedRules`. */
+  readonly needs?: 'engine' | 'canary' | 'ssh'
+  /** A driver that names that rule has this one too. */
+  readonly comesWith?: Code
+  readonly isAttachedOnly?: true
+  /** The kind of failure, by which an incident chooses its cause. An `effect` usually follows from another one. */
+  readonly family?: 'space' | 'member' | 'lie' | 'network' | 'disk' | 'clock' | 'certificate' | 'effect'
+  /** As a cause, it precedes the others of its family. */
+  readonly isSpecific?: true
+  /** No recovery explains it, so it does not join the incident of a member that is coming back. */
+  readonly isNewFailure?: true
+  /** It fires during a planned switchover or operation too. */
+  readonly isNeverSuppressed?: true
+  /** It raises no alert while the console starts members. */
+  readonly isExpectedAtStart?: true
+  /** A single slow response raises it, so the summary counts it only once it has lasted. */
+  readonly isTransient?: true
+  /** The verb that follows its advice, where the cluster offers that. */
+  readonly verb?: string
+  /** Judges each member that responds. */
+  readonly detect?: Detector<MemberStatus<NodeObservation>>
+  /** Judges every member: becoming unreachable renews no certificate and frees no space. */
+  readonly detectLasting?: Detector<MemberStatus<NodeObservation | undefined>>
+  readonly detectOnHost?: Detector<HostStatus>
+  readonly translations: Readonly<Record<'en' | 'zh-CN', Texts>>
+}
+
+/** Election timeouts grow with the RTT, and long routes occasionally lose packets. */
+export const pendingTimes = (local: number, sameSite: number, wan: number): Presets => ({
+  local: { pendingForMs: local },
+  'same-site': { pendingForMs: sameSite },
+  wan: { pendingForMs: wan, resolveAfterMs: wan },
+})
+
+export const percentages = (share: number, limit: number): Record<'share' | 'limit', number> => ({
+  share: Math.floor(share * 100),
+  limit: Math.round(limit * 100),
+})
