@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
+import { declaredClusters } from '../console/clusters/resource'
 import { loadConfig, parseConfig } from './load'
 import type { Config } from './schema'
 
@@ -39,7 +40,7 @@ describe('a valid file', () => {
 
   it('reads secrets, and starts relative paths at the file', () => {
     const keys = 'passwordFile: password, secondPasswordEnv: PASSWORD, caFile: ca.pem, via: jump, sshConfig: ssh/config'
-    expect(valid(cluster(keys, 'rediss://a,b:7000')).clusters?.[0]?.target).toEqual({
+    expect(declaredClusters(valid(cluster(keys, 'rediss://a,b:7000')))[0]?.target).toEqual({
       engine: 'redis',
       endpoints: ['a:6379', 'b:7000'],
       auth: { user: 'default', password: SECRET, secondPassword: SECRET },
@@ -61,10 +62,8 @@ describe('a valid file', () => {
 
   it('lets hundreds of clusters merge one anchor', () => {
     const others = Array.from({ length: 300 }, (_, i) => `  - { <<: *usual, name: c${String(i)} }\n`)
-    const { clusters } = valid(
-      `clusters:\n  - &usual { name: a, address: "etcd://a", mode: operate }\n${others.join('')}`,
-    )
-    expect(clusters?.at(-1)).toMatchObject({ name: 'c299', mode: 'operate' })
+    const config = valid(`clusters:\n  - &usual { name: a, address: "etcd://a", mode: operate }\n${others.join('')}`)
+    expect(declaredClusters(config).at(-1)).toMatchObject({ name: 'c299', mode: 'operate' })
   })
 })
 

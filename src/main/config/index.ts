@@ -2,4 +2,3 @@
 export { loadConfig, parseConfig } from './load'
 export { formatMistake, invalidConfig, type Mistake } from './mistakes'
 export type { Config } from './schema'
-export type { DeclaredCluster } from './clusters'

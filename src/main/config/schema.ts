@@ -3,7 +3,6 @@ import * as v from 'valibot'
 import { functionSettingsSection } from '../console/functions/settings'
 import { sectionOf } from '../console/platform/resources'
 import { RESOURCES } from '../console/resources'
-import { clustersSection } from './clusters'
 import { drainGuardSection } from './drain-guard'
 import { discoverySection } from './discovery'
 import { optional, type Source } from './fields'
@@ -21,7 +20,6 @@ export const configSchema = (source: Source) =>
   v.strictObject({
     server: optional(serverSection(source), 'Where the server listens, and how it is reached.'),
     settings: optional(settingsSection, 'Polling, history and language.'),
-    clusters: optional(clustersSection(source), 'The clusters to observe.'),
     discovery: optional(
       discoverySection(source),
       'Publishes where each name points: by DNS, HTTP checks or a catalog.',

@@ -2,6 +2,7 @@
 import { tokenResource } from './access/tokens/resource'
 import { ruleResource } from './alerting/health/rule-resource'
 import { silenceResource } from './alerting/health/silence-resource'
+import { clusterResource } from './clusters/resource'
 import { functionResource } from './functions/resource'
 import type { Resource } from './platform/resources'
 import { siteResource } from './sites/resource'
@@ -10,6 +11,7 @@ import { meshRuleResource } from './traffic/routes/mesh/resource'
 import { routeResource } from './traffic/routes/resource'
 
 export const RESOURCES: readonly Resource[] = [
+  clusterResource,
   ruleResource,
   silenceResource,
   tokenResource,

@@ -17,6 +17,8 @@ import { createLive, createSleepDetector, type ClusterUpdate, type Live, type Sl
 import { impactHandlers, Placements, placementCollection } from './placement'
 import { Prometheus, prometheusCollection } from './prometheus'
 import { clusterCollection, createRegistry, declaredSchema, detachedSchema, type Registry } from './registry'
+import { clusterResource } from './resource'
+import { ClusterController } from './resource/controller'
 import { waitForFirstPolls } from './status'
 import { summaryHandlers } from './summaries'
 
@@ -42,6 +44,7 @@ export class ClustersModule implements Module {
     const targetOf: Engines['targetOf'] = (clusterId) => modules.engines.engines.targetOf(clusterId)
     const list = resources.of(clusterCollection)
     this.#modules = modules
+    resources.control(clusterResource, new ClusterController(modules))
     this.isFirstStart = list.isNew
     this.registry = createRegistry(
       list,

@@ -124,7 +124,7 @@ export class Engines {
           ? fail(
               'forbidden',
               "With another address, tunnel or TLS setting, someone else may get the cluster's other stored logins.",
-              'Make that change with `quorate cluster change`, which asks about them.',
+              'Make that change with `quorate cluster set`, which asks about them.',
             )
           : this.#reconnect(clusterId, withPassword, allowedFiles(passwordFiles, context))
       }),

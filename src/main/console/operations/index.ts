@@ -252,6 +252,11 @@ export class Operations {
     return this.#store.get(id)?.progress.plan.clusterId ?? null
   }
 
+  /** True during the checks before a run begins or resumes. */
+  isStarting(clusterId: string): boolean {
+    return this.#starting.has(clusterId)
+  }
+
   /** Returns the runs that an earlier console left interrupted, after checking them against their members. */
   async interrupted(): Promise<readonly Run[]> {
     const ids = this.#store.latestRuns().flatMap(({ state, plan }) => (state === 'interrupted' ? [plan.id] : []))

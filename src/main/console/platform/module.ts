@@ -95,7 +95,6 @@ export class PlatformModule implements Module {
         resources,
         config: this.#config,
         registry: clusters.registry,
-        placements: clusters.placements,
         document,
         settings: settings.get(),
         receivers: alerting.receivers.handlers['receivers.list']().value,

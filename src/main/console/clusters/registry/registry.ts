@@ -141,12 +141,12 @@ export function createRegistry(
       const dropped = others.length < detachedDocument.get().length ? saveDetached(others) : ok(null)
       return dropped.ok ? unregister(id) : dropped
     },
-    /** `approval` ends with `critical`. */
-    set: (id: string, listing: Omit<Listing, 'name'>) => set(id, listing),
-    rename: (id: string, name: string, others: Listing = {}): Outcome<'not-found' | 'name-taken'> =>
+    /** `approval` ends with `critical`. The caller has checked that a `name` is free. */
+    set,
+    rename: (id: string, name: string): Outcome<'not-found' | 'name-taken'> =>
       nameTaken(name, id)
         ? fail('name-taken', `A cluster named ${name} already exists.`, 'Choose another name.')
-        : set(id, { ...others, name }),
+        : set(id, { name }),
     zonesOf: (id: string): ReadonlyMap<string, string> => new Map(find(id)?.zones),
     /** Reorders the stored clusters. Omitted IDs follow the given ones, in their current order. */
     order: (ids: readonly string[]): Outcome => {

@@ -1,6 +1,5 @@
 /** The settings of the declared clusters, as entries of their collections. */
 import type { Login } from '../../../../contract/engines'
-import type { DeclaredCluster } from '../../../config'
 import { operationSettingsCollection } from '../../operations/settings'
 import type { Collection, Resources } from '../../platform/resources'
 import { withDeclared } from '../../platform/stored-secret/held'
@@ -8,6 +7,7 @@ import { canaryCollection } from '../canary'
 import { dependencyCollection } from '../dependencies'
 import { placementCollection } from '../placement'
 import { prometheusCollection } from '../prometheus'
+import type { DeclaredCluster } from './schema'
 
 const loginOf = (login: Login | null) =>
   login && { user: login.user, password: withDeclared({ kind: 'sealed' }, login.password) }

@@ -28,7 +28,7 @@ const unconfirmed = (reason: string) =>
   fail(
     'different-clusters',
     `${reason}, so it may lead to another cluster. That would get the routes and the history of this one.`,
-    'Attach another cluster on its own. If it is the same, set sameCluster to true in `quorate cluster change`.',
+    'Attach another cluster on its own. If it is the same, set sameCluster to true in `quorate cluster set`.',
   )
 
 const isOnOwnHost = (endpoint: string): boolean => isSocketFile(endpoint) || isLoopbackHost(canonicalHost(endpoint))

@@ -1,13 +1,16 @@
 /** Hands the settings of the declared clusters to the domains that use them. */
 import { kubernetesAddressesOf } from '../../../../contract/engines'
 import { nameKey } from '../../../../core/base'
-import type { Config, DeclaredCluster } from '../../../config'
+import type { Config } from '../../../config'
+import { declaredClusters } from '../../clusters/resource'
 import { declareSettings } from '../../clusters/resource/declared'
+import type { DeclaredCluster } from '../../clusters/resource/schema'
 import type { Modules } from '../../module'
 
 /** Applies the keys `settings`, `rules` and `clusters`. All domains change in one step, so no poll sees a mixture. */
 export async function declareClusters(config: Config, modules: Modules): Promise<void> {
-  const { file, clusters = [], settings = {} } = config
+  const { file, settings = {} } = config
+  const clusters = declaredClusters(config)
   const prepared = await modules.engines.engines.prepareDeclared(file, clusters)
   const idOf = (name: string): string => prepared.ids.get(nameKey(name)) ?? ''
   const byId = <Value>(pick: (cluster: DeclaredCluster) => Value): ReadonlyMap<string, Value> =>

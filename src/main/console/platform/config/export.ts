@@ -1,6 +1,5 @@
 /** Describes a console as a configuration file: what its file declares, and the attached clusters that it stores. */
 import path from 'node:path'
-import * as v from 'valibot'
 import type { ExportedConfig } from '../../../../contract/config'
 import type { Receiver } from '../../../../contract/receivers'
 import { SETTINGS_DEFAULTS, type Settings } from '../../../../contract/system'
@@ -17,25 +16,15 @@ import {
   writeConfig,
   type Mapping,
 } from '../../../config/write'
-import { canaryCollection } from '../../clusters/canary'
 import type { OpenDocument } from '../data-directory'
-import { dependencyCollection } from '../../clusters/dependencies'
 import { NOTHING_PUBLISHED, storedPublishingSchema } from '../../traffic/discovery'
-import { engineOf } from '../../engines'
-import { recordSchema } from '../../engines/attach/stored-record'
-import { ruleResource } from '../../alerting/health/rule-resource'
-import { operationSettingsCollection } from '../../operations/settings'
-import type { Placements } from '../../clusters/placement'
-import { prometheusCollection } from '../../clusters/prometheus'
 import type { Registry } from '../../clusters/registry'
 import type { Resources } from '../resources'
-import { exportCluster, type StoredCluster } from './export-cluster'
 
 export interface ExportSources {
   readonly resources: Resources
   readonly config: Config | undefined
-  readonly registry: Pick<Registry, 'list' | 'recordOf'>
-  readonly placements: Pick<Placements, 'assignedIn'>
+  readonly registry: Pick<Registry, 'list'>
   readonly document: OpenDocument
   readonly settings: Settings
   readonly receivers: readonly Receiver[]
@@ -50,34 +39,6 @@ function exportSettings(settings: Settings): Mapping {
     retention: isSet('retentionDays') ? formatExactly(settings.retentionDays * UNIT_MS.d) : null,
     language: isSet('language') ? settings.language : null,
     requirePostQuantum: isSet('requirePostQuantum') ? settings.requirePostQuantum : null,
-  })
-}
-
-function storedClusters(
-  { registry, placements, resources }: ExportSources,
-  rules: StoredCluster['rules'],
-): StoredCluster[] {
-  const attached = registry.list().filter(({ isManaged }) => !isManaged)
-  const operations = resources.of(operationSettingsCollection).all()
-  const canaries = resources.of(canaryCollection).all()
-  const sources = resources.of(prometheusCollection).all()
-  const dependencies = resources.of(dependencyCollection).all()
-  return attached.flatMap((info) => {
-    const record = v.safeParse(recordSchema, info.isDeclared ? null : registry.recordOf(info.id))
-    const engine = record.success ? engineOf(record.output.target) : null
-    if (!record.success || engine === null) return []
-    const isOwn = ({ clusterId }: { readonly clusterId: string | null }): boolean => clusterId === info.id
-    return {
-      info,
-      engine,
-      record: record.output,
-      locations: placements.assignedIn(info.id),
-      dependsOn: attached.find(({ id }) => id === dependencies.find(isOwn)?.on)?.name,
-      operations: operations.find(isOwn),
-      canary: canaries.find(isOwn),
-      prometheus: sources.find(isOwn),
-      rules: rules.filter(isOwn),
-    }
   })
 }
 
@@ -108,17 +69,12 @@ export function exportConfig(sources: ExportSources): ExportedConfig {
   const { config, settings } = sources
   const variables = new Variables()
   const written = (config ? withAbsolutePaths(config.written, path.dirname(config.file)) : {}) as Mapping
-  const { clusters, receivers, heartbeat } = written
-  const storedRules = sources.resources.of(ruleResource).all()
+  const { receivers, heartbeat } = written
   const stored = storedReceivers(sources)
   const sections = {
     ...written,
     settings: exportSettings(settings),
     ...sources.resources.export(written, variables),
-    clusters: [
-      ...mappingsIn(clusters),
-      ...storedClusters(sources, storedRules).map((each) => exportCluster(each, variables)),
-    ],
     ...discoverySections(sources, written, variables),
     receivers: [
       ...mappingsIn(receivers).map((each) => withoutSecretUrl(each, String(each['name']), variables)),

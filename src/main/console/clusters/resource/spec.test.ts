@@ -9,7 +9,9 @@ import { Variables, writeConfig } from '../../../config/write'
 import { ENGINES } from '../../engines'
 import { sealSecrets, secretsOf, withoutSecrets } from '../../engines/attach/stored-record'
 import { newMembership } from '../../engines/polling/membership'
-import { exportCluster } from './export-cluster'
+import { exported } from '../../platform/resources/spec'
+import { declaredClusters } from '.'
+import { specOf } from './spec'
 
 const CERTIFICATE = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n'
 /** Serves as every password, and as the key. */
@@ -45,44 +47,53 @@ it.each(ENGINES)('a cluster of $name is read back as it was stored, and no secre
   const source = { url: 'http://p:9090', selector: 'job="a"', isThroughHost: true, user: '', ca: caFile }
   const listed = { name, critical: true, approval: true, group: 'no' }
   const variables = new Variables()
-  const exported = exportCluster(
+  const spec = specOf(
     {
-      info: { ...listed, id: clusterId, kind: engine.id, engine: '', isManaged: false, createdAtMs: 0, paused: false },
-      engine,
-      record: {
-        target: withoutSecrets(target),
-        ...(await sealSecrets(MEMORY_ONLY_SECRET_STORE, secretsOf(target))),
-        membership: {
-          ...newMembership(target.endpoints),
-          members: [{ id: '1f', name: 'a', addresses: [], voter: true }],
+      ...listed,
+      id: clusterId,
+      kind: engine.id,
+      engine: '',
+      createdAtMs: 0,
+      settings: {
+        engine,
+        record: {
+          target: withoutSecrets(target),
+          ...(await sealSecrets(MEMORY_ONLY_SECRET_STORE, secretsOf(target))),
+          membership: {
+            ...newMembership(target.endpoints),
+            members: [{ id: '1f', name: 'a', addresses: [], voter: true }],
+          },
         },
+        locations: new Map([['1f', { host: 'db1', zone: 'east' }]]),
+        dependsOn: null,
+        operations: {
+          clusterId,
+          mode: 'operate',
+          operator: null,
+          replication: null,
+          services: [{ nodeId: '1f', service }],
+        },
+        canary:
+          engine.canaryTarget === undefined
+            ? undefined
+            : { clusterId, user: canaryLogin && canaryLogin.user, sealed: canaryLogin ? null : '' },
+        prometheus: engine.exported && { clusterId, source, sealed: null },
+        rules: [{ clusterId, code: 'high-latency', limit: 80, resolveAfterMs: 90_000 }],
       },
-      locations: new Map([['1f', { host: 'db1', zone: 'east' }]]),
-      dependsOn: undefined,
-      operations: {
-        clusterId,
-        mode: 'operate',
-        operator: null,
-        replication: null,
-        services: [{ nodeId: '1f', service }],
-      },
-      canary:
-        engine.canaryTarget === undefined
-          ? undefined
-          : { clusterId, user: canaryLogin && canaryLogin.user, sealed: canaryLogin ? null : '' },
-      prometheus: engine.exported && { clusterId, source, sealed: null },
-      rules: [{ clusterId, code: 'high-latency', limit: 80, resolveAfterMs: 90_000 }],
     },
-    variables,
+    { nameOf: String },
   )
-  const text = writeConfig({ clusters: [exported] }, { variables: [...variables.names], files: [] })
+  const text = writeConfig(
+    { clusters: [exported(spec, name, variables)] },
+    { variables: [...variables.names], files: [] },
+  )
   expect(text).not.toContain('sesame')
   const loaded = parseConfig(
     text,
     '/quorate.yaml',
     Object.fromEntries(Array.from(variables.names, (each) => [each, SECRET])),
   )
-  expect(loaded.ok ? loaded.value.clusters : loaded.mistakes).toMatchObject([
+  expect(loaded.ok ? declaredClusters(loaded.value) : loaded.mistakes).toMatchObject([
     {
       ...listed,
       target,

@@ -1,21 +1,23 @@
 /** The keys that say how to connect to a cluster: the options of `quorate cluster attach`. */
 import path from 'node:path'
 import * as v from 'valibot'
-import { targetOfDraft } from '../../contract/attaching'
-import { addressOf, loginSchema, targetSchema, usesKubeconfig, type Target } from '../../contract/engines'
-import { PEM_BYTES_MAX } from '../console/engines/limits'
-import { clusterAddress, type ClusterAddress } from './address'
+import { targetOfDraft } from '../../../../contract/attaching'
+import { addressOf, loginSchema, targetSchema, usesKubeconfig, type Target } from '../../../../contract/engines'
+import { marked } from '../../../../contract/marks'
+import { PEM_BYTES_MAX } from '../../engines/limits'
+import type { ClusterAddress } from './address'
 import {
+  ANY_REQUEST,
   filePath,
   optional,
-  required,
   secretEnv,
   secretKeys,
   secretOf,
+  secretValue,
   textFile,
   type KeyMistake,
   type Source,
-} from './fields'
+} from '../../../config/fields'
 
 const hasPem = (text: string): boolean => text.includes('-----BEGIN')
 
@@ -25,9 +27,9 @@ export const pemFile = (source: Source) =>
     v.check(({ text }) => hasPem(text), 'The file contains no PEM data, which begins with -----BEGIN.'),
   )
 
-const certificateText = (key: string) =>
+export const certificateText = (key: string) =>
   v.pipe(
-    v.string(),
+    marked(v.string(), 'text'),
     v.maxLength(PEM_BYTES_MAX),
     v.check(hasPem, `Give PEM text, or name a file with ${key}File.`),
     v.check(
@@ -36,19 +38,32 @@ const certificateText = (key: string) =>
     ),
   )
 
+/** Optional keys that a configuration file does not have. */
+export const inRequests = <Keys extends v.ObjectEntries>({ isRequest }: Source, keys: Keys): Keys =>
+  isRequest ? keys : ({} as Keys)
+
+/** All but `address`. */
 export const connectionKeys = (source: Source) => ({
-  address: required(clusterAddress, 'As for `quorate cluster attach`, without a password. One member is enough.'),
   user: optional(loginSchema.entries.user, 'The user that polls the members.'),
   ...secretKeys(source, 'password', 'the password of that user'),
   ...secretKeys(source, 'token', 'the token that polls the members, for an engine that takes one'),
   ...secretKeys(source, 'secondPassword', 'a password that only some members use'),
   dbUser: optional(loginSchema.entries.user, 'A user of the databases that the members manage.'),
   ...secretKeys(source, 'dbPassword', 'the password of dbUser'),
-  caFile: optional(pemFile(source), "The cluster's certificate authority (PEM)."),
-  ca: optional(certificateText('ca'), 'The certificate authority as PEM text.'),
+  caFile: optional(marked(pemFile(source), 'address'), "The cluster's certificate authority (PEM)."),
+  ca: optional(marked(certificateText('ca'), 'address'), 'The certificate authority as PEM text.'),
   certFile: optional(pemFile(source), 'The client certificate (PEM).'),
   cert: optional(certificateText('cert'), 'The client certificate as PEM text.'),
-  keyFile: optional(pemFile(source), 'Its private key (PEM).'),
+  ...inRequests(source, {
+    key: optional(
+      v.pipe(
+        secretValue,
+        v.check(({ value }) => hasPem(value), 'Give PEM text.'),
+      ),
+      'Its private key as PEM text.',
+    ),
+  }),
+  keyFile: optional(marked(pemFile(source), 'secret'), 'Its private key (PEM).'),
   keyEnv: optional(
     v.pipe(
       secretEnv(source),
@@ -57,28 +72,36 @@ export const connectionKeys = (source: Source) => ({
     'An environment variable with its private key (PEM).',
   ),
   serverName: optional(
-    v.pipe(v.string(), v.minLength(1), v.maxLength(253)),
+    v.pipe(marked(v.string(), 'audited', 'address'), v.minLength(1), v.maxLength(253)),
     "The name to verify in the members' certificates, where it differs from the host.",
   ),
   verify: optional(
-    targetSchema.entries.tls.wrapped.entries.verify.wrapped,
+    marked(targetSchema.entries.tls.wrapped.entries.verify.wrapped, 'audited'),
     "What is verified in a member's certificate: issuer and name, only the issuer, or nothing. Default: full.",
   ),
   via: optional(
     targetSchema.entries.via.wrapped,
     'The SSH host through which all members are reached, or k8s://CONTEXT/NAMESPACE.',
   ),
-  sshConfig: optional(filePath(source), "An SSH configuration other than the user's own."),
+  sshConfig: optional(marked(filePath(source), 'address'), "An SSH configuration other than the user's own."),
   kubeconfig: optional(
-    targetSchema.entries.kubeconfig.wrapped,
+    marked(targetSchema.entries.kubeconfig.wrapped, 'address'),
     "The kubeconfig for k8s:// addresses, or several as in KUBECONFIG. Default: the server's own, or its service account.",
   ),
   allowCommands: optional(
-    v.boolean(),
+    v.pipe(
+      marked(v.boolean(), 'local'),
+      v.check(
+        (allows) => !allows || !source.isRequest,
+        'Only the configuration file can allow this. Use `quorate cluster attach --allow-commands`.',
+      ),
+    ),
     "Allows the exec plug-in of the cluster's Kubernetes context to run on the server.",
   ),
 })
 type ConnectionKeys = v.InferOutput<v.StrictObjectSchema<ReturnType<typeof connectionKeys>, undefined>>
+
+export const CONNECTION_KEYS: readonly string[] = ['address', ...Object.keys(connectionKeys(ANY_REQUEST))]
 
 /** The parsed address among the keys of a cluster that may have mistakes. */
 export const addressIn = ({ address }: Readonly<Record<string, unknown>>): ClusterAddress | null =>
@@ -128,16 +151,8 @@ export function* connectionMistakes(entries: Readonly<Record<string, unknown>>):
   else if (dbPassword && !given('dbUser')) yield [dbPassword, 'A database password requires dbUser.']
 }
 
-export function targetOf(keys: ConnectionKeys, { directory }: Source): Target {
-  const {
-    address: { engine, draft },
-    user,
-    dbUser,
-    serverName,
-    via,
-    sshConfig,
-    kubeconfig,
-  } = keys
+export function targetOf({ engine, draft }: ClusterAddress, keys: ConnectionKeys, { directory }: Source): Target {
+  const { user, dbUser, serverName, via, sshConfig, kubeconfig } = keys
   const kubeconfigFiles = kubeconfig?.split(path.delimiter).map((file) => path.resolve(directory, file))
   const inAddress = (file?: string): string | undefined =>
     file === undefined || file === 'system' || hasPem(file) ? file : path.resolve(directory, file)
@@ -151,7 +166,7 @@ export function targetOf(keys: ConnectionKeys, { directory }: Source): Target {
     dbPassword: secretOf(keys, 'dbPassword'),
     ca: keys.caFile?.path ?? keys.ca ?? inAddress(draft.ca),
     certificate: keys.certFile?.path ?? keys.cert ?? inAddress(draft.certificate),
-    key: keys.keyFile?.path ?? keys.keyEnv?.value ?? inAddress(draft.key),
+    key: keys.keyFile?.path ?? (keys.keyEnv ?? keys.key)?.value ?? inAddress(draft.key),
   }
   const defined = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined))
   return {

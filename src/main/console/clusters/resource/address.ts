@@ -1,12 +1,14 @@
 /** A cluster's address. It may hold a password by mistake, so no message quotes it. */
 import * as v from 'valibot'
-import type { TargetDraft } from '../../contract/attaching'
-import { givenEndpointSchema } from '../../contract/engines'
-import { draftFromAddress, exampleAddress, parseAddress } from '../console/engines/attach/address'
-import { ENGINES } from '../console/engines/driver-table'
-import type { Engine } from '../console/engines/engine'
-import { MEMBERS_MAX } from '../console/engines/limits'
-import { converting, suggestion } from './fields'
+import type { TargetDraft } from '../../../../contract/attaching'
+import { givenEndpointSchema } from '../../../../contract/engines'
+import { marked, type Marker } from '../../../../contract/marks'
+import { draftFromAddress, exampleAddress, parseAddress } from '../../engines/attach/address'
+import { isPemText } from '../../engines/connection/tls'
+import { ENGINES } from '../../engines/driver-table'
+import type { Engine } from '../../engines/engine'
+import { MEMBERS_MAX } from '../../engines/limits'
+import { converting, suggestion } from '../../../config/fields'
 
 const CHARACTERS_MAX = 16 * 1024
 const SCHEMES = ENGINES.map(({ id }) => id)
@@ -45,4 +47,16 @@ function parse(text: string): ClusterAddress | Error {
   return new Error(`Quorate does not use ${names.join(', ')} in an address of ${engine.name}. Remove it.`)
 }
 
-export const clusterAddress = v.pipe(v.string(), v.maxLength(CHARACTERS_MAX), converting(parse))
+/** Parameters such as sslrootcert name files. */
+const localIfNamingFile: Marker = (value) => {
+  const address = typeof value === 'string' && value.length <= CHARACTERS_MAX ? parse(value) : null
+  if (address === null || address instanceof Error) return null
+  const { ca, certificate, key } = address.draft
+  return [ca === 'system' ? null : ca, certificate, key].some((each) => each && !isPemText(each)) ? 'local' : null
+}
+
+export const clusterAddress = v.pipe(
+  marked(v.string(), 'audited', 'address', localIfNamingFile),
+  v.maxLength(CHARACTERS_MAX),
+  converting(parse),
+)

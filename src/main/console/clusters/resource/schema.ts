@@ -1,44 +1,67 @@
-/** The key `clusters`. */
+/** The spec of a cluster. */
 import * as v from 'valibot'
-import { loginSchema, TOKEN_USER, type Login } from '../../contract/engines'
-import { clusterName } from '../../contract/fields'
-import { RULE_SET_NAMES } from '../../contract/health'
-import { managerSettingSchema, MODES, serviceSchema } from '../../contract/operation-settings'
-import { domainName } from '../../contract/placement'
-import { LABEL_SELECTOR, PROMETHEUS_URL, prometheusSourceSchema } from '../../contract/prometheus'
-import { nameKey } from '../../core/base'
-import { isEngineRule } from '../../core/observe'
-import { engineOf } from '../console/engines/driver-table'
-import { CLUSTERS_MAX } from '../console/engines/limits'
-import { addressIn, connectionKeys, connectionMistakes, pemFile, targetOf } from './connection'
+import { loginSchema, TOKEN_USER, type Target } from '../../../../contract/engines'
+import { clusterName } from '../../../../contract/fields'
+import { RULE_SET_NAMES } from '../../../../contract/health'
+import { marked } from '../../../../contract/marks'
+import { managerSettingSchema, MODES, serviceSchema, type NewLogin } from '../../../../contract/operation-settings'
+import { domainName } from '../../../../contract/placement'
+import { LABEL_SELECTOR, PROMETHEUS_URL, prometheusSourceSchema } from '../../../../contract/prometheus'
+import { nameKey } from '../../../../core/base'
+import { isEngineRule } from '../../../../core/observe'
+import { engineOf } from '../../engines/driver-table'
+import { CLUSTERS_MAX } from '../../engines/limits'
+import { clusterAddress } from './address'
+import {
+  addressIn,
+  certificateText,
+  inRequests,
+  connectionKeys,
+  connectionMistakes,
+  pemFile,
+  targetOf,
+} from './connection'
 import {
   checkKeys,
   clusterReference,
   filePath,
   optional,
   required,
+  secretIn,
   secretKeys,
   secretOf,
   type KeyMistake,
+  type Secret,
   type Source,
-} from './fields'
-import { isMapping } from './keys'
-import { rulesSection } from '../console/alerting/health/rule-resource'
+} from '../../../config/fields'
+import { isMapping } from '../../../config/keys'
+import { rulesSection } from '../../alerting/health/rule-resource'
+
+const SECRET_CHARACTERS_MAX = 64 * 1024
 
 type Entries = Readonly<Record<string, unknown>>
+
+const loginOf = (user: string, secret: Secret | undefined): NewLogin => ({
+  user,
+  password: secret?.value ?? '',
+  ...(secret?.file !== undefined && { passwordFile: secret.file }),
+})
+
+/** A longer one could not be read back from where it is stored. */
+const whyTooLong = (secret: string): string | null => (secret.length > SECRET_CHARACTERS_MAX ? 'It is too long.' : null)
 
 const login = (source: Source) =>
   v.pipe(
     v.strictObject({
       user: required(loginSchema.entries.user, 'The user.'),
-      ...secretKeys(source, 'password', 'its password'),
+      ...secretKeys(source, 'password', 'its password', whyTooLong),
     }),
-    v.transform((keys): Login => ({ user: keys.user, password: secretOf(keys, 'password') ?? '' })),
+    v.transform((keys) => loginOf(keys.user, secretIn(keys, 'password'))),
   )
 
 function* loginMistakes(entries: Entries): Iterable<KeyMistake> {
-  const token = 'tokenFile' in entries || 'tokenEnv' in entries
-  const login = ['user', 'passwordFile', 'passwordEnv'].find((key) => key in entries)
+  const token = ['token', 'tokenFile', 'tokenEnv'].some((key) => key in entries)
+  const login = ['user', 'password', 'passwordFile', 'passwordEnv'].find((key) => key in entries)
   if (token && login) yield [login, 'Give a token, or a user with a password.']
   else if (!token && !('user' in entries)) yield [login ?? [], 'Give user, or tokenFile or tokenEnv.']
 }
@@ -47,26 +70,23 @@ const loginOrToken = (source: Source) =>
   v.pipe(
     v.strictObject({
       user: optional(loginSchema.entries.user, 'The user.'),
-      ...secretKeys(source, 'password', 'its password'),
-      ...secretKeys(source, 'token', 'a token instead, for an engine that takes one'),
+      ...secretKeys(source, 'password', 'its password', whyTooLong),
+      ...secretKeys(source, 'token', 'a token instead, for an engine that takes one', whyTooLong),
     }),
     checkKeys(loginMistakes),
-    v.transform((keys): Login => ({
-      user: keys.user ?? TOKEN_USER,
-      password: secretOf(keys, 'password') ?? secretOf(keys, 'token') ?? '',
-    })),
+    v.transform((keys) => loginOf(keys.user ?? TOKEN_USER, secretIn(keys, 'password') ?? secretIn(keys, 'token'))),
   )
 
 function service(source: Source) {
-  const line = serviceSchema.entries.host
+  const { host, stop: line, runAs } = serviceSchema.entries
   return v.strictObject({
-    host: required(line, 'The SSH host on which the commands run.'),
+    host: required(host, 'The SSH host on which the commands run.'),
     sshConfig: optional(filePath(source), "An SSH configuration other than the user's own."),
     stop: required(line, 'The shell command that stops the member.'),
     start: required(line, 'The shell command that starts it.'),
     pgdata: optional(line, "The database's data directory on the host."),
     binDir: optional(line, "The directory of the database's programs on the host."),
-    runAs: optional(line, 'The system user that owns the data.'),
+    runAs: optional(runAs.wrapped, 'The system user that owns the data.'),
   })
 }
 
@@ -76,7 +96,7 @@ const member = (source: Source) =>
     rack: optional(domainName, 'Its rack.'),
     zone: optional(domainName, 'Its zone.'),
     region: optional(domainName, 'Its region.'),
-    service: optional(service(source), 'Its host commands, for restarts.'),
+    service: optional(marked(service(source), 'local'), 'Its host commands, for restarts.'),
   })
 
 const prometheus = (source: Source) =>
@@ -84,7 +104,7 @@ const prometheus = (source: Source) =>
     v.strictObject({
       url: required(
         v.pipe(
-          v.string(),
+          marked(v.string(), 'audited', 'address'),
           v.check(
             (url) => PROMETHEUS_URL.test(url) && URL.canParse(url),
             'Give an http or https URL without user, password or query.',
@@ -94,26 +114,34 @@ const prometheus = (source: Source) =>
       ),
       selector: optional(
         v.pipe(
-          v.string(),
+          marked(v.string(), 'text'),
           v.maxLength(1_000),
           v.check((text) => LABEL_SELECTOR.test(text), 'Give label matchers, such as job="orders".'),
         ),
         'Label matchers that tell this cluster from others.',
       ),
-      throughHost: optional(v.boolean(), "Connects through the cluster's SSH host."),
+      throughHost: optional(marked(v.boolean(), 'address'), "Connects through the cluster's SSH host."),
       user: optional(
         v.pipe(
-          v.string(),
+          marked(v.string(), 'address'),
           v.check((user) => v.is(prometheusSourceSchema.entries.user, user), 'Give a user without a colon.'),
         ),
         'The user for basic authentication.',
       ),
-      ...secretKeys(source, 'secret', 'the password of that user, or else a bearer token'),
-      caFile: optional(pemFile(source), "The server's certificate authority (PEM)."),
+      ...secretKeys(source, 'secret', 'the password of that user, or else a bearer token', whyTooLong),
+      caFile: optional(marked(pemFile(source), 'address'), "The server's certificate authority (PEM)."),
+      ca: optional(
+        v.pipe(
+          marked(certificateText('ca'), 'address'),
+          v.check((text) => v.is(prometheusSourceSchema.entries.ca, text), 'It is too long. Use caFile.'),
+        ),
+        'The certificate authority as PEM text.',
+      ),
     }),
     v.transform(({ url, selector = '', throughHost = false, user = '', caFile, ...keys }) => ({
-      source: { url, selector, isThroughHost: throughHost, user, ca: caFile?.path ?? '' },
+      source: { url, selector, isThroughHost: throughHost, user, ca: caFile?.path ?? keys.ca ?? '' },
       secret: secretOf(keys, 'secret') ?? '',
+      secretFile: secretIn(keys, 'secret')?.file,
     })),
   )
 
@@ -132,7 +160,9 @@ function* clusterMistakes(entries: Entries): Iterable<KeyMistake> {
       yield [['rules', code], `${engine.name} has no such rule.`]
 }
 
-const cluster = (source: Source) =>
+const address = required(clusterAddress, 'As for `quorate cluster attach`, without a password. One member is enough.')
+
+export const clusterSchema = (source: Source) =>
   v.pipe(
     v.strictObject({
       name: required(
@@ -140,13 +170,24 @@ const cluster = (source: Source) =>
           clusterName,
           v.check((name) => !/\p{Cc}/u.test(name), 'A name has no control characters.'),
         ),
-        'Identifies the cluster and its history. A new name starts a new history.',
+        source.isRequest ? 'Its name.' : 'Identifies the cluster and its history. A new name starts a new history.',
       ),
+      // A request may concern a managed cluster, which has none.
+      address: source.isRequest ? v.exactOptional(address) : address,
+      ...inRequests(source, {
+        sameCluster: optional(
+          marked(v.boolean(), 'audited'),
+          'Confirms that a new address or tunnel leads to the same cluster, where Quorate cannot tell. It is not stored.',
+        ),
+      }),
       ...connectionKeys(source),
       group: optional(clusterName, 'The group under which it is listed.'),
-      critical: optional(v.boolean(), 'Dangerous operations require typing its name.'),
-      approval: optional(v.boolean(), "An operation requires approval by somebody other than the plan's author."),
-      mode: optional(v.picklist(MODES), 'Whether operations may change it. Default: read-only.'),
+      critical: optional(marked(v.boolean(), 'audited'), 'Dangerous operations require typing its name.'),
+      approval: optional(
+        marked(v.boolean(), 'audited'),
+        "An operation requires approval by somebody other than the plan's author.",
+      ),
+      mode: optional(marked(v.picklist(MODES), 'audited'), 'Whether operations may change it. Default: read-only.'),
       manager: optional(
         managerSettingSchema,
         'The program that decides its roles: a name, none or auto. Default: auto.',
@@ -156,17 +197,26 @@ const cluster = (source: Source) =>
       members: optional(v.record(v.string(), member(source)), 'Settings of members, by name or id.'),
       dependsOn: optional(clusterReference(source), 'The cluster that holds its leader lock.'),
       canary: optional(
-        v.union([v.boolean(), loginOrToken(source)]),
+        v.union([marked(v.boolean(), 'audited'), loginOrToken(source)]),
         'Enables the periodic test write: with this login or token, or with none if true.',
       ),
       prometheus: optional(prometheus(source), 'A Prometheus server that fills gaps in the charts.'),
-      ruleSet: optional(v.picklist(RULE_SET_NAMES), 'Preset limits for the distance between its members.'),
+      ruleSet: optional(
+        marked(v.picklist(RULE_SET_NAMES), 'audited'),
+        'Preset limits for the distance between its members.',
+      ),
       rules: optional(rulesSection, 'Changes to the alert rules for this cluster, by code.'),
     }),
     checkKeys(clusterMistakes),
     v.transform((keys) => ({
       name: keys.name,
-      target: targetOf(keys, source),
+      target: keys.address ? targetOf(keys.address, keys, source) : null,
+      sameCluster: keys.sameCluster ?? false,
+      passwordFiles: {
+        password: (keys.passwordFile ?? keys.tokenFile)?.file,
+        secondPassword: keys.secondPasswordFile?.file,
+        dbPassword: keys.dbPasswordFile?.file,
+      },
       /** The content of the certificate files, so that a reload notices their renewal. */
       certificates: [keys.caFile, keys.certFile, keys.keyFile].map((file) => file?.text),
       allowCommands: keys.allowCommands ?? false,
@@ -185,7 +235,8 @@ const cluster = (source: Source) =>
       rules: keys.rules ?? {},
     })),
   )
-export type DeclaredCluster = v.InferOutput<ReturnType<typeof cluster>>
+export type ClusterSpec = v.InferOutput<ReturnType<typeof clusterSchema>>
+export type DeclaredCluster = ClusterSpec & { readonly target: Target }
 
 /** Reports each cluster that is part of a cycle. */
 function* circularDependencies(clusters: Entries): Iterable<KeyMistake> {
@@ -204,5 +255,5 @@ function* circularDependencies(clusters: Entries): Iterable<KeyMistake> {
   }
 }
 
-export const clustersSection = (source: Source) =>
-  v.pipe(v.array(cluster(source)), v.maxLength(CLUSTERS_MAX), checkKeys(circularDependencies))
+export const clustersSchema = (source: Source) =>
+  v.pipe(v.array(clusterSchema(source)), v.maxLength(CLUSTERS_MAX), checkKeys(circularDependencies))

@@ -1,0 +1,6 @@
+import type { Sample } from './sample'
+
+export const sample: Sample = ({ name, endpoint, secret }) => ({
+  spec: { name, address: `etcd://${endpoint}`, operator: { user: 'root', password: secret } },
+  change: { group: 'production', mode: 'operate' },
+})
