@@ -12,16 +12,19 @@ export const useSilences = defineStore('silences', () => {
   const all = shallowRef<readonly Silence[] | null>(null)
   useStream('silences.watch', {}, (silences) => (all.value = silences))
   /** Returns the silences of a cluster, including those that apply to all clusters of its site. */
-  const of = (clusterId: string): readonly Silence[] =>
+  const of = (clusterId: string, { withDisabled = false } = {}): readonly Silence[] =>
     (all.value ?? []).filter(
-      (each) => (each.clusterId ?? clusterId) === clusterId && siteOf(each.id) === siteOf(clusterId),
+      (each) =>
+        (withDisabled || each.enabled !== false) &&
+        (each.clusterId ?? clusterId) === clusterId &&
+        siteOf(each.id) === siteOf(clusterId),
     )
   return {
     all,
     of,
     /** Returns the silences that are active or pending at `atMs`, earliest start first. */
-    unexpiredAt: (clusterId: string, atMs: number): readonly Silence[] =>
-      of(clusterId)
+    unexpiredAt: (clusterId: string, atMs: number, options: { withDisabled?: boolean } = {}): readonly Silence[] =>
+      of(clusterId, options)
         .filter(({ untilMs }) => untilMs > atMs)
         .toReversed(),
     add: (silence: NewSilence) => client.call('silences.add', silence),

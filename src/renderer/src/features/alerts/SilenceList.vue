@@ -45,14 +45,16 @@ function rowOf(silence: Silence, isOver: boolean) {
     from: shortTime(fromMs, time.nowMs, locale.value),
     until: shortTime(untilMs, time.nowMs, locale.value),
   }
+  const isDisabled = silence.enabled === false
   const facts = [
+    isDisabled && t('silences.disabled'),
     t(`silences.times.${isOver ? 'over' : isMaintenance(silence) ? 'maintenance' : 'inForce'}`, times),
     clusterId === null && t('silences.allClusters'),
     members.map(nameOf).join(', ') || t('silences.allMembers'),
     rule === null ? t('silences.allRules') : ruleLabels.title(rule),
-    silence.createdBy,
+    ...new Set([silence.createdBy, silence.changedBy]),
   ]
-  const open = props.withPast && time.isLive && !isOver && !isPlanned ? (alerts.active ?? []) : []
+  const open = props.withPast && time.isLive && !isOver && !isPlanned && !isDisabled ? (alerts.active ?? []) : []
   const quiet = open.filter(
     (alert) =>
       alert.phase === 'firing' && alert.clusterId === props.clusterId && silenceEndMs([silence], alert) !== null,
@@ -63,8 +65,11 @@ function rowOf(silence: Silence, isOver: boolean) {
 }
 const rows = computed(() => {
   const unexpired = silences
-    .unexpiredAt(props.clusterId, time.atMs)
-    .filter(({ createdAtMs }) => createdAtMs <= (time.viewMs ?? Infinity))
+    .unexpiredAt(props.clusterId, time.atMs, { withDisabled: true })
+    .filter(
+      ({ createdAtMs, beganAtMs, fromMs }) =>
+        (beganAtMs === undefined ? createdAtMs : fromMs) <= (time.viewMs ?? Infinity),
+    )
   const expired = props.withPast ? silences.of(props.clusterId).filter(({ untilMs }) => untilMs <= time.atMs) : []
   return [...unexpired.map((each) => rowOf(each, false)), ...expired.map((each) => rowOf(each, true))]
 })
