@@ -53,7 +53,7 @@ export class HaServer {
   readonly #folder = temporaryFolder()
   readonly #killFile = path.join(this.#folder, 'kill-at')
   readonly dataDirectory = path.join(this.#folder, 'data')
-  readonly #file: string
+  readonly configFile: string
   readonly #env: NodeJS.ProcessEnv
   readonly #port: number
   #running: Running | null = null
@@ -71,7 +71,7 @@ export class HaServer {
   }
 
   private constructor(file: string, port: number, env: NodeJS.ProcessEnv) {
-    this.#file = file
+    this.configFile = file
     this.#port = port
     this.#env = env
   }
@@ -85,7 +85,7 @@ export class HaServer {
   }
 
   async start(): Promise<void> {
-    const argv = ['serve', '--config', this.#file, '--port', String(this.#port), '--data', this.dataDirectory]
+    const argv = ['serve', '--config', this.configFile, '--port', String(this.#port), '--data', this.dataDirectory]
     const env = { ...this.#env, NODE_OPTIONS: `--import=${KILL_SCRIPT}`, QUORATE_TEST_KILL_FILE: this.#killFile }
     const { child } = (this.#running = quorate(argv, null, false, env))
     await until('the server to listen', PATIENCE_MS, () => {
