@@ -9,6 +9,7 @@ export default {
     states: {
       connecting: 'Connecting',
       connected: 'Connected',
+      disabled: 'Disabled',
       unreachable: 'Unreachable',
       rejected: 'Token rejected',
       'upgrade-server': 'Upgrade the server',

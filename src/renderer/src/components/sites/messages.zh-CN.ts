@@ -12,6 +12,7 @@ export default {
     states: {
       connecting: '正在连接',
       connected: '已连接',
+      disabled: '已停用',
       unreachable: '不可达',
       rejected: '令牌被拒绝',
       'upgrade-server': '请升级服务器',
