@@ -24,7 +24,7 @@ const MARKERS = Symbol('markers')
 /** Returns a schema that parses and describes the same, and has these marks besides its own. */
 export const marked = <Schema extends v.GenericSchema>(schema: Schema, ...marks: readonly Marker[]): Schema => ({
   ...schema,
-  [MARKERS]: [...markersOf(schema as Node), ...marks],
+  [MARKERS]: [...markersOf(schema), ...marks],
 })
 
 /** A value without fields of its own. */
@@ -97,7 +97,7 @@ function walk(nodes: readonly Node[], { path, value, marks: above }: Field, sibl
 
 /** Returns every field of a value, with the marks that the schema gives it. */
 export const fieldsOf = (schema: v.GenericSchema, value: unknown): Field[] =>
-  walk([schema as Node], { path: [], value, marks: [] }, {})
+  walk([schema], { path: [], value, marks: [] }, {})
 
 const TEXT_TYPES = new Set(['string', 'custom', 'unknown', 'any', 'lazy', 'loose_object'])
 
@@ -111,4 +111,4 @@ function unmarkedIn(node: Node, path: readonly string[]): string[] {
 }
 
 /** Returns the paths of the fields that take text and have no mark. Policy knows nothing about those. */
-export const unmarkedFieldsOf = (schema: v.GenericSchema): string[] => [...new Set(unmarkedIn(schema as Node, []))]
+export const unmarkedFieldsOf = (schema: v.GenericSchema): string[] => [...new Set(unmarkedIn(schema, []))]

@@ -47,8 +47,9 @@ export function detailsOf({ definition, input }: Pick<Request, 'definition' | 'i
     const key = (isItem ? path.slice(0, -1) : path).join('.').slice(0, PATH_CHARACTERS_MAX)
     // A token without a list of clusters has access to all of them.
     const given = value ?? (key === 'clusters' ? 'all' : 'none')
+    if (typeof given !== 'string' && typeof given !== 'number' && typeof given !== 'boolean') continue
     const shown = typeof given === 'string' ? withoutCredentials(given, marks.includes('address')) : given
-    if (!isItem && (typeof shown === 'number' || typeof shown === 'boolean')) details.set(key, shown)
+    if (!isItem && typeof shown !== 'string') details.set(key, shown)
     else if (shown !== '') details.set(key, [details.get(key) ?? [], shown].flat().join(',').slice(0, CHARACTERS_MAX))
   }
   return Object.fromEntries([...details].slice(0, DETAILS_MAX))
