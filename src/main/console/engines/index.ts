@@ -80,6 +80,7 @@ export class Engines {
   /** By id: what each cluster of the configuration file was last connected with. */
   #declared: ReadonlyMap<string, unknown> = new Map()
   #isClosed = false
+  #attaching: Promise<unknown> = Promise.resolve()
   readonly connector: Connector
   readonly #pendingSecrets: PendingSecrets
   readonly handlers
@@ -113,10 +114,12 @@ export class Engines {
         : failed(tested.error)
     },
     'engines.attach': ({ name, target, held, passwordFiles }, context) =>
-      this.#pendingSecrets.consume(target, held, async (withPassword) => {
-        const prepared = await this.prepareNew(name, withPassword, allowedFiles(passwordFiles, context))
-        return prepared.ok ? this.connect(prepared.value, this.#save) : prepared
-      }),
+      this.#pendingSecrets.consume(target, held, (withPassword) =>
+        this.inTurn(async () => {
+          const prepared = await this.prepareNew(name, withPassword, allowedFiles(passwordFiles, context))
+          return prepared.ok ? this.connect(prepared.value, this.#save) : prepared
+        }),
+      ),
     'engines.authenticate': ({ clusterId, target, held, passwordFiles }, context) =>
       this.#pendingSecrets.consume(target, held, async (withPassword) => {
         const before = this.recordOf(clusterId)
@@ -265,6 +268,13 @@ export class Engines {
       if (uncovered.length > 0) void this.resume()
     }
     return { ids: new Map(planned.map(({ info }) => [nameKey(info.name), info.id])), commit }
+  }
+
+  /** Runs one attachment at a time: a duplicate shows only once the first has discovered its members. */
+  inTurn<Value>(attach: () => Promise<Value>): Promise<Value> {
+    const attached = this.#attaching.then(attach)
+    this.#attaching = attached.catch(() => undefined)
+    return attached
   }
 
   async prepareNew(name: string, target: Target, files: PasswordFiles) {

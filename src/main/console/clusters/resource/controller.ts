@@ -58,7 +58,8 @@ export class ClusterController implements Controller<ClusterSpec, ClusterEntry> 
     const refusal = whyRefused(spec, previous, context) ?? this.#whyNotNow(request)
     if (refusal !== null) return refusal
     const target = CONNECTION_KEYS.some((key) => key in context.changes) ? spec.target : null
-    const saved = await (target ? this.#connect(request, target) : previous && this.#configure(request, previous))
+    const save = async () => (target ? this.#connect(request, target) : previous && this.#configure(request, previous))
+    const saved = await (previous ? save() : this.#modules.engines.engines.inTurn(save))
     if (saved?.ok === false) return saved
     const info = saved && this.#modules.clusters.registry.get(saved.value.id)
     return info ? ok({ entry: this.#entryOf(info) }) : fail('not-found', `${spec.name} was detached meanwhile.`)
