@@ -59,7 +59,7 @@ export class Canaries {
   constructor(ports: CanaryPorts) {
     this.#ports = ports
     ports.stored.watch((origin) => {
-      // A reload makes all entries anew. Two stored ones may differ only in a password that is held in memory.
+      // A reload makes all entries anew. A canary that is started again gets a new writer, even with an equal entry.
       const isSame = origin === 'file' ? isDeepStrictEqual : Object.is
       for (const [clusterId, { entry, writer }] of this.#running) {
         const current = ports.stored.get(clusterId)

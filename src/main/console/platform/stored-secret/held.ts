@@ -2,7 +2,7 @@
 import { createHmac, randomBytes } from 'node:crypto'
 import * as v from 'valibot'
 import type { SecretStore } from '../../../../contract/ports'
-import { isUnsaved, passwordFileOf, sealSecret, unsealSecret, type StoredSecret } from '.'
+import { isUnsaved, passwordFileOf, sealSecret, secretVersion, unsealSecret, type StoredSecret } from '.'
 
 /** A secret as fields of its entry. */
 export const sealedFields = {
@@ -10,6 +10,7 @@ export const sealedFields = {
   sealed: v.nullable(v.string()),
   /** The file to read a secret from that could not be sealed. */
   file: v.exactOptional(v.string()),
+  version: secretVersion,
 }
 type SealedFields = v.InferOutput<v.ObjectSchema<typeof sealedFields, undefined>>
 export type SecretHolder = StoredSecret | SealedFields
@@ -32,8 +33,12 @@ export function storedSecretOf(holder: SecretHolder): StoredSecret {
   return sealed === '' ? { kind: 'none' } : { kind: 'sealed', sealed }
 }
 
-export const sealAndHold = async (store: SecretStore, text: string | null, file?: string): Promise<StoredSecret> =>
-  holding(await sealSecret(store, text, file), text)
+const newVersion = ({ kind }: StoredSecret) => kind === 'memory' && { version: randomBytes(6).toString('hex') }
+
+export async function sealAndHold(store: SecretStore, text: string | null, file?: string): Promise<StoredSecret> {
+  const secret = await sealSecret(store, text, file)
+  return holding({ ...secret, ...newVersion(secret) }, text)
+}
 
 /** Returns the entry with its `sealedFields`. */
 export async function withSealed<Entry extends object>(
@@ -44,7 +49,7 @@ export async function withSealed<Entry extends object>(
 ): Promise<Entry & SealedFields> {
   const secret = await sealSecret(store, text || null, from)
   const [sealed, file] = [secret.kind === 'sealed' ? secret.sealed : text && null, passwordFileOf(secret)]
-  return holding({ ...entry, sealed, ...(file !== undefined && { file }) }, text)
+  return holding({ ...entry, sealed, ...(file !== undefined && { file }), ...newVersion(secret) }, text)
 }
 
 /** For a secret of the configuration file, which is never unsealed. Entries differ if their secrets do. */
@@ -65,8 +70,6 @@ export const isMissing = (holder: SecretHolder): boolean =>
 
 export const hasSecret = (holder: SecretHolder): boolean => storedSecretOf(holder).kind !== 'none'
 
-/** Changes with what is stored, or else with what is held, and reveals nothing of the secret. */
-export function versionOf(holder: SecretHolder): string {
-  const [stored, text] = [storedSecretOf(holder), texts.get(holder)]
-  return stored.kind === 'sealed' ? stored.sealed : (passwordFileOf(stored) ?? (text ? fingerprintOf(text) : ''))
-}
+/** Changes with the secret, and reveals nothing of it. */
+export const versionOf = (holder: SecretHolder): string =>
+  ('sealed' in holder && holder.sealed) || ('version' in holder && holder.version) || ''

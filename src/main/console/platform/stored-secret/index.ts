@@ -4,11 +4,14 @@ import * as v from 'valibot'
 import type { SecretStore } from '../../../../contract/ports'
 import { readTextFile } from '../../../text-file'
 
+/** Random. It tells apart two secrets of which nothing else is stored. */
+export const secretVersion = v.exactOptional(v.string())
+
 export const storedSecretSchema = v.variant('kind', [
   v.object({ kind: v.literal('none') }),
   v.object({ kind: v.literal('sealed'), sealed: v.pipe(v.string(), v.maxLength(1024 * 1024)) }),
   /** It could not be sealed. The next console reads it from `file`, or lacks it. */
-  v.object({ kind: v.literal('memory'), file: v.exactOptional(v.string()) }),
+  v.object({ kind: v.literal('memory'), file: v.exactOptional(v.string()), version: secretVersion }),
 ])
 export type StoredSecret = v.InferOutput<typeof storedSecretSchema>
 
