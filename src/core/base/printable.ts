@@ -12,3 +12,6 @@ export const escapeControls = (text: string): string =>
 
 /** Also replaces tabs and line ends with spaces. Otherwise a name could add lines that look like Quorate's own. */
 export const oneLine = (text: string): string => escapeControls(text.replace(/\r\n|[\t\n]/g, ' '))
+
+/** Ends a peer's text with a full stop, so that it does not run into the next sentence. */
+export const asSentence = (text: string): string => (/[.!?…。]$/.test(text) ? text : `${text}.`)

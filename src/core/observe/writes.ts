@@ -2,6 +2,7 @@
  * Determines whether writes succeed. A leader is necessary but not sufficient: its own signals and the canary count
  * too.
  */
+import { asSentence } from '../base'
 import type { CanaryResult, GroupObservation, Writes } from '../observation'
 import { isEngineRule } from './engine-issues'
 import { isFault } from './promotion'
@@ -107,7 +108,7 @@ export function canaryIssues({ groupState }: { readonly groupState: GroupState }
         `issue.canary.${canary.outcome}`,
         canary.outcome === 'blocked'
           ? { name, forMs: Math.max(0, groupState.nowMs - canary.atMs) }
-          : { name, error: canary.error.replace(/\.$/, '') },
+          : { name, error: asSentence(canary.error).replace(/\.$/, '') },
       ),
     },
   ]

@@ -6,7 +6,7 @@ import type { ClusterView } from '../../../../contract/clusters'
 import { clusterId as clusterIdSchema } from '../../../../contract/fields'
 import type { NewLogin } from '../../../../contract/operation-settings'
 import type { SecretStore } from '../../../../contract/ports'
-import { fail, ok, type Result } from '../../../../core/base'
+import { asSentence, fail, ok, type Result } from '../../../../core/base'
 import type { NodeObservation } from '../../../../core/observation'
 import { derive } from '../../../../core/observe'
 import type { Handlers } from '../../../../wire/handlers'
@@ -112,7 +112,7 @@ export class Canaries {
     writer.close()
     return fail(
       'canary-failed',
-      `The canary cannot write: ${result.error}`,
+      `The canary cannot write: ${asSentence(result.error)}`,
       `Check its login, and that it may write ${cluster.engine.canaryTarget}. docs/guide/privileges.md has the commands that set both up.`,
     )
   }
