@@ -1,5 +1,6 @@
 <script setup lang="ts">
 /** A menu below the element in the `trigger` slot. */
+import { useTemplateRef } from 'vue'
 import {
   DropdownMenuContent,
   DropdownMenuItem,
@@ -20,12 +21,18 @@ withDefaults(
   }>(),
   { align: 'end', side: 'bottom' },
 )
-defineEmits<{ choose: [id: string] }>()
+const emit = defineEmits<{ choose: [id: string] }>()
+const trigger = useTemplateRef<{ readonly $el: HTMLElement }>('trigger')
+function choose(id: string): void {
+  // A dialog gives the focus back to what had it, and by then the menu's item is gone.
+  trigger.value?.$el.focus()
+  emit('choose', id)
+}
 </script>
 
 <template>
   <DropdownMenuRoot :modal="false">
-    <DropdownMenuTrigger as-child><slot name="trigger" /></DropdownMenuTrigger>
+    <DropdownMenuTrigger ref="trigger" as-child><slot name="trigger" /></DropdownMenuTrigger>
     <DropdownMenuPortal>
       <DropdownMenuContent
         class="q-floating q-menu"
@@ -41,7 +48,7 @@ defineEmits<{ choose: [id: string] }>()
             class="q-menu-item"
             :class="{ danger: entry.danger }"
             :disabled="entry.disabled"
-            @select="$emit('choose', entry.id)"
+            @select="choose(entry.id)"
           >
             <component :is="entry.icon" v-if="entry.icon" :size="14" aria-hidden="true" />
             <span>{{ entry.text }}<small v-if="entry.note" class="q-menu-note">{{ entry.note }}</small></span>
