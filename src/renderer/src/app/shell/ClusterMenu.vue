@@ -3,7 +3,7 @@
  * Menu of cluster-wide actions. Destructive actions need confirmation; for a critical cluster the user must type its
  * name.
  */
-import { computed, ref } from 'vue'
+import { computed, defineAsyncComponent, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { EllipsisVertical } from 'lucide-vue-next'
@@ -25,6 +25,7 @@ import CanaryDialog from './CanaryDialog.vue'
 import DependencyDialog from './DependencyDialog.vue'
 import PrometheusDialog from './PrometheusDialog.vue'
 
+const ResourceDialog = defineAsyncComponent(() => import('../../components/editing/ResourceDialog.vue'))
 const props = defineProps<{ cluster: ClusterInfo }>()
 const NAME_MAX = 60
 const access = useAccess()
@@ -34,7 +35,7 @@ const client = useConsole()
 const toasts = useToasts()
 const formatFailure = useFailureFormatter()
 const activeDialog = ref<
-  'rename' | 'group' | 'address' | 'delete' | 'detach' | 'stop' | 'prometheus' | 'canary' | 'depends' | null
+  'edit' | 'rename' | 'group' | 'address' | 'delete' | 'detach' | 'stop' | 'prometheus' | 'canary' | 'depends' | null
 >(null)
 const engines = useEngines()
 const engine = computed(() => engines.value.find(({ id }) => id === props.cluster.kind))
@@ -50,6 +51,7 @@ const isAllowed = ({ id }: MenuEntry): boolean =>
   access.can(id === 'start' || id === 'stop' ? 'operate' : 'admin', props.cluster.id) &&
   (!CONSOLE_WIDE.includes(id) || access.canAll('admin'))
 const allEntries = computed<MenuEntry[]>(() => [
+  ...(props.cluster.site === undefined ? [{ id: 'edit', text: `${t('resources.edit')}…` }] : []),
   { id: 'rename', text: t('shell.menu.rename') },
   { id: 'group', text: t('overview.group.menu') },
   { id: 'mark', text: props.cluster.critical ? t('shell.menu.unmarkCritical') : t('shell.menu.markCritical') },
@@ -80,6 +82,25 @@ useCommands(() =>
     run: () => choose(entry.id),
   })),
 )
+
+/** Whether a key of the spec means anything for this cluster. */
+function applies(path: string): boolean {
+  const key = path.replace(/^(operator|canary)\./, '')
+  if (isManaged.value) return ['name', 'group', 'critical', 'approval'].includes(key)
+  if (engine.value === undefined) return true
+  const { id, tokenVariable, secondPassword, takesDbAuth, canaryTarget } = engine.value
+  const conditions: Readonly<Record<string, unknown>> = {
+    user: !tokenVariable,
+    password: !tokenVariable,
+    token: tokenVariable,
+    secondPassword,
+    dbUser: takesDbAuth,
+    dbPassword: takesDbAuth,
+    canary: canaryTarget,
+    prometheus: sources.engines.includes(id),
+  }
+  return !(key in conditions) || Boolean(conditions[key])
+}
 
 function choose(id: string): void {
   error.value = null
@@ -178,6 +199,15 @@ const setOpen = (open: boolean): void => {
       <Button variant="primary" :busy="busy" @press="regroup">{{ t('overview.group.save') }}</Button>
     </template>
   </Dialog>
+  <ResourceDialog
+    v-if="activeDialog === 'edit'"
+    :id="cluster.id"
+    :key="cluster.id"
+    kind="cluster"
+    :name="cluster.name"
+    :applies="applies"
+    @close="activeDialog = null"
+  />
   <PrometheusDialog
     v-if="activeDialog === 'prometheus'"
     :key="cluster.id"

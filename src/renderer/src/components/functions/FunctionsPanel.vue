@@ -3,7 +3,7 @@
 import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Trash2 } from 'lucide-vue-next'
-import { formatTriggers, TEST_TIMEOUT_MS, type FunctionInfo } from '../../../../contract/functions'
+import { formatTriggers, TEST_TIMEOUT_MS, type FunctionInfo, type MissingVeto } from '../../../../contract/functions'
 import { commandLine } from '../../../../contract/receivers'
 import { useConsole, useFailureFormatter, useRequest, useToasts } from '../../composables'
 import {
@@ -17,6 +17,8 @@ import {
   Panel,
   Segmented,
 } from '../../ui'
+import DisabledBadge from '../editing/DisabledBadge.vue'
+import ResourceActions from '../editing/ResourceActions.vue'
 import DeclaredBadge from '../config/DeclaredBadge.vue'
 import FunctionForm from './FunctionForm.vue'
 import FunctionRun from './FunctionRun.vue'
@@ -75,6 +77,13 @@ function confirm(): void {
   isAsking.value = false
   void (action === 'test' ? test(name) : act(action, name))
 }
+
+const forgotten = shallowRef<MissingVeto | null>(null)
+async function forget({ name, server }: MissingVeto): Promise<void> {
+  forgotten.value = null
+  const result = await client.call('functions.remove', { name, server })
+  if (!result.ok) toasts.fail(t('functions.failed.remove'), result.error)
+}
 </script>
 
 <template>
@@ -84,11 +93,20 @@ function confirm(): void {
       <Notice v-if="!functions.state.isActive && functions.state.functions.length > 0">{{
         t('functions.inactive')
       }}</Notice>
+      <Notice v-for="veto of functions.state.missingVetoes" :key="`${veto.server} ${veto.name}`" severity="warning">
+        {{ t('functions.veto.missing', { ...veto }) }}
+        <template #actions
+          ><Button size="s" :aria-label="`${t('functions.veto.forget')}: ${veto.name}`" @press="forgotten = veto">{{
+            t('functions.veto.forget')
+          }}</Button></template
+        >
+      </Notice>
       <p v-if="functions.state.functions.length === 0" class="faint">{{ t('functions.none') }}</p>
       <ul v-else>
         <li v-for="each of functions.state.functions" :key="each.name">
           <div class="head">
             <code>{{ each.name }}</code>
+            <DisabledBadge v-if="!each.enabled" />
             <Badge v-if="each.running > 0" tone="accent">{{ t('functions.running', { n: each.running }) }}</Badge>
             <Badge v-if="each.waiting > 0">{{ t('functions.waiting', { n: each.waiting }) }}</Badge>
             <Badge v-if="each.failed > 0" tone="lost">{{ t('functions.failedEvents', { n: each.failed }) }}</Badge>
@@ -109,6 +127,7 @@ function confirm(): void {
               @press="ask('test', each.name)"
               >{{ t('functions.actions.test') }}</Button
             >
+            <ResourceActions v-if="!each.isDeclared" kind="function" :entry="each" />
             <DeclaredBadge v-if="each.isDeclared" />
             <IconButton
               v-else
@@ -149,6 +168,15 @@ function confirm(): void {
       :description="t(`functions.confirm.${asked.action}`)"
       :confirm="t(`functions.actions.${asked.action}`)"
       @confirm="confirm"
+    />
+    <ConfirmDialog
+      v-if="forgotten"
+      open
+      :title="`${t('functions.veto.forget')}: ${forgotten.name}`"
+      :description="t('functions.veto.confirm')"
+      :confirm="t('functions.veto.forget')"
+      @confirm="forget(forgotten)"
+      @update:open="forgotten = null"
     />
   </Panel>
 </template>

@@ -20,6 +20,12 @@ export default {
       test: 'It runs for real, with its latest recorded event or an example. That event may name a former leader.',
       remove: 'Its runs in progress are killed, and the events that wait for it are dropped.',
     },
+    veto: {
+      missing:
+        'The veto {name} of the server {server} is missing here, which blocks its operations. Add it here, or forget it.',
+      forget: 'Forget',
+      confirm: 'Operations then run on this server without its check.',
+    },
     views: { runs: 'Runs', failed: 'Failed', usage: 'Usage', add: 'Add' },
     triggered: 'Functions that it triggered',
     runs: {

@@ -23,6 +23,11 @@ export default {
       test: '它将真实运行，输入为最近记录的事件或一个示例。该事件中的领导者可能已经卸任。',
       remove: '进行中的运行将被终止，等待中的事件将被丢弃。',
     },
+    veto: {
+      missing: '此服务器缺少服务器 {server} 上的否决函数 {name}，相关操作因此被阻止。请在此添加，或将其清除。',
+      forget: '清除',
+      confirm: '此后，操作将在此服务器上运行，不再经过它的检查。',
+    },
     views: { runs: '运行记录', failed: '失败', usage: '用量', add: '添加' },
     triggered: '触发的函数',
     runs: {

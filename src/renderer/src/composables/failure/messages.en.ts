@@ -35,6 +35,11 @@ export default {
       text: 'This is declared in the configuration file.',
       hint: 'Change that file, then reload the server (SIGHUP).',
     },
+    stale: { text: 'It has changed since it was read.', hint: 'Load it again, and repeat the change.' },
+    'secrets-would-move': {
+      text: 'A stored secret would go to a changed address.',
+      hint: 'Enter it again, or confirm that it is kept.',
+    },
     'name-taken': { text: 'A cluster with this name already exists.', hint: 'Choose another name.' },
     'no-canary': {
       text: 'This type of cluster does not support canary writes.',

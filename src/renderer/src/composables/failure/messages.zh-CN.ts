@@ -22,6 +22,8 @@ export default {
     'too-large': { text: '内容过大，或同时进行的请求过多。', hint: '请缩小内容，或稍后重试。' },
 
     declared: { text: '此项由配置文件声明。', hint: '请修改该文件，然后重新加载服务器（SIGHUP）。' },
+    stale: { text: '读取之后，它已被更改。', hint: '请重新加载后再次更改。' },
+    'secrets-would-move': { text: '已保存的凭据将发往更改后的地址。', hint: '请重新输入，或确认沿用。' },
     'name-taken': { text: '已有同名的集群。', hint: '请换一个名称。' },
     'no-canary': { text: '这种集群没有金丝雀写入。', hint: '摘要依据的是引擎自身的信号。' },
     'canary-failed': { text: '金丝雀无法写入。', hint: '请检查它的凭据和权限，以及它的表是否存在。' },

@@ -25,16 +25,9 @@ import {
   useSilences,
   useTime,
 } from '../../composables'
+import { toDateTimeInput } from '../../composables/format/date-input'
 import { Button, FailureNotice, Field, IconButton, Panel, Segmented, TextInput } from '../../ui'
-import {
-  silenceRangeError,
-  fullHourAfter,
-  HOUR_MS,
-  toDateTimeInput,
-  morningAfter,
-  shortTime,
-  unsilencedAlerts,
-} from './silence-draft'
+import { silenceRangeError, fullHourAfter, HOUR_MS, morningAfter, shortTime, unsilencedAlerts } from './silence-draft'
 import SilenceScope from './SilenceScope.vue'
 
 const props = defineProps<{

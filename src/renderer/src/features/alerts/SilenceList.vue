@@ -7,6 +7,7 @@ import { computed, nextTick, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { BellOff } from 'lucide-vue-next'
 import { isMaintenance, silenceEndMs, type Silence } from '../../../../contract/silences'
+import { siteOf } from '../../../../contract/sites'
 import {
   useAccess,
   useAlerts,
@@ -17,6 +18,8 @@ import {
   useToasts,
 } from '../../composables'
 import { Button, EmptyState, LoadingState, Panel } from '../../ui'
+import DisabledBadge from '../../components/editing/DisabledBadge.vue'
+import ResourceActions from '../../components/editing/ResourceActions.vue'
 import { shortTime } from './silence-draft'
 import SilenceForm from './SilenceForm.vue'
 import { useRuleLabels } from './useRuleLabels'
@@ -47,7 +50,6 @@ function rowOf(silence: Silence, isOver: boolean) {
   }
   const isDisabled = silence.enabled === false
   const facts = [
-    isDisabled && t('silences.disabled'),
     t(`silences.times.${isOver ? 'over' : isMaintenance(silence) ? 'maintenance' : 'inForce'}`, times),
     clusterId === null && t('silences.allClusters'),
     members.map(nameOf).join(', ') || t('silences.allMembers'),
@@ -64,13 +66,15 @@ function rowOf(silence: Silence, isOver: boolean) {
   return { silence, isPlanned, isOver, isAllowed, quiet, facts: facts.filter(Boolean).join(' · ') }
 }
 const rows = computed(() => {
+  // The window's clock moves once a second. The part of a silence that a change has just ended is over already.
+  const atMs = time.viewMs ?? time.atMs + 1_000
   const unexpired = silences
-    .unexpiredAt(props.clusterId, time.atMs, { withDisabled: true })
+    .unexpiredAt(props.clusterId, atMs, { withDisabled: true })
     .filter(
       ({ createdAtMs, beganAtMs, fromMs }) =>
         (beganAtMs === undefined ? createdAtMs : fromMs) <= (time.viewMs ?? Infinity),
     )
-  const expired = props.withPast ? silences.of(props.clusterId).filter(({ untilMs }) => untilMs <= time.atMs) : []
+  const expired = props.withPast ? silences.of(props.clusterId).filter(({ untilMs }) => untilMs <= atMs) : []
   return [...unexpired.map((each) => rowOf(each, false)), ...expired.map((each) => rowOf(each, true))]
 })
 /** Without `withPast`, hidden until it has a row. It then stays, since it may hold the focus. */
@@ -112,7 +116,7 @@ async function end(silenceId: string): Promise<void> {
           />
           <template v-else>
             <div class="words" :class="{ planned: isPlanned, over: isOver }">
-              <strong>{{ silence.reason }}</strong>
+              <strong>{{ silence.reason }} <DisabledBadge v-if="silence.enabled === false" /></strong>
               <small>{{ facts }}</small>
               <p v-for="alert of quiet" :key="alert.id">
                 {{ t('silences.quiet', { what: formatMessage(alert.sentence) }) }}
@@ -126,6 +130,13 @@ async function end(silenceId: string): Promise<void> {
                 @press="edited = silence.id"
                 >{{ t('silences.edit') }}</Button
               >
+              <ResourceActions
+                v-if="!siteOf(silence.id)"
+                kind="silence"
+                variant="quiet"
+                has-editor
+                :entry="{ ...silence, name: silence.reason }"
+              />
               <Button
                 size="s"
                 variant="quiet"
@@ -149,6 +160,8 @@ ul {
 }
 li {
   display: flex;
+  flex-wrap: wrap;
+  justify-content: flex-end;
   align-items: center;
 }
 li + li {
@@ -161,7 +174,7 @@ li + li {
   min-width: 0;
 }
 .words {
-  flex: 1;
+  flex: 1 1 200px;
   display: grid;
   padding-left: var(--space-2);
   border-left: 3px solid var(--state-unknown);

@@ -37,7 +37,6 @@ export default {
     },
     noneHint:
       'A silence suppresses notifications for a cluster, member or rule until a time that you set. The alerts are still recorded.',
-    disabled: 'Disabled',
     standing: 'Active and scheduled',
     all: 'Silences and maintenance',
     none: 'No silences, and no maintenance is scheduled.',

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { silenceRangeError, fullHourAfter, toDateTimeInput, morningAfter } from './silence-draft'
+import { toDateTimeInput } from '../../composables/format/date-input'
+import { silenceRangeError, fullHourAfter, morningAfter } from './silence-draft'
 
 const at = (text: string): number => Date.parse(`2030-01-${text}`)
 

@@ -19,10 +19,6 @@ export function morningAfter(atMs: number): number {
 
 export const fullHourAfter = (atMs: number): number => new Date(atMs + HOUR_MS).setMinutes(0, 0, 0)
 
-/** Formats a time for a `datetime-local` input. `Date.parse` is the inverse. */
-export const toDateTimeInput = (atMs: number): string =>
-  new Date(atMs - new Date(atMs).getTimezoneOffset() * 60_000).toISOString().slice(0, 16)
-
 /** Validates the time range of a silence. Returns null if the console will accept it. */
 export function silenceRangeError(
   fromMs: number,

@@ -19,7 +19,8 @@ const props = defineProps<{ clusterId: string }>()
 const PAGE_ENTRIES = 100
 const ENTRIES_MAX = 10_000
 const access = useAccess()
-const { t } = useI18n()
+const i18n = useI18n()
+const { t } = i18n
 const format = useFormat()
 const formatFailure = useFailureFormatter()
 const client = useConsole()
@@ -58,6 +59,13 @@ const columns = computed<readonly Column<AuditEntry>[]>(() => [
   { id: 'details', text: t('operate.details') },
   { id: 'outcome', text: t('operations.outcome') },
 ])
+/** Returns the words for `KIND.VERB` of a resource, and null for any other action. */
+function wordsOf({ action }: AuditEntry): string | null {
+  const [, kind, verb] = /^([\w-]+)\.(add|change|remove)$/.exec(action) ?? []
+  return i18n.te(`resources.kinds.${kind}`)
+    ? t(`resources.actions.${verb}`, { kind: t(`resources.kinds.${kind}`) })
+    : null
+}
 const detailsOf = ({ details }: AuditEntry): string =>
   Object.entries(details)
     .map(([name, value]) => `${name}: ${String(value)}`)
@@ -83,7 +91,10 @@ const detailsOf = ({ details }: AuditEntry): string =>
       <template #cell-at="{ row }"><time>{{ format.when(row.atMs) }}</time></template>
       <template #cell-caller="{ row }"><span class="caller">{{ row.caller }}</span></template>
       <template #cell-cluster="{ row }">{{ row.clusterName ?? '–' }}</template>
-      <template #cell-action="{ row }"><code>{{ row.action }}</code></template>
+      <template #cell-action="{ row }"
+        ><span v-if="wordsOf(row)" :title="row.action">{{ wordsOf(row) }}</span
+        ><code v-else>{{ row.action }}</code></template
+      >
       <template #cell-details="{ row }"><span class="details">{{ detailsOf(row) }}</span></template>
       <template #cell-outcome="{ row }"><code>{{ row.outcome }}</code></template>
     </DataTable>

@@ -4,11 +4,15 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import { DNS_ZONE, type DiscoveryName, type Query } from '../../../../contract/discovery'
+import type { ResourceItem } from '../../../../contract/resources'
+import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
 import { TextInput } from '../../ui'
+import DisabledBadge from '../../components/editing/DisabledBadge.vue'
+import ResourceActions from '../../components/editing/ResourceActions.vue'
 import AnswerRows from './AnswerRows.vue'
 
-const props = defineProps<{ subject: DiscoveryName; canDeregister: boolean }>()
-const emit = defineEmits<{ deregister: [address: string] }>()
+const props = defineProps<{ subject: DiscoveryName; service?: ResourceItem; canChange: boolean }>()
+const emit = defineEmits<{ deregister: [address: string]; changed: [] }>()
 const { t } = useI18n()
 const typedGroup = ref('')
 const rows = computed((): readonly { readonly name: string; readonly query: Query }[] => {
@@ -34,6 +38,11 @@ const rows = computed((): readonly { readonly name: string; readonly query: Quer
           </RouterLink>
           <span v-else>{{ subject.name }}</span>
           <span class="faint">{{ t(subject.clusterId ? 'services.cluster' : 'services.service') }}</span>
+          <DisabledBadge v-if="service?.enabled === false" />
+          <DeclaredBadge v-if="service?.isDeclared" />
+          <span v-else-if="service && canChange" class="tools"
+            ><ResourceActions kind="service" :entry="service" @changed="emit('changed')"
+          /></span>
           <TextInput
             v-if="subject.needsGroup"
             v-model="typedGroup"
@@ -51,7 +60,7 @@ const rows = computed((): readonly { readonly name: string; readonly query: Quer
       :key="name"
       :name="name"
       :query="query"
-      :can-deregister="canDeregister"
+      :can-deregister="canChange && service?.isDeclared === false"
       @deregister="emit('deregister', $event)"
     />
   </tbody>
@@ -75,6 +84,11 @@ th {
 .title > :first-child {
   color: var(--text-1);
   font-weight: var(--weight-strong);
+}
+.tools {
+  display: flex;
+  gap: var(--space-2);
+  margin-left: auto;
 }
 .group {
   width: 220px;

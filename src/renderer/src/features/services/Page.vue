@@ -4,7 +4,8 @@ import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Plus } from 'lucide-vue-next'
 import { PUBLISHERS, type DiscoveryName } from '../../../../contract/discovery'
-import { fail } from '../../../../core/base'
+import type { ResourceItem } from '../../../../contract/resources'
+import { fail, ok } from '../../../../core/base'
 import { useAccess, useConsole, useFailureFormatter, useTime, useToasts } from '../../composables'
 import { Badge, Button, ConfirmDialog, EmptyState, FailureNotice, LoadingState, Panel, TextInput } from '../../ui'
 import MeshPanel from './mesh/MeshPanel.vue'
@@ -36,6 +37,13 @@ const { result: publishing, refresh: refreshStatus } = useTimedQuery(
 )
 const status = computed(() => (publishing.value?.ok ? publishing.value.value : null))
 
+const { result: listed, refresh: refreshServices } = useTimedQuery<readonly ResourceItem[]>(
+  async (_at, signal) => (seesConsole.value ? client.call('resources.list', { kind: 'service' }, { signal }) : ok([])),
+  () => seesConsole.value,
+)
+const serviceOf = ({ clusterId, name }: DiscoveryName): ResourceItem | undefined =>
+  clusterId === null && listed.value?.ok ? listed.value.value.find((each) => each.name === name) : undefined
+
 const filter = ref('')
 const text = computed(() => filter.value.trim().toLowerCase())
 const matching = computed(() =>
@@ -51,7 +59,7 @@ const shownMax = ref(PAGE_SIZE)
 const dialog = ref<'register' | 'publishing' | null>(null)
 function closeDialog(): void {
   dialog.value = null
-  void Promise.all([refresh(), refreshStatus()])
+  void Promise.all([refresh(), refreshStatus(), refreshServices()])
 }
 
 const removed = shallowRef<{ readonly name: string; readonly address: string } | null>(null)
@@ -111,7 +119,9 @@ async function deregister(instance: { readonly name: string; readonly address: s
           v-for="each of matching.slice(0, shownMax)"
           :key="each.label"
           :subject="each"
-          :can-deregister="canChange && each.clusterId === null"
+          :service="serviceOf(each)"
+          :can-change="canChange"
+          @changed="refreshServices"
           @deregister="askToDeregister(each, $event)"
         />
       </table>

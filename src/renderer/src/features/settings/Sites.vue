@@ -1,17 +1,28 @@
 <script setup lang="ts">
 /** Lists the servers whose clusters this console shows, with the state of each connection. */
-import { reactive, shallowRef } from 'vue'
+import { computed, reactive, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Trash2 } from 'lucide-vue-next'
 import type { Site } from '../../../../contract/sites'
-import { failureText, useConsole, useFormat, useSites, useToasts } from '../../composables'
+import { failureText, useConsole, useFormat, useRequest, useSites, useToasts } from '../../composables'
 import { useSiteFailure } from '../../composables/sites/useSiteFailure'
 import { Badge, Button, ConfirmDialog, Dialog, IconButton, Panel } from '../../ui'
+import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
+import DisabledBadge from '../../components/editing/DisabledBadge.vue'
+import ResourceActions from '../../components/editing/ResourceActions.vue'
 import SiteForm from './SiteForm.vue'
 
 const { t } = useI18n()
 const [client, sites, format, toasts, describe] = [useConsole(), useSites(), useFormat(), useToasts(), useSiteFailure()]
 const [renewed, removed] = [shallowRef<Site | null>(null), shallowRef<Site | null>(null)]
+
+const { run: load, value: entries } = useRequest(() => client.call('resources.list', { kind: 'site' }))
+watch(
+  () => sites.list.map(({ name }) => name).join(),
+  () => load(),
+  { immediate: true },
+)
+const declared = computed(() => (entries.value ?? []).flatMap(({ name, isDeclared }) => (isDeclared ? [name] : [])))
 
 const detailsOf = ({ url, via, clusters, server, lastSeenAtMs, isTokenSaved }: Site): string =>
   [
@@ -51,7 +62,8 @@ async function act(action: 'retry' | 'remove', name: string): Promise<void> {
       <li v-for="site of sites.list" :key="site.name">
         <div class="head">
           <b>{{ site.name }}</b>
-          <Badge role="status" :tone="site.server ? 'ok' : site.failure ? 'risk' : 'unknown'">{{
+          <DisabledBadge v-if="site.state === 'disabled'" role="status" />
+          <Badge v-else role="status" :tone="site.server ? 'ok' : site.failure ? 'risk' : 'unknown'">{{
             t(`sites.states.${site.state}`)
           }}</Badge>
           <span class="gap" />
@@ -63,12 +75,16 @@ async function act(action: 'retry' | 'remove', name: string): Promise<void> {
             @press="act('retry', site.name)"
             >{{ t('sites.retry') }}</Button
           >
-          <Button size="s" :aria-label="`${t('sites.replaceToken')}: ${site.name}`" @press="renewed = site">{{
-            t('sites.replaceToken')
-          }}</Button>
-          <IconButton size="s" :label="`${t('sites.remove')}: ${site.name}`" @press="removed = site"
-            ><Trash2 :size="14" aria-hidden="true"
-          /></IconButton>
+          <DeclaredBadge v-if="declared.includes(site.name)" />
+          <template v-else>
+            <ResourceActions kind="site" :entry="{ name: site.name, enabled: site.state !== 'disabled' }" />
+            <Button size="s" :aria-label="`${t('sites.replaceToken')}: ${site.name}`" @press="renewed = site">{{
+              t('sites.replaceToken')
+            }}</Button>
+            <IconButton size="s" :label="`${t('sites.remove')}: ${site.name}`" @press="removed = site"
+              ><Trash2 :size="14" aria-hidden="true"
+            /></IconButton>
+          </template>
         </div>
         <p v-if="site.failure">{{ failureText(describe(site.failure)) }}</p>
         <small>{{ detailsOf(site) }}</small>

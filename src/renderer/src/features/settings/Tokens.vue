@@ -18,6 +18,8 @@ import {
   Select,
   TextInput,
 } from '../../ui'
+import DisabledBadge from '../../components/editing/DisabledBadge.vue'
+import ResourceActions from '../../components/editing/ResourceActions.vue'
 
 const DAY_MS = 86_400_000
 /** In days. 0: until it is revoked. */
@@ -88,9 +90,12 @@ async function revoke(id: string): Promise<void> {
       <ul v-else>
         <li v-for="token of all" :key="token.id">
           <div>
-            <b>{{ token.name }}</b> <code class="faint">{{ token.id }}</code>
+            <b>{{ token.name }}</b> <code class="faint">{{ token.id }}</code> <DisabledBadge
+              v-if="token.enabled === false"
+            />
             <small>{{ factsOf(token) }}</small>
           </div>
+          <ResourceActions v-if="!token.isDeclared" kind="token" :entry="token" @changed="load()" />
           <DeclaredBadge v-if="token.isDeclared" />
           <Button v-else size="s" :aria-label="`${t('tokens.revoke')}: ${token.name}`" @press="revoked = token"
             >{{ t('tokens.revoke') }}…</Button
@@ -155,10 +160,12 @@ ul {
 li {
   display: flex;
   align-items: center;
-  justify-content: space-between;
   gap: var(--space-2);
   padding: var(--space-2) 0;
   border-bottom: 1px solid var(--line);
+}
+li > div {
+  flex: 1;
 }
 small {
   display: block;

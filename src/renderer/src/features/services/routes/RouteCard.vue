@@ -22,6 +22,8 @@ import {
   useMessageFormatter,
 } from '../../../composables'
 import { Badge, DataTable, FailureNotice, IconButton } from '../../../ui'
+import DisabledBadge from '../../../components/editing/DisabledBadge.vue'
+import ResourceActions from '../../../components/editing/ResourceActions.vue'
 import type { Column } from '../../../ui/data-table'
 import { useTimedQuery } from '../useTimedQuery'
 
@@ -35,7 +37,7 @@ const TONES = {
 } as const satisfies Record<RouteState, string>
 
 const props = defineProps<{ route: RouteStatus; atMs: number | null }>()
-defineEmits<{ remove: [] }>()
+defineEmits<{ remove: []; changed: [] }>()
 const { t } = useI18n()
 const [client, access, clusters, format] = [useConsole(), useAccess(), useClusters(), useFormat()]
 const [describe, formatMessage] = [useFailureFormatter(), useMessageFormatter()]
@@ -89,7 +91,8 @@ function latencyOf(traffic: Traffic | null): string {
         route.host ? t('routes.onHost', { listen: route.listen, host: route.host }) : route.listen
       }}</span>
       <span class="faint">→ {{ subject }}</span>
-      <Badge v-if="atMs === null" role="status" :tone="TONES[route.state]">{{
+      <DisabledBadge v-if="atMs === null && route.enabled === false" role="status" />
+      <Badge v-else-if="atMs === null" role="status" :tone="TONES[route.state]">{{
         t(`routes.states.${route.state}`)
       }}</Badge>
       <Badge v-if="shown?.isStale" tone="unknown">{{ t('routes.stale') }}</Badge>
@@ -107,13 +110,12 @@ function latencyOf(traffic: Traffic | null): string {
           errors: count(route.traffic.errors),
         })
       }}</small>
-      <IconButton
-        v-if="atMs === null && !route.isDeclared && access.canAll('admin')"
-        size="s"
-        :label="`${t('routes.remove')}: ${route.name}`"
-        @press="$emit('remove')"
-        ><Trash2 :size="14" aria-hidden="true"
-      /></IconButton>
+      <template v-if="atMs === null && !route.isDeclared && access.canAll('admin')">
+        <ResourceActions kind="route" :entry="route" @changed="$emit('changed')" />
+        <IconButton size="s" :label="`${t('routes.remove')}: ${route.name}`" @press="$emit('remove')"
+          ><Trash2 :size="14" aria-hidden="true"
+        /></IconButton>
+      </template>
     </div>
     <FailureNotice v-if="problem" :words="describe(problem)" />
     <p v-if="shown" class="faint">{{ shown.reasons.map((each) => formatMessage(each)).join(' ') }}</p>

@@ -44,6 +44,7 @@ async function remove(name: string): Promise<void> {
         :key="route.name"
         :route="route"
         :at-ms="atMs"
+        @changed="refresh"
         @remove="removed = route.name"
       />
     </ul>

@@ -1,0 +1,127 @@
+<script setup lang="ts">
+/** Edits one entry of any kind. */
+import { computed, nextTick, provide, useId, useTemplateRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { failureText, useFailureFormatter } from '../../composables'
+import { useSiteFailure } from '../../composables/sites/useSiteFailure'
+import { Button, Dialog, FailureNotice, LoadingState, Notice } from '../../ui'
+import FieldGroup from './FieldGroup.vue'
+import { stemOf, type FormField } from './form'
+import { FORM } from './layout'
+import { useResource, type Consent } from './useResource'
+
+const props = defineProps<{ kind: string; id: string; name: string; applies?: (key: string) => boolean }>()
+const emit = defineEmits<{ close: []; changed: [] }>()
+const [i18n, formId] = [useI18n(), useId()]
+const describe = props.kind === 'site' ? useSiteFailure() : useFailureFormatter()
+const { t } = i18n
+const { form, failure, mistakes, overridden, busy, maySet, load, save, askForSecrets } = useResource(
+  props.kind,
+  () => props.id,
+  props.applies,
+)
+
+function textOf(section: string, parent: string, key: string): string | undefined {
+  const path = [parent, props.kind, 'any']
+    .map((scope) => `resources.${section}.${scope}.${key}`)
+    .find((each) => i18n.te(each))
+  return path && t(path)
+}
+function labelOf({ key }: FormField, parent = ''): string {
+  const label = textOf('labels', parent, stemOf(key))
+  if (label === undefined || key === stemOf(key)) return label ?? key
+  return t(key.endsWith('File') ? 'resources.asFile' : 'resources.asVariable', { label })
+}
+provide(FORM, { kind: props.kind, maySet, mistakes, textOf, labelOf })
+
+/** The text for a code says too little about a form, so a translation comes with the console's own words. */
+const words = computed(() => {
+  if (failure.value === null) return null
+  const [described, { message, hint = '' }] = [describe(failure.value), failure.value]
+  return described.text === message ? described : { ...described, detail: failureText({ text: message, hint }) }
+})
+
+const [fields, notices] = [useTemplateRef<HTMLElement>('fields'), useTemplateRef<HTMLElement>('notices')]
+/** Moves the focus to what needs the user next: a mistake, a notice, or else the first field. */
+async function guide(step: unknown): Promise<void> {
+  await step
+  await nextTick()
+  const find = (selector: string) => fields.value?.querySelector<HTMLElement>(selector)
+  const next =
+    find('[aria-invalid="true"], [data-mistake]') ??
+    notices.value ??
+    find(':is(input, select, textarea, button):enabled')
+  next?.focus()
+  next?.scrollIntoView({ block: 'center' })
+}
+void guide(load())
+
+async function submit(consent?: Consent): Promise<void> {
+  if (busy.value) return
+  if (!(await save(consent))) return guide(null)
+  emit('changed')
+  emit('close')
+}
+</script>
+
+<template>
+  <Dialog open stays :width-px="600" :title="t('resources.title', { name })" @update:open="emit('close')">
+    <form v-if="form" :id="formId" ref="fields" @submit.prevent="submit()">
+      <FieldGroup :key="form.id" :fields="form.children" parent="" />
+    </form>
+    <LoadingState v-else-if="!failure" />
+    <template #foot>
+      <div v-if="failure || overridden" ref="notices" class="notices" tabindex="-1">
+        <Notice v-if="failure?.code === 'stale'" severity="warning" :title="t('resources.stale.title')">
+          {{ t('resources.stale.text') }}
+          <template #detail><Button size="s" @press="guide(load())">{{ t('resources.stale.load') }}</Button></template>
+        </Notice>
+        <Notice
+          v-else-if="failure?.code === 'secrets-would-move'"
+          severity="warning"
+          :title="t('resources.secrets.title')"
+        >
+          {{ t('resources.secrets.text') }}
+          <template #detail>
+            <Button size="s" @press="guide(askForSecrets())">{{ t('resources.secrets.enter') }}</Button>
+            <Button size="s" @press="submit({ keepSecrets: true })">{{ t('resources.secrets.keep') }}</Button>
+          </template>
+        </Notice>
+        <Notice
+          v-else-if="failure?.code === 'different-clusters' && failure.hint?.includes('sameCluster')"
+          severity="warning"
+          :title="words?.text"
+        >
+          {{ t('resources.sameCluster.text') }}
+          <template #detail
+            ><Button size="s" @press="submit({ sameCluster: true })">{{
+              t('resources.sameCluster.save')
+            }}</Button></template
+          >
+        </Notice>
+        <FailureNotice v-else-if="failure" :words="words" />
+        <Notice
+          v-else-if="overridden"
+          :severity="overridden.length > 0 ? 'warning' : 'info'"
+          :title="t('resources.stale.loaded')"
+        >
+          <template v-if="overridden.length > 0">{{
+            t('resources.stale.overrides', { fields: overridden.map((each) => labelOf(each)).join(', ') })
+          }}</template>
+        </Notice>
+      </div>
+      <Button @press="emit('close')">{{ t('ui.cancel') }}</Button>
+      <Button v-if="form" variant="primary" type="submit" :form="formId" :busy="busy">{{ t('resources.save') }}</Button>
+    </template>
+  </Dialog>
+</template>
+
+<style scoped>
+.notices {
+  flex-basis: 100%;
+  outline: none;
+}
+.notices button {
+  margin: var(--space-2) var(--space-2) 0 0;
+}
+</style>

@@ -1,0 +1,112 @@
+import { computed, ref, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { CHANGE_TIMEOUT_MS, type ResourceItem, type Spec } from '../../../../contract/resources'
+import { ok, type Failure } from '../../../../core/base'
+import { desktopApi } from '../../bridge'
+import { useAccess, useConsole, useRequest } from '../../composables'
+import { carryOver, incompleteRowsOf, patchOf, placeMistakes } from './changes'
+import { formOf, pathsOf, stemOf, type FormField, type MaySet } from './form'
+import { LAYOUTS } from './layout'
+
+/** What the user has agreed to after a refusal. */
+export interface Consent {
+  readonly keepSecrets?: true
+  readonly sameCluster?: true
+}
+
+const locked = (field: FormField): FormField => ({ ...field, isReadOnly: true, children: field.children.map(locked) })
+
+/** Changes one entry of any kind. `applies` leaves keys, or paths of two keys, out of its form. */
+export function useResource(kind: string, id: () => string, applies: (key: string) => boolean = () => true) {
+  const [client, access, { t }] = [useConsole(), useAccess(), useI18n()]
+  const form = ref<FormField | null>(null)
+  const item = shallowRef<ResourceItem | null>(null)
+  const failure = shallowRef<Failure | null>(null)
+  const mistakes = shallowRef<ReadonlyMap<number, string>>(new Map())
+  /** After a newer entry was loaded: the fields in which the user's input overrides it. */
+  const overridden = shallowRef<readonly FormField[] | null>(null)
+  const patch = computed(() => patchOf(form.value?.children ?? []))
+  /** It holds only for the input that it was given for. */
+  let agreed: { readonly to: Spec; readonly consent: Consent } | undefined
+
+  // The console enforces the same.
+  const maySet: MaySet = (marks) =>
+    (!marks.includes('local') || (Boolean(desktopApi()) && !marks.includes('secret'))) &&
+    (!marks.includes('address') || access.canAll('admin'))
+
+  const reading = useRequest(async (signal) => {
+    const [kinds, entry] = await Promise.all([
+      client.call('resources.kinds', {}, { signal }),
+      client.call('resources.get', { kind, name: id() }, { signal }),
+    ])
+    if (!kinds.ok) return kinds
+    return entry.ok ? ok({ entry: entry.value, schema: kinds.value.find((each) => each.kind === kind)?.schema }) : entry
+  })
+  const writing = useRequest((signal, change: { spec: Spec; revision?: string; keepSecrets?: boolean }) =>
+    client.call('resources.change', { kind, name: id(), ...change }, { signal, timeoutMs: CHANGE_TIMEOUT_MS }),
+  )
+
+  /** Loads the entry as it is now. What the user has changed so far stays. */
+  async function load(): Promise<void> {
+    const read = await reading.run()
+    failure.value = reading.failure.value
+    if (!read?.ok) return
+    const { entry, schema = {} } = read.value
+    const { fixed = [], elsewhere = [], consoleWide = [] } = LAYOUTS[kind] ?? {}
+    const lockedKeys = access.canAll('admin') ? fixed : [...fixed, ...consoleWide]
+    const next = formOf(schema, entry.spec, maySet)
+    next.children = next.children
+      .filter(({ key }) => key !== 'enabled' && !elsewhere.includes(key) && applies(stemOf(key)))
+      .map((each) => (lockedKeys.includes(each.key) ? locked(each) : each))
+    for (const field of next.children.filter(({ schema: { properties } }) => properties))
+      field.children = field.children.filter(({ key, saved }) => saved !== undefined || applies(`${field.key}.${key}`))
+    const before = form.value
+    overridden.value = before && before.children.filter((each) => carryOver({ ...before, children: [each] }, next))
+    item.value = entry
+    form.value = next
+  }
+
+  function flag(fields: readonly FormField[], message: string): void {
+    mistakes.value = new Map(fields.map((each) => [each.id, message]))
+    failure.value = null
+  }
+
+  /** Returns whether nothing is left to save. */
+  async function save(given: Consent = {}): Promise<boolean> {
+    if (form.value === null || item.value === null) return false
+    overridden.value = null
+    flag(incompleteRowsOf(form.value), t('resources.incomplete'))
+    if (mistakes.value.size > 0) return false
+    if (patch.value === undefined) return true
+    agreed = { to: patch.value, consent: { ...(agreed?.to === patch.value && agreed.consent), ...given } }
+    const { keepSecrets = false, ...keys } = agreed.consent
+    // A reactive value cannot cross a message port.
+    const spec = JSON.parse(JSON.stringify({ ...patch.value, ...keys })) as Spec
+    const saved = await writing.run({ spec, revision: item.value.revision, keepSecrets })
+    if (saved === null || saved.ok) return saved !== null
+    const { code, message } = saved.error
+    const { byField, others } = placeMistakes(
+      form.value,
+      code === 'name-taken' ? `name: ${t('resources.nameTaken')}` : message,
+    )
+    mistakes.value = byField
+    failure.value = others.length === 0 ? null : { ...saved.error, message: others.join(' ') }
+    return false
+  }
+
+  /** Points at the secrets that the refusal names. */
+  function askForSecrets(): void {
+    const named = new Set(failure.value?.message.split(/[,.]?(?: |$)/))
+    const kept = (form.value ? pathsOf(form.value) : []).filter(
+      ([, each]) => each.shape === 'secret' && each.isOn && each.text === '',
+    )
+    flag(
+      kept.flatMap(([path, each]) => (named.has(path) ? [each] : [])),
+      t('resources.secrets.again'),
+    )
+  }
+
+  const busy = computed(() => reading.busy.value || writing.busy.value)
+  const setEnabled = (enabled: boolean) => writing.run({ spec: { enabled } })
+  return { form, failure, mistakes, overridden, busy, maySet, load, save, askForSecrets, setEnabled }
+}

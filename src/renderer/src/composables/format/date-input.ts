@@ -1,0 +1,3 @@
+/** Formats a time for a `datetime-local` input. `Date.parse` is the inverse. */
+export const toDateTimeInput = (atMs: number): string =>
+  new Date(atMs - new Date(atMs).getTimezoneOffset() * 60_000).toISOString().slice(0, 16)
