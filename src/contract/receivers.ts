@@ -141,7 +141,7 @@ export const serviceSchema = v.object({
       'secret',
     ),
   ),
-  /** PEM. It replaces the public authorities. */
+  /** PEM. It replaces the system's authorities. */
   ca: v.exactOptional(
     marked(v.union([text(RECEIVER_LIMITS.caCharactersMax), fileReference]), 'address', localUnlessPem),
   ),
@@ -184,7 +184,7 @@ export interface Receiver {
   readonly id: string
   /** Null unless it was added for one cluster. */
   readonly clusterId: string | null
-  /** The names of the clusters to which the configuration file limits it; otherwise null. */
+  /** The names of the clusters to which it is limited, if it is declared or has several; otherwise null. */
   readonly clusters: readonly string[] | null
   readonly kind: ReceiverKind
   /** The destination, unless it was given a name. */
@@ -195,6 +195,8 @@ export interface Receiver {
   readonly severity: Severity
   readonly language: ReportLanguage
   readonly isDeclared: boolean
+  /** False: it is sent nothing. */
+  readonly enabled?: boolean
   /** Null if nothing was delivered since the console started. */
   readonly deliveredAtMs: number | null
   /** Null if the last attempt succeeded. `retryAtMs` is null if no retry is planned. */

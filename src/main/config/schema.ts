@@ -8,7 +8,6 @@ import { discoverySection } from './discovery'
 import { optional, type Source } from './fields'
 import { haSection } from './ha'
 import { oidcSection } from './oidc'
-import { heartbeatSection, receiversSection } from './receivers'
 import { serverSection } from './server'
 import { settingsSection } from './settings'
 
@@ -26,8 +25,6 @@ export const configSchema = (source: Source) =>
     ),
     ...resourceKeys(source),
     oidc: optional(oidcSection(source), 'Sign-in by OpenID Connect.'),
-    receivers: optional(receiversSection(source), 'Where alerts are sent.'),
-    heartbeat: optional(heartbeatSection(source), 'An outside service that notices when Quorate stops.'),
     drainGuard: optional(
       drainGuardSection(source),
       'A webhook that holds back Kubernetes evictions which stop writes.',

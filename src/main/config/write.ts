@@ -6,9 +6,18 @@ import { isMapping } from './keys'
 
 export type Mapping = Readonly<Record<string, unknown>>
 
-/** Names environment variables for secrets whose source is unknown. */
+/** Names environment variables and files for secrets whose source is unknown. */
 export class Variables {
   readonly names = new Set<string>()
+  readonly files = new Set<string>()
+
+  /** Returns the name of a new file beside the configuration file. */
+  file(stem: string, extension: string): string {
+    let file = `${stem}.${extension}`
+    for (let count = 2; this.files.has(file); count++) file = `${stem}-${String(count)}.${extension}`
+    this.files.add(file)
+    return file
+  }
 
   /** Returns the key `NAMEEnv`, with a new variable for this owner. */
   reference(name: string, owner: string): Mapping {
@@ -38,11 +47,6 @@ export const compact = (mapping: Mapping): Mapping =>
       ([, value]) =>
         value !== undefined && value !== null && (typeof value !== 'object' || Object.keys(value).length > 0),
     ),
-  )
-
-export const relativeFilesIn = (value: unknown): string[] =>
-  Object.entries(typeof value === 'object' && value !== null ? value : {}).flatMap(([key, each]) =>
-    typeof each === 'string' && key.endsWith('File') && !path.isAbsolute(each) ? [each] : relativeFilesIn(each),
   )
 
 export function writeConfig(sections: Mapping, { variables, files }: Omit<ExportedConfig, 'text'>): string {

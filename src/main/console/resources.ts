@@ -1,5 +1,6 @@
 /** Every kind of resource. */
 import { tokenResource } from './access/tokens/resource'
+import { receiverResource } from './alerting/health/receivers/resource'
 import { ruleResource } from './alerting/health/rule-resource'
 import { silenceResource } from './alerting/health/silence-resource'
 import { clusterResource } from './clusters/resource'
@@ -12,6 +13,7 @@ import { routeResource } from './traffic/routes/resource'
 
 export const RESOURCES: readonly Resource[] = [
   clusterResource,
+  receiverResource,
   ruleResource,
   silenceResource,
   tokenResource,

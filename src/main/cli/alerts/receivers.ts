@@ -51,7 +51,7 @@ async function list({ client, clusterId, nameOf }: HistoryContext): Promise<Resu
     each.severity === 'info' ? '-' : each.severity,
     each.destination,
     String(each.waiting),
-    stateOf(each),
+    each.enabled === false ? 'disabled' : stateOf(each),
   ])
   return ok(
     tableOutcome(

@@ -7,8 +7,9 @@ import type { Module, Modules } from '../module'
 import { isReadOnly } from '../options'
 import { badgeOf, BadgePublisher } from './badge'
 import { Evaluator } from './evaluator'
-import { Receivers, type Health, type OpenStoredList } from './health'
+import { Receivers, type Health } from './health'
 import { ruleController, silenceController } from './health/controllers'
+import { receiverResource } from './health/receivers/resource'
 import { ruleResource } from './health/rule-resource'
 import { silenceResource } from './health/silence-resource'
 import type { Incidents } from './incidents'
@@ -25,9 +26,8 @@ export class AlertingModule implements Module {
   readonly #modules: Modules
 
   constructor(modules: Modules) {
-    const { options, document, settings, ha, resources } = modules.platform
+    const { options, settings, ha, resources } = modules.platform
     const { registry, live, recorder, describe, thresholds, pollIntervalMs } = modules.clusters
-    const openStoredList: OpenStoredList = (name, schema) => document(`${name}.json`, schema, [])
     this.#modules = modules
     this.notifier = new Notifier(options, settings.get)
     this.evaluator = new Evaluator({
@@ -52,7 +52,8 @@ export class AlertingModule implements Module {
     resources.control(ruleResource, ruleController(this.health.rules, resources.clusters, isOwn))
     resources.control(silenceResource, silenceController(this.health, resources.clusters))
     this.incidents = this.evaluator.incidents
-    this.receivers = this.#openReceivers(openStoredList)
+    this.receivers = this.#openReceivers()
+    resources.control(receiverResource, this.receivers.controller)
     this.badge = new BadgePublisher(
       () =>
         badgeOf(
@@ -88,7 +89,7 @@ export class AlertingModule implements Module {
   }
 
   configure(config: Config): void {
-    this.receivers.declare(config, config.ha ? this.#modules.platform.ha : null)
+    this.receivers.configure(config.server, config.ha ? this.#modules.platform.ha : null)
   }
 
   start(): void {
@@ -110,11 +111,12 @@ export class AlertingModule implements Module {
     this.receivers.close()
   }
 
-  #openReceivers(openStoredList: OpenStoredList): Receivers {
-    const { options, notices } = this.#modules.platform
+  #openReceivers(): Receivers {
+    const { options, notices, resources } = this.#modules.platform
     const { secrets, nowMs, mode, mayRun = () => Promise.resolve(false) } = options
     const receivers = new Receivers({
-      openStoredList,
+      collections: resources,
+      clusters: resources.clusters,
       secrets,
       nowMs,
       mayRun,

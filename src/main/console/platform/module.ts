@@ -85,20 +85,13 @@ export class PlatformModule implements Module {
 
   handlers() {
     const { notices, settings, document, resources } = this
-    const { clusters, alerting, access, engines } = this.#modules
+    const { access, engines } = this.#modules
     this.#statuses = createTopic<SystemStatus>()
     return {
       ...this.metrics.handlers,
       ...systemHandlers({ notices, settings, statuses: this.#statuses, status: () => this.#status() }),
       ...resourceHandlers({ ...this.options, resources, guard: access.guard, loaded: () => engines.loaded() }),
-      ...configHandlers(() => ({
-        resources,
-        config: this.#config,
-        registry: clusters.registry,
-        document,
-        settings: settings.get(),
-        receivers: alerting.receivers.handlers['receivers.list']().value,
-      })),
+      ...configHandlers(() => ({ resources, config: this.#config, document, settings: settings.get() })),
     }
   }
 

@@ -1,5 +1,4 @@
 export { Health, type AlertPersistence, type AlertTransition } from './health'
 export type { Sharing } from './acknowledgements'
-export type { OpenStoredList } from './stored-list'
 export { Receivers } from './receivers/receivers'
 export { engineLimits } from './rules'

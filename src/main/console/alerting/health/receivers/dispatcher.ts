@@ -7,6 +7,7 @@ import type { Incident, ReportLanguage } from '../../../../../contract/incidents
 import type { SecretStore } from '../../../../../contract/ports'
 import { KIND_TRAITS, RECEIVER_LIMITS } from '../../../../../contract/receivers'
 import type { LocalizedMessage } from '../../../../../core/observe'
+import { isEnabled } from '../../../platform/resources'
 import { deliver } from './deliver'
 import type { Delivery } from './delivery'
 import { alertLetter, incidentAnnotations, testLetter, type Letter, type Notification, type Wording } from './message'
@@ -65,18 +66,18 @@ export class Dispatcher {
   }
 
   subjectsFor(settings: Settings): Subject[] {
-    return subjectsFor(show(settings), {
+    return subjectsFor(show(settings, this.nameOf), {
       alerts: this.alerts,
       incidents: [...this.incidents.values()],
       site: this.server.url ?? '',
-      nameOf: (clusterId) => this.nameOf(clusterId),
+      nameOf: this.nameOf,
       wordingOf: (clusterId, language) => this.wordingOf(clusterId, language),
       isShared: (clusterId) =>
         this.group !== null && isDeclared(settings) && this.ports.cluster(clusterId)?.isDeclared === true,
     })
   }
 
-  /** `current` returns the receiver's settings, which a reload may change. */
+  /** `current` returns the receiver's settings, which may change. */
   portsFor(current: () => Settings): Omit<OutboxPorts, 'onProgress'> {
     const { nowMs, incident } = this.ports
     let shared: SharedRecord | null = null
@@ -100,6 +101,7 @@ export class Dispatcher {
     const { target } = settings
     const { gets } = KIND_TRAITS[target.kind]
     return {
+      isDisabled: !isEnabled(settings),
       attemptsMax: target.kind === 'webhook' || target.kind === 'command' ? ATTEMPTS_MAX.plain : ATTEMPTS_MAX.service,
       // PagerDuty adds it to the open page. Elsewhere it would be a second message.
       sendsEscalation: gets === 'alerts' || target.kind === 'pagerduty',
@@ -138,7 +140,7 @@ export class Dispatcher {
     )
   }
 
-  private nameOf(clusterId: string): string {
+  readonly nameOf = (clusterId: string): string => {
     if (clusterId !== CONSOLE_ALERTS_ID) return this.ports.cluster(clusterId)?.name ?? clusterId
     return this.server.name === undefined ? 'Quorate' : `Quorate ${this.server.name}`
   }

@@ -69,8 +69,8 @@ export function settingsMistake({ kind, user, secret, headers, from, to = [], ev
   return mistakes.find(([applies]) => applies)?.[1] ?? null
 }
 
-export const hasReferences = ({ url, secret, headers = {}, ca }: Service): boolean =>
-  [url, secret, ca, ...Object.values(headers)].some((each) => typeof each === 'object')
+export const referencesOf = ({ url, secret, headers = {}, ca }: Service): object[] =>
+  [url, secret, ca, ...Object.values(headers)].filter((each) => typeof each === 'object')
 
 /** Maps the values that may be secret. */
 async function mapSecrets<Value>(
@@ -156,7 +156,7 @@ export async function sealService(service: Service, store: SecretStore): Promise
     ? fail(
         'invalid-input',
         'These settings may hold a secret, and there is no secret store.',
-        'Give the secret in a file: `quorate alerts receivers add` takes --url-file, --secret-file and --header-file.',
+        'Give the secret in a file: `quorate alerts receivers add` takes --url-file, --secret-file and --header-file, and `quorate receiver` keys such as urlFile and tokenFile.',
       )
     : ok({ ...service, isSealed: false })
 }

@@ -35,6 +35,8 @@ export interface Subject {
 export type Outgoing = Pick<Entry, 'id' | 'letter' | 'heard' | 'resolvedAtMs'>
 
 export interface OutboxPolicy {
+  /** Nothing is sent, and only what was delivered is remembered. */
+  readonly isDisabled?: boolean
   /** Per message. */
   readonly attemptsMax: number
   /** Whether a higher severity is sent for what was already delivered. */
@@ -69,6 +71,7 @@ export class Outbox {
   private failure: Receiver['failure'] = null
   private deliveredAtMs: number | null = null
   private givenUp = 0
+  private restarts = 0
 
   constructor(stored: readonly StoredEntry[], ports: OutboxPorts) {
     this.ports = ports
@@ -102,10 +105,12 @@ export class Outbox {
       if (parentId === null) entry.resolvedAtMs = this.ports.nowMs()
       else if (entry.heard !== null || !entry.isQuiet) covered.add(parentId)
     }
+    const { isDisabled } = this.ports.policy()
     for (const subject of open) {
       const entry = this.entries.get(subject.id)
       if (entry !== undefined) update(entry, subject)
-      else if (subject.state === 'firing' && !covered.has(subject.id) && this.makeRoom()) this.add(subject)
+      else if (!isDisabled && subject.state === 'firing' && !covered.has(subject.id) && this.makeRoom())
+        this.add(subject)
     }
     this.advance()
   }
@@ -113,6 +118,7 @@ export class Outbox {
   /** Sends what is due, unless a retry is awaited. Call it each second, and when another server's state changes. */
   advance(): void {
     if (!this.isSending) this.ports.shared()?.reconcile(this.entries)
+    if (this.ports.policy().isDisabled) return this.dropBacklog()
     if (this.retry !== undefined) return
     void this.drain()
     void this.repeat()
@@ -131,6 +137,16 @@ export class Outbox {
   /** Makes what was refused or given up due again. */
   forgetAttempts(): void {
     for (const entry of this.entries.values()) entry.attempts = 0
+  }
+
+  /** Call it when the settings have changed. The next `advance` then waits for no retry and no interval. */
+  restart(): void {
+    this.restarts += 1
+    clearTimeout(this.retry)
+    this.retry = undefined
+    this.lastRepeat.pauseMs = this.consecutiveFailures = 0
+    this.forgetAttempts()
+    if (this.ports.policy().isDisabled) this.dropBacklog()
   }
 
   /** Sends the pending messages now, without waiting for the next retry. */
@@ -167,6 +183,14 @@ export class Outbox {
     this.entries.set(id, toEntry({ id, letter, heard: null, resolvedAtMs: null }))
   }
 
+  /** Leaves the pages that the receiver has, as it has them. A message that is on its way may yet become one. */
+  private dropBacklog(): void {
+    if (this.isSending) return
+    for (const { id, heard, letter } of this.entries.values())
+      if (heard === null) this.entries.delete(id)
+      else letter.labels['severity'] = heard
+  }
+
   private needsFiringMessage({ isQuiet, heard, letter }: Entry): boolean {
     return !isQuiet && (heard === null || (heard !== severityOf(letter) && this.ports.policy().sendsEscalation))
   }
@@ -183,6 +207,7 @@ export class Outbox {
   }
 
   private maySend(entry: Entry): boolean {
+    if (this.ports.policy().isDisabled) return false
     return entry.heldUntilMs <= this.ports.nowMs() && this.ports.shared()?.maySend(entry) !== false
   }
 
@@ -220,7 +245,10 @@ export class Outbox {
       this.needsFiringMessage(entry) ? null : entry.resolvedAtMs,
       severityOf(entry.letter),
     ]
+    const { restarts } = this
     const failure = await this.attempt([{ ...entry, letter: structuredClone(entry.letter), resolvedAtMs }])
+    // A failure under the former settings neither counts nor delays the next attempt.
+    if (failure !== null && restarts !== this.restarts) return null
     if (failure !== null) {
       const { attemptsMax } = this.ports.policy()
       entry.attempts = failure.isRefusal ? attemptsMax : entry.attempts + 1

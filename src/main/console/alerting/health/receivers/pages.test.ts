@@ -8,7 +8,7 @@ import { notDelivered } from './delivery'
 import type { Election } from './dispatcher'
 import type { ReceiversPorts } from './receivers'
 import { alert, closeAll, incident, receiversOf } from './receivers.fixture'
-import type { DeclaredReceiver } from './settings'
+import { declaredSettings, type ReceiverSpec } from './settings'
 import { SHARED_LIMITS } from './shared-record'
 
 const network = vi.hoisted(() => ({ isDown: false, attempts: [] as Attempt[] }))
@@ -34,7 +34,7 @@ const wait = (ms: number): Promise<unknown> => vi.advanceTimersByTimeAsync(ms)
 const CRITICAL = { severity: 'critical' } as const
 const ended = (open: Incident): Incident => ({ ...open, untilMs: Date.now() })
 
-interface Options extends Partial<Omit<DeclaredReceiver, 'target'>> {
+interface Options extends Partial<Omit<ReceiverSpec, 'target'>> {
   readonly files?: Map<string, unknown[]>
   readonly election?: Election
   readonly ports?: Partial<ReceiversPorts>
@@ -43,8 +43,10 @@ interface Options extends Partial<Omit<DeclaredReceiver, 'target'>> {
 function serverOf(kind: ServiceKind, { files, election, ports, ...route }: Options = {}) {
   const server = receiversOf({ nowMs: Date.now, ...ports }, files)
   const receiver = { name: 'pager', target: { kind, url: 'https://pager.test/x' }, ...route }
-  const declare = (receivers: DeclaredReceiver[] = [receiver]): void =>
-    server.receivers.declare({ file: 'q.yaml', server: { url: 'https://ops.test/q/' }, receivers }, election ?? null)
+  const declare = (receivers: ReceiverSpec[] = [receiver]): void => {
+    server.collection.declare('q.yaml', receivers.map(declaredSettings))
+    server.receivers.configure({ url: 'https://ops.test/q/' }, election ?? null)
+  }
   declare()
   const see = async (alerts: AlertState[], ...changed: Incident[]): Promise<void> => {
     server.observe(alerts, ...changed)
@@ -52,6 +54,39 @@ function serverOf(kind: ServiceKind, { files, election, ports, ...route }: Optio
   }
   return { ...server, declare, see }
 }
+
+describe('a disabled receiver', () => {
+  test('sends nothing, also after a restart; enabled, it ends its pages and gets what is open', async () => {
+    const first = serverOf('webhook')
+    await first.see([alert('ends'), alert('stays')])
+    network.isDown = true
+    await first.see([alert('ends'), alert('stays'), alert('queued')])
+    const target = { kind: 'webhook', url: 'https://pager.test/x' } as const
+    first.declare([{ name: 'pager', target, enabled: false }])
+    Object.assign(network, { isDown: false, attempts: [] })
+    expect(first.failures).toEqual(['Down.', null])
+    await first.see([alert('ends', CRITICAL), alert('stays'), alert('passes')])
+    await wait(120_000)
+    first.receivers.close()
+    const second = serverOf('webhook', { files: first.files, enabled: false })
+    await second.see([alert('stays'), alert('opens')])
+    expect(await second.receivers.handlers['receivers.test']({ receiverId: 'pager' })).toMatchObject({ ok: false })
+    expect(second.receivers.handlers['receivers.list']().value).toMatchObject([{ enabled: false, waiting: 0 }])
+    expect(sent()).toEqual([])
+    second.declare([{ name: 'pager', target }])
+    await wait(120_000)
+    expect([sent().map(({ letter }) => letter.labels['issue']), heard()]).toEqual([
+      ['ends', 'opens'],
+      ['resolved', 'warning'],
+    ])
+  })
+
+  test('does not beat', async () => {
+    await serverOf('heartbeat', { enabled: false }).see([])
+    await wait(120_000)
+    expect(network.attempts).toEqual([])
+  })
+})
 
 describe('people', () => {
   test.each<[ServiceKind, Options, string[]]>([

@@ -4,8 +4,9 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import type { AlertState } from '../../../../../contract/health'
 import type { Incident } from '../../../../../contract/incidents'
-import { inMemoryLists } from '../stored-list.fixture'
+import { inMemoryCollections } from '../collections.fixture'
 import { Receivers, type ReceiversPorts } from './receivers'
+import { receiverResource } from './resource'
 
 const closers: (() => void)[] = []
 
@@ -65,8 +66,11 @@ const CLUSTER_NAMES: Readonly<Record<string, string>> = { c1: 'orders', c2: 'cac
 
 export function receiversOf(change: Partial<ReceiversPorts> = {}, files = new Map<string, unknown[]>()) {
   const [failures, incidents] = [[] as (string | null)[], new Map<string, Incident>()]
+  const collections = inMemoryCollections(files)
+  const collection = collections.of(receiverResource)
   const receivers = new Receivers({
-    openStoredList: inMemoryLists(files),
+    collections: { of: (each) => (each.kind === 'receiver' ? (collection as never) : collections.of(each)) },
+    clusters: { idOf: (name) => Object.keys(CLUSTER_NAMES).find((id) => CLUSTER_NAMES[id] === name) ?? null },
     nowMs: () => 9_000,
     cluster: (id) => (CLUSTER_NAMES[id] === undefined ? null : { name: CLUSTER_NAMES[id], isDeclared: true }),
     incident: (id) => incidents.get(incidents.get(id)?.partOf ?? id) ?? null,
@@ -86,7 +90,7 @@ export function receiversOf(change: Partial<ReceiversPorts> = {}, files = new Ma
     }
     receivers.sync(alerts)
   }
-  return { receivers, files, failures, observe }
+  return { receivers, collection, files, failures, observe }
 }
 
 export interface Received {

@@ -15,6 +15,7 @@ import {
   type TargetOutline,
 } from '../../../../../contract/receivers'
 import { fail, nameKey, ok, type Result } from '../../../../../core/base'
+import { defineCollection, enabledKey, isEnabled } from '../../../platform/resources'
 import type { StoredTarget } from './deliver'
 import { destinationOf, resolveEndpoint, sealService, settingsMistake } from './endpoint'
 import { entrySchema } from './entry'
@@ -27,10 +28,13 @@ const queue = v.fallback(v.array(entrySchema), [])
 export const storedReceiverSchema = v.object({
   id: v.string(),
   clusterId: v.nullable(v.string()),
+  /** In place of `clusterId`, if there are several. */
+  clusterIds: v.exactOptional(v.array(v.string())),
   name: v.string(),
   /** Absent if it equals the name. */
   destination: v.exactOptional(v.string()),
   ...routeFields,
+  ...enabledKey,
   alerts: queue,
   target: v.variant('kind', [
     v.object({
@@ -43,31 +47,56 @@ export const storedReceiverSchema = v.object({
     commandTargetSchema,
   ]),
 })
-export type StoredReceiver = v.InferOutput<typeof storedReceiverSchema>
+type StoredReceiver = v.InferOutput<typeof storedReceiverSchema>
 
-/** Of a declared receiver, only the queue is stored. */
-export const storedOutboxSchema = v.object({ id: v.string(), kind: v.picklist(RECEIVER_KINDS), alerts: queue })
+const storedOutboxSchema = v.object({ id: v.string(), kind: v.picklist(RECEIVER_KINDS), alerts: queue })
 export type StoredOutbox = v.InferOutput<typeof storedOutboxSchema>
 
-/** Its target holds values, not references. */
-export interface DeclaredReceiver extends Pick<NewReceiver, 'severity' | 'language' | 'target'> {
-  readonly name: string
+/** Of a declared receiver, only the queue is stored. */
+export const declaredOutboxes = defineCollection<StoredOutbox>({
+  kind: 'outbox',
+  stored: { file: 'outboxes', entry: storedOutboxSchema },
+  key: ({ id }) => id,
+  countMax: Infinity,
+  sharing: 'this-server',
+  onDetach: 'keep',
+})
+
+/** A parsed spec. From the configuration file, its target holds values, not references. */
+export interface ReceiverSpec extends Omit<NewReceiver, 'clusterId'> {
   readonly clusters?: readonly string[]
+  readonly enabled?: boolean
 }
 
-export interface Settings extends Omit<StoredReceiver, 'alerts'> {
+export interface Settings extends StoredReceiver {
   /** Set for a declared receiver alone; null for all clusters. */
   readonly clusters?: readonly string[] | null
 }
 
 export const isDeclared = ({ clusters }: Settings): boolean => clusters !== undefined
 
-export function declaredSettings({ target, clusters, ...rest }: DeclaredReceiver): Settings {
+/** An unnamed receiver is listed by its destination, which is not unique and may be a command line with a secret. */
+export const specNameOf = ({ id, name, destination, target }: Settings): string =>
+  destination === undefined ? `${target.kind}-${id}` : name
+
+/** Undefined for all clusters. */
+export const clusterIdsOf = ({ clusterId, clusterIds }: Settings): readonly string[] | undefined =>
+  clusterId === null ? clusterIds : [clusterId]
+
+export const withClusters = (
+  { clusterIds: _before, ...rest }: Omit<Settings, 'clusterId'>,
+  ids: readonly string[],
+): Settings =>
+  ids.length > 1 ? { ...rest, clusterId: null, clusterIds: [...ids] } : { ...rest, clusterId: ids[0] ?? null }
+
+export function declaredSettings({ name, target, clusters, ...rest }: ReceiverSpec): Settings {
   const isCommand = target.kind === 'command'
   return {
     ...rest,
-    // A heartbeat is not in the list whose names are unique.
-    id: fingerprintOf(target.kind === 'heartbeat' ? '' : nameKey(rest.name)).slice(0, 12),
+    // The section `heartbeat` is not in the list whose names are unique.
+    id: fingerprintOf(nameKey(name ?? '')).slice(0, 12),
+    name: name ?? target.kind,
+    alerts: [],
     clusterId: null,
     clusters: clusters ?? null,
     destination: isCommand
@@ -107,11 +136,11 @@ function outlineOf(target: StoredTarget): TargetOutline {
 
 export type ShownSettings = Omit<Receiver, 'failure' | 'deliveredAtMs' | 'waiting' | 'givenUp'>
 
-export function show(settings: Settings): ShownSettings {
+export function show(settings: Settings, nameOf: (clusterId: string) => string): ShownSettings {
   const {
     id,
     clusterId,
-    clusters = null,
+    clusters = settings.clusterIds?.map(nameOf) ?? null,
     name,
     destination = name,
     target,
@@ -129,5 +158,6 @@ export function show(settings: Settings): ShownSettings {
     severity,
     language,
     isDeclared: isDeclared(settings),
+    enabled: isEnabled(settings),
   }
 }

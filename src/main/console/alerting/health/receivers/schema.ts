@@ -1,23 +1,23 @@
-/** The sections `receivers` and `heartbeat`. */
+/** The spec of a receiver, in the configuration file and in a request. */
 import path from 'node:path'
 import * as v from 'valibot'
-import { REPORT_LANGUAGES } from '../../contract/incidents'
+import { REPORT_LANGUAGES } from '../../../../../contract/incidents'
+import { marked } from '../../../../../contract/marks'
 import {
   commandSchema,
   headerName,
   KIND_TRAITS,
   mailAddress,
   PAGERDUTY_URL,
+  RECEIVER_KINDS,
   RECEIVER_LIMITS,
   receiverName,
   SEVERITIES,
-  type Receiver,
   type ReceiverKind,
   type Service,
   type ServiceKind,
-} from '../../contract/receivers'
-import { caMistake, headerMistake, isCredentialHeader, parseUrl } from '../console/alerting/health/receivers/endpoint'
-import type { DeclaredReceiver } from '../console/alerting/health/receivers/settings'
+  type ValueOrReference,
+} from '../../../../../contract/receivers'
 import {
   checkKeys,
   clusterReference,
@@ -26,14 +26,15 @@ import {
   optional,
   required,
   requireOneOf,
+  secretIn,
   secretKeys,
-  secretOf,
   textFile,
   type Secret,
   type Source,
-} from './fields'
-
-const DECLARED_MAX = 200
+} from '../../../../config/fields'
+import { enabledKey } from '../../../platform/resources'
+import { caMistake, headerMistake, isCredentialHeader, parseUrl } from './endpoint'
+import type { ReceiverSpec } from './settings'
 
 function urlMistake(kind: ServiceKind, text: string): string | null {
   const parsed = parseUrl(kind, text)
@@ -47,31 +48,43 @@ const checked = (mistakeOf: (text: string) => string | null) =>
     return mistake === null ? text : new Error(mistake)
   })
 
-const connectionKeys = (source: Source, kind: ServiceKind) => ({
-  url: optional(
-    v.pipe(
-      v.string(),
-      v.maxLength(RECEIVER_LIMITS.urlCharactersMax),
-      checked(
-        (text) =>
-          urlMistake(kind, text) ??
-          (new URL(text).password === '' ? null : 'A password does not belong in this file. Use urlFile or urlEnv.'),
+function connectionKeys(source: Source, kind: ServiceKind) {
+  const { urlFile, urlEnv } = secretKeys(source, 'url', 'the address', (text) => urlMistake(kind, text))
+  const passwordMistake = (text: string): string | null =>
+    source.isRequest || new URL(text).password === ''
+      ? null
+      : 'A password does not belong in this file. Use urlFile or urlEnv.'
+  return {
+    url: optional(
+      v.pipe(
+        marked(v.string(), 'secret', 'address'),
+        v.maxLength(RECEIVER_LIMITS.urlCharactersMax),
+        checked((text) => urlMistake(kind, text) ?? passwordMistake(text)),
+        v.transform((value): Secret => ({ value })),
       ),
+      kind === 'email'
+        ? 'The mail server: smtp://HOST:PORT, or smtps:// if it begins with TLS.'
+        : 'The address. In a file, use urlFile or urlEnv if it holds a token.',
     ),
-    kind === 'email'
-      ? 'The mail server: smtp://HOST:PORT, or smtps:// if it begins with TLS.'
-      : 'The address. If it holds a token, use urlFile or urlEnv.',
-  ),
-  ...secretKeys(source, 'url', 'the address', (text) => urlMistake(kind, text)),
-  caFile: optional(
-    v.pipe(
-      textFile(source),
-      v.transform(({ text }) => text),
-      checked(caMistake),
+    urlFile: marked(urlFile, 'address'),
+    urlEnv: marked(urlEnv, 'address'),
+    ca: optional(
+      v.pipe(marked(v.string(), 'address'), checked(caMistake)),
+      "The authority of the server's certificate, as PEM text. It replaces the system's.",
     ),
-    "The authority of the server's certificate, in PEM. It replaces the public ones.",
-  ),
-})
+    caFile: optional(
+      v.pipe(
+        marked(textFile(source), 'address'),
+        converting(({ path: file, text }: { path: string; text: string }) => {
+          const mistake = caMistake(text)
+          if (mistake !== null) return new Error(mistake)
+          return source.isRequest ? { file } : text
+        }),
+      ),
+      "A PEM file with the authority of the server's certificate. It replaces the system's.",
+    ),
+  }
+}
 
 const headersSchema = (source: Source) =>
   v.pipe(
@@ -79,7 +92,11 @@ const headersSchema = (source: Source) =>
       headerName,
       v.union(
         [
-          v.pipe(v.string(), checked(headerMistake)),
+          v.pipe(
+            marked(v.string(), 'secret'),
+            v.maxLength(RECEIVER_LIMITS.secretCharactersMax),
+            checked(headerMistake),
+          ),
           v.number(),
           v.pipe(
             v.strictObject(secretKeys(source, 'value', 'the value', headerMistake)),
@@ -92,7 +109,7 @@ const headersSchema = (source: Source) =>
     ),
     checkKeys((headers) =>
       Object.entries(headers).flatMap(([name, value]) =>
-        isCredentialHeader(name) && typeof value !== 'object'
+        !source.isRequest && isCredentialHeader(name) && typeof value !== 'object'
           ? [[name, 'A secret does not belong in this file. Use { valueFile: FILE } or { valueEnv: NAME }.'] as const]
           : [],
       ),
@@ -106,7 +123,7 @@ const httpKeys = (source: Source, kind: ServiceKind) => ({
 })
 
 const passwordKeys = (source: Source) => ({
-  user: optional(v.pipe(v.string(), v.minLength(1)), 'The user that logs in.'),
+  user: optional(v.pipe(marked(v.string(), 'text'), v.minLength(1)), 'The user that logs in.'),
   ...secretKeys(source, 'password', "the user's password"),
 })
 const loginKeys = (source: Source) => ({
@@ -133,22 +150,29 @@ function* findMistakes(
 interface Entries extends Partial<
   Record<`${'url' | 'password' | 'token' | 'routingKey' | 'secret'}${'File' | 'Env'}`, Secret>
 > {
-  readonly url?: string
   readonly user?: string
-  readonly caFile?: string
+  readonly ca?: string
+  readonly caFile?: string | { file: string }
   readonly headers?: Readonly<Record<string, string | number | { valueFile?: Secret; valueEnv?: Secret }>>
   readonly from?: string
   readonly to?: string | string[]
   readonly every?: number
 }
 
-function toService(kind: ServiceKind, entries: Entries): Service {
-  const { url = secretOf(entries, 'url') ?? PAGERDUTY_URL, user, caFile: ca, headers, from, to, every } = entries
+/** A request's references are stored, and read at each delivery. Those of the file are read at each load. */
+function toService(kind: ServiceKind, entries: Entries, { isRequest }: Source): Service {
+  const valueOf = (given: Secret | undefined): ValueOrReference | undefined => {
+    if (isRequest && given?.file !== undefined) return { file: given.file }
+    return isRequest && given?.variable !== undefined ? { env: given.variable } : given?.value
+  }
+  const { user, ca = entries.caFile, headers, from, to, every } = entries
+  const url = valueOf(secretIn(entries, 'url')) ?? PAGERDUTY_URL
   const secret = (['password', 'token', 'routingKey', 'secret'] as const)
-    .map((name) => secretOf(entries, name))
+    .map((name) => valueOf(secretIn(entries, name)))
     .find((value) => value !== undefined)
   const values = Object.entries(headers ?? {}).map(
-    ([name, value]) => [name, typeof value === 'object' ? (secretOf(value, 'value') ?? '') : String(value)] as const,
+    ([name, value]) =>
+      [name, typeof value === 'object' ? (valueOf(secretIn(value, 'value')) ?? '') : String(value)] as const,
   )
   return {
     kind,
@@ -162,19 +186,33 @@ function toService(kind: ServiceKind, entries: Entries): Service {
   }
 }
 
-function receiverSchema(source: Source) {
+const heartbeatKeys = (source: Source) => ({
+  ...httpKeys(source, 'heartbeat'),
+  ...loginKeys(source),
+  every: optional(
+    duration({ minMs: RECEIVER_LIMITS.heartbeatMs.min, maxMs: RECEIVER_LIMITS.heartbeatMs.max }),
+    'The interval of a heartbeat. Default: 1m.',
+  ),
+  ...enabledKey,
+})
+
+function variants(source: Source) {
+  const identity = <const Kind extends ReceiverKind>(kind: Kind) => ({
+    name: required(receiverName, 'Identifies the receiver. Under a new name in the file, open alerts are sent again.'),
+    kind: required(marked(v.literal(kind), 'audited'), `One of ${RECEIVER_KINDS.join(', ')}.`),
+  })
   const ofKind = <const Kind extends ReceiverKind, const Keys extends v.ObjectEntries>(kind: Kind, keys: Keys) =>
     v.strictObject({
-      name: required(receiverName, 'Identifies the receiver. Under a new name, open alerts are sent again.'),
-      kind: v.literal(kind),
+      ...identity(kind),
       clusters: optional(
         v.pipe(v.array(clusterReference(source)), v.minLength(1, 'Name a cluster, or leave this out for all.')),
         'Only the alerts of these clusters.',
       ),
-      severity: optional(v.picklist(SEVERITIES), 'The lowest severity that is sent. Default: all.'),
+      severity: optional(marked(v.picklist(SEVERITIES), 'audited'), 'The lowest severity that is sent. Default: all.'),
+      ...enabledKey,
       ...keys,
     })
-  const language = optional(v.picklist(REPORT_LANGUAGES), 'The language of messages. Default: en.')
+  const language = optional(marked(v.picklist(REPORT_LANGUAGES), 'audited'), 'The language of messages. Default: en.')
   const service = <const Kind extends ServiceKind, const Keys extends v.ObjectEntries>(kind: Kind, keys: Keys) =>
     ofKind(kind, { ...httpKeys(source, kind), language, ...keys })
   const signingKeys = secretKeys(source, 'secret', "the bot's signing secret")
@@ -201,89 +239,38 @@ function receiverSchema(source: Source) {
         'The recipients.',
       ),
     }),
+    v.strictObject({ ...identity('heartbeat'), ...heartbeatKeys(source) }),
   ])
 }
 
-type ParsedReceiver = v.InferOutput<ReturnType<typeof receiverSchema>>
-
-function toDeclared(entry: ParsedReceiver, { directory }: Source): DeclaredReceiver {
-  const { name, clusters, severity } = entry
-  const route = { name, ...(clusters && { clusters }), ...(severity && { severity }) }
-  if (entry.kind !== 'command')
-    return { ...route, ...('language' in entry && { language: entry.language }), target: toService(entry.kind, entry) }
+function toSpec(entry: v.InferOutput<ReturnType<typeof variants>>, source: Source): ReceiverSpec {
+  const route = {
+    name: entry.name,
+    ...('clusters' in entry && { clusters: entry.clusters }),
+    ...('severity' in entry && { severity: entry.severity }),
+    ...('language' in entry && { language: entry.language }),
+    ...(entry.enabled === false && { enabled: false }),
+  }
+  if (entry.kind !== 'command') return { ...route, target: toService(entry.kind, entry, source) }
   const [program = '', ...args] = entry.command
-  const command = [path.basename(program) === program ? program : path.resolve(directory, program), ...args]
+  const command = [path.basename(program) === program ? program : path.resolve(source.directory, program), ...args]
   return { ...route, target: { kind: entry.kind, command } }
 }
 
-export const receiversSection = (source: Source) =>
+export const receiverSchema = (source: Source) =>
   v.pipe(
-    v.array(
-      v.pipe(
-        receiverSchema(source),
-        checkKeys((entries) => findMistakes(entries['kind'], entries)),
-        v.transform((entry) => toDeclared(entry, source)),
-      ),
-    ),
-    v.maxLength(DECLARED_MAX),
+    variants(source),
+    checkKeys((entries) => findMistakes(entries['kind'], entries)),
+    v.transform((entry) => toSpec(entry, source)),
   )
 
-export const heartbeatSection = (source: Source) =>
+/** A receiver of the kind `heartbeat`, without a name. */
+export const heartbeatSchema = (source: Source) =>
   v.pipe(
-    v.strictObject({
-      ...httpKeys(source, 'heartbeat'),
-      ...loginKeys(source),
-      every: optional(
-        duration({ minMs: RECEIVER_LIMITS.heartbeatMs.min, maxMs: RECEIVER_LIMITS.heartbeatMs.max }),
-        'The interval. Default: 1m.',
-      ),
-    }),
+    v.strictObject(heartbeatKeys(source)),
     checkKeys((entries) => findMistakes('heartbeat', entries)),
-    v.transform((entries): DeclaredReceiver => ({ name: 'heartbeat', target: toService('heartbeat', entries) })),
+    v.transform((entries): ReceiverSpec => ({
+      target: toService('heartbeat', entries, source),
+      ...(entries.enabled === false && { enabled: false }),
+    })),
   )
-
-const SECRET_KEYS = { login: 'token', password: 'password', routingKey: 'routingKey', signing: 'secret' } as const
-
-/** The console shows no secret and no whole URL, so each becomes a reference to a file that the user must write. */
-function exportTarget({ kind, target }: Receiver, stem: string): Record<string, unknown> {
-  const { command, user, from, to, everyMs, headerNames, hasSecret, hasCa } = target
-  if (command) return { command }
-  const secret = user === undefined ? SECRET_KEYS[KIND_TRAITS[kind].secret ?? 'login'] : 'password'
-  const headers = headerNames?.map((name) => [name, { valueFile: `${stem}.${name.toLowerCase()}` }] as const)
-  return {
-    urlFile: `${stem}.url`,
-    ...(user !== undefined && { user }),
-    ...(hasSecret && { [`${secret}File`]: `${stem}.secret` }),
-    ...(headers && { headers: Object.fromEntries(headers) }),
-    ...(hasCa && { caFile: `${stem}.ca.pem` }),
-    ...(from !== undefined && { from, to }),
-    ...(everyMs !== undefined && { every: `${String(everyMs / 1_000)}s` }),
-  }
-}
-
-/** The two sections for the receivers of a console. `nameOf` returns the name of a cluster. */
-export function exportReceivers(
-  all: readonly Receiver[],
-  nameOf: (clusterId: string) => string,
-): { receivers?: Record<string, unknown>[]; heartbeat?: Record<string, unknown> } {
-  const heartbeat = all.find(({ kind }) => kind === 'heartbeat')
-  const receivers = all
-    .filter(({ kind }) => kind !== 'heartbeat')
-    .map((receiver) => {
-      const { id, kind, destination, clusterId, severity, language } = receiver
-      const name = receiver.name === destination ? `${kind}-${id}` : receiver.name
-      const clusters = clusterId === null ? receiver.clusters : [nameOf(clusterId)]
-      return {
-        name,
-        kind,
-        ...exportTarget(receiver, name.replace(/[^\p{L}\p{N}-]+/gu, '-')),
-        ...(clusters && { clusters }),
-        ...(severity !== 'info' && { severity }),
-        ...(language !== 'en' && { language }),
-      }
-    })
-  return {
-    ...(receivers.length > 0 && { receivers }),
-    ...(heartbeat && { heartbeat: exportTarget(heartbeat, 'heartbeat') }),
-  }
-}
