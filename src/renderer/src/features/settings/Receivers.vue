@@ -7,6 +7,8 @@ import type { Receiver, ReceiverKind } from '../../../../contract/receivers'
 import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
 import { useClusters, useConsole, useFormat, useStream, useToasts } from '../../composables'
 import { Badge, Button, IconButton, LoadingState, Panel } from '../../ui'
+import DisabledBadge from '../../components/editing/DisabledBadge.vue'
+import ResourceActions from '../../components/editing/ResourceActions.vue'
 import { kindKey } from './receiver-draft'
 import ReceiverForm from './ReceiverForm.vue'
 
@@ -70,22 +72,25 @@ async function act(action: 'test' | 'remove', receiverId: string): Promise<void>
     <ul v-else>
       <li v-for="receiver of all" :key="receiver.id">
         <component :is="ICONS[receiver.kind]" :size="15" aria-hidden="true" />
-        <code>{{ receiver.name }}</code>
-        <Button
-          size="s"
-          :busy="busy.has(receiver.id)"
-          :aria-label="`${t('receivers.test')}: ${receiver.name}`"
-          @press="act('test', receiver.id)"
-          >{{ t('receivers.test') }}</Button
-        >
-        <DeclaredBadge v-if="receiver.isDeclared" />
-        <IconButton
-          v-else
-          size="s"
-          :label="`${t('receivers.remove')}: ${receiver.name}`"
-          @press="act('remove', receiver.id)"
-          ><Trash2 :size="14" aria-hidden="true"
-        /></IconButton>
+        <span><code>{{ receiver.name }}</code> <DisabledBadge v-if="receiver.enabled === false" /></span>
+        <div class="tools">
+          <Button
+            size="s"
+            :busy="busy.has(receiver.id)"
+            :aria-label="`${t('receivers.test')}: ${receiver.name}`"
+            @press="act('test', receiver.id)"
+            >{{ t('receivers.test') }}</Button
+          >
+          <ResourceActions v-if="!receiver.isDeclared" kind="receiver" :entry="receiver" />
+          <DeclaredBadge v-if="receiver.isDeclared" />
+          <IconButton
+            v-else
+            size="s"
+            :label="`${t('receivers.remove')}: ${receiver.name}`"
+            @press="act('remove', receiver.id)"
+            ><Trash2 :size="14" aria-hidden="true"
+          /></IconButton>
+        </div>
         <div class="state">
           <p role="status">
             <template v-if="receiver.failure"
@@ -119,10 +124,15 @@ li,
 }
 li {
   display: grid;
-  grid-template-columns: auto 1fr auto auto;
+  grid-template-columns: auto 1fr auto;
   align-items: center;
   gap: 2px var(--space-2);
   overflow-wrap: anywhere;
+}
+.tools {
+  display: flex;
+  align-items: center;
+  gap: var(--space-2);
 }
 .state {
   grid-column: 2 / -1;
