@@ -3,7 +3,7 @@
  * its time. After a lost connection streams are opened again.
  */
 import * as v from 'valibot'
-import { fail, ok, type Failure, type Result } from '../core/base'
+import { backoff, fail, ok, type Failure, type Result } from '../core/base'
 import type { ConsoleContract } from '../contract/console'
 import type { CallName, CodeOf, Contract, InputOf, OutputOf, PayloadOf, StreamName } from '../contract/define'
 import type { Channel } from './channel'
@@ -220,7 +220,7 @@ class Client {
     this.failure = failure ?? this.failure
     this.lostAtMs ??= Date.now()
     if (Date.now() - this.lostAtMs > LIMITS.reconnectingForMsMax) this.become('disconnected')
-    const delayMs = Math.min(LIMITS.reconnectDelayMsMax, LIMITS.reconnectDelayMsMin * 2 ** Math.min(this.attempts, 10))
+    const delayMs = backoff(LIMITS.reconnectDelayMsMin, Math.min(this.attempts, 10), LIMITS.reconnectDelayMsMax)
     this.attempts += 1
     this.timer = setTimeout(() => void this.connect(), delayMs * (0.75 + Math.random() * 0.5))
   }

@@ -2,6 +2,7 @@
  * Decides which waiting work starts next. The items of one lane run in order, one at a time; lanes run in parallel, up
  * to a limit for each owner and one overall.
  */
+import { backoff } from '../base'
 
 export interface BacklogItem {
   readonly owner: string
@@ -109,4 +110,4 @@ export class Backlog<Item extends BacklogItem> {
 const BACKOFF_MS = { first: 1_000, max: 300_000 }
 
 /** The wait before the next attempt, after this many failures. */
-export const backoffMs = (failures: number): number => Math.min(BACKOFF_MS.max, BACKOFF_MS.first * 2 ** (failures - 1))
+export const backoffMs = (failures: number): number => backoff(BACKOFF_MS.first, failures - 1, BACKOFF_MS.max)

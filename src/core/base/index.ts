@@ -1,5 +1,6 @@
 export { ADDRESS_SEPARATOR, isKubernetesAddress, KUBERNETES_SCHEME, splitAddresses } from './addresses'
 export { AssertionError, assert, present, unreachable } from './assert'
+export { backoff, nextBackoff } from './backoff'
 export { ByteReader, ByteWriter, fromHex, readWhole, toHex, utf8Decode, utf8Encode } from './bytes'
 export { crc32 } from './crc32'
 export { formatExactly, parseDuration, UNIT_MS, type DurationRule, type DurationUnit } from './durations'

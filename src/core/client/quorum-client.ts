@@ -4,7 +4,7 @@
  * does of what it executed tentatively in one view (section 5.1.2). What is not answered is sent again, which a session
  * makes safe. No single member is believed in anything: not in an answer, not in a refusal.
  */
-import { assert } from '../base'
+import { backoff, assert } from '../base'
 import { ReplyQuorum } from '../pbft'
 import type { ClientReply } from '../wire'
 import { Connections } from './connections'
@@ -201,8 +201,7 @@ export class QuorumClient implements OperationClient {
 
   /** Those that owe an answer are asked again; where answers differ too much to decide, all are. */
   private repeat(asking: Asking): void {
-    asking.repeatAtMs =
-      this.nowMs() + Math.min(CLIENT_LIMITS.repeatMsMax, CLIENT_LIMITS.repeatMsMin * 2 ** asking.repeats)
+    asking.repeatAtMs = this.nowMs() + backoff(CLIENT_LIMITS.repeatMsMin, asking.repeats, CLIENT_LIMITS.repeatMsMax)
     if (asking.sent && !asking.operation.repeatable) return
     if (asking.sent) asking.repeats += 1
     if (asking.replies.isSplit) {

@@ -1,5 +1,5 @@
 /** What a member has lately heard of the others, for the ballot leader election. Nothing of it survives a restart. */
-import type { Random } from '../base'
+import { backoff, type Random } from '../base'
 import type { Timing } from '../machine'
 import type { Ballot } from './ballot'
 import type { ConfigurationHistory } from './configuration'
@@ -50,7 +50,7 @@ export class Election {
 
   resetTimer(tick: number): void {
     this.sinceTick = tick
-    const shortest = this.#timing.electionTicks * 2 ** Math.min(this.failures, DOUBLINGS_MAX)
+    const shortest = backoff(this.#timing.electionTicks, Math.min(this.failures, DOUBLINGS_MAX))
     this.timeoutTicks = shortest + this.#random.integer(0, shortest)
   }
 

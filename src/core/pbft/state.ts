@@ -1,7 +1,7 @@
 /**
  * The state of one replica; ordering, execution, checkpoints, view-change, view-entry, catch-up and transfer act on it.
  */
-import { toHex } from '../base'
+import { backoff, toHex } from '../base'
 import type { MachineConfig } from '../machine'
 import { encodeBody, encodeStatement, encodeStatementFrame, type Unsigned } from './codec'
 import { EMPTY_BATCH } from './batch'
@@ -252,7 +252,7 @@ export class PbftState {
 
   /** Ticks without progress until this replica gives up on a view. */
   get timeoutTicks(): number {
-    return TIMEOUT_ELECTIONS * this.config.timing.electionTicks * 2 ** Math.min(this.attempts, DOUBLINGS_MAX)
+    return backoff(TIMEOUT_ELECTIONS * this.config.timing.electionTicks, Math.min(this.attempts, DOUBLINGS_MAX))
   }
 
   slot(sequence: number): Slot {

@@ -2,7 +2,7 @@
  * State transfer: a replica whose next entry nobody keeps any more takes the state of a checkpoint. f + 1 signed
  * checkpoints are proof enough of a state (a correct replica is among them); the watermark moves only with a quorum.
  */
-import { toHex } from '../base'
+import { backoff, toHex } from '../base'
 import type { SnapshotHead } from '../machine'
 import { advanceStable, announceCheckpoint, certificateOf, isStable } from './checkpoints'
 import { advanceCommitted, settleCovered } from './execution'
@@ -158,8 +158,8 @@ export function watchTransfer(state: PbftState): void {
   const { heartbeatTicks } = state.config.timing
   const { transfersGivenUp: givenUp } = state
   // A source that seems to be silent may be far away: both bounds grow until a transfer succeeds.
-  const silentMax = TRANSFER_STALL_HEARTBEATS * 2 ** Math.min(givenUp, TRANSFER_STALL_DOUBLINGS_MAX)
-  const heartbeatsMax = TRANSFER_HEARTBEATS_MAX * 2 ** Math.min(givenUp, TRANSFER_DOUBLINGS_MAX)
+  const silentMax = backoff(TRANSFER_STALL_HEARTBEATS, Math.min(givenUp, TRANSFER_STALL_DOUBLINGS_MAX))
+  const heartbeatsMax = backoff(TRANSFER_HEARTBEATS_MAX, Math.min(givenUp, TRANSFER_DOUBLINGS_MAX))
   if (silentFor >= silentMax * heartbeatTicks || state.ticks - transfer.sinceTick >= heartbeatsMax * heartbeatTicks) {
     state.transfersGivenUp++
     state.transfer = null

@@ -2,7 +2,7 @@
 import type { Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import * as v from 'valibot'
-import { ok } from '../../core/base'
+import { nextBackoff, ok } from '../../core/base'
 import { readText, RESPONSE_BYTES_MAX, type ApiClient } from './client'
 import type { ApiFailure, Attempt } from './failure'
 import type { ApiObject } from './objects'
@@ -135,7 +135,7 @@ export class Informer<Item extends ApiObject> {
       const hasLasted = performance.now() - startedMs > LIMITS.retryMsMax
       if (!hasLasted) await delay(retryMs, null, { ref: false })
       const isFailing = !hasLasted && (this.failure !== null || this.#resourceVersion === null)
-      retryMs = isFailing ? Math.min(2 * retryMs, LIMITS.retryMsMax) : LIMITS.retryMs
+      retryMs = isFailing ? nextBackoff(retryMs, LIMITS.retryMsMax) : LIMITS.retryMs
       if (this.#resourceVersion === null && !signal.aborted) await this.relist()
     }
     this.#started = null

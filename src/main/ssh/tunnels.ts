@@ -7,7 +7,7 @@ import { chmodSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { connect as connectTo, createServer, type Socket } from 'node:net'
 import path from 'node:path'
 import type { Duplex } from 'node:stream'
-import { fail, ok, type Failure, type Result } from '../../core/base'
+import { nextBackoff, fail, ok, type Failure, type Result } from '../../core/base'
 import type { SshErrorCode, SshRouteFailure } from '../../contract/ssh-connection'
 import type { Connection, Destination } from './connection'
 import type { SshConnectionPool } from './connection-pool'
@@ -90,7 +90,7 @@ export class Tunnels {
   private async connect(): Promise<Result<Connection, SshErrorCode>> {
     const { checks } = this.network
     const connected = process.platform === 'win32' ? UNSUPPORTED_ON_WINDOWS : await this.network.connect(this.host)
-    const pauseMs = this.failed === null ? LIMITS.pauseMs : Math.min(2 * this.failed.pauseMs, LIMITS.pauseMsMax)
+    const pauseMs = this.failed === null ? LIMITS.pauseMs : nextBackoff(this.failed.pauseMs, LIMITS.pauseMsMax)
     this.hasConnected ||= connected.ok
     this.failed = connected.ok
       ? null

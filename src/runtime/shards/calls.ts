@@ -4,7 +4,7 @@
  *
  *     frame: kind u8 | request or reply of core/wire
  */
-import { ByteWriter } from '../../core/base'
+import { nextBackoff, ByteWriter } from '../../core/base'
 import type { Answer, Ask, Reach } from '../../core/shards'
 import { decodeReply, decodeRequest, encodeReply, encodeRequest, type ClientReply } from '../../core/wire'
 import type { ProposalOutcome, ReadOutcome } from '../driver'
@@ -145,7 +145,7 @@ export class Calls implements Reach {
     call.doubts++
     this.after(Math.max(0, Math.min(call.repeatMs, call.untilMs - this.nowMs())), () => {
       if (call.awaited !== id) return
-      call.repeatMs = Math.min(2 * call.repeatMs, this.#host.limits.callRepeatMsMax)
+      call.repeatMs = nextBackoff(call.repeatMs, this.#host.limits.callRepeatMsMax)
       this.#leaders.delete(group)
       this.#repeat(call)
     })

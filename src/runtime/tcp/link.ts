@@ -1,5 +1,5 @@
 /** The outgoing half of a link: dials one peer, sends it frames, and measures the round trip with probes. */
-import { assert, ByteReader, ByteWriter } from '../../core/base'
+import { nextBackoff, assert, ByteReader, ByteWriter } from '../../core/base'
 import type { KeyExchange } from '../../core/observation'
 import type { LinkStatistics } from '../ports'
 import { FRAME_PREFIX_BYTES } from '../../core/wire'
@@ -216,7 +216,7 @@ export class Link {
     this.state = 'down'
     assert(this.redialTimer === null, 'one pause at a time')
     const pauseMs = this.redialMs * (0.5 + this.host.random())
-    this.redialMs = Math.min(this.redialMs * 2, TCP_LIMITS.redialMsMax)
+    this.redialMs = nextBackoff(this.redialMs, TCP_LIMITS.redialMsMax)
     this.redialTimer = setTimeout(() => {
       this.dial()
     }, pauseMs)

@@ -214,7 +214,7 @@ export const PLANTED_PBFT_BUGS = [
     edits: [
       {
         file: 'src/core/pbft/state.ts',
-        text: 'TIMEOUT_ELECTIONS * this.config.timing.electionTicks * 2 ** Math.min(this.attempts, DOUBLINGS_MAX)',
+        text: 'backoff(TIMEOUT_ELECTIONS * this.config.timing.electionTicks, Math.min(this.attempts, DOUBLINGS_MAX))',
         instead: 'this.config.timing.heartbeatTicks',
       },
     ],
@@ -228,7 +228,7 @@ export const PLANTED_PBFT_BUGS = [
     edits: [
       {
         file: 'src/core/pbft/state.ts',
-        text: 'TIMEOUT_ELECTIONS * this.config.timing.electionTicks * 2 ** Math.min(this.attempts, DOUBLINGS_MAX)',
+        text: 'backoff(TIMEOUT_ELECTIONS * this.config.timing.electionTicks, Math.min(this.attempts, DOUBLINGS_MAX))',
         instead: 'TIMEOUT_ELECTIONS * this.config.timing.electionTicks',
       },
     ],

@@ -1,6 +1,7 @@
 /** The client of a sharded cluster. Any number of its procedures may run at once. */
 import type { ShardTable } from '../../observation'
 import { encodeQuery, keysOf, type Query, type SingleOperation, type Transaction } from '../../statemachine'
+import { backoff } from '../../base'
 import { ask, CONFIGURATION_GROUP, pause, type Procedure, type Reach } from '../procedure'
 import { runSaga, type Saga, type SagaOutcome } from '../sagas'
 import { slotOf, slotsIn } from '../slots'
@@ -116,7 +117,7 @@ export class Router {
       const outcome = yield* this.#writes.once(operation, {
         group,
         untilMs,
-        withinMs: Math.min(ROUTER_LIMITS.tryMs * 2 ** silences, untilMs - reach.nowMs()),
+        withinMs: backoff(ROUTER_LIMITS.tryMs, silences, untilMs - reach.nowMs()),
       })
       if (outcome.kind !== 'failed' || isFinal(outcome, { untilMs })) return outcome
       yield* directory.follow(slot, null)
@@ -142,7 +143,7 @@ export class Router {
       const table = yield* directory.current(untilMs)
       if ('kind' in table) return table
       const group = slot === null ? CONFIGURATION_GROUP : directory.ownerOf(slot)
-      const withinMs = Math.min(ROUTER_LIMITS.tryMs * 2 ** silences, untilMs - reach.nowMs())
+      const withinMs = backoff(ROUTER_LIMITS.tryMs, silences, untilMs - reach.nowMs())
       this.#resolves.send(group)
       const isStrong = slot !== null && wish.demand !== undefined && writtenElsewhere(wish.demand, group).has(slot)
       const outcome =

@@ -4,6 +4,7 @@
  */
 import type { ShardTable } from '../../observation'
 import type { Pair, Query } from '../../statemachine'
+import { backoff } from '../../base'
 import { decodeOwnedPage, encodeOwnedScan } from '../shard-queries'
 import { all, ask, pause, type Procedure, type Reach } from '../procedure'
 import { slotOf, SLOTS, slotsIn } from '../slots'
@@ -105,7 +106,7 @@ function* gather(
     const groups = candidates(table, missing, tries === 0)
     const leftMs = wish.untilMs - reach.nowMs()
     const withinMs = Math.min(
-      ROUTER_LIMITS.tryMs * 2 ** tries,
+      backoff(ROUTER_LIMITS.tryMs, tries),
       tries === 0 ? leftMs : Math.max(leftMs, ROUTER_LIMITS.tryMs),
     )
     const isStrong =

@@ -1,5 +1,6 @@
 import type { Demand, Standing } from '../../machine'
 import type { Reply } from '../../statemachine'
+import { backoff } from '../../base'
 
 export const ROUTER_LIMITS = {
   /**
@@ -68,4 +69,4 @@ const FINAL = new Set(['too-large', 'closed', 'refused', 'malformed', 'other-lin
 export const isFinal = ({ code }: Failed, { member }: Wish): boolean =>
   FINAL.has(code) || (member !== undefined && (code === 'not-leader' || code === 'no-data'))
 
-export const pauseMs = (tries: number, max: number): number => Math.min(max, ROUTER_LIMITS.pauseMsMin * 2 ** tries)
+export const pauseMs = (tries: number, max: number): number => backoff(ROUTER_LIMITS.pauseMsMin, tries, max)

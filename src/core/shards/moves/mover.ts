@@ -2,6 +2,7 @@
  * One move, from whatever state the table and the two groups are in. It keeps nothing that the next leader would need.
  */
 import type { Move, MoveFailure, MoveProgress, ShardTable } from '../../observation'
+import { nextBackoff } from '../../base'
 import { all, currentReach, pause, type Procedure } from '../procedure'
 import { covers } from '../slots'
 import { groupOf } from '../table'
@@ -224,7 +225,7 @@ export class Mover {
       yield* pause(this.#limits.closedPauseMs)
       if ((yield* now()) - closedAtMs < closedMs) continue
       closedAtMs = null
-      closedMs = Math.min(2 * closedMs, this.#limits.closedMsMax)
+      closedMs = nextBackoff(closedMs, this.#limits.closedMsMax)
       const reopened = yield* this.#calls.step(from, { kind: 'reopen', id })
       if (reopened === null) return null
       // If the holder is another one by now, they only end slowly: the next closing is longer.

@@ -1,6 +1,7 @@
 /** How the leader of a saga's group carries it on: open an attempt, ask until its answer is known, log the answer. */
 import type { SagaSummary } from '../../observation'
 import type { Transaction } from '../../statemachine'
+import { backoff } from '../../base'
 import { currentReach, pause, type Procedure } from '../procedure'
 import { ownerOf } from '../table'
 import { isGone, type LedgerLeader } from '../transactions/leader'
@@ -60,7 +61,7 @@ export function* carryOn(id: string, leader: LedgerLeader): Procedure<void> {
         }
       }
     }
-    yield* pause(Math.min(times.pauseMinMs * 2 ** setbacks++, times.againMs))
+    yield* pause(backoff(times.pauseMinMs, setbacks++, times.againMs))
   }
 }
 

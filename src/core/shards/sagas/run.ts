@@ -1,5 +1,6 @@
 /** A client's saga: the client begins it once, and waits for its end. The saga goes on without the client. */
 import { keysOf } from '../../statemachine'
+import { nextBackoff } from '../../base'
 import { currentReach, pause, type Procedure } from '../procedure'
 import { ownerOf } from '../table'
 import { drawNonce, send, type StepFailure } from '../transactions/requests'
@@ -57,7 +58,7 @@ function* endOf(
   const reach = yield* currentReach()
   let told = ''
   const { times } = routes
-  for (let pauseMs = times.pauseMinMs; reach.nowMs() < untilMs; pauseMs = Math.min(2 * pauseMs, times.roundMs)) {
+  for (let pauseMs = times.pauseMinMs; reach.nowMs() < untilMs; pauseMs = nextBackoff(pauseMs, times.roundMs)) {
     yield* pause(pauseMs)
     const heard = yield* send(group, { kind: 'saga', id }, Math.max(untilMs - reach.nowMs(), times.graceMs))
     if (heard.kind !== 'saga') continue

@@ -1,6 +1,7 @@
 /** What a client's transactions and sagas need of its router, and how they try again. */
 import type { ShardTable } from '../../observation'
 import type { Reply, SingleOperation } from '../../statemachine'
+import { nextBackoff } from '../../base'
 import { currentReach, pause, type Procedure } from '../procedure'
 import type { CommitTimes } from './limits'
 import type { Heard } from './requests'
@@ -51,7 +52,7 @@ export function* untilSettled<Outcome extends { readonly kind: string }>(
   const reach = yield* currentReach()
   const lastStartMs = untilMs - Math.min(times.graceMs, (untilMs - reach.nowMs()) / 2)
   let locked: Outcome | null = null
-  for (let boundMs = times.pauseMinMs; ; boundMs = Math.min(2 * boundMs, times.pauseMaxMs)) {
+  for (let boundMs = times.pauseMinMs; ; boundMs = nextBackoff(boundMs, times.pauseMaxMs)) {
     const result = yield* attempt()
     if (result.kind !== 'again') return result as Outcome
     const { outcome } = result as Again<Outcome>

@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import type { SshErrorCode } from '../../../contract/ssh-connection'
-import type { Result } from '../../../core/base'
+import { nextBackoff, type Result } from '../../../core/base'
 import { figuresOf, frameReader, hostScript, type Frame, type HostFigures } from '../../../core/host'
 import type { Connection } from '../../ssh'
 
@@ -116,6 +116,6 @@ export class HostMetricsReader {
 
   private backOff(): void {
     this.nextAttemptAtMs = this.options.nowMs() + this.backoffMs
-    this.backoffMs = Math.min(2 * this.backoffMs, BACKOFF.msMax)
+    this.backoffMs = nextBackoff(this.backoffMs, BACKOFF.msMax)
   }
 }

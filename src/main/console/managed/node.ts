@@ -1,5 +1,5 @@
 /** One node of a managed cluster: its process, its state and the reason for that state. */
-import type { Failure, Result } from '../../../core/base'
+import { nextBackoff, type Failure, type Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import { PROTOCOLS, type ProtocolOptions } from '../../../core/protocols'
 import type { AgentFailureCode, FromAgent, NodeStart, ToAgent, Behaviour, LinkRule } from '../../../contract/agent'
@@ -305,7 +305,7 @@ export class Node {
     for (
       let waitMs: number = MANAGED_LIMITS.startRetryFirstMs;
       ;
-      waitMs = Math.min(waitMs * 2, MANAGED_LIMITS.startRetryMaxMs)
+      waitMs = nextBackoff(waitMs, MANAGED_LIMITS.startRetryMaxMs)
     ) {
       if (!this.isStateUnknown) this.setState('starting', null)
       const outcome = await this.attempt()

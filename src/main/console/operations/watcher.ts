@@ -1,5 +1,6 @@
 /** Repeats the recovery of each run that has one, for as long as the console runs. */
 import { isRunning, type Run } from '../../../contract/plans'
+import { backoff } from '../../../core/base'
 import { sleep } from '../platform/time/wait'
 
 const INTERVAL_MS = { min: 500, max: 600_000 }
@@ -41,7 +42,7 @@ export class Watcher {
     const { signal } = this.#closed
     this.#watched.add(id)
     for (let costlyTries = 0; ;) {
-      await sleep(Math.min(INTERVAL_MS.max, INTERVAL_MS.min * 2 ** Math.max(0, costlyTries - EAGER_TRIES)), signal)
+      await sleep(backoff(INTERVAL_MS.min, Math.max(0, costlyTries - EAGER_TRIES), INTERVAL_MS.max), signal)
       const run = this.#ports.runOf(id)
       if (signal.aborted || run?.recovery === undefined) break
       if (isRunning(run)) continue

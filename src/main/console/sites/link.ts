@@ -1,5 +1,5 @@
 /** The connection to one site. It reconnects with back-off, and carries calls and streams with qualified ids. */
-import { fail, ok, type Failure, type Result } from '../../../core/base'
+import { backoff, fail, ok, type Failure, type Result } from '../../../core/base'
 import type { KeyExchange } from '../../../core/observation'
 import type { Channel } from '../../../wire/channel'
 import { clientOver, type CallOptions } from '../../../wire/client'
@@ -236,7 +236,7 @@ export class Link {
     if (this.#closed.signal.aborted) return
     const delayMs = REFUSALS.includes(failure.code)
       ? LIMITS.refusedDelayMs
-      : Math.min(LIMITS.delayMsMax, LIMITS.delayMsMin * 2 ** this.#failures++)
+      : backoff(LIMITS.delayMsMin, this.#failures++, LIMITS.delayMsMax)
     this.#timer = setTimeout(() => void this.#connect(), delayMs * (0.75 + Math.random() / 4)).unref()
     this.#ports.onChange()
   }

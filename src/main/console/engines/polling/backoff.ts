@@ -2,6 +2,7 @@
  * A request that timed out may still occupy the server, so repeating it could use up the server's threads. Costly
  * requests back off. A driver's cheapest status request never does, so that a recovery is noticed at once.
  */
+import { nextBackoff } from '../../../../core/base'
 import type { ConnectionConfig } from '../engine'
 import { POLL_TIMEOUT_MS } from '../limits'
 
@@ -29,7 +30,7 @@ export class Backoff {
   }
 
   recordTimeout(awaitedMs: number): void {
-    this.#factor = Math.min(FACTOR_MAX, 2 * this.#factor)
+    this.#factor = nextBackoff(this.#factor, FACTOR_MAX)
     this.#untilMs =
       performance.now() +
       Math.max((this.#factor / 2) * this.#firstMsMin, Math.min(BACKOFF_MS_MAX, this.#factor * awaitedMs))

@@ -2,6 +2,7 @@
  * A session that stays open does not notice that new clients are turned away, by a limit or an expired certificate. So
  * a second connection is opened now and then, in the background.
  */
+import { backoff } from '../../../../core/base'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { timeoutError, type ConnectionError } from '../connection/errors'
 import { MemberConnection } from '../connection/member-connection'
@@ -75,7 +76,11 @@ export class ConnectionProbe {
     const waitMsMax = rejectionWaitMsMax(this.#spec, failure)
     // Each attempt is a line in the server's log, and tells nothing about applications.
     if (isOwn) return waitMsMax > 0 ? LOGIN_BACKOFF_MS.blocking : PROBE_MS.interval
-    const doubledMs = PROBE_MS.afterFailure * 2 ** Math.max(0, this.#failures - QUICK_RETRIES)
-    return Math.min(doubledMs, waitMsMax === LOGIN_BACKOFF_MS.blocking ? waitMsMax : PROBE_MS.interval)
+    const retries = Math.max(0, this.#failures - QUICK_RETRIES)
+    return backoff(
+      PROBE_MS.afterFailure,
+      retries,
+      waitMsMax === LOGIN_BACKOFF_MS.blocking ? waitMsMax : PROBE_MS.interval,
+    )
   }
 }

@@ -1,4 +1,5 @@
 /** A server logs each rejected login or handshake, and may lock the account or block the host. */
+import { nextBackoff } from '../../../../core/base'
 import type { ConnectionError } from '../connection/errors'
 import type { EngineSpec, MemberClient, PollResult } from '../engine'
 
@@ -28,7 +29,7 @@ export function withLoginBackoff(
     if (last !== null && performance.now() - last.atMs < last.waitMs) return last.result
     const result = await poll(timeoutMs, known)
     const waitMsMax = result.ok ? 0 : rejectionWaitMsMax(spec, result.connectionError)
-    const waitMs = Math.min(waitMsMax, last === null ? LOGIN_BACKOFF_MS.first : 2 * last.waitMs)
+    const waitMs = Math.min(waitMsMax, last === null ? LOGIN_BACKOFF_MS.first : nextBackoff(last.waitMs))
     rejection = waitMs === 0 ? null : { result, waitMs, atMs: performance.now() }
     return result
   }

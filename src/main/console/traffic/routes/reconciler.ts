@@ -4,7 +4,7 @@
  */
 import type { Route, RouteErrorCode, RouteStatus } from '../../../../contract/routes'
 import { formatAddress } from '../../../../contract/loopback'
-import type { Failure } from '../../../../core/base'
+import { nextBackoff, type Failure } from '../../../../core/base'
 import type { RouteFault } from '../../../../core/observation'
 import { Addresses } from './addresses'
 import { assign, type Assignment } from './balancing'
@@ -227,7 +227,7 @@ export class Reconciler {
     } catch (error) {
       const problem = failureOf(error)
       if (problem.code === 'host-unreachable') {
-        const pauseMs = Math.min(HOST_RETRY_MS_MAX, 2 * this.#hostRetry.pauseMs + 250)
+        const pauseMs = Math.min(HOST_RETRY_MS_MAX, nextBackoff(this.#hostRetry.pauseMs) + 250)
         this.#hostRetry = { atMs: performance.now() + pauseMs, pauseMs }
         this.#state = undefined
       }

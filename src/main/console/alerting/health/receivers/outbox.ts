@@ -3,6 +3,7 @@
  * delivered to it. Sends one message at a time.
  */
 import { SEVERITIES, type Receiver, type Severity } from '../../../../../contract/receivers'
+import { backoff } from '../../../../../core/base'
 import type { Delivery } from './delivery'
 import { toEntry, type Entry, type StoredEntry } from './entry'
 import { fingerprintOf, severityOf, type Letter } from './message'
@@ -218,7 +219,7 @@ export class Outbox {
   private retryLater(retryAfterMs = 0): void {
     if (this.stop.signal.aborted) return
     const { retryFirstMs, retryMsMax } = OUTBOX_LIMITS
-    const waitMs = Math.max(retryAfterMs, Math.min(retryMsMax, retryFirstMs * 2 ** (this.consecutiveFailures - 1)))
+    const waitMs = Math.max(retryAfterMs, backoff(retryFirstMs, this.consecutiveFailures - 1, retryMsMax))
     this.failure &&= { ...this.failure, retryAtMs: this.ports.nowMs() + waitMs }
     this.retry = setTimeout(() => void this.drain(), waitMs)
   }

@@ -3,6 +3,7 @@
  * responding when it fails.
  */
 import type { ProgressFacts, ProgressReason, RequestOutcome } from '../../../../../core/observation'
+import { nextBackoff } from '../../../../../core/base'
 import { withTimeoutOr } from '../../../platform/time/with-timeout'
 import type { HttpResponse } from '../../connection/http-client'
 import { BACKOFF_MS_MAX } from '../../polling/backoff'
@@ -74,7 +75,7 @@ export class ClientCheck {
     } catch (error) {
       const hasTimedOut = error instanceof Error && error.name === 'AbortError'
       this.#last = { response: null, error: failureText(error), ...(hasTimedOut && { kind: 'client' }) }
-      if (hasTimedOut) this.#timeoutMs = Math.min(BACKOFF_MS_MAX, 2 * this.#timeoutMs)
+      if (hasTimedOut) this.#timeoutMs = nextBackoff(this.#timeoutMs, BACKOFF_MS_MAX)
     }
   }
 }

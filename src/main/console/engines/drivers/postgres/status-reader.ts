@@ -1,5 +1,6 @@
 /** Reads a server's status in one statement, leaving out the parts that fail and those that are still fresh. */
 import * as v from 'valibot'
+import { nextBackoff } from '../../../../../core/base'
 import { DriverError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
 import { parseWithSchema } from '../../polling/bounded-json'
@@ -98,7 +99,7 @@ export class StatusReader {
     } catch (thrown) {
       if (!isQueryError(thrown)) throw thrown
       const [error, last] = [redactedMessage(this.#transport, thrown), this.#failures.get(part)]
-      const waitMs = last === undefined ? RETRY_MS.first : Math.min(RETRY_MS.max, 2 * last.waitMs)
+      const waitMs = last === undefined ? RETRY_MS.first : nextBackoff(last.waitMs, RETRY_MS.max)
       this.#failures.set(part, { error, waitMs, atMs: performance.now() })
       this.#transport.requests.record({ name: part, error })
       return {}
