@@ -18,6 +18,7 @@ const moduleRow = (name, modules = [], outside = [], pkg = []) =>
       'src/core',
       'src/wire',
       'src/main/config/fields',
+      'src/main/outgoing',
       ...['platform', 'options', ...modules].map((each) => `${CONSOLE}/${each}`),
       ...outside,
     ],
@@ -152,7 +153,7 @@ export const LAYERS = [
       'foresight/anomalies',
     ],
     ['src/main/text-file'],
-    ['https-proxy-agent', 'nodemailer'],
+    ['nodemailer'],
   ),
   // A cluster's spec spans the settings of several modules.
   moduleRow('clusters/resource', [], [CONSOLE, 'src/main/config']),
@@ -180,18 +181,30 @@ export const LAYERS = [
   moduleRow('operations', [], ['src/main/ssh']),
   // It tries its advice in the simulator.
   moduleRow('foresight', [], ['src/sim']),
+  // The one client for outgoing HTTP and WebSockets.
+  row('src/main/outgoing', ['src/contract/loopback', 'src/main/text-file'], true, ['ws']),
   // What every HTTP port has.
   row('src/main/listening', ['src/runtime/trust'], true),
   // The one client of a server. The command line and sites use it.
-  row('src/main/remote', ['src/contract', 'src/core', 'src/runtime/trust', 'src/wire', 'src/main/text-file'], true, [
-    'ws',
-  ]),
+  row(
+    'src/main/remote',
+    ['src/contract', 'src/core', 'src/runtime/trust', 'src/wire', 'src/main/outgoing', 'src/main/text-file'],
+    true,
+    ['ws'],
+  ),
   // How a host is reached: configuration, known keys, connections. The console and the command line use it.
   row('src/main/ssh', ['src/contract', 'src/core', 'src/main/text-file'], true, ['ssh2', 'valibot']),
   // How a Kubernetes cluster is reached: kubeconfig, API, port-forward. It shares the socket files of SSH tunnels.
   row(
     'src/main/kubernetes',
-    ['src/contract', 'src/core', 'src/main/ssh/tunnels', 'src/main/text-file', 'src/runtime/trust'],
+    [
+      'src/contract',
+      'src/core',
+      'src/main/outgoing',
+      'src/main/ssh/tunnels',
+      'src/main/text-file',
+      'src/runtime/trust',
+    ],
     true,
     ['valibot', 'ws', 'yaml'],
   ),
@@ -221,6 +234,7 @@ export const LAYERS = [
       'src/main/console',
       'src/main/installed',
       'src/main/listening',
+      'src/main/outgoing',
       'src/main/public-json',
       'src/main/static-files',
       'src/main/terminal',

@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import { ROLES, SCOPE_CLUSTERS_MAX } from '../../contract/access'
 import { hostOf, isLoopbackHost } from '../../contract/loopback'
-import { clusterReference, optional, required, secretKeys, type Source } from './fields'
+import { clusterReference, optional, required, secretKeys, textFile, type Source } from './fields'
 
 const text = v.pipe(v.string(), v.minLength(1), v.maxLength(512))
 
@@ -26,6 +26,13 @@ export const oidcSection = (source: Source) =>
     issuer: required(
       v.pipe(text, v.check(isIssuer, 'Give an https:// URL without a query. Plain HTTP is allowed only on loopback.')),
       "The provider's issuer URL.",
+    ),
+    caFile: optional(
+      v.pipe(
+        textFile(source),
+        v.check((file) => file.text.includes('-----BEGIN CERTIFICATE-----'), 'It holds no PEM certificate.'),
+      ),
+      "The authority of the provider's certificate, in PEM. It replaces the system's.",
     ),
     clientId: required(text, 'The id that the provider has registered for Quorate.'),
     ...secretKeys(source, 'clientSecret', 'the client secret'),

@@ -1,5 +1,5 @@
 /** The environment of child processes: the user's own, without variables that would change how they run. */
-const EXCLUDED_VARIABLES = ['ELECTRON_RUN_AS_NODE', 'NODE_OPTIONS', 'NODE_EXTRA_CA_CERTS']
+const EXCLUDED_VARIABLES = ['ELECTRON_RUN_AS_NODE', 'NODE_OPTIONS']
 
 export function childEnvironment(environment: NodeJS.ProcessEnv = process.env): Record<string, string> {
   const entries = Object.entries(environment).filter(

@@ -128,7 +128,7 @@ describe('the environment of child processes', () => {
         NODE_EXTRA_CA_CERTS: '/x',
         EMPTY: undefined,
       }),
-    ).toEqual({ PATH: '/bin' })
+    ).toEqual({ PATH: '/bin', NODE_EXTRA_CA_CERTS: '/x' })
   })
 })
 

@@ -1,11 +1,12 @@
 /** Requests to one API server. It only reads, and follows no redirect. */
 import { setMaxListeners } from 'node:events'
-import { Agent, request, type IncomingMessage, type RequestOptions } from 'node:http'
+import type { Agent, IncomingMessage, RequestOptions } from 'node:http'
 import { pipeline, type Duplex, type Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import * as v from 'valibot'
 import { ok } from '../../core/base'
-import { connectToServer, destinationOf, endpointOf, type Destination, type Dial } from './dial'
+import { agentOf, destinationOf, endpointOf, exchange, ProxyError, type Destination } from '../outgoing'
+import { connectToServer, type Dial } from './dial'
 import { quote, type ApiFailure, type Attempt } from './failure'
 import type { Credentials, Login } from './login'
 import { ManagedFieldsFilter } from './managed-fields'
@@ -103,36 +104,18 @@ export class ApiClient {
     signal?: AbortSignal,
   ): Promise<Attempt<Value>> {
     const { timeoutMs = REQUEST_TIMEOUT_MS } = what
-    const attempt = (credentials: Credentials, mayRepeat = true): Promise<Attempt<Value>> =>
-      new Promise((resolve, reject) => {
-        const options = this.requestOptions(credentials, what.path)
-        const sent = request({
-          ...options,
-          headers: { ...options.headers, 'accept-encoding': 'gzip' },
-          agent: this.#agentFor(credentials),
-          signal: signal ?? this.signal,
-        })
-        let canRepeat = mayRepeat
-        const timer = setTimeout(() => {
-          canRepeat = false
-          reject(Object.assign(new Error(`no response within ${timeoutMs / 1000} s`), { code: 'ETIMEDOUT' }))
-          sent.destroy()
-        }, timeoutMs).unref()
-        sent.on('close', () => clearTimeout(timer))
-        sent.on('error', (error: NodeJS.ErrnoException) => {
-          // The server may close an idle connection just as it is reused.
-          if (canRepeat && sent.reusedSocket && error.code === 'ECONNRESET') resolve(attempt(credentials, false))
-          else reject(error)
-        })
-        sent.on('response', (response) => {
-          ;[canRepeat, this.lastSocket] = [false, response.socket]
-          if (response.statusCode !== 401) return void read(bodyOf(response), response).then(resolve, reject)
-          response.resume()
-          resolve({ ok: false, error: this.refusal(what, 401, '') })
-        })
-        sent.end()
-      })
-    return this.authenticated(attempt)
+    return this.authenticated((credentials) => {
+      const { path, headers } = this.requestOptions(credentials, what.path)
+      return exchange<Attempt<Value>>(
+        { path, headers: { ...headers, 'accept-encoding': 'gzip' }, agent: this.#agentFor(credentials) },
+        { timeoutMs, signal: signal ?? this.signal, isRepeatable: true },
+        (response) => {
+          this.lastSocket = response.socket
+          if (response.statusCode === 401) return { ok: false, error: this.refusal(what, 401, '') }
+          return read(bodyOf(response), response)
+        },
+      )
+    })
   }
 
   /** Runs a request, and once more with new credentials if the server rejects them. A thrown error is the socket's. */
@@ -204,6 +187,10 @@ export class ApiClient {
 
   #socketFailure(cause: NodeJS.ErrnoException): ApiFailure {
     const reason = quote(cause.message || String(cause.code))
+    if (cause instanceof ProxyError) {
+      const hint = 'Check proxy-url in the kubeconfig, or else HTTPS_PROXY and NO_PROXY.'
+      return { cause, code: 'unreachable', message: `${this.#subject} is unreachable: ${reason}.`, hint }
+    }
     return TLS_ERROR_CODES.test(String(cause.code))
       ? {
           code: 'certificate-rejected',
@@ -219,15 +206,12 @@ export class ApiClient {
   }
 
   #agentFor(credentials: Credentials): Agent {
-    const key = [credentials.server.href, credentials.ca, credentials.certificate].join()
+    const key = [credentials.server.href, credentials.proxy?.href, credentials.ca, credentials.certificate].join()
     if (this.#pool?.key === key) return this.#pool.agent
     // Requests in flight finish on the old connections.
     for (const socket of Object.values(this.#pool?.agent.freeSockets ?? {}).flat()) socket?.destroy()
     if (this.#pool) this.#pool.agent.maxFreeSockets = 0
-    const agent = Object.assign(new Agent({ keepAlive: true, maxFreeSockets: 4 }), {
-      createConnection: (_options: unknown, done: (error: Error | null, socket?: Duplex) => void): void =>
-        void this.connect(credentials).then((socket) => done(null, socket), done),
-    })
+    const agent = agentOf(() => this.connect(credentials), { keepAlive: true, maxFreeSockets: 4 })
     return (this.#pool = { key, agent }).agent
   }
 }

@@ -4,6 +4,7 @@ import path from 'node:path'
 import * as v from 'valibot'
 import { fail, ok, present, type Result } from '../../core/base'
 import { readTextFile } from '../text-file'
+import { parseProxy } from '../outgoing'
 
 const FILE_OPTIONS = { bytesMax: 8 * 1024 * 1024, isRegular: true } as const
 const CONTEXTS_NAMED_MAX = 10
@@ -237,10 +238,10 @@ export async function resolveContext(config: Kubeconfig, given: string): Promise
   if (clusterEntry === null) return invalid(`The cluster of context ${name} is not in the kubeconfig.`)
   if (userEntry === null && context.user !== '') return invalid(`The user of context ${name} is not in the kubeconfig.`)
   const [{ cluster }, user] = [clusterEntry.entry, userEntry?.entry.user ?? v.parse(userSchema, {})]
-  const [server, proxy] = [parseUrl(cluster.server), parseUrl(cluster['proxy-url'])]
+  const [server, proxy] = [parseUrl(cluster.server), parseProxy(cluster['proxy-url'], 'https')]
   if (server === null) return invalid(`The server of context ${name} is not an https:// address.`)
   if (proxy === null && cluster['proxy-url'] !== '')
-    return invalid(`The proxy-url of context ${name} is not supported.`, 'Use an http:// or https:// proxy.')
+    return invalid(`The proxy-url of context ${name} is not supported.`, 'Use an http://, https:// or socks5:// proxy.')
   const provider = user['auth-provider']
   if (provider && !provider.config?.['id-token'])
     return invalid(`Context ${name} logs in with auth-provider, which is not supported.`, 'Use an exec plug-in.')

@@ -1,7 +1,8 @@
 /** The current settings and credentials of one context, shared by everything that uses it. */
-import { createSecureContext, type SecureContext } from 'node:tls'
+import type { SecureContext } from 'node:tls'
 import { isDeepStrictEqual } from 'node:util'
 import { fail, ok } from '../../core/base'
+import { secureContextOf } from '../outgoing'
 import { runPlugin, type PluginCredentials, type PluginOptions } from './exec-plugin'
 import type { Attempt } from './failure'
 import { readKubeconfig, resolveContext, type Context, type Machine } from './kubeconfig'
@@ -76,7 +77,7 @@ export class Login {
     if (!context.ok) return context
     const { ca, certificate, key, name } = context.value
     try {
-      const secureContext = createSecureContext({ ...(ca && { ca }), ...(certificate && { cert: certificate, key }) })
+      const secureContext = secureContextOf({ ca, ...(certificate && { cert: certificate, key }) })
       return ok({ ...context.value, secureContext })
     } catch {
       return fail(

@@ -1,7 +1,7 @@
 /** Finds the pod behind an address, as the network and the DNS of the cluster would for a pod of one namespace. */
 import { isIP } from 'node:net'
 import type { ApiClient } from './client'
-import type { Destination } from './dial'
+import type { Destination } from '../outgoing'
 import { Informer } from './informer'
 import { hasEnded, podSchema, serviceSchema, type Pod, type Service } from './objects'
 

@@ -1,8 +1,9 @@
 /** One TCP connection to a port of a pod, carried by a WebSocket to the API server. */
-import { Agent, type IncomingMessage } from 'node:http'
+import type { IncomingMessage } from 'node:http'
 import { Duplex } from 'node:stream'
 import type { WebSocket } from 'ws'
 import { ok } from '../../core/base'
+import { openWebSocket } from '../outgoing'
 import { readText, REQUEST_TIMEOUT_MS, type ApiClient } from './client'
 import { quote, type Attempt } from './failure'
 import type { ApiObject } from './objects'
@@ -49,7 +50,6 @@ export async function forwardPort(
   port: number,
   onError: (text: string) => void,
 ): Promise<Attempt<Duplex>> {
-  const { WebSocket: Socket } = await import('ws')
   const what = {
     path: `/api/v1/namespaces/${namespace}/pods/${name}/portforward?ports=${port}`,
     privilege: `get and create pods/portforward in namespace ${namespace}`,
@@ -57,10 +57,10 @@ export async function forwardPort(
   return client.authenticated(async (credentials) => {
     const connection = await client.connect(credentials)
     const { path, headers } = client.requestOptions(credentials, what.path)
-    const socket = new Socket(`ws://${credentials.server.host}${path}`, PROTOCOL, {
-      agent: Object.assign(new Agent(), { createConnection: () => connection }),
+    const socket = await openWebSocket(`ws://${credentials.server.host}${path}`, connection, {
+      protocol: PROTOCOL,
       headers: headers as Record<string, string>,
-      handshakeTimeout: REQUEST_TIMEOUT_MS,
+      timeoutMs: REQUEST_TIMEOUT_MS,
       maxPayload: MESSAGE_BYTES_MAX,
       perMessageDeflate: false,
     })

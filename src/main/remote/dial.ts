@@ -1,11 +1,8 @@
 /** Opens a channel to the console of a `quorate serve`. */
 import type { IncomingMessage } from 'node:http'
-import { connect as connectTcp, isIP, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { connect as connectTls } from 'node:tls'
 import type { WebSocket } from 'ws'
 import {
-  hostOf,
   isLoopbackHost,
   isTokenText,
   LOOPBACK_PROTOCOL,
@@ -18,6 +15,7 @@ import type { KeyExchange } from '../../core/observation'
 import { keyExchangeOf, keyExchangeOptions, postQuantumFailure } from '../../runtime/trust'
 import { webSocketChannel, type Channel } from '../../wire/channel'
 import { readTextFile } from '../text-file'
+import { destinationOf, openConnection, openWebSocket, ProxyError, proxyFor, startTls } from '../outgoing'
 import { connectionFailure, handshakeFailure, serverVersion } from './failures'
 import { parseServerUrl } from './server-url'
 
@@ -25,7 +23,7 @@ export interface DialOptions {
   /** The address of the server's page, with its sub-path. */
   readonly url: string | URL
   readonly token: string
-  /** The PEM text, or the file, of the authorities to trust instead of the public ones. */
+  /** The PEM text, or the file, of the authorities to trust instead of the system's. */
   readonly ca?: string | null | undefined
   readonly caFile?: string | null | undefined
   /** Opens the connection instead of TCP, e.g. over SSH. It must be encrypted. */
@@ -52,7 +50,7 @@ export async function dialServer(options: DialOptions, signal?: AbortSignal): Pr
   if (!parsed.ok) return parsed
   const url = parsed.value
   const isTls = url.protocol === 'https:'
-  const to = { host: hostOf(url), port: Number(url.port || (isTls ? 443 : 80)) }
+  const to = destinationOf(url)
   if (!isTls && !options.tunnel && !isLoopbackHost(to.host))
     return fail(
       'insecure-url',
@@ -65,27 +63,17 @@ export async function dialServer(options: DialOptions, signal?: AbortSignal): Pr
   if (unmet !== null) return { ok: false, error: unmet }
   const ca = await readAuthorities(options)
   if (!ca.ok) return ca
-  const { WebSocket } = await import('ws')
-  const opened = options.tunnel ? await options.tunnel(to) : ok(connectTcp({ ...to, noDelay: true }))
+  const opened = await connect(url, ca.value, options.tunnel, signal)
   if (!opened.ok) return opened
-  const transport = opened.value
-  const stream = isTls
-    ? connectTls({
-        socket: transport,
-        host: to.host,
-        ca: ca.value,
-        ...keyExchangeOptions(),
-        ...(isIP(to.host) === 0 && { servername: to.host }),
-      })
-    : transport
-  const socket = new WebSocket(loopbackSocketUrl(url), [LOOPBACK_PROTOCOL], {
-    createConnection: () => stream as Socket,
+  const { transport, stream, untilMs } = opened.value
+  const socket = await openWebSocket(loopbackSocketUrl(url), stream, {
+    protocol: LOOPBACK_PROTOCOL,
+    timeoutMs: untilMs - performance.now(),
     maxPayload: MESSAGE_BYTES_MAX,
     headers: { Authorization: `Bearer ${options.token}`, [PROTOCOL_HEADER]: String(PROTOCOL_VERSION) },
   })
   return new Promise((resolve) => {
     const settle = (result: Result<ServerConnection>): void => {
-      clearTimeout(timer)
       signal?.removeEventListener('abort', onTimeout)
       resolve(result)
       if (result.ok) return
@@ -93,7 +81,6 @@ export async function dialServer(options: DialOptions, signal?: AbortSignal): Pr
       transport.destroy()
     }
     const onTimeout = (): void => settle(connectionFailure(url, { code: 'ETIMEDOUT', message: '' }))
-    const timer = setTimeout(onTimeout, HANDSHAKE_TIMEOUT_MS)
     const onError = (error: NodeJS.ErrnoException): void => settle(connectionFailure(url, error))
     socket.on('error', onError)
     transport.on('error', onError)
@@ -117,6 +104,31 @@ export async function dialServer(options: DialOptions, signal?: AbortSignal): Pr
     if (signal?.aborted) onTimeout()
     else signal?.addEventListener('abort', onTimeout)
   })
+}
+
+/** `untilMs` is the deadline of the whole handshake. A tunnel has its own, since it may prompt. */
+async function connect(
+  url: URL,
+  ca: string | undefined,
+  tunnel: DialOptions['tunnel'],
+  signal?: AbortSignal,
+): Promise<Result<{ transport: Duplex; stream: Duplex; untilMs: number }>> {
+  const [to, isTls] = [destinationOf(url), url.protocol === 'https:']
+  const tunnelled = await tunnel?.(to)
+  if (tunnelled?.ok === false) return tunnelled
+  const untilMs = performance.now() + HANDSHAKE_TIMEOUT_MS
+  const deadline = () => ({ timeoutMs: untilMs - performance.now(), signal })
+  try {
+    // Without TLS, a proxy would see the token.
+    const transport = tunnelled?.value ?? (await openConnection(to, isTls ? proxyFor(url) : null, deadline()))
+    transport.on('error', () => undefined)
+    const stream = isTls ? await startTls(transport, to.host, { ca, ...keyExchangeOptions() }, deadline()) : transport
+    return ok({ transport, stream, untilMs })
+  } catch (error) {
+    if (error instanceof ProxyError)
+      return fail('unreachable', `${url.host} cannot be reached: ${error.message}.`, error.hint)
+    return connectionFailure(url, signal?.aborted ? { code: 'ETIMEDOUT', message: '' } : (error as Error))
+  }
 }
 
 async function readAuthorities({ ca, caFile }: DialOptions): Promise<Result<string | undefined>> {

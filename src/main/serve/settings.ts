@@ -75,6 +75,7 @@ export function signInSettings({ server, oidc }: Pick<Config, 'server' | 'oidc'>
           clientAuthMethod: 'client_secret_basic',
           groupsClaim: 'groups',
           ...oidc,
+          ca: oidc.caFile?.text,
           clientSecret: secretOf(oidc, 'clientSecret') ?? null,
         }
       : null,

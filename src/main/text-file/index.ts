@@ -80,12 +80,12 @@ export async function readTextFile(file: string, options: ReadOptions): Promise<
 /** For the many small files that a configuration refers to, which a schema reads while it validates. */
 export function readRegularTextFileSync(
   file: string,
-  { bytesMax }: Pick<ReadOptions, 'bytesMax'>,
+  { bytesMax, ...decoding }: Pick<ReadOptions, 'bytesMax' | 'isLenient'>,
 ): Result<string, ReadCode | 'not-text'> {
   try {
     const found = statSync(file)
     if (!found.isFile()) return fail('read-failed', `${file} is not a regular file.`)
-    return found.size > bytesMax ? sizeFailure(file, bytesMax) : decodeText(readFileSync(file), file)
+    return found.size > bytesMax ? sizeFailure(file, bytesMax) : decodeText(readFileSync(file), file, decoding)
   } catch (error) {
     return readFailure(file, error)
   }

@@ -1,14 +1,17 @@
 /** Sign-in through an OpenID provider: the authorization code flow with PKCE, and the mapping of groups to roles. */
-import type { Configuration } from 'openid-client'
+import type { Configuration, CustomFetch } from 'openid-client'
 import { accessOf, ROLES, type Role } from '../../../contract/access'
 import type { SignInError } from '../../../contract/loopback'
 import { fail, ok, type Result } from '../../../core/base'
 import type { Caller } from '../../../wire/handlers'
 import { newToken } from '../../listening'
+import { readBody, send } from '../../outgoing'
 import type { Person } from './sessions'
 
 export interface OidcSettings {
   readonly issuer: string
+  /** PEM. It replaces the system's authorities. */
+  readonly ca?: string | undefined
   readonly clientId: string
   /** Null for a public client. */
   readonly clientSecret: string | null
@@ -28,7 +31,8 @@ export interface Attempt {
   readonly verifier: string
 }
 
-const REQUEST_TIMEOUT_S = 5
+const REQUEST_TIMEOUT_MS = 5_000
+const RESPONSE_BYTES_MAX = 1024 * 1024
 const DISCOVERY_KEPT_MS = 10 * 60_000
 const DEFAULT_SCOPES = ['profile', 'email', 'groups']
 const NAME_CLAIMS = ['preferred_username', 'email', 'sub']
@@ -126,12 +130,37 @@ export class Oidc {
   }
 }
 
-async function discover({ issuer, clientId, clientSecret, clientAuthMethod }: OidcSettings): Promise<Configuration> {
+/** The library sends only forms. Like `fetch`, this fails with a TypeError, which the library passes on. */
+const fetchTrusting =
+  (ca: string | undefined): CustomFetch =>
+  (url, { method, headers, body }) => {
+    const form = body instanceof URLSearchParams ? body.toString() : undefined
+    const request = { method, headers, body: form, ca, timeoutMs: REQUEST_TIMEOUT_MS }
+    return send(
+      new URL(url),
+      request,
+      async (response) =>
+        new Response(String(await readBody(response, RESPONSE_BYTES_MAX)) || null, {
+          status: response.statusCode ?? 0,
+          headers: Object.fromEntries(Object.entries(response.headers).map(([name, value]) => [name, String(value)])),
+        }),
+    ).catch((cause: unknown) => {
+      throw new TypeError('the request failed', { cause })
+    })
+  }
+
+async function discover({
+  issuer,
+  ca,
+  clientId,
+  clientSecret,
+  clientAuthMethod,
+}: OidcSettings): Promise<Configuration> {
   const client = await import('openid-client')
   const withSecret = clientAuthMethod === 'client_secret_post' ? client.ClientSecretPost : client.ClientSecretBasic
   const url = new URL(issuer)
   return client.discovery(url, clientId, undefined, clientSecret === null ? client.None() : withSecret(clientSecret), {
-    timeout: REQUEST_TIMEOUT_S,
+    [client.customFetch]: fetchTrusting(ca),
     // The configuration allows plain HTTP only on loopback.
     execute: url.protocol === 'http:' ? [client.allowInsecureRequests] : [],
   })

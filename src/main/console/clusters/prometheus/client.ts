@@ -2,11 +2,17 @@
 import * as v from 'valibot'
 import type { PrometheusCode, PrometheusSource } from '../../../../contract/prometheus'
 import { fail, ok, type Result } from '../../../../core/base'
-import { HttpClient, type HttpResponse } from '../../engines/connection/http-client'
+import {
+  basicAuthorization,
+  DeadlineError,
+  destinationOf,
+  Origin,
+  ProxyError,
+  readBody,
+  TooLargeError,
+} from '../../../outgoing'
 import { loadTls } from '../../engines/connection/tls'
 import type { Tunnel, Tunnels } from '../../engines/ports'
-import { splitEndpoint } from '../../engines/connection/transport'
-import { DriverError } from '../../engines/connection/errors'
 import { LIMITS } from './limits'
 
 export interface Row {
@@ -49,7 +55,8 @@ export class PrometheusClient {
   readonly #tunnels: Tunnels | null
   /** An LRU cache by query and time. The most recently used tile is last. */
   readonly #tiles = new Map<string, Tile>()
-  #connection: { readonly pages: HttpClient; readonly tunnel: Tunnel | null } | null = null
+  #origin: Origin | null = null
+  #tunnel: Tunnel | null = null
   #isClosed = false
 
   constructor(source: PrometheusSource, secret: string, tunnels: Tunnels | null, nowMs: () => number) {
@@ -83,32 +90,32 @@ export class PrometheusClient {
       step: seconds(stepMs),
       timeout: seconds(LIMITS.queryTimeoutMs),
     })
-    if (this.#connection === null) {
-      const tls = await loadTls(
-        protocol === 'https:' ? { ca: this.#source.ca || null, certificate: null, key: null, serverName: null } : null,
-        this.#nowMs(),
-      )
-      if (!tls.ok) return fail('prometheus-unreachable', tls.error.message, tls.error.hint)
-      if (!this.#isClosed) this.#connection ??= this.#open(tls.value)
-    }
-    const connection = this.#connection
-    if (connection === null) return fail('prometheus-unreachable', `${host} is no longer queried.`)
+    const tls = await loadTls(
+      this.#origin === null && protocol === 'https:'
+        ? { ca: this.#source.ca || null, certificate: null, key: null, serverName: null }
+        : null,
+      this.#nowMs(),
+    )
+    if (!tls.ok) return fail('prometheus-unreachable', tls.error.message, tls.error.hint)
+    if (this.#isClosed) return fail('prometheus-unreachable', `${host} is no longer queried.`)
     try {
-      return this.#parseResponse(
-        await connection.pages.get(
-          `${pathname.replace(/\/+$/, '')}/api/v1/query_range?${parameters.toString()}`,
-          LIMITS.queryTimeoutMs,
-        ),
+      return await (this.#origin ??= this.#open(tls.value?.ca ?? undefined)).request(
+        `${pathname.replace(/\/+$/, '')}/api/v1/query_range?${parameters.toString()}`,
+        { headers: { 'accept-encoding': 'gzip', ...this.#login() } },
+        async (response) =>
+          this.#parseResponse(response.statusCode ?? 0, String(await readBody(response, LIMITS.answerBytesMax))),
       )
     } catch (error) {
-      const { code = 'the connection ended', name } = error as NodeJS.ErrnoException
-      if (connection.tunnel?.failure)
-        return fail('prometheus-unreachable', connection.tunnel.failure.message, connection.tunnel.failure.hint)
-      if (error instanceof DriverError || code === 'ERR_BUFFER_TOO_LARGE')
+      const { code = 'the connection ended' } = error as NodeJS.ErrnoException
+      const failure = this.#tunnel?.failure
+      if (failure) return fail('prometheus-unreachable', failure.message, failure.hint)
+      if (error instanceof ProxyError)
+        return fail('prometheus-unreachable', `${host} cannot be reached: ${error.message}.`, error.hint)
+      if (error instanceof TooLargeError)
         return fail('prometheus-strange', `The response of ${host} is too large.`, 'Narrow the label selector.')
       if (code === 'ERR_INVALID_CHAR')
         return fail('prometheus-refused', 'The token contains characters that HTTP cannot carry.', 'Paste it again.')
-      if (name === 'AbortError')
+      if (error instanceof DeadlineError)
         return fail(
           'prometheus-unreachable',
           `${host} did not respond within ${seconds(LIMITS.queryTimeoutMs)} s.`,
@@ -126,21 +133,28 @@ export class PrometheusClient {
 
   close(): void {
     this.#isClosed = true
-    this.#connection?.pages.close()
-    this.#connection?.tunnel?.close()
-    this.#connection = null
+    this.#origin?.close()
+    this.#tunnel?.close()
+    this.#tunnel = null
   }
 
-  #open(tls: ConstructorParameters<typeof HttpClient>[1]['tls']) {
-    const endpoint = `${this.#url.hostname}:${this.#url.port || (tls === null ? 80 : 443)}`
-    const tunnel = this.#tunnels?.open(splitEndpoint(endpoint)) ?? null
+  #open(ca: string | undefined): Origin {
+    this.#tunnel = this.#tunnels?.open(destinationOf(this.#url)) ?? null
+    return new Origin(this.#url, {
+      ca,
+      socketPath: this.#tunnel?.file,
+      timeoutMs: LIMITS.queryTimeoutMs,
+      keepAlive: true,
+    })
+  }
+
+  #login(): Record<string, string> {
     const { user } = this.#source
-    const login =
-      user !== '' ? { auth: { user, password: this.#secret } } : this.#secret === '' ? {} : { token: this.#secret }
-    return { tunnel, pages: new HttpClient(endpoint, { tls, tunnel }, { bytesMax: LIMITS.answerBytesMax, ...login }) }
+    if (user !== '') return { authorization: basicAuthorization(user, this.#secret) }
+    return this.#secret === '' ? {} : { authorization: `Bearer ${this.#secret}` }
   }
 
-  #parseResponse({ status, text }: HttpResponse): Rows {
+  #parseResponse(status: number, text: string): Rows {
     const { host } = this.#url
     if (status === 401 || status === 403)
       return fail(

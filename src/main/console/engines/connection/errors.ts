@@ -192,11 +192,11 @@ function serverCertificateError(endpoint: string, what: string, hint: string): C
   return connectionError('certificate-rejected', 'auth-failed', 'tls', `The certificate of ${endpoint} ${what}.`, hint)
 }
 
-/** Converts a TLS handshake error. `hasClientCertificate` is true if one was offered. */
+/** Converts a TLS handshake error. `given` has the CA and the client certificate that were used. */
 export function fromTlsError(
   endpoint: string,
   error: NodeJS.ErrnoException,
-  hasClientCertificate: boolean,
+  given: { readonly ca?: unknown; readonly certificate?: unknown },
   spec: EngineDescription,
 ): ConnectionError {
   const code = error.code ?? ''
@@ -213,10 +213,10 @@ export function fromTlsError(
       rejectsClients: true,
     }
   }
-  if (SELF_SIGNED.includes(code)) {
+  if (SELF_SIGNED.includes(code) || (UNKNOWN_ISSUER.includes(code) && !given.ca)) {
     return serverCertificateError(
       endpoint,
-      'is signed by an authority that was not provided',
+      `is signed by an authority that was not provided${given.ca ? '' : ', and that the system does not trust'}`,
       'Specify the CA file that the cluster was set up with, or the self-signed certificate itself.',
     )
   }
@@ -237,7 +237,7 @@ export function fromTlsError(
   if (PEER_ALERT.test(`${code} ${error.message}`)) {
     const rejects = (message: string, hint: string): ConnectionError =>
       connectionError('certificate-rejected', 'auth-failed', 'tls', message, hint)
-    return hasClientCertificate
+    return given.certificate
       ? rejects(
           `${endpoint} rejects the provided client certificate.`,
           'Specify a certificate that the CA of the cluster issued for client authentication.',

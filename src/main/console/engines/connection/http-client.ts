@@ -1,11 +1,10 @@
-/** HTTP client for a member, using the cluster's certificates and tunnel. Redirects are never followed. */
-import { Agent as HttpAgent, request as httpRequest, type ClientRequest } from 'node:http'
-import { Agent as HttpsAgent, request as httpsRequest } from 'node:https'
+/** HTTP requests to a member, with the cluster's certificates and tunnel, and never through a proxy. */
+import type { Agent, ClientRequest, IncomingMessage } from 'node:http'
 import { connect, type NetConnectOpts, type Socket } from 'node:net'
 import { connect as connectTls, TLSSocket, type DetailedPeerCertificate } from 'node:tls'
-import { gunzipSync } from 'node:zlib'
 import { isSocketFile } from '../../../../contract/engines'
 import { resetOnDestroy } from '../../../ssh/reset'
+import { abortError, DeadlineError, directAgent, exchange, readBody, TooLargeError } from '../../../outgoing'
 import type { ConnectionConfig } from '../engine'
 import { POLL_RESPONSE_BYTES_MAX, CHAIN_LENGTH_MAX } from '../limits'
 import { tlsOptionsOf } from './tls'
@@ -45,21 +44,10 @@ export interface HttpClientOptions {
 
 /** A slow request delays no other while fewer than this many are in flight. */
 const CONNECTIONS_MAX = 4
-const CHUNK_BYTES = { min: 1_024, max: 1024 * 1024 } as const
-
-/** The gzip trailer holds the uncompressed size. With a chunk of that size, zlib need not concatenate buffers. */
-function decompress(body: Buffer, bytesMax: number): Buffer {
-  const declaredBytes = body.length < 4 ? 0 : body.readUInt32LE(body.length - 4)
-  return gunzipSync(body, {
-    maxOutputLength: bytesMax,
-    chunkSize: Math.min(CHUNK_BYTES.max, declaredBytes + CHUNK_BYTES.min),
-  })
-}
 
 export class HttpClient {
   readonly #endpoint: string
-  readonly #isSecure: boolean
-  readonly #agent: HttpAgent
+  readonly #agent: Agent
   readonly #socketPath: string | undefined
   readonly #options: HttpClientOptions
   readonly #mayChange: boolean
@@ -78,20 +66,14 @@ export class HttpClient {
     options: HttpClientOptions = {},
   ) {
     this.#endpoint = endpoint
-    this.#isSecure = tls !== null
     this.#socketPath = tunnel?.file ?? (isSocketFile(endpoint) ? endpoint : undefined)
     this.#options = options
     this.#mayChange = mayChange
     this.#onClosed = onClosed
-    this.#agent =
-      tls === null
-        ? new HttpAgent({ keepAlive: true, maxSockets: CONNECTIONS_MAX })
-        : new HttpsAgent({
-            keepAlive: options.handshake !== 'each-time',
-            maxSockets: CONNECTIONS_MAX,
-            maxCachedSessions: 0,
-            ...tlsOptionsOf(tls, splitEndpoint(endpoint).host),
-          })
+    this.#agent = directAgent(tls && tlsOptionsOf(tls, splitEndpoint(endpoint).host), {
+      keepAlive: tls === null || options.handshake !== 'each-time',
+      maxSockets: CONNECTIONS_MAX,
+    })
     this.#tunnel = tunnel
     if (tls !== null && mayChange)
       Object.assign(this.#agent, {
@@ -134,61 +116,32 @@ export class HttpClient {
     }
     const line = `${options.method} ${path}`
     assertMaySend({ mayChange: this.#mayChange }, reads.test(line), line)
-    const request = (this.#isSecure ? httpsRequest : httpRequest)(options)
-    if (!reads.test(line)) this.#commands.add(request)
-    let timer: NodeJS.Timeout | undefined
-    const received = new Promise<Omit<HttpResponse, 'text'> & { readonly body: Buffer; readonly isPacked: boolean }>(
-      (resolve, reject) => {
-        const stop = (error: Error): void => {
-          reject(error)
-          this.#abandon(request)
-        }
-        // AbortSignal.timeout would wake the process and create an error for each request, long after its response.
-        timer = setTimeout(
-          () => {
-            stop(Object.assign(new Error('The operation was aborted'), { name: 'AbortError', code: 'ABORT_ERR' }))
-          },
-          Math.max(0, timeoutMs),
-        ).unref()
-        request
-          .on('error', reject)
-          .on('response', (response) => {
-            const head = {
-              status: response.statusCode ?? 0,
-              dateMs: Date.parse(response.headers.date ?? ''),
-              certificateEndsAtMs: certificateChainExpiryMs(response.socket),
-              isPacked: response.headers['content-encoding'] === 'gzip',
-            }
-            const parts: Buffer[] = []
-            let bytes = 0
-            const { socket } = response
-            response
-              .on('error', reject)
-              .on('end', () => {
-                resolve({ ...head, body: Buffer.concat(parts) })
-                // The server has closed its side. Node would otherwise send a shutdown and wait for it.
-                if (!request.shouldKeepAlive) socket.destroy()
-                else if (!request.reusedSocket) this.#reportLossOf(socket)
-              })
-              .on('data', (part: Buffer) => {
-                if ((bytes += part.length) > bytesMax)
-                  stop(new DriverError(responseTooLargeError(this.#endpoint, bytesMax)))
-                else parts.push(part)
-              })
-            request.off('close', endedEarly)
-          })
-          .on('close', endedEarly)
-          .end(post?.body)
-        function endedEarly(): void {
-          reject(new Error('the connection closed before the response was complete'))
-        }
-      },
-    )
-    const { body, isPacked, ...head } = await received.finally(() => {
-      clearTimeout(timer)
-      this.#commands.delete(request)
-    })
-    return { ...head, text: (isPacked ? decompress(body, bytesMax) : body).toString('utf8') }
+    let sent: ClientRequest | undefined
+    const onStart = (request: ClientRequest): void => {
+      sent = request
+      if (!reads.test(line)) this.#commands.add(request)
+    }
+    const read = async (response: IncomingMessage): Promise<HttpResponse> => {
+      const { socket, statusCode: status = 0 } = response
+      const certificateEndsAtMs = certificateChainExpiryMs(socket)
+      response.on('end', () => {
+        // The server has closed its side. Node would otherwise send a shutdown and wait for it.
+        if (!sent?.shouldKeepAlive) socket.destroy()
+        else if (!sent.reusedSocket) this.#reportLossOf(socket)
+      })
+      const text = String(await readBody(response, bytesMax))
+      return { status, text, dateMs: Date.parse(response.headers.date ?? ''), certificateEndsAtMs }
+    }
+    try {
+      const onAbandon = (request: ClientRequest): void => this.#abandon(request)
+      return await exchange(options, { body: post?.body, timeoutMs, onStart, onAbandon }, read)
+    } catch (error) {
+      if (error instanceof TooLargeError) throw new DriverError(responseTooLargeError(this.#endpoint, bytesMax))
+      // Drivers take ETIMEDOUT for a connection that was never made.
+      throw error instanceof DeadlineError ? abortError() : error
+    } finally {
+      if (sent) this.#commands.delete(sent)
+    }
   }
 
   /** Like `get`, for an optional request: resolves to null on any failure, and for a while after a timeout. */

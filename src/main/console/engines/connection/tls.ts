@@ -5,6 +5,7 @@ import { checkServerIdentity, type ConnectionOptions } from 'node:tls'
 import type { Target, Verification } from '../../../../contract/engines'
 import { fail, ok, type Result } from '../../../../core/base'
 import { readTextFile } from '../../../text-file'
+import { withAuthorities } from '../../../outgoing'
 import { PEM_BYTES_MAX } from '../limits'
 
 export interface TlsMaterial {
@@ -21,14 +22,14 @@ export function tlsOptionsOf(
   host: string,
 ): ConnectionOptions {
   const name = serverName ?? host
-  return {
+  return withAuthorities({
     servername: isIP(name) === 0 ? name : '',
     rejectUnauthorized: verify !== 'none',
     checkServerIdentity: (_host, peerCertificate) =>
       verify === 'full' ? checkServerIdentity(name, peerCertificate) : undefined,
     ...(ca !== null && { ca }),
     ...(certificate !== null && key !== null && { cert: certificate, key }),
-  }
+  })
 }
 
 type PemResult<Value> = Result<Value, 'bad-certificate'>

@@ -141,7 +141,7 @@ function handshake(
     }, timeoutMs)
     const failed = (error: NodeJS.ErrnoException): void => {
       clearTimeout(timer)
-      resolve({ ok: false, connectionError: fromTlsError(endpoint, error, tls.certificate !== null, spec) })
+      resolve({ ok: false, connectionError: fromTlsError(endpoint, error, tls, spec) })
     }
     secure.once('secureConnect', () => {
       clearTimeout(timer)
@@ -187,7 +187,7 @@ function greet(
     socket.on('close', done)
     socket.on('error', (error: NodeJS.ErrnoException) => {
       if (tls === null || bytes > 0 || error.code === 'ECONNRESET') done()
-      else finish({ ok: false, connectionError: fromTlsError(endpoint, error, tls.certificate !== null, spec) })
+      else finish({ ok: false, connectionError: fromTlsError(endpoint, error, tls, spec) })
     })
     socket.write(greetingRequest(spec, host), 'latin1')
   })

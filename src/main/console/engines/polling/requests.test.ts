@@ -26,7 +26,7 @@ const TOY: EngineSpec = {
 const auth = { user: 'u', password: 'hunter2' }
 const REJECTED = authFailedError('a:1', auth)
 const REFUSED = connectionRefusedError('a:1')
-const EXPIRED = fromTlsError('a:1', Object.assign(new Error('expired'), { code: 'CERT_HAS_EXPIRED' }), false, TOY)
+const EXPIRED = fromTlsError('a:1', Object.assign(new Error('expired'), { code: 'CERT_HAS_EXPIRED' }), {}, TOY)
 const failing = (failure: ConnectionError) => vi.fn((): Promise<void> => Promise.reject(new DriverError(failure)))
 const never = () => new Promise<void>(() => undefined)
 

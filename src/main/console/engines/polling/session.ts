@@ -65,7 +65,7 @@ function toConnectionError(
   if (SOCKET_ERROR_CODES.test(String(error.code)) || (error.syscall === 'connect' && isSocketFile(endpoint)))
     return fromSocketError(endpoint, error)
   if (access.tls !== null && TLS_ERROR_CODES.test(String(error.code)))
-    return fromTlsError(endpoint, error, access.tls.certificate !== null, spec)
+    return fromTlsError(endpoint, error, access.tls, spec)
   if (['ECONNRESET', 'EPIPE'].includes(String(error.code)))
     return badResponseError(endpoint, spec, 'the connection closed before the response was complete')
   const path = isValiError(error) ? error.issues[0].path?.map(({ key }) => String(key)).join('.') : undefined

@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { temporaryFolder } from '../../../../../test/integration/support/folders'
+import { serveHttp } from '../../../../../test/integration/support/mock-servers'
 import { packageFor, readNode } from './node-package'
 
 it('a host gets the Node of the lockfile for its processor, if its C library is new enough', () => {
@@ -58,15 +59,13 @@ it.skipIf(process.platform === 'win32')(
     // Where npm fails, Node's own releases are asked.
     const content = readFileSync(archive)
     rmSync(archive)
-    const releases = vi.spyOn(globalThis, 'fetch').mockImplementation(() => Promise.resolve(new Response(content)))
-    onTestFinished(() => releases.mockRestore())
+    const releases = await serveHttp((_request, response) => response.end(content))
+    vi.stubEnv('NODEJS_ORG_MIRROR', releases.url.origin)
+    onTestFinished(() => void vi.unstubAllEnvs())
     expect(await readNode(wanted, onFetch)).toEqual(right)
-    expect(releases.mock.lastCall?.[0]).toHaveProperty(
-      'pathname',
-      expect.stringContaining('/v1.0.0/node-v1.0.0-other.tar.gz'),
-    )
+    expect(releases.requests[0]?.url).toBe('/v1.0.0/node-v1.0.0-other.tar.gz')
     expect(await readNode({ ...wanted, sha256: 'other' }, onFetch)).toMatchObject(wrong)
-    releases.mockRejectedValue(new Error('offline'))
+    releases.server.close()
     expect(await readNode(wanted, onFetch)).toMatchObject({
       error: { message: 'node-other@1.0.0 could not be fetched.' },
     })

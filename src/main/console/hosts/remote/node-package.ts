@@ -11,6 +11,7 @@ import path from 'node:path'
 import { promisify } from 'node:util'
 import { fail, ok, type Result } from '../../../../core/base'
 import { isPackaged } from '../../../installed'
+import { download } from '../../../outgoing'
 
 export interface NodePackage {
   readonly name: string
@@ -137,20 +138,10 @@ async function fromReleases(wanted: NodePackage, folder: string): Promise<Binary
   const url = new URL(
     `${process.env['NODEJS_ORG_MIRROR'] ?? 'https://nodejs.org/dist'}/v${wanted.version}/${releaseOf(wanted)}.tar.gz`,
   )
-  const response = await fetch(url, { signal: AbortSignal.timeout(FETCH_TIMEOUT_MS) })
   const archive = path.join(folder, 'release.tar.gz')
-  await writeFile(archive, bodyOf(response))
+  await writeFile(archive, await download(url, { timeoutMs: FETCH_TIMEOUT_MS }, BYTES_MAX))
   const program = await readBinary(archive)
   return sha256(program) === wanted.sha256
     ? ok(program)
     : notFetched(wanted, `${url.host} sent a ${releaseOf(wanted)} with the wrong hash.`)
-}
-
-async function* bodyOf(response: Response): AsyncGenerator<Uint8Array> {
-  let bytes = 0
-  for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
-    bytes += chunk.length
-    if (bytes > BYTES_MAX) throw new Error('The download is too large.')
-    yield chunk
-  }
 }

@@ -1,20 +1,21 @@
 import * as v from 'valibot'
-import { afterEach, expect, it, vi } from 'vitest'
+import { expect, it } from 'vitest'
+import { serveHttp } from '../../../../../test/integration/support/mock-servers'
 import { SETTINGS_DEFAULTS, settingsSchema } from '../../../../contract/system'
 import { createNotices } from './notices'
 import { UpdateChecker } from './updates'
 
-const [updatesUrl, url] = ['https://example.org/latest.json', 'https://example.org/releases']
-afterEach(() => void vi.restoreAllMocks())
+const url = 'https://example.org/releases'
 
-async function told(answer: object, running = '1.9.0', settings = { updatesUrl }) {
-  vi.spyOn(globalThis, 'fetch').mockResolvedValue(Response.json(answer))
+async function told(answer: object, running = '1.9.0', settings?: { updatesUrl: string }) {
+  const server = await serveHttp((_request, response) => response.end(JSON.stringify(answer)))
   const notices = createNotices(
     () => 0,
     () => undefined,
   )
   const updates = new UpdateChecker(running, notices)
-  await updates.applySettings(settings)
+  await updates.applySettings(settings ?? { updatesUrl: server.url.href })
+  expect(server.requests).toHaveLength(settings ? 0 : 1)
   const sentences = notices.list().map(({ sentence }) => sentence)
   await updates.applySettings(SETTINGS_DEFAULTS)
   expect(notices.list()).toEqual([])
@@ -24,7 +25,6 @@ async function told(answer: object, running = '1.9.0', settings = { updatesUrl }
 it('nobody is asked by default, nor with the settings of an earlier version', async () => {
   for (const settings of [SETTINGS_DEFAULTS, v.parse(settingsSchema, { ...SETTINGS_DEFAULTS, updatesUrl: undefined })])
     expect(await told({ version: '2.0.0', url }, '1.0.0', settings)).toEqual([])
-  expect(fetch).not.toHaveBeenCalled()
 })
 
 it('only a newer version is told, with its link', async () => {
@@ -44,7 +44,10 @@ it('an answer that cannot be true gives no link', async () => {
     { filler: 'x'.repeat(70_000) },
   ]) {
     expect(await told({ version: '2.0.0', url, ...odd })).toEqual([
-      { key: 'notice.update-unknown', parameters: { address: updatesUrl } },
+      {
+        key: 'notice.update-unknown',
+        parameters: { address: expect.stringMatching(/^http:\/\/localhost:\d+\/$/) as unknown },
+      },
     ])
   }
 })

@@ -4,6 +4,7 @@
  */
 import * as v from 'valibot'
 import type { Settings } from '../../../../contract/system'
+import { readBody, send } from '../../../outgoing'
 import type { Notices } from './notices'
 
 const LIMITS = { everyMs: 24 * 3_600_000, timeoutMs: 30_000, bytesMax: 64 * 1024, linkCharactersMax: 2_048 } as const
@@ -22,16 +23,8 @@ function isNewer(release: string, running: string): boolean {
 }
 
 async function readRelease(address: string, stop: AbortSignal): Promise<v.InferOutput<typeof releaseSchema>> {
-  // A redirect could downgrade from HTTPS.
-  const response = await fetch(address, {
-    redirect: 'error',
-    signal: AbortSignal.any([stop, AbortSignal.timeout(LIMITS.timeoutMs)]),
-  })
-  let content = Buffer.alloc(0)
-  for await (const chunk of response.body ?? []) {
-    content = Buffer.concat([content, chunk as Uint8Array])
-    if (content.length > LIMITS.bytesMax) throw new Error('The response is too long.')
-  }
+  const request = { timeoutMs: LIMITS.timeoutMs, signal: stop }
+  const content = await send(new URL(address), request, (response) => readBody(response, LIMITS.bytesMax))
   return v.parse(releaseSchema, JSON.parse(content.toString()))
 }
 

@@ -2,11 +2,11 @@
  * Publishes the answers into Consul's catalog, as services of one external node. It changes only entries that carry its
  * mark and have a name that this console serves or has served, so that consoles can share a node.
  */
-import type { IncomingMessage } from 'node:http'
 import { hostname } from 'node:os'
 import * as v from 'valibot'
 import type { DiscoveryName } from '../../../../contract/discovery'
 import { oneLine } from '../../../../core/base'
+import { readBody, reasonOf, send, TooLargeError } from '../../../outgoing'
 import { publishableEndpoints, type Directory, type RunningPublisher } from './directory'
 
 const MARK = { 'external-source': 'quorate' } as const
@@ -79,30 +79,25 @@ function entriesOf(directory: Directory, { label, clusterId, needsGroup }: Disco
 async function request({ url, token, ca }: ConsulTarget, path: string, body?: unknown): Promise<unknown> {
   const base = new URL(url)
   const address = new URL(`${base.pathname.replace(/\/$/, '')}/v1/${path}${base.search}`, base)
-  const http = address.protocol === 'https:' ? await import('node:https') : await import('node:http')
   const options = {
     method: body === undefined ? 'GET' : 'PUT',
     headers: token === null ? {} : { 'X-Consul-Token': token },
-    signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
-    agent: false,
-    ...(ca !== undefined && { ca }),
+    body: body === undefined ? undefined : JSON.stringify(body),
+    timeoutMs: REQUEST_TIMEOUT_MS,
+    ca,
   }
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    http
-      .request(address, options, resolve)
-      .on('error', ({ code, name }: NodeJS.ErrnoException) =>
-        reject(new Error(`Consul at ${base.host} cannot be reached (${name === 'AbortError' ? 'timeout' : code}).`)),
-      )
-      .end(body === undefined ? undefined : JSON.stringify(body))
+  const { status, text } = await send(address, options, async (response) => ({
+    status: response.statusCode,
+    text: String(await readBody(response, RESPONSE_BYTES_MAX)),
+  })).catch((error: unknown) => {
+    if (error instanceof TooLargeError) throw new Error(`The response of ${base.host} is too large.`)
+    throw new Error(`Consul at ${base.host} cannot be reached (${reasonOf(error)}).`)
   })
-  let text = ''
-  for await (const chunk of response.setEncoding('utf8') as AsyncIterable<string>)
-    if ((text += chunk).length > RESPONSE_BYTES_MAX) throw new Error(`The response of ${base.host} is too large.`)
-  if (response.statusCode === 403 || /Permission denied/.test(response.statusCode === 409 ? text : ''))
+  if (status === 403 || /Permission denied/.test(status === 409 ? text : ''))
     throw new Error('Consul denies the request. Its token needs node:write and service:write.')
-  if (response.statusCode !== 200)
+  if (status !== 200)
     throw new Error(
-      `${base.host} responded with status ${response.statusCode}: ${oneLine(text.replaceAll(token ?? '\0', '…').slice(0, 200))}`,
+      `${base.host} responded with status ${status}: ${oneLine(text.replaceAll(token ?? '\0', '…').slice(0, 200))}`,
     )
   return v.safeParse(v.pipe(v.string(), v.parseJson()), text).output
 }

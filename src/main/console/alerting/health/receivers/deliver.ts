@@ -2,7 +2,7 @@
 import type { ReportLanguage } from '../../../../../contract/incidents'
 import type { SecretStore } from '../../../../../contract/ports'
 import { runCommand } from './command'
-import { codeOf, notDelivered, type Delivery } from './delivery'
+import { codeOf, DELIVERY_TIMEOUT_MS, notDelivered, timedOut, type Delivery } from './delivery'
 import { sendMail } from './email'
 import { resolveEndpoint, type StoredService } from './endpoint'
 import { sendRequest } from './http'
@@ -10,7 +10,6 @@ import { toWebhookMessage, type Notification } from './message'
 import { toPage } from './page'
 import { toRequest } from './services'
 
-export const DELIVERY_TIMEOUT_MS = 10_000
 /** A mail server may delay its greeting, and check a message before it accepts it. */
 const MAIL_TIMEOUT_MS = 25_000
 
@@ -42,7 +41,7 @@ export function deliver(attempt: Attempt, stop: AbortSignal): Promise<Delivery> 
     const timeoutMs = attempt.target.kind === 'email' ? MAIL_TIMEOUT_MS : DELIVERY_TIMEOUT_MS
     const cancellation = new AbortController()
     const cancel = (): void => {
-      done(notDelivered(`There was no response within ${timeoutMs / 1000} s.`))
+      done(timedOut(timeoutMs))
       cancellation.abort()
     }
     const done = (delivery: Delivery): void => {

@@ -1,5 +1,7 @@
 /** The result of one attempt. A failure includes neither the URL nor the response, because both may contain secrets. */
 
+export const DELIVERY_TIMEOUT_MS = 10_000
+
 export interface DeliveryFailure {
   readonly reason: string
   readonly hint: string
@@ -17,13 +19,14 @@ export const notDelivered = (reason: string, hint = 'Check the receiver, then te
   hint,
 })
 export const refused = (reason: string, hint: string): DeliveryFailure => ({ reason, hint, isRefusal: true })
+export const timedOut = (ms: number): DeliveryFailure => notDelivered(`There was no response within ${ms / 1000} s.`)
 
 export const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown'
 
 const UNTRUSTED = /CERT|UNABLE_TO_(VERIFY|GET_ISSUER)|SELF.SIGNED/i
 
-/** Describes a connection error. `party` is the subject of the sentence. */
-export function unreachable(error: unknown, party = 'The server'): DeliveryFailure {
+/** Describes a connection error. */
+export function unreachable(error: unknown): DeliveryFailure {
   const code = codeOf(error)
   // Nodemailer replaces the code of a TLS error with its own.
   return UNTRUSTED.test(code.startsWith('E') && error instanceof Error ? `${code} ${error.message}` : code)
@@ -31,5 +34,5 @@ export function unreachable(error: unknown, party = 'The server'): DeliveryFailu
         `The server's certificate is not trusted (${code}).`,
         'Check its name and expiry. For a private authority, give its certificate: caFile, or --ca-file.',
       )
-    : notDelivered(`${party} is unreachable (${code}).`)
+    : notDelivered(`The server is unreachable (${code}).`)
 }

@@ -1,11 +1,11 @@
 /** Delivers a page by SMTP. */
 import { Socket } from 'node:net'
 import { unescape } from 'node:querystring'
-import { hostOf } from '../../../../../contract/loopback'
+import { hostOf, isLoopbackHost } from '../../../../../contract/loopback'
+import { withAuthorities } from '../../../../outgoing'
 import { codeOf, notDelivered, refused, unreachable, type Delivery, type DeliveryFailure } from './delivery'
 import type { Endpoint } from './endpoint'
 import { plainText, type Page } from './page'
-import { isLoopback } from './proxy'
 
 /**
  * `smtps://` begins with TLS, and `smtp://` uses STARTTLS if it is offered. A login or an authority requires it, except
@@ -23,11 +23,11 @@ export function transportOptions({
     host: hostOf(url),
     port: Number(url.port) || (secure ? 465 : hasLogin ? 587 : 25),
     secure,
-    requireTLS: ca !== undefined || (hasLogin && !isLoopback(url)),
+    requireTLS: ca !== undefined || (hasLogin && !isLoopbackHost(hostOf(url))),
     // A local relay usually has a self-signed certificate.
-    ignoreTLS: ca === undefined && !hasLogin && isLoopback(url),
+    ignoreTLS: ca === undefined && !hasLogin && isLoopbackHost(hostOf(url)),
     ...(hasLogin && { auth: { user, pass: secret } }),
-    ...(ca !== undefined && { tls: { ca } }),
+    tls: withAuthorities({ ca }),
   }
 }
 

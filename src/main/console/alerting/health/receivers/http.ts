@@ -1,11 +1,16 @@
 /** One HTTP request to a receiver. No redirect is followed, so the message and its credentials reach no other URL. */
-import http, { type IncomingMessage, type OutgoingHttpHeaders } from 'node:http'
-import https, { type RequestOptions } from 'node:https'
-import { unescape } from 'node:querystring'
-import { checkServerIdentity } from 'node:tls'
+import type { IncomingMessage } from 'node:http'
 import { hostOf } from '../../../../../contract/loopback'
-import { notDelivered, refused, unreachable, type Delivery, type DeliveryFailure } from './delivery'
-import { proxyFor } from './proxy'
+import { DeadlineError, ProxyError, readBody, send, TooLargeError } from '../../../../outgoing'
+import {
+  DELIVERY_TIMEOUT_MS,
+  notDelivered,
+  refused,
+  timedOut,
+  unreachable,
+  type Delivery,
+  type DeliveryFailure,
+} from './delivery'
 
 export interface HttpRequest {
   readonly url: URL
@@ -19,9 +24,9 @@ export interface HttpRequest {
 
 /** A receiver cannot delay a page for longer. */
 export const RETRY_AFTER_MS_MAX = 15 * 60_000
-const BODY_CHARACTERS_MAX = 64 * 1024
-/** Client errors that pass: timeout, too early, and too many requests. */
-const TRANSIENT_STATUSES = [408, 425, 429]
+const BODY_BYTES_MAX = 64 * 1024
+/** Client errors that pass: a proxy's login, timeout, too early, and too many requests. */
+const TRANSIENT_STATUSES = [407, 408, 425, 429]
 const HINTS: Readonly<Record<number, string>> = {
   400: 'Check that the kind fits this service, and its key if it takes one.',
   401: 'Check the credentials.',
@@ -29,12 +34,6 @@ const HINTS: Readonly<Record<number, string>> = {
   404: 'Check the URL. The service may have revoked it.',
   410: 'The channel or integration no longer exists. Create a new one.',
 }
-
-export const basicAuthorization = (user: string, password: string): string =>
-  `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`
-
-const credentialsIn = ({ username, password }: URL, header: string): OutgoingHttpHeaders =>
-  username + password === '' ? {} : { [header]: basicAuthorization(unescape(username), unescape(password)) }
 
 /** A date is compared with the server's own clock, if the response has it. */
 function retryAfterOf({ headers }: IncomingMessage, nowMs: number): Pick<DeliveryFailure, 'retryAfterMs'> {
@@ -47,7 +46,6 @@ function retryAfterOf({ headers }: IncomingMessage, nowMs: number): Pick<Deliver
 
 function failureOf(response: IncomingMessage, nowMs: number): DeliveryFailure {
   const status = response.statusCode ?? 0
-  if (status === 407) return proxyFailure(status)
   const reason = `The server responded with status ${status}.`
   if (status >= 300 && status < 400) return notDelivered(reason, 'Quorate follows no redirect. Give the final URL.')
   const retryAfter = retryAfterOf(response, nowMs)
@@ -59,81 +57,26 @@ function failureOf(response: IncomingMessage, nowMs: number): DeliveryFailure {
   return { ...notDelivered(reason, status === 429 ? 'The service limits the rate.' : undefined), ...retryAfter }
 }
 
-const proxyFailure = (status = 0): DeliveryFailure =>
-  notDelivered(`The proxy responded with status ${status}.`, 'Check HTTPS_PROXY, HTTP_PROXY and NO_PROXY.')
-
-async function readBody(response: IncomingMessage): Promise<string> {
-  let body = ''
-  for await (const part of response.setEncoding('utf8') as AsyncIterable<string>)
-    if ((body += part).length > BODY_CHARACTERS_MAX) break
-  return body
-}
-
-/** HTTPS passes a proxy in a tunnel, which hides everything but host and port. Plain HTTP is forwarded by it. */
-async function routeTo(
-  url: URL,
-  ca: string | undefined,
-  proxy: URL | null,
-  signal: AbortSignal,
-): Promise<RequestOptions> {
-  const path = url.pathname + url.search
-  const at = (server: URL): RequestOptions => ({
-    protocol: server.protocol,
-    hostname: hostOf(server),
-    port: server.port,
-    agent: false,
-  })
-  if (proxy === null) return { ...at(url), path, ca }
-  if (url.protocol === 'http:')
-    return {
-      ...at(proxy),
-      path: url.origin + path,
-      headers: { Host: url.host, ...credentialsIn(proxy, 'Proxy-Authorization') },
-    }
-  const { HttpsProxyAgent } = await import('https-proxy-agent')
-  return {
-    ...at(url),
-    path,
-    ca,
-    agent: new HttpsProxyAgent(proxy, { signal }),
-    // In a tunnel to an IP address, the certificate would be compared with the proxy's name.
-    checkServerIdentity: (_name, certificate) => checkServerIdentity(hostOf(url), certificate),
-  }
-}
-
 export async function sendRequest(
   { url, body, headers, ca, judge }: HttpRequest,
   nowMs: () => number,
   signal: AbortSignal,
 ): Promise<Delivery> {
-  const proxy = proxyFor(url)
-  if (proxy instanceof Error) return notDelivered(proxy.message, 'Correct it, then restart Quorate.')
-  const route = await routeTo(url, ca, proxy, signal)
-  const options: RequestOptions = {
-    ...route,
-    signal,
+  const [, host] = Object.entries(headers ?? {}).find(([name]) => name.toLowerCase() === 'host') ?? []
+  const request = {
     method: body === undefined ? 'GET' : 'POST',
-    headers: {
-      'User-Agent': 'Quorate',
-      ...(body !== undefined && { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(body) }),
-      ...(route.headers as OutgoingHttpHeaders | undefined),
-      ...credentialsIn(url, 'Authorization'),
-      ...headers,
-    },
+    headers: { ...(body !== undefined && { 'Content-Type': 'application/json' }), ...headers },
+    serverName: host === undefined ? undefined : hostOf(new URL(`https://${host}`)),
+    timeoutMs: DELIVERY_TIMEOUT_MS,
   }
-  return new Promise((done) => {
-    let isAtProxy = proxy !== null
-    const onError = (error: unknown): void => done(unreachable(error, isAtProxy ? 'The proxy' : undefined))
-    const request = (options.protocol === 'https:' ? https : http).request(options, (response) => {
-      const isAccepted = Math.floor((response.statusCode ?? 0) / 100) === 2
-      if (isAccepted && judge) return void readBody(response).then(judge).then(done, onError)
-      done(isAccepted ? null : failureOf(response, nowMs()))
-      response.destroy()
+  try {
+    return await send(url, { ...request, body, ca, signal }, async (response) => {
+      if (Math.floor((response.statusCode ?? 0) / 100) !== 2) return failureOf(response, nowMs())
+      return judge ? judge(String(await readBody(response, BODY_BYTES_MAX))) : null
     })
-    request.on('proxyConnect', ({ statusCode }: { statusCode: number }) => {
-      isAtProxy = false
-      if (statusCode !== 200) done(proxyFailure(statusCode))
-    })
-    request.on('error', onError).end(body)
-  })
+  } catch (error) {
+    if (error instanceof ProxyError) return notDelivered(`The proxy ${error.predicate}.`, error.hint)
+    if (error instanceof DeadlineError) return timedOut(DELIVERY_TIMEOUT_MS)
+    return error instanceof TooLargeError ? notDelivered('The response is too large.') : unreachable(error)
+  }
 }

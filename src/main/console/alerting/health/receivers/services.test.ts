@@ -9,7 +9,6 @@ import { deliver } from './deliver'
 import { transportOptions } from './email'
 import { RETRY_AFTER_MS_MAX } from './http'
 import type { Notification } from './message'
-import { proxyFor } from './proxy'
 import { closeAll, FROM_WINDOW, receiversOf, serve } from './receivers.fixture'
 
 afterEach(() => {
@@ -155,23 +154,6 @@ describe('a response', () => {
 })
 
 describe('a proxy', () => {
-  test.each<[string, string, boolean]>([
-    ['https://a.example.com', '', true],
-    ['https://a.example.com', 'x, .example.com', false],
-    ['https://example.com', '*.example.com', false],
-    ['https://notexample.com', 'example.com', true],
-    ['https://example.com', 'example.com:443', false],
-    ['https://example.com:8443', 'example.com:443', true],
-    ['https://10.1.2.3', '10.0.0.0/8', false],
-    ['https://11.1.2.3', '10.0.0.0/8,10.0.0.0/99', true],
-    ['https://[fd00::1]', 'fd00::1', false],
-    ['https://example.com', '*', false],
-    ['https://localhost', '', false],
-    ['http://example.com', '', false],
-  ])('is chosen for %s despite NO_PROXY=%s: %s', (url, NO_PROXY, isUsed) =>
-    expect(proxyFor(new URL(url), { https_proxy: 'proxy.test:3128', NO_PROXY }) instanceof URL).toBe(isUsed),
-  )
-
   test('forwards plain HTTP, with its own login apart from that of the receiver', async () => {
     const [proxy, { url }] = [await serve(), await serve()]
     for (const name of ['no_proxy', 'NO_PROXY']) vi.stubEnv(name, '')

@@ -2,9 +2,10 @@
 import { createHmac } from 'node:crypto'
 import type { ReportLanguage } from '../../../../../contract/incidents'
 import { KIND_TRAITS, type ServiceKind } from '../../../../../contract/receivers'
+import { basicAuthorization } from '../../../../outgoing'
 import { notDelivered, refused, type Delivery } from './delivery'
 import type { Endpoint } from './endpoint'
-import { basicAuthorization, type HttpRequest } from './http'
+import type { HttpRequest } from './http'
 import { toWebhookMessage, type Notification } from './message'
 import { escaped, plainText, toPage, type Page } from './page'
 

@@ -14,6 +14,7 @@ import {
 import * as v from 'valibot'
 import { fail, ok, type Result } from '../../../../../core/base'
 import { resetOnDestroy } from '../../../../ssh/reset'
+import { secureContextOf } from '../../../../outgoing'
 import { HANDSHAKE_TIMEOUT_MS, KEEPALIVE_MS, KEEPALIVE_TIMEOUT_MS, RECONNECT_BACKOFF_MS_MAX } from './limits'
 import type { ConnectionConfig } from '../../engine'
 import { POLL_RESPONSE_BYTES_MAX } from '../../limits'
@@ -63,8 +64,8 @@ const CHANNEL_OPTIONS: ChannelOptions = {
 
 function channelCredentials(tls: TlsMaterial | null) {
   if (tls === null) return credentials.createInsecure()
-  const buffer = (pem: string | null): Buffer | null => (pem === null ? null : Buffer.from(pem))
-  return credentials.createSsl(buffer(tls.ca), buffer(tls.key), buffer(tls.certificate))
+  const [ca, cert, key] = [tls.ca, tls.certificate, tls.key].map((pem) => pem ?? undefined)
+  return credentials.createFromSecureContext(secureContextOf({ ca, cert, key }))
 }
 
 /** gRPC shows its sockets only to the credentials. Without TLS, both are the same. */

@@ -61,10 +61,15 @@ describe('why it failed', () => {
     ['ERR_TLS_CERT_ALTNAME_INVALID', 'another name'],
     ['ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED', 'requires a client certificate'],
   ])('%s', (code, words) => {
-    const told = fromTlsError('a:1', Object.assign(new Error(code), { code }), false, ETCD)
+    const told = fromTlsError('a:1', Object.assign(new Error(code), { code }), { ca: 'PEM' }, ETCD)
     expect(told.code).toBe('certificate-rejected')
     expect(told.message).toContain(words)
     expect(told.hint).not.toBe('')
+  })
+
+  test('no CA is blamed if none was given', () => {
+    const error = Object.assign(new Error('unverified'), { code: 'UNABLE_TO_VERIFY_LEAF_SIGNATURE' })
+    expect(fromTlsError('a:1', error, {}, ETCD).message).toContain('the system does not trust')
   })
 
   test('a port that was closed and now hangs is a timeout', async () => {

@@ -270,9 +270,7 @@ export class Client {
         .on('error', (error: MysqlError) => {
           this.#fail(
             /CERT|SSL|TLS|UNABLE_TO_/.test(String(error.code))
-              ? new DriverError(
-                  fromTlsError(transport.endpoint, error, transport.tlsOptions?.cert !== undefined, this.#dialect.spec),
-                )
+              ? new DriverError(fromTlsError(transport.endpoint, error, transport.access.tls ?? {}, this.#dialect.spec))
               : error,
           )
         })

@@ -1,8 +1,24 @@
 /** Chooses the proxy for a URL from HTTPS_PROXY, HTTP_PROXY and NO_PROXY, in either case. */
 import { BlockList, isIP } from 'node:net'
-import { hostOf, isLoopbackHost } from '../../../../../contract/loopback'
+import { unescape } from 'node:querystring'
+import { hostOf, isLoopbackHost } from '../../contract/loopback'
+import { ProxyError } from './errors'
 
-export const isLoopback = (url: URL): boolean => isLoopbackHost(hostOf(url))
+export const basicAuthorization = (user: string, password: string): string =>
+  `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`
+
+export const credentialsIn = ({ username, password }: URL, header: string): Record<string, string> =>
+  username + password === '' ? {} : { [header]: basicAuthorization(unescape(username), unescape(password)) }
+
+export const isSocks = ({ protocol }: URL): boolean => protocol.startsWith('socks5')
+
+/** Null unless it is an HTTP, HTTPS or SOCKS 5 proxy. */
+export function parseProxy(given: string, defaultScheme = 'http'): URL | null {
+  const text = given.includes('://') ? given : `${defaultScheme}://${given}`
+  return URL.canParse(text) && /^(https?|socks5h?):\/\/[^/]/i.test(text) ? new URL(text) : null
+}
+
+const isLoopback = (url: URL): boolean => isLoopbackHost(hostOf(url))
 
 function isInNetwork(host: string, network: string, bits: number): boolean {
   const version = isIP(network)
@@ -21,8 +37,8 @@ function isExempt(url: URL, entry: string): boolean {
   return name === '*' || `.${hostOf(url)}`.endsWith(`.${name.replace(/^\*?\.|^\[|\]$/g, '')}`)
 }
 
-/** Null for a direct connection. An Error names a variable that is not usable. */
-export function proxyFor(url: URL, environment: NodeJS.ProcessEnv = process.env): URL | null | Error {
+/** Null for a direct connection. Throws if the variable is not usable, so that a typo bypasses no proxy. */
+export function proxyFor(url: URL, environment: NodeJS.ProcessEnv = process.env): URL | null {
   const read = (name: string): string =>
     [environment[name.toLowerCase()], environment[name]].find(Boolean)?.trim() ?? ''
   const variable = url.protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY'
@@ -31,9 +47,9 @@ export function proxyFor(url: URL, environment: NodeJS.ProcessEnv = process.env)
     .toLowerCase()
     .split(/[\s,]+/)
   if (given === '' || exempt.some((entry) => entry !== '' && isExempt(url, entry))) return null
-  const text = given.includes('://') ? given : `http://${given}`
-  const proxy = URL.canParse(text) && /^https?:/i.test(text) ? new URL(text) : null
+  const proxy = parseProxy(given)
   // A proxy on another machine cannot reach this one's loopback.
   if (isLoopback(url) && !(proxy && isLoopback(proxy))) return null
-  return proxy ?? new Error(`${variable} is not an http:// or https:// URL.`)
+  if (proxy === null) throw new ProxyError(`in ${variable} is not an http://, https:// or socks5:// URL`)
+  return proxy
 }

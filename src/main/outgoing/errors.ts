@@ -1,0 +1,36 @@
+/** The client's own errors. No message holds a path, a query or a login. */
+
+export class DeadlineError extends Error {
+  readonly code = 'ETIMEDOUT'
+
+  constructor(timeoutMs: number) {
+    super(`no response within ${Math.round(timeoutMs / 100) / 10} s`)
+  }
+}
+
+export class TooLargeError extends Error {
+  constructor(bytesMax: number) {
+    super(`the response is larger than ${bytesMax} bytes`)
+  }
+}
+
+/** It has no `code`, so that nobody takes the proxy's failure for the server's. */
+export class ProxyError extends Error {
+  readonly hint = 'Check HTTPS_PROXY, HTTP_PROXY and NO_PROXY.'
+  /** Completes "The proxy". */
+  readonly predicate: string
+
+  constructor(predicate: string) {
+    super(`the proxy ${predicate}`)
+    this.predicate = predicate
+  }
+}
+
+export const abortError = (): Error =>
+  Object.assign(new Error('The operation was aborted'), { name: 'AbortError', code: 'ABORT_ERR' })
+
+/** A few words on why a request failed. */
+export function reasonOf(error: unknown): string {
+  const { code, message } = error as NodeJS.ErrnoException
+  return error instanceof DeadlineError ? 'timeout' : (code ?? message)
+}

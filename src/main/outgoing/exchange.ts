@@ -1,0 +1,109 @@
+/** One request and its response, within one deadline. No redirect is followed. */
+import http, { type Agent, type ClientRequest, type IncomingMessage, type RequestOptions } from 'node:http'
+import https, { type AgentOptions } from 'node:https'
+import type { Duplex } from 'node:stream'
+import type { ConnectionOptions } from 'node:tls'
+import { gunzipSync } from 'node:zlib'
+import type { Deadline } from './connect'
+import { abortError, DeadlineError, TooLargeError } from './errors'
+
+const CHUNK_BYTES = { min: 1_024, max: 1024 * 1024 } as const
+
+/** What it leaves unread is discarded. */
+export type Reader<Value> = (response: IncomingMessage) => Value | Promise<Value>
+
+interface Exchange extends Deadline {
+  readonly body?: string | undefined
+  /** It is sent once more if the server closes an idle connection just as that is reused. */
+  readonly isRepeatable?: boolean
+  readonly onStart?: (request: ClientRequest) => void
+  /** Called at the deadline or the size limit, before the connection is closed. */
+  readonly onAbandon?: (request: ClientRequest) => void
+}
+
+/** A pool of the connections that `open` makes, with or without TLS. */
+export const agentOf = (open: () => Promise<Duplex>, options: AgentOptions = {}): Agent =>
+  Object.assign(new http.Agent(options), {
+    createConnection: (_options: unknown, done: (error: Error | null, socket?: Duplex) => void): void =>
+      void open().then((socket) => done(null, socket), done),
+  })
+
+/** A pool that dials by itself, and never through a proxy. It resumes no session, which would hide the certificate. */
+export const directAgent = (tls: ConnectionOptions | null, options: AgentOptions): Agent =>
+  tls === null ? new http.Agent(options) : new https.Agent({ ...options, maxCachedSessions: 0, ...tls })
+
+/** The deadline covers the wait for a connection, the request, and `read`. */
+export function exchange<Value>(
+  options: RequestOptions & { readonly agent: Agent },
+  settings: Exchange,
+  read: Reader<Value>,
+): Promise<Value> {
+  const { body, timeoutMs, signal, isRepeatable, onStart, onAbandon } = settings
+  return new Promise((resolve, reject) => {
+    if (signal?.aborted) return reject(abortError())
+    const request = (options.agent instanceof https.Agent ? https : http).request(options)
+    const untilMs = performance.now() + timeoutMs
+    let state: 'sent' | 'reading' | 'ended' = 'sent'
+    const end = (): void => {
+      state = 'ended'
+      clearTimeout(timer)
+      signal?.removeEventListener('abort', abort)
+    }
+    const stop = (error: NodeJS.ErrnoException): void => {
+      if (state === 'ended') return
+      const repeats = isRepeatable && state === 'sent' && request.reusedSocket && error.code === 'ECONNRESET'
+      end()
+      if (repeats)
+        resolve(exchange(options, { ...settings, isRepeatable: false, timeoutMs: untilMs - performance.now() }, read))
+      else reject(error)
+      if (error instanceof DeadlineError || error instanceof TooLargeError) onAbandon?.(request)
+      request.destroy()
+    }
+    const abort = (): void => stop(abortError())
+    // AbortSignal.timeout would wake the process and create an error for each request, long after its response.
+    const timer = setTimeout(() => stop(new DeadlineError(timeoutMs)), Math.max(0, timeoutMs)).unref()
+    const receive = async (response: IncomingMessage): Promise<void> => {
+      state = 'reading'
+      resolve(await read(response))
+      end()
+      if (response.complete) response.resume()
+      else request.destroy()
+    }
+    signal?.addEventListener('abort', abort)
+    onStart?.(request)
+    request
+      .on('error', stop)
+      .on('response', (response) => void receive(response).catch(stop))
+      .on('close', () => state === 'sent' && stop(new Error('the connection closed before the response was complete')))
+      .end(body)
+  })
+}
+
+/** The gzip trailer holds the uncompressed size. With a chunk of that size, zlib need not concatenate buffers. */
+function decompress(body: Buffer, bytesMax: number): Buffer {
+  const declaredBytes = body.length < 4 ? 0 : body.readUInt32LE(body.length - 4)
+  try {
+    return gunzipSync(body, {
+      maxOutputLength: bytesMax,
+      chunkSize: Math.min(CHUNK_BYTES.max, declaredBytes + CHUNK_BYTES.min),
+    })
+  } catch (error) {
+    throw error instanceof RangeError ? new TooLargeError(bytesMax) : error
+  }
+}
+
+/** The limit holds both before and after decompression. */
+export async function readBody(response: IncomingMessage, bytesMax: number): Promise<Buffer> {
+  const parts: Buffer[] = []
+  let bytes = 0
+  await new Promise((resolve, reject) => {
+    response
+      .on('error', reject)
+      .on('end', resolve)
+      .on('data', (part: Buffer) =>
+        (bytes += part.length) > bytesMax ? reject(new TooLargeError(bytesMax)) : parts.push(part),
+      )
+  })
+  const body = Buffer.concat(parts)
+  return response.headers['content-encoding'] === 'gzip' ? decompress(body, bytesMax) : body
+}
