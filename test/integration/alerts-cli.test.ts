@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from 'vitest'
+import { parse } from 'yaml'
 import { createCluster, startConsole, value } from './support/console'
 import { temporaryFolder } from './support/folders'
 import { run } from './support/quorate'
@@ -97,4 +98,37 @@ test('bash completes commands, options and choices', async () => {
     'zsh',
     '',
   ])
+})
+
+test('receivers are added, changed, disabled and exported without a console', async () => {
+  const folder = temporaryFolder()
+  const urlFile = path.join(temporaryFolder(), 'chat.url')
+  writeFileSync(urlFile, 'https://chat.test/s3cret\n')
+  const succeeds = async (...argv: string[]): Promise<string> => {
+    const result = await run(...argv, '--data', folder)
+    expect(result).toMatchObject({ code: 0, stdout: expect.not.stringContaining('s3cret') as unknown })
+    return result.stdout
+  }
+  await succeeds('alerts', 'receivers', 'add', '--kind', 'slack', '--name', 'chat', '--url-file', urlFile)
+  await succeeds('receiver', 'add', 'beat', 'kind=heartbeat', 'url=https://beat.test/s3cret', 'enabled=false')
+  await succeeds(
+    'receiver',
+    'add',
+    'mail',
+    'kind=email',
+    'url=smtp://mail.test',
+    'from=q@a.test',
+    'to=a@a.test,b@a.test',
+  )
+  await succeeds('receiver', 'set', 'beat', 'every=30s')
+  await succeeds('receiver', 'set', 'chat', 'severity=critical')
+  await succeeds('receiver', 'disable', 'chat')
+  expect(await succeeds('alerts', 'receivers')).toMatch(/chat .* critical .* disabled/)
+  expect(parse(await succeeds('config', 'export'))).toEqual({
+    receivers: [
+      { name: 'chat', kind: 'slack', urlFile, severity: 'critical', enabled: false },
+      { name: 'mail', kind: 'email', urlFile: 'mail.url', from: 'q@a.test', to: ['a@a.test', 'b@a.test'] },
+    ],
+    heartbeat: { urlFile: 'heartbeat.url', every: '30s', enabled: false },
+  })
 })

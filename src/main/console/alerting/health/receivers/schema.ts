@@ -155,7 +155,7 @@ interface Entries extends Partial<
   readonly caFile?: string | { file: string }
   readonly headers?: Readonly<Record<string, string | number | { valueFile?: Secret; valueEnv?: Secret }>>
   readonly from?: string
-  readonly to?: string | string[]
+  readonly to?: string[]
   readonly every?: number
 }
 
@@ -181,9 +181,16 @@ function toService(kind: ServiceKind, entries: Entries, { isRequest }: Source): 
     ...(secret !== undefined && { secret }),
     ...(ca !== undefined && { ca }),
     ...(headers !== undefined && { headers: Object.fromEntries(values) }),
-    ...(from !== undefined && to !== undefined && { from, to: [to].flat() }),
+    ...(from !== undefined && to !== undefined && { from, to }),
     ...(every !== undefined && { everyMs: every }),
   }
+}
+
+const recipients = v.pipe(v.array(mailAddress), v.minLength(1), v.maxLength(RECEIVER_LIMITS.recipientsMax))
+
+function splitRecipients(text: string): string[] | Error {
+  const parsed = v.safeParse(recipients, text.split(/,\s*/))
+  return parsed.success ? parsed.output : new Error(parsed.issues[0].message)
 }
 
 const heartbeatKeys = (source: Source) => ({
@@ -233,7 +240,7 @@ function variants(source: Source) {
       from: required(mailAddress, 'The sender.'),
       to: required(
         v.union(
-          [mailAddress, v.pipe(v.array(mailAddress), v.minLength(1), v.maxLength(RECEIVER_LIMITS.recipientsMax))],
+          [v.pipe(marked(v.string(), 'text'), converting(splitRecipients)), recipients],
           'Give an e-mail address, or a list of them.',
         ),
         'The recipients.',
