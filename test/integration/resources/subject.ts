@@ -89,23 +89,32 @@ export class Subject {
     const reply = await this.#request(server, user, 'PATCH', before.id, patch, before.revision)
     expect(reply.outcome, `change as ${user.name}`).toBe('ok')
     this.item = (await this.#request(server, ADMIN, 'GET', before.id)).resource
-    expect(this.item).toMatchObject({ id: before.id, revision: reply.resource.revision, enabled: patch['enabled'] ?? before.enabled })
+    expect(this.item).toMatchObject({
+      id: before.id,
+      revision: reply.resource.revision,
+      enabled: patch['enabled'] ?? before.enabled,
+    })
     expect(this.item.revision).not.toBe(before.revision)
     this.#staleRevision ||= before.revision
     const { enabled: _enabled, ...others } = patch
     for (const { path, value, marks } of this.#fieldsOf(others))
       expect(valueAt(this.item.spec, path) ?? null, path.join('.')).toEqual(marks.includes('secret') ? STORED : value)
-    for (const key of Object.keys(before.spec)) if (!(key in patch)) expect(this.item.spec[key], key).toEqual(before.spec[key])
+    for (const key of Object.keys(before.spec))
+      if (!(key in patch)) expect(this.item.spec[key], key).toEqual(before.spec[key])
   }
 
   async setEnabled(server: HaServer, enabled: boolean): Promise<void> {
     if (this.resource.canDisable) return this.change(server, { enabled })
-    if (!enabled) expect((await this.#request(server, ADMIN, 'PATCH', this.item.id, { enabled })).outcome).toMatch(/^invalid-input/)
+    if (!enabled)
+      expect((await this.#request(server, ADMIN, 'PATCH', this.item.id, { enabled })).outcome).toMatch(/^invalid-input/)
   }
 
   async remove(server: HaServer, user = ADMIN): Promise<void> {
     const { id, revision } = this.item
-    expect((await this.#request(server, user, 'DELETE', id, undefined, revision)).outcome, `remove as ${user.name}`).toBe('ok')
+    expect(
+      (await this.#request(server, user, 'DELETE', id, undefined, revision)).outcome,
+      `remove as ${user.name}`,
+    ).toBe('ok')
     expect(await this.isOn(server), 'is listed').toBe(false)
   }
 
@@ -130,8 +139,13 @@ export class Subject {
     const { id } = this.item
     for (const user of USERS) {
       const mayRead = this.#may(user, 'read')
-      expect((await this.list(server, user)).some((each) => each.id === id), `is listed for ${user.name}`).toBe(mayRead)
-      expect((await this.#request(server, user, 'GET', id)).outcome, `GET as ${user.name}`).toMatch(mayRead ? /^ok$/ : REFUSED)
+      expect(
+        (await this.list(server, user)).some((each) => each.id === id),
+        `is listed for ${user.name}`,
+      ).toBe(mayRead)
+      expect((await this.#request(server, user, 'GET', id)).outcome, `GET as ${user.name}`).toMatch(
+        mayRead ? /^ok$/ : REFUSED,
+      )
       await this.#expectNoWrite(server, user, id, this.#may(user, 'write') ? /^stale:/ : REFUSED, this.#staleRevision)
     }
     expect((await this.#request(server, ADMIN, 'GET', id)).resource).toEqual(this.item)
@@ -140,7 +154,11 @@ export class Subject {
   /** The server has it from its configuration file, where secrets are references, and lets nobody change it. */
   async expectDeclared(server: HaServer): Promise<void> {
     const plain = (spec: Spec): Spec =>
-      Object.fromEntries(this.#fieldsOf(spec).flatMap(({ path, value, marks }) => (marks.includes('secret') || value === STORED ? [] : [[path.join('.'), value]])))
+      Object.fromEntries(
+        this.#fieldsOf(spec).flatMap(({ path, value, marks }) =>
+          marks.includes('secret') || value === STORED ? [] : [[path.join('.'), value]],
+        ),
+      )
     const declared = (await this.list(server)).filter(({ isDeclared }) => isDeclared)
     expect(declared.map(({ spec }) => plain(spec))).toContainEqual(plain(this.item.spec))
     for (const { id } of declared) await this.#expectNoWrite(server, ADMIN, id, /^declared:/)
@@ -148,7 +166,10 @@ export class Subject {
 
   async #expectNoWrite(server: HaServer, user: User, id: string, outcome: RegExp, revision?: string): Promise<void> {
     for (const [method, body] of [['PATCH', this.sample.change], ['DELETE']] as const)
-      expect((await this.#request(server, user, method, id, body, revision)).outcome, `${method} as ${user.name}`).toMatch(outcome)
+      expect(
+        (await this.#request(server, user, method, id, body, revision)).outcome,
+        `${method} as ${user.name}`,
+      ).toMatch(outcome)
   }
 
   #fieldsOf(spec: Spec) {
@@ -165,7 +186,14 @@ export class Subject {
     return hasAccess(user.access, access[action]) && isInScope
   }
 
-  async #request(server: HaServer, user: User, method: string, id?: string, body?: Spec, revision?: string): Promise<Reply> {
+  async #request(
+    server: HaServer,
+    user: User,
+    method: string,
+    id?: string,
+    body?: Spec,
+    revision?: string,
+  ): Promise<Reply> {
     const { kind, plural } = this.resource
     const response = await fetch(`${server.url}api/v1/resources/${plural}${id ? `/${encodeURIComponent(id)}` : ''}`, {
       method,

@@ -41,7 +41,10 @@ function done(verb: string, saved: SavedResource): Outcome {
   return saved.issued === undefined ? outcome : { ...outcome, stderr: `${sentence} Its secret is shown only now.\n` }
 }
 
-export function actionsOn({ kind, plural, columns, removal, startsProcesses }: Resource, { data, revision, keepSecrets }: Flags) {
+export function actionsOn(
+  { kind, plural, columns, removal, startsProcesses }: Resource,
+  { data, revision, keepSecrets }: Flags,
+) {
   async function run<Value>(
     intent: 'reads' | 'removes' | 'stores',
     request: (client: ConsoleClient) => Promise<Result<Value>>,
@@ -63,7 +66,9 @@ export function actionsOn({ kind, plural, columns, removal, startsProcesses }: R
     return tableOutcome(
       headings.map((each) => each.replace(/[A-Z]/g, ' $&').toUpperCase()),
       items.map((each) =>
-        [each.name, ...columns.map((key) => each.spec[key]), stateOf(each), each.id].slice(0, headings.length).map((value) => cellOf(value)),
+        [each.name, ...columns.map((key) => each.spec[key]), stateOf(each), each.id]
+          .slice(0, headings.length)
+          .map((value) => cellOf(value)),
       ),
       `There are no ${plural}.`,
       { resources: items.map((each) => publicResource(each).resource) },

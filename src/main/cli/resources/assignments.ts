@@ -39,7 +39,9 @@ export const alternativesOf = (schema: KeySchema): KeySchema[] => [
 
 const childrenOf = (schemas: readonly KeySchema[], key: string): KeySchema[] =>
   schemas
-    .flatMap(({ properties, additionalProperties: rest }) => properties?.[key] ?? (typeof rest === 'object' ? rest : []))
+    .flatMap(
+      ({ properties, additionalProperties: rest }) => properties?.[key] ?? (typeof rest === 'object' ? rest : []),
+    )
     .flatMap(alternativesOf)
 
 /** Where the schema takes text, the value stays text, so `007` and `no` need no quotes. */
@@ -73,7 +75,9 @@ async function readSpec(file: string): Promise<Result<Given>> {
   const { value, mistakes } = parseYaml(read.value)
   if (mistakes[0]) return fail('usage', formatMistake(file, mistakes[0]))
   const shownAt = /^# .*, revision (\w+)\n/.exec(read.value)?.[1]
-  return isMapping(value) ? ok({ spec: value, shownAt }) : fail('usage', `${file} must hold the keys of one entry, as YAML or JSON.`)
+  return isMapping(value)
+    ? ok({ spec: value, shownAt })
+    : fail('usage', `${file} must hold the keys of one entry, as YAML or JSON.`)
 }
 
 export async function specFrom(words: readonly string[], flags: SpecFlags, schema: KeySchema): Promise<Result<Given>> {

@@ -36,7 +36,10 @@ const keysTable = (resource: Resource): string => formatColumns([['KEY', 'MEANIN
 
 const withSpec = (command: Command, own: Resource | undefined): Command =>
   command
-    .argument('[KEY=VALUE...]', 'as in the configuration file; a.b=1 sets a nested key, a=x,y a list, and a= removes one')
+    .argument(
+      '[KEY=VALUE...]',
+      'as in the configuration file; a.b=1 sets a nested key, a=x,y a list, and a= removes one',
+    )
     .option('--file <file>', 'take keys from this YAML or JSON, as `show` prints it; - is standard input')
     .option(
       '--from-file <KEY=FILE>',
@@ -57,7 +60,11 @@ const set: Action = async (resource, flags, [name = '', ...words]) => {
   const spec = await specFrom(words, flags, schemaOf(resource))
   if (!spec.ok) return failed(spec.error)
   return Object.keys(spec.value.spec).length === 0
-    ? failed({ code: 'usage', message: 'Nothing to change was given.', hint: 'Give its name, then KEY=VALUE or --file.' })
+    ? failed({
+        code: 'usage',
+        message: 'Nothing to change was given.',
+        hint: 'Give its name, then KEY=VALUE or --file.',
+      })
     : actionsOn(resource, flags).change('Changed', name, spec.value)
 }
 
@@ -91,7 +98,9 @@ function verbs(dataDirectory: string, finish: Finish, own?: Resource): Command[]
       .option(...REVISION)
       .option('--keep-secrets', 'let its stored secrets follow a changed address'),
     ...(own?.canDisable === false ? [] : switches.map((each) => each.argument(...NAME).option(...REVISION))),
-    verb('remove', own?.removal?.help ?? `remove ${one}`, (resource, flags, [name = '']) => actionsOn(resource, flags).remove(name))
+    verb('remove', own?.removal?.help ?? `remove ${one}`, (resource, flags, [name = '']) =>
+      actionsOn(resource, flags).remove(name),
+    )
       .argument(...NAME)
       .option(...REVISION),
   ]

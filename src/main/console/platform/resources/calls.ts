@@ -54,7 +54,9 @@ export class ResourceCalls {
   }
 
   list(): Promise<Result<readonly ResourceItem[]>> {
-    return this.#read<readonly ResourceItem[]>('list', visibleEntries, () => ok(this.#controller.all().map((each) => this.#itemOf(each))))
+    return this.#read<readonly ResourceItem[]>('list', visibleEntries, () =>
+      ok(this.#controller.all().map((each) => this.#itemOf(each))),
+    )
   }
 
   get(name: string): Promise<Result<ResourceItem>> {

@@ -67,7 +67,11 @@ it('a difference leads from one spec to the other, whatever the order of keys', 
   const mapping = (value) => fc.array(fc.tuple(key, value)).map(Object.fromEntries)
   const spec = mapping(fc.oneof(fc.nat(2), fc.array(fc.nat(2)), mapping(fc.nat(2))))
   fc.assert(
-    fc.property(spec, spec, (before, after) => revisionOf(patched(before, difference(before, after))) === revisionOf(after)),
+    fc.property(
+      spec,
+      spec,
+      (before, after) => revisionOf(patched(before, difference(before, after))) === revisionOf(after),
+    ),
     { seed: 1 },
   )
   expect(revisionOf({ a: kept('x') })).not.toBe(revisionOf({ a: new KeptSecret('other', kept('x').read) }))

@@ -32,7 +32,12 @@ export class Edit<Parsed> {
   /** The part of `#after` that is parsed. */
   readonly #part: Spec
 
-  constructor(schema: v.GenericSchema<unknown, Parsed>, before: Spec, patch: Spec, resource?: Pick<Resource, 'relatedKeys'>) {
+  constructor(
+    schema: v.GenericSchema<unknown, Parsed>,
+    before: Spec,
+    patch: Spec,
+    resource?: Pick<Resource, 'relatedKeys'>,
+  ) {
     this.#schema = schema
     this.#before = before
     this.#patch = patch
@@ -46,7 +51,8 @@ export class Edit<Parsed> {
 
   /** No file is read and no secret is unsealed for a caller that may not make the change. */
   async parse(caller: Caller, keepsSecrets: boolean, secrets: SecretStore): Promise<Result<Parsed>> {
-    const spec = this.#localRefusal(caller) ?? this.#moveRefusal(caller, keepsSecrets) ?? (await this.#unsealed(secrets))
+    const spec =
+      this.#localRefusal(caller) ?? this.#moveRefusal(caller, keepsSecrets) ?? (await this.#unsealed(secrets))
     if (!spec.ok) return spec
     const { output, findings } = parseKeys(this.#schema, spec.value)
     if (output !== undefined) return ok(output)
@@ -60,7 +66,10 @@ export class Edit<Parsed> {
   #localRefusal({ channel }: Caller): Result<never> | null {
     const refused = fieldsOf(this.#schema, this.changes).filter(
       ({ value, marks }) =>
-        value !== null && value !== false && marks.includes('local') && (channel !== 'window' || marks.includes('secret')),
+        value !== null &&
+        value !== false &&
+        marks.includes('local') &&
+        (channel !== 'window' || marks.includes('secret')),
     )
     if (channel === 'terminal' || refused.length === 0) return null
     return fail(

@@ -21,7 +21,10 @@ export function resourceHandlers(ports: HandlerPorts): Handlers<typeof resources
   const lastChanges = new Map<string, Promise<unknown>>()
 
   const handler =
-    <Input extends OfKind, Value>(run: (calls: ResourceCalls, input: Input) => Promise<Result<Value>>, changes = false) =>
+    <Input extends OfKind, Value>(
+      run: (calls: ResourceCalls, input: Input) => Promise<Result<Value>>,
+      changes = false,
+    ) =>
     async (input: Input, context: CallContext): Promise<Result<Value>> => {
       const resource = kinds.find(({ kind }) => kind === input.kind)
       if (resource === undefined)

@@ -7,7 +7,9 @@ import SiteBadge from '../../components/sites/SiteBadge.vue'
 
 const { t } = useI18n()
 const sites = useSites()
-const cutOff = computed(() => sites.list.filter(({ state }) => !['connected', 'connecting', 'disabled'].includes(state)))
+const cutOff = computed(() =>
+  sites.list.filter(({ state }) => !['connected', 'connecting', 'disabled'].includes(state)),
+)
 </script>
 
 <template>
