@@ -17,10 +17,10 @@ const COMMENTS = /\/\*[^]*?\*\/|(?<=^|\s)\/\/.*|<!--[^]*?-->/gm
 const MAY_NAME = /engines\/(driver-table|managers\/(known|pod-marks))\.ts$|\.(test|fixture)\.ts$|\/bridge\/fake\//
 
 /** High availability is a client of one engine, whatever the clusters run. */
-const HIGH_AVAILABILITY = /^src\/main\/(config\/ha\.ts$|console\/ha\/)/
+const HIGH_AVAILABILITY = /^src\/main\/(config\/ha\.ts$|console\/platform\/ha\/)/
 /** Discovery publishes to one engine's catalog, whatever the clusters run. */
 const DISCOVERY =
-  /^src\/(contract|main\/(cli|config|console|serve\/api))\/discovery\b|features\/services\/|resolver[-/]messages\.ts$|access\/details\.ts$/
+  /^src\/(contract|main\/(cli|config|console\/traffic|serve\/api))\/discovery\b|features\/services\/|resolver[-/]messages\.ts$/
 
 const nameIn = (text: string): string | undefined => NAMES.exec(text.replace(COMMENTS, '').replace(FORMATS, ''))?.[0]
 const placeholders = (text: string): string[] =>

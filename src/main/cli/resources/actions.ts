@@ -24,7 +24,7 @@ const PATIENT = { timeoutMs: CHANGE_TIMEOUT_MS }
 function textOf(value: unknown): string {
   if (Array.isArray(value)) return value.map(textOf).join(', ')
   // A mapping is shown by its first key, such as an instance by its address.
-  return typeof value === 'object' && value !== null ? textOf(Object.values(value)[0]) : String(value as string)
+  return typeof value === 'object' && value !== null ? textOf(Object.values(value)[0]) : String(value)
 }
 
 function cellOf(value: unknown = '-'): string {

@@ -52,8 +52,7 @@ export function whyRefused(
   const refusal = whyBeyondScope(context)
   if (refusal !== null) return refusal
   if (previous && !previous.settings) return whyOnlyListed(previous, context)
-  if (target === null)
-    return fail('invalid-input', 'address: It is required.', 'Give one, such as etcd://10.0.0.1:2379.')
+  if (target === null) return fail('invalid-input', 'address: It is required.', 'Give one, such as ENGINE://HOST:PORT.')
   if (!CONNECTION_KEYS.some((key) => key in changes)) return null
   // Removing `via` makes a socket file local, too.
   const inUse = localSockets(previous?.settings?.record.target)

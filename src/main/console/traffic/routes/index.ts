@@ -333,7 +333,7 @@ export class Routes {
     if (hasPeers() && entry.sshConfig !== undefined && entry.sshConfig !== previous?.sshConfig)
       return fail(
         'invalid-input',
-        'The other servers take no file name from etcd, so a shared route has no SSH configuration of its own.',
+        'Servers take no file name from each other, so a shared route has no SSH configuration of its own.',
         "Declare the route in the configuration file, or put its host into each server's ~/.ssh/config.",
       )
     const rival = routes
