@@ -16,7 +16,7 @@ import { etcdInstalled } from './support/etcd-cluster'
 import { temporaryFolder } from './support/folders'
 import { HaServer, startEtcd } from './support/ha-servers'
 import { freePorts } from './support/ports'
-import { haproxyInstalled, reapProxiesIn } from './support/proxies'
+import { reapProxiesIn } from './support/proxies'
 
 const isShared = ({ sharing }: Resource): boolean => sharing === 'all-servers'
 const isExported = ({ resource, sample }: Subject): boolean => sample.isExported ?? resource.section !== null
@@ -75,7 +75,7 @@ async function reload(server: HaServer, config: { readonly users: readonly objec
   }
 }
 
-test.skipIf(!etcdInstalled() || !haproxyInstalled())('every kind of resource has the same life cycle', async () => {
+test.skipIf(!etcdInstalled())('every kind of resource has the same life cycle', async () => {
   for (const { kind } of RESOURCES) await sampleOf(kind)
   const { first, other, start, config, env, attachedId, endpoint, url } = await startSurroundings()
   const { token } = await first.call('tokens.create', { ...LIMITED, role: 'admin', expiresAtMs: null })
@@ -133,7 +133,7 @@ test.skipIf(!etcdInstalled() || !haproxyInstalled())('every kind of resource has
   }
   await Promise.all([first, other].map((server) => stop(server).then(() => server.start())))
   await first.untilRole('active')
-  await step('restart', (each) => each.allowLostSecrets(first).then(() => each.expectIntact(first)))
+  await step('restart', (each) => each.expectIntact(first))
   await reload(first, config)
   await step('reload', (each) => each.expectIntact(first))
 

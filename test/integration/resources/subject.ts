@@ -118,12 +118,6 @@ export class Subject {
     expect(await this.isOn(server), 'is listed').toBe(false)
   }
 
-  /** Without a secret store, a secret that a request gave ends with the process. The revision may show that. */
-  async allowLostSecrets(server: HaServer): Promise<void> {
-    if (!this.#has('secret')) return
-    this.item = { ...this.item, revision: (await this.#request(server, ADMIN, 'GET', this.item.id)).resource.revision }
-  }
-
   /** An entry that is never added counts while it has the sample's values. */
   async isOn(server: HaServer): Promise<boolean> {
     const listed = (await this.list(server)).find(({ id }) => id === this.item.id)
