@@ -3,8 +3,16 @@ import { roleOf } from '../../src/contract/access'
 import { openApiDocument } from '../../src/main/serve/api/openapi'
 import { accessOfRoute, ROUTES } from '../../src/main/serve/api/routes'
 
-export const openApiFile = (): string =>
-  `${JSON.stringify(openApiDocument('https://ops.example:8443/api/v1'), null, 2)}\n`
+/** One line for each operation and schema. Indented throughout, the file would be three times as large. */
+function outlined(value: unknown, indent = ''): string {
+  if (indent.length === 6 || typeof value !== 'object' || value === null || Array.isArray(value))
+    return JSON.stringify(value)
+  const inner = `${indent}  `
+  const lines = Object.entries(value).map(([key, each]) => `${inner}${JSON.stringify(key)}: ${outlined(each, inner)}`)
+  return `{\n${lines.join(',\n')}\n${indent}}`
+}
+
+export const openApiFile = (): string => `${outlined(openApiDocument('https://ops.example:8443/api/v1'))}\n`
 
 /** Replaces the table of routes in the page. */
 export function withRoutes(page: string): string {
