@@ -63,7 +63,7 @@ type ModuleName = Exclude<keyof Modules, 'lifecycle'>
 const FIRST: { readonly [Step in keyof Module]?: readonly ModuleName[] } = {
   // High availability precedes what it shares.
   configure: ['platform', 'operations', 'traffic', 'functions', 'access', 'alerting'],
-  // Whoever acts on an update is ready before the first poll.
+  // The consumers of updates are ready before the first poll.
   start: ['alerting', 'clusters', 'traffic', 'functions', 'engines'],
   resume: ['hosts', 'sites', 'operations', 'traffic', 'managed'],
   // Traffic does not wait for the disk.

@@ -59,7 +59,7 @@ export class Canaries {
   constructor(ports: CanaryPorts) {
     this.#ports = ports
     ports.stored.watch((origin) => {
-      // A reload makes all entries anew. A canary that is started again gets a new writer, even with an equal entry.
+      // A reload recreates all entries. A canary that is started again gets a new writer, even with an equal entry.
       const isSame = origin === 'file' ? isDeepStrictEqual : Object.is
       for (const [clusterId, { entry, writer }] of this.#running) {
         const current = ports.stored.get(clusterId)
@@ -131,7 +131,7 @@ export class Canaries {
     return this.#running.get(observation.clusterId)?.writer.annotate(observation) ?? observation
   }
 
-  /** The next write connects anew. */
+  /** The next write reconnects. */
   disconnect(clusterId: string): void {
     this.#running.get(clusterId)?.writer.close()
     this.#running.delete(clusterId)

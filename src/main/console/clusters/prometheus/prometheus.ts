@@ -117,7 +117,7 @@ export class Prometheus {
     },
   } satisfies Handlers<typeof prometheusContract>
 
-  /** The next query of these sources connects anew. */
+  /** The next query of these sources reconnects. */
   disconnect(isMeant: (entry: StoredSource) => boolean): void {
     for (const entry of [...this.#servers.keys()].filter(isMeant)) {
       this.#servers.get(entry)?.close()

@@ -25,7 +25,7 @@ export interface SettingsRequest extends ChangeContext {
   readonly before: AttachedSettings | undefined
 }
 
-/** The file that a secret is read from, unless `changes` gives the secret anew under one of these names. */
+/** The file that a secret is read from, unless `changes` replaces the secret under one of these names. */
 export function keptFile(holder: SecretHolder | undefined, changes: unknown, ...names: string[]): string | undefined {
   const isGiven = isMapping(changes) && names.some((name) => name in changes)
   return holder === undefined || isGiven ? undefined : passwordFileOf(storedSecretOf(holder))

@@ -38,7 +38,7 @@ export default {
     },
     secrets: {
       title: 'Use the stored secrets for the changed connection?',
-      text: 'Whoever answers there gets them. Nothing is saved yet.',
+      text: 'They will be sent over the new connection. Nothing is saved yet.',
       enter: 'Enter them again',
       keep: 'Keep them and save',
       again: 'Enter it again, or remove it.',
