@@ -44,7 +44,11 @@ const installMariadb = template('db', async (host) => {
 })
 
 const installMysql = template('db', async (host) => {
-  const grants = [...grantsOf('MySQL', /^(CREATE|GRANT) /, PASSWORD), ...grantsOfReference('engines/mysql', PASSWORD)]
+  const grants = [
+    ...grantsOf('MySQL', /^(CREATE|GRANT) /, PASSWORD),
+    ...grantsOfReference('engines/mysql', PASSWORD),
+    ...grantsOfReference('operations/mysql', PASSWORD),
+  ]
   host.write('users.sql', [...SCHEMA, ...grants].join('\n'))
   await host.run(
     `${MYSQLD} --no-defaults ${asFlags(SMALL_MYSQL)} --initialize-insecure --skip-log-bin --init-file=${DATA}/users.sql; rm db/auto.cnf`,

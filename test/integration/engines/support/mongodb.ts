@@ -25,7 +25,7 @@ export const CANARY: Login = { user: 'quorate_canary', password: 'PASSWORD' }
 export const APPLICATION: Login = { user: 'shop', password: 'shop-password' }
 export const ROOT: Login = { user: 'root', password: 'root-password' }
 const COMMAND_TIMEOUT_MS = 20_000
-const REFERENCE = path.join(import.meta.dirname, '../../../../docs/reference/engines/mongodb.md')
+const REFERENCE = path.join(import.meta.dirname, '../../../../docs/reference/operations/mongodb.md')
 
 export function hasMongodb(): boolean {
   if (programsOf('mongodb') !== null) return true

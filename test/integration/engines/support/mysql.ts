@@ -9,7 +9,7 @@ import { present } from '../../../../src/core/base'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import type { Firewall } from './firewall'
-import { grantsOf } from './grants'
+import { grantsOf, grantsOfReference } from './grants'
 import type { Store } from './operations-writer'
 import { PATIENCE_MS, Servers } from './servers'
 import { programsOf } from './versions'
@@ -18,7 +18,6 @@ export const MONITOR: Login = { user: 'quorate', password: 'PASSWORD' }
 export const OPERATOR: Login = { user: 'quorate_operator', password: 'PASSWORD' }
 export const REPLICATION: Login = { user: 'copier', password: "copier's" }
 const APP: Login = { user: 'app', password: 'app-password' }
-const REFERENCE = path.join(import.meta.dirname, '../../../../docs/reference/engines/mysql.md')
 const CONNECT_TIMEOUT_MS = 2_000
 const WRITE_TIMEOUT_MS = 3_000
 const LOG_DISK_BYTES = 2 ** 20
@@ -48,7 +47,8 @@ afterAll(() => template?.servers.close())
 async function initialise(servers: Servers): Promise<string> {
   const statements = [
     ...grantsOf('MySQL', /^(CREATE|GRANT) /, MONITOR.password),
-    ...(readFileSync(REFERENCE, 'utf8').match(/^(CREATE|GRANT) .*/gm) ?? []),
+    ...grantsOfReference('engines/mysql', MONITOR.password),
+    ...grantsOfReference('operations/mysql', OPERATOR.password),
     `CREATE USER copier IDENTIFIED BY "${REPLICATION.password}", app IDENTIFIED BY '${APP.password}';`,
     'GRANT REPLICATION SLAVE, CONNECTION_ADMIN, BACKUP_ADMIN, GROUP_REPLICATION_STREAM ON *.* TO copier;',
     'CREATE DATABASE shop;',
