@@ -17,10 +17,12 @@ import { createNotices, createSettings, UpdateChecker, type Notices, type Settin
 import { restoreDeferredNotices } from './system/deferred-notices'
 import { systemHandlers } from './system/handlers'
 import { reportingInvalidData } from './system/stored-data-notices'
+import { createClock, type Clock } from './time/clock'
 
 export class PlatformModule implements Module {
   readonly options: ConsoleOptions
   readonly directory: DataDirectory
+  readonly clock: Clock
   readonly startedAtMs: number
   readonly notices: Notices
   readonly document: OpenDocument
@@ -42,6 +44,7 @@ export class PlatformModule implements Module {
     this.#modules = modules
     this.options = options
     this.directory = directory
+    this.clock = createClock(options.nowMs)
     this.startedAtMs = options.nowMs()
     this.notices = createNotices(options.nowMs, () => this.#publishStatus())
     this.document = reportingInvalidData(directory, this.notices)
