@@ -47,6 +47,15 @@ export interface OutlookItem {
   readonly sentence: LocalizedMessage
 }
 
+const AHEAD_MS_MAX = 90 * 86_400_000
+
+/** Whether somebody can act on it. A forecast whose range includes "never" is no finding, nor is a replica's recovery. */
+export function isFinding({ kind, forecast }: Pick<OutlookItem, 'kind' | 'forecast'>, nowMs: number): boolean {
+  if (kind === 'catches-up') return forecast.kind === 'not-in-sight'
+  if (forecast.kind !== 'expected') return forecast.kind === 'reached'
+  return forecast.latestMs !== null && forecast.earliestMs <= nowMs + AHEAD_MS_MAX
+}
+
 export const outlookContract = {
   /**
    * Soonest first. With `atMs`, the forecasts that the history up to then gives. Without `isComplete`, only what needs

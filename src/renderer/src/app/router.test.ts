@@ -69,6 +69,7 @@ it('a cluster to which every page applies has seven tabs', () =>
     'health',
     'replication',
     'alerts',
+    'readiness',
     'lab',
     'operations',
   ]))

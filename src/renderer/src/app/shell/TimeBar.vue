@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Selects live mode or a moment of recorded history for all pages, and shows the console's status at its end. */
-import { computed, ref, shallowRef, watch } from 'vue'
+import { computed, shallowRef, toRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import { Pause, Play, SkipBack, SkipForward } from 'lucide-vue-next'
@@ -18,7 +18,7 @@ const route = useRoute()
 const time = useTime()
 const connection = useConnection()
 const format = useFormat()
-const rangeMs = ref<number>(RANGES_MS[1])
+const rangeMs = toRef(time, 'rangeMs')
 /** The time window, frozen while viewing history so that nothing moves under the pointer. */
 const frozenWindow = shallowRef<TimeWindow | null>(null)
 const liveWindow = (): TimeWindow => liveRange(time.nowMs, rangeMs.value, time.recordedFromMs)
@@ -157,8 +157,8 @@ const playLabel = computed(() =>
 }
 .lane {
   position: absolute;
-  inset: 3px 0 auto;
-  height: 7px;
+  inset: -5px 0 auto;
+  height: 15px;
   pointer-events: none;
 }
 .live {

@@ -1,6 +1,8 @@
 <script setup lang="ts">
 /** The track of the time bar: a slider over recorded time, with elections as ticks. */
 import { computed, ref, useTemplateRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { dateFormat } from '../../ui/intl'
 import { useElementSize } from '../../ui/drawing/element-size'
 import { labelTimes, momentAt, fractionOf, type TimeTick, type TimeWindow } from './time-scale'
 
@@ -20,6 +22,8 @@ const LABELS_MAX = 9
 const LABEL_WIDTH_PX = 76
 const STEP_MS = 1_000
 const PAGE_MS = 30_000
+const DATED_FROM_MS = 5 * 86_400_000
+const { locale } = useI18n()
 const track = useTemplateRef<HTMLElement>('track')
 const size = useElementSize(track)
 const labelsMax = computed(() => Math.max(1, Math.min(LABELS_MAX, Math.floor(size.value.width / LABEL_WIDTH_PX))))
@@ -33,7 +37,11 @@ const labels = computed(() =>
   ),
 )
 const short = (atMs: number): string =>
-  props.window.toMs - props.window.fromMs > 600_000 ? props.clock(atMs).replace(/:\d\d$/, '') : props.clock(atMs)
+  props.window.toMs - props.window.fromMs > DATED_FROM_MS
+    ? dateFormat(locale.value, { month: 'short', day: 'numeric' }).format(atMs)
+    : props.window.toMs - props.window.fromMs > 600_000
+      ? props.clock(atMs).replace(/:\d\d$/, '')
+      : props.clock(atMs)
 const dragging = ref(false)
 
 function seek(event: PointerEvent): void {

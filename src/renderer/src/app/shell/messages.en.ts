@@ -159,17 +159,6 @@ export default {
     },
   },
   page: {
-    range: 'Time range shown',
-    spans: {
-      5: '5 min',
-      15: '15 min',
-      60: '1 h',
-      360: '6 h',
-      1440: '24 h',
-      10080: '7 d',
-      43200: '30 d',
-      129600: '90 d',
-    },
     retry: 'Try again',
     cancel: 'Cancel',
     loading: 'Loading…',

@@ -1,5 +1,6 @@
 export default {
   navigation: {
+    oneHour: 'Shows one hour of the range',
     alerts: 'Alerts',
     views: 'Views of {tab}',
     learn: 'Learn',

@@ -3,6 +3,7 @@ import type en from './navigation.en'
 
 export default {
   navigation: {
+    oneHour: '仅显示时间范围内的一小时',
     alerts: '告警',
     views: '{tab}的视图',
     learn: '学习',

@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /**
- * Incidents as spans on an axis that fills the parent; more severe ones are taller. The spans share one Tab stop and
+ * Incidents as spans on an axis that fills the parent, in lanes where they overlap. The spans share one Tab stop and
  * are navigated with the arrow keys.
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Incident } from '../../../../contract/incidents'
 import { useClusters } from '../../composables/clusters/clusters'
-import { spanStyleOn } from '../../composables/incidents/model'
+import { lanesOf, spanStyleOn } from '../../composables/incidents/model'
 import { useIncidentText } from '../../composables/incidents/useIncidentText'
 
 const props = defineProps<{
@@ -18,10 +18,12 @@ const props = defineProps<{
 }>()
 const emit = defineEmits<{ choose: [incident: Incident] }>()
 const SPANS_MAX = 200
+/** More would be too thin to see. */
+const LANES_MAX = 5
 const { t } = useI18n()
 const incidentText = useIncidentText()
 const clusters = useClusters()
-/** Oldest first, so that a span is drawn on top of the longer one in which it starts. */
+/** Oldest first. */
 const spans = computed(() =>
   props.incidents
     .flatMap((incident) => {
@@ -35,6 +37,11 @@ const spans = computed(() =>
       text: `${props.namesCluster ? `${clusters.nameOf(span.incident.clusterId)}: ` : ''}${incidentText.line(span.incident)}`,
     })),
 )
+const lanes = computed(() =>
+  lanesOf(spans.value.map(({ incident }) => ({ fromMs: incident.sinceMs, toMs: incident.untilMs ?? Infinity }))).map(
+    (lane) => lane % LANES_MAX,
+  ),
+)
 const focusSibling = (event: Event, to: 'previousElementSibling' | 'nextElementSibling'): void =>
   ((event.target as Element)[to] as HTMLElement | null)?.focus()
 </script>
@@ -43,6 +50,7 @@ const focusSibling = (event: Event, to: 'previousElementSibling' | 'nextElementS
   <div
     v-if="spans.length > 0"
     class="spans"
+    :style="{ '--lanes': Math.max(1, ...lanes) + 1 }"
     role="toolbar"
     :aria-label="t('incidents.title')"
     @keydown.left.stop.prevent="focusSibling($event, 'previousElementSibling')"
@@ -53,7 +61,7 @@ const focusSibling = (event: Event, to: 'previousElementSibling' | 'nextElementS
       :key="incident.id"
       type="button"
       :class="[incident.need, { silenced: incident.isSilenced }]"
-      :style="place"
+      :style="{ ...place, '--lane': lanes[at] }"
       :tabindex="at === spans.length - 1 ? 0 : -1"
       :title="text"
       :aria-label="text"
@@ -70,8 +78,8 @@ const focusSibling = (event: Event, to: 'previousElementSibling' | 'nextElementS
 }
 button {
   position: absolute;
-  bottom: 0;
-  height: 60%;
+  bottom: calc(100% * var(--lane) / var(--lanes));
+  height: calc(60% / var(--lanes));
   box-sizing: content-box;
   margin-left: -2px;
   padding: 0 2px;
@@ -86,17 +94,17 @@ button {
 button::before {
   content: '';
   position: absolute;
-  inset: -5px -3px 0;
+  inset: -1px -3px 0;
 }
 button:hover {
   box-shadow: 0 0 0 1px var(--text-1);
 }
 .needs-you {
-  height: 100%;
+  height: calc(100% / var(--lanes) - 1px);
   background: var(--state-lost);
 }
 .silenced {
-  border: 1px solid var(--text-3);
+  box-shadow: inset 0 0 0 1px var(--text-3);
   background: var(--surface-pressed);
 }
 </style>

@@ -3,7 +3,7 @@
 import { computed, defineAsyncComponent, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { OutlookItem } from '../../../../contract/outlook'
-import { useClusters, useMessageFormatter, useTime } from '../../composables'
+import { useClusters, useMessageFormatter } from '../../composables'
 import { Button, Panel } from '../../ui'
 import { dateFormat } from '../../ui/intl'
 
@@ -13,7 +13,6 @@ const LISTED_MAX = 5
 const WHEN = { dateStyle: 'medium', timeStyle: 'short', hourCycle: 'h23' } as const
 const { t, locale } = useI18n()
 const clusters = useClusters()
-const time = useTime()
 const formatMessage = useMessageFormatter()
 const [openId, showsAll] = [ref<string | null>(null), ref(false)]
 const lines = computed(() =>
@@ -29,13 +28,7 @@ const lines = computed(() =>
 </script>
 
 <template>
-  <Panel
-    v-if="items.length > 0"
-    class="outlook"
-    :heading="t('outlook.title')"
-    :note="t(time.isLive ? 'outlook.note' : 'outlook.pastNote')"
-    flush
-  >
+  <Panel v-if="items.length > 0" class="outlook" :heading="t('outlook.title')" flush>
     <template v-if="items.length > LISTED_MAX" #tools>
       <Button @press="showsAll = !showsAll">{{
         t(showsAll ? 'outlook.fewer' : 'outlook.all', { n: items.length })
@@ -50,7 +43,7 @@ const lines = computed(() =>
           @click="openId = openId === id ? null : id"
         >
           <b v-if="namesClusters">{{ clusters.nameOf(item.clusterId) }}</b>
-          <span :class="{ faint: ['too-early', 'not-in-sight'].includes(item.forecast.kind) }">{{ text }}</span>
+          <span :title="item.trend ? t('outlook.interval') : undefined">{{ text }}</span>
           <time class="faint tabular">{{ when }}</time>
         </component>
         <OutlookChart v-if="item.trend && openId === id" :item="item" :trend="item.trend" :label="text" />

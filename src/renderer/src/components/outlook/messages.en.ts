@@ -1,7 +1,7 @@
 export default {
   outlook: {
-    title: 'Outlook',
-    note: 'A range holds in eight of ten cases.',
+    title: 'Readiness',
+    interval: '80 % interval',
     pastNote: 'As forecast at the selected time. A chart also shows what came.',
     all: 'Show all {n}',
     fewer: 'Show fewer',

@@ -1,7 +1,7 @@
 export default {
   outlook: {
-    title: '展望',
-    note: '实际时间十次中有八次落在范围内。',
+    title: '就绪度',
+    interval: '80% 预测区间',
     pastNote: '这是所选时刻的预测，图表同时显示之后的实际情况。',
     all: '显示全部 {n} 项',
     fewer: '收起',

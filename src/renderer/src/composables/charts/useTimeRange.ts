@@ -5,11 +5,6 @@ import { useTime } from '../time/time'
 import { rangeAround, type TimeRange } from './range'
 import { usePrometheusSources } from './prometheus-sources'
 
-/** Selectable range lengths. */
-export const SPAN_MINUTES = [5, 15, 60, 360, 1440] as const
-/** Additional lengths for a cluster with a Prometheus source. */
-export const LONG_SPAN_MINUTES = [10_080, 43_200, 129_600] as const
-
 /** `isForCharts`: the range may extend beyond recorded history if the cluster has a Prometheus source. */
 export function useTimeRange(
   spanMs: MaybeRefOrGetter<number>,

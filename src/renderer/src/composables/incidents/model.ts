@@ -83,6 +83,17 @@ export function standaloneAlertIncidents(
 export const omittedPartCount = ({ counts, parts }: Incident): number =>
   Object.values(counts).reduce((sum, count) => sum + count, 0) - parts.length
 
+/** Gives each span the lowest lane in which it covers no other. `spans` are ordered by their start. */
+export function lanesOf(spans: readonly { readonly fromMs: number; readonly toMs: number }[]): number[] {
+  const endsMs: number[] = []
+  return spans.map(({ fromMs, toMs }) => {
+    const free = endsMs.findIndex((endMs) => endMs < fromMs)
+    const lane = free < 0 ? endsMs.length : free
+    endsMs[lane] = toMs
+    return lane
+  })
+}
+
 /** Returns the CSS position of a time range on an axis; null if it is outside. */
 export function spanStyleOn(
   axis: { readonly fromMs: number; readonly toMs: number },

@@ -26,6 +26,8 @@ export const useTime = defineStore('time', () => {
   const selectedAtMs = shallowRef(Date.now())
   const playing = shallowRef(false)
   const speed = shallowRef<Speed>(1)
+  /** The length of the time bar, and of every chart. */
+  const rangeMs = shallowRef(30 * 60_000)
   const extentFromMs = shallowRef<number | null>(null)
 
   const isLive = computed(() => mode.value === 'live')
@@ -88,6 +90,7 @@ export const useTime = defineStore('time', () => {
     recordedFromMs: extentFromMs,
     playing,
     speed,
+    rangeMs,
     goLive,
     goTo,
     step,

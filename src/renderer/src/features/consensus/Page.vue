@@ -22,9 +22,9 @@ const formatMessage = useMessageFormatter()
 const derivation = useDerivation(() => props.clusterId)
 const { moment, status, failure } = useClusterMoment(() => props.clusterId)
 
-const SPANS_MS = [5 * 60_000, 15 * 60_000, 60 * 60_000] as const
-const spanMs = ref<number>(SPANS_MS[0])
-const range = useTimeRange(spanMs, props.clusterId, false)
+/** The timeline replays every change, which takes too long for more. */
+const SPAN_MS_MAX = 3_600_000
+const range = useTimeRange(() => Math.min(time.rangeMs, SPAN_MS_MAX), props.clusterId, false)
 const recorded = useTimeline(
   props.clusterId,
   range,
@@ -87,11 +87,7 @@ const stateText = computed(() => (derivation.value ? formatMessage(derivation.va
           </li>
           <li><i class="gone" />{{ t('consensus.kinds.unreachable') }}</li>
         </ul>
-        <Segmented
-          v-model="spanMs"
-          :label="t('page.range')"
-          :options="SPANS_MS.map((span) => ({ value: span, text: t(`page.spans.${span / 60_000}`) }))"
-        />
+        <small v-if="time.rangeMs > SPAN_MS_MAX">{{ t('navigation.oneHour') }}</small>
       </template>
       <FailureNotice
         v-if="recorded.failure.value"

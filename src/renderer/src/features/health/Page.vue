@@ -9,10 +9,8 @@ import type { ChartMark } from '../../composables/charts/points'
 import { useMarks } from '../../composables/charts/useMarks'
 import { namesWidthPx, shortNames } from '../../composables/format/names'
 import { forecastLines, limitLine } from '../../composables/outlook/lines'
-import OutlookList from '../../components/outlook/OutlookList.vue'
-import TimeRangePicker from '../../components/spans/TimeRangePicker.vue'
-import TuningPanel from '../../components/tuning/TuningPanel.vue'
-import { SPAN_MINUTES, useTimeRange } from '../../composables/charts/useTimeRange'
+import ChartSource from '../../components/charts/ChartSource.vue'
+import { useTimeRange } from '../../composables/charts/useTimeRange'
 import { FORECAST_ROWS, recentRows, type Percentile } from '../../composables/metrics/rows'
 import { useForecast } from '../../composables/metrics/useForecast'
 import { useEngineRows } from '../../composables/metrics/useEngineRows'
@@ -36,7 +34,6 @@ const derivation = useDerivation(() => props.clusterId)
 
 const percentile = ref<Percentile>('p99')
 const scope = ref<'members' | 'whole'>('members')
-const spanMs = ref<number>(SPAN_MINUTES[1] * 60_000)
 const isLeaderless = computed(() => derivation.value?.store !== undefined || derivation.value?.rule === 'last-view')
 const hasPrimary = computed(() => derivation.value?.rule === 'primary')
 const declared = useEngineRows(props.clusterId, () => percentile.value)
@@ -58,7 +55,7 @@ const unreported = computed(() =>
       .map(titleOf),
   ),
 )
-const range = useTimeRange(spanMs, props.clusterId)
+const range = useTimeRange(() => time.rangeMs, props.clusterId)
 const { events, marks } = useMarks(props.clusterId, range)
 
 const opened = ref<string[] | null>(null)
@@ -114,7 +111,7 @@ const shared = computed(() => ({
 }))
 
 const past = useTimeRange(FORECAST_HISTORY_MS, props.clusterId)
-const { items: outlookItems, forecast, text: forecastText } = useForecast(props.clusterId)
+const { forecast, text: forecastText } = useForecast(props.clusterId)
 const forecastRange = computed(() => ({
   ...past.value,
   toMs:
@@ -162,7 +159,7 @@ const outlook = computed(() => {
         :label="t('health.lines')"
         :options="(['members', 'whole'] as const).map((value) => ({ value, text: t(`health.${value}`) }))"
       />
-      <TimeRangePicker v-model="spanMs" :cluster-id="clusterId" />
+      <ChartSource :cluster-id="clusterId" />
       <Button v-if="members.length > LIMITS.columnsMax" size="s" @press="columnPage += 1">{{
         t('health.nextMembers', { from: firstColumn + 1, to: firstColumn + columns.length, count: members.length })
       }}</Button>
@@ -212,19 +209,11 @@ const outlook = computed(() => {
       >
         <div class="coming" role="row">
           <div role="cell">
-            <h2>{{ t('health.coming') }}</h2>
-            {{
-              t('health.reach', {
-                back: format.duration(past.toMs - past.fromMs),
-                ahead: format.duration(forecastRange.toMs - past.toMs),
-              })
-            }}
+            <h2 :title="t('outlook.interval')">{{ t('health.coming') }}</h2>
           </div>
         </div>
       </RowGroup>
     </div>
-    <OutlookList :items="outlookItems" />
-    <TuningPanel v-if="time.isLive && members.length > 0" :cluster-id="clusterId" />
     <p v-if="unreported" class="faint">{{ t('health.unreported', { names: unreported }) }}</p>
   </div>
 </template>

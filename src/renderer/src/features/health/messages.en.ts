@@ -61,7 +61,6 @@ export default {
       fullAfter: 'full in {from} or later',
     },
     coming: 'Forecast',
-    reach: '{back} back, {ahead} ahead',
     now: 'now',
     quota: 'Quota',
     ofQuota: '{share} of {quota} quota; {forecast}',

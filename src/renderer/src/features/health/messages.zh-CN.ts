@@ -64,7 +64,6 @@ export default {
       fullAfter: '最早 {from}后写满',
     },
     coming: '趋势预测',
-    reach: '回看 {back}，前瞻 {ahead}',
     now: '现在',
     quota: '配额',
     ofQuota: '占配额 {quota} 的 {share}；{forecast}',

@@ -9,8 +9,8 @@ import { peaksOf } from '../../composables/charts/points'
 import TimeChart from '../../components/charts/TimeChart.vue'
 import { provideCrosshair } from '../../composables/charts/useCrosshair'
 import { useSeries } from '../../composables/charts/useSeries'
-import { SPAN_MINUTES, useTimeRange } from '../../composables/charts/useTimeRange'
-import { FailureNotice, Segmented } from '../../ui'
+import { useTimeRange } from '../../composables/charts/useTimeRange'
+import { FailureNotice } from '../../ui'
 
 const props = defineProps<{ name: string }>()
 const { t } = useI18n()
@@ -36,8 +36,7 @@ const CHARTS: readonly { id: string; metrics: readonly Metric[]; ceiling: number
     { id: 'host-load', metrics: ['host-load'], ceiling: 1, text: (load) => format.value.number(load, 1) },
     { id: 'host-clock-ms', metrics: ['host-clock-ms'], ceiling: 100, text: (ms) => format.value.milliseconds(ms) },
   ]
-const spanMs = ref<number>(SPAN_MINUTES[1] * 60_000)
-const range = useTimeRange(spanMs, HOSTS_HISTORY_ID)
+const range = useTimeRange(() => time.rangeMs, HOSTS_HISTORY_ID)
 const { series, failure } = useSeries(HOSTS_HISTORY_ID, ref(CHARTS.flatMap(({ metrics }) => metrics)), range, [
   props.name,
 ])
@@ -67,13 +66,7 @@ const charts = computed(() =>
 
 <template>
   <section class="history" :aria-label="t('hosts.page.charts.title', { name })">
-    <h2>{{ t('hosts.page.charts.title', { name }) }}</h2>
-    <Segmented
-      v-model="spanMs"
-      class="spans"
-      :label="t('page.range')"
-      :options="SPAN_MINUTES.map((minutes) => ({ value: minutes * 60_000, text: t(`page.spans.${minutes}`) }))"
-    />
+    <h2 class="whole">{{ t('hosts.page.charts.title', { name }) }}</h2>
     <FailureNotice
       v-if="failure"
       class="whole"
@@ -106,9 +99,6 @@ const charts = computed(() =>
   align-items: center;
   gap: var(--space-3);
   margin-top: var(--space-4);
-}
-.spans {
-  justify-self: end;
 }
 .whole {
   grid-column: 1 / -1;

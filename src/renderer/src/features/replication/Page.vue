@@ -2,13 +2,13 @@
 /** Replication, now and over time: from a leader, from a primary, along a route, or between all pairs of members. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useClusterMoment, useDerivation, useFailureFormatter } from '../../composables'
+import { useClusterMoment, useDerivation, useFailureFormatter, useTime } from '../../composables'
 import { niceCeiling } from '../../composables/charts/points'
 import { provideCrosshair } from '../../composables/charts/useCrosshair'
 import { useSeries } from '../../composables/charts/useSeries'
 import { useMoments } from '../../composables/moments/moments'
-import TimeRangePicker from '../../components/spans/TimeRangePicker.vue'
-import { SPAN_MINUTES, useTimeRange } from '../../composables/charts/useTimeRange'
+import ChartSource from '../../components/charts/ChartSource.vue'
+import { useTimeRange } from '../../composables/charts/useTimeRange'
 import { FailureNotice, LoadingState, Segmented } from '../../ui'
 import FollowersView from './FollowersView.vue'
 import { CEILING_MIN, LAG_METRICS, type LagUnit, type PairCharts } from './model'
@@ -28,7 +28,6 @@ const clusterDerivation = useMoments().derivationOf(props.clusterId)
 const { moment, status, failure: momentFailure } = useClusterMoment(() => props.clusterId)
 provideCrosshair()
 
-const spanMs = ref<number>(SPAN_MINUTES[0] * 60_000)
 /** The unit of a primary's log; null for any other group. The last value is retained while no member responds. */
 const logUnit = computed<'entries' | 'bytes' | null>((before) => {
   const hasReports = moment.value?.observations.some(({ groups }) => groups.length > 0) === true
@@ -43,7 +42,8 @@ const unit = computed({
     chosenUnit.value = value
   },
 })
-const range = useTimeRange(spanMs, props.clusterId)
+const time = useTime()
+const range = useTimeRange(() => time.rangeMs, props.clusterId)
 const history = useSeries(
   props.clusterId,
   computed(() => [LAG_METRICS[unit.value]]),
@@ -94,7 +94,7 @@ const units = computed(() =>
     <LoadingState v-if="!derivation && status === 'loading'" />
     <component :is="view" v-else :cluster-id="clusterId" :charts="charts">
       <Segmented v-model="unit" :label="t('replication.unit')" :options="units" />
-      <TimeRangePicker v-model="spanMs" :cluster-id="clusterId" />
+      <ChartSource :cluster-id="clusterId" />
     </component>
   </div>
 </template>

@@ -10,7 +10,7 @@ import { isUnknown, memberMetricOf } from '../../../../core/observation'
 import { useClusterMoment, useDerivation, useTime } from '../../composables'
 import TimeAxis from '../../components/charts/TimeAxis.vue'
 import { useMarks } from '../../composables/charts/useMarks'
-import { SPAN_MINUTES, useTimeRange } from '../../composables/charts/useTimeRange'
+import { useTimeRange } from '../../composables/charts/useTimeRange'
 import { aggregateValues } from '../../composables/metrics/model'
 import { DATABASE_ROW, recentRows, type MetricRow } from '../../composables/metrics/rows'
 import { useForecast } from '../../composables/metrics/useForecast'
@@ -59,7 +59,7 @@ const rows = computed(() => reported.value.slice(0, TILES_MAX))
 const { members, charted, range, failure, isLoading, cellsOf, whyNone, chartsOf } = useMemberMetrics(
   props.clusterId,
   rows,
-  useTimeRange(SPAN_MINUTES[1] * 60_000, props.clusterId),
+  useTimeRange(() => time.rangeMs, props.clusterId),
   { everyMs: () => (isIdle.value ? IDLE_EVERY_MS : 0), linesMax: LINES_MAX },
 )
 const { marks } = useMarks(props.clusterId, range)

@@ -1,0 +1,175 @@
+<script setup lang="ts">
+/** What can be done before something fails: limits that are near, and settings that should change. */
+import { computed, defineAsyncComponent, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { ShieldCheck } from 'lucide-vue-next'
+import { isFinding, type OutlookItem } from '../../../../contract/outlook'
+import { REBALANCE_EVERY_MS, TUNING_TIMEOUT_MS, type TuningAction } from '../../../../contract/tuning'
+import CommandText from '../../components/operations/CommandText.vue'
+import {
+  useAccess,
+  useConsole,
+  useFailureFormatter,
+  useMessageFormatter,
+  useOperations,
+  useRequest,
+  useTime,
+  useTranslation,
+} from '../../composables'
+import { Button, EmptyState, FailureNotice, Field, LoadingState, Panel, Switch } from '../../ui'
+import Finding from './Finding.vue'
+
+const props = defineProps<{ clusterId: string }>()
+const OutlookChart = defineAsyncComponent(() => import('../../components/outlook/OutlookChart.vue'))
+const READ_EVERY_MS = 10_000
+const { t } = useI18n()
+const [client, router, operations, access, time] = [useConsole(), useRouter(), useOperations(), useAccess(), useTime()]
+const [translate, formatMessage, describeFailure] = [useTranslation(), useMessageFormatter(), useFailureFormatter()]
+const params = { clusterId: props.clusterId }
+
+const forecasting = useRequest((signal) =>
+  client.call(
+    'outlook.list',
+    { ...params, atMs: time.viewMs && Math.round(time.viewMs), isComplete: true },
+    { signal },
+  ),
+)
+watch([() => Math.floor(time.atMs / READ_EVERY_MS), () => time.isLive], () => forecasting.run(), { immediate: true })
+const forecasts = computed(() =>
+  Object.groupBy(forecasting.value.value ?? [], (item) => {
+    const { forecast } = item
+    if (isFinding(item, time.atMs)) return 'open'
+    return forecast.kind === 'too-early' || (forecast.kind === 'expected' && forecast.latestMs === null)
+      ? 'unchecked'
+      : 'passed'
+  }),
+)
+const isCapacity = ({ kind }: OutlookItem): boolean => kind !== 'certificate' && kind !== 'catches-up'
+
+// Advice may need a replay in the simulator, so it is not polled.
+const advising = useRequest((signal) => client.call('tuning.advise', params, { signal, timeoutMs: TUNING_TIMEOUT_MS }))
+void advising.run()
+const tuning = computed(() => (time.isLive ? advising.value.value : null))
+const advice = computed(() =>
+  Object.groupBy(tuning.value?.advice ?? [], ({ verdict, guidance }) =>
+    verdict === 'change'
+      ? 'open'
+      : verdict === 'fine'
+        ? 'passed'
+        : verdict === 'too-early' || guidance
+          ? 'unchecked'
+          : 'inapplicable',
+  ),
+)
+const countOf = (outcome: 'open' | 'passed' | 'unchecked'): number =>
+  (forecasts.value[outcome]?.length ?? 0) + (advice.value[outcome]?.length ?? 0)
+const isLoaded = computed(() => forecasting.value.value !== null && advising.value.value !== null)
+const check = (): void => void Promise.all([forecasting.run(), advising.run()])
+
+const switching = useRequest((signal, everyMs: number | null) =>
+  client.call('tuning.setRebalancing', { ...params, everyMs }, { signal }),
+)
+async function setRebalancing(isOn: boolean): Promise<void> {
+  const set = await switching.run(isOn ? REBALANCE_EVERY_MS.default : null)
+  if (set?.ok && tuning.value) advising.value.value = { ...tuning.value, rebalancing: set.value }
+}
+const failure = computed(() => forecasting.failure.value ?? advising.failure.value ?? switching.failure.value)
+
+function openPlan(action: TuningAction): void {
+  if (action.kind === 'switchover')
+    operations.plan(props.clusterId, 'switchover', { to: action.to, ...(action.group && { group: action.group }) })
+  else if (action.kind === 'move')
+    void router.push({ name: 'shards', params, query: { slots: action.slots, to: action.to } })
+  else void router.push({ name: 'lab', params, query: { 'election-timeout': action.timeoutMs } })
+}
+</script>
+
+<template>
+  <div class="q-page">
+    <FailureNotice v-if="failure" :words="describeFailure(failure)" />
+    <Panel
+      flush
+      :heading="t('readiness.findings')"
+      :note="
+        isLoaded
+          ? t('readiness.counts', { open: countOf('open'), passed: countOf('passed'), unchecked: countOf('unchecked') })
+          : undefined
+      "
+    >
+      <template #tools>
+        <Button v-if="time.isLive" size="s" :busy="advising.busy.value" @press="check">{{
+          t('readiness.check')
+        }}</Button>
+        <small v-else>{{ t('outlook.pastNote') }}</small>
+      </template>
+      <ul v-if="countOf('open') > 0">
+        <Finding
+          v-for="item of forecasts.open"
+          :key="item.key"
+          :tone="item.forecast.kind === 'reached' ? 'lost' : 'risk'"
+          :text="formatMessage(item.sentence)"
+          :hint="item.trend ? t('outlook.interval') : undefined"
+          :area="isCapacity(item) ? 'capacity' : item.kind"
+        >
+          <p>
+            {{
+              isCapacity(item)
+                ? formatMessage({ key: `advice.runs-out.${item.kind}`, parameters: {} })
+                : t(`readiness.fixes.${item.kind}`)
+            }}
+          </p>
+          <OutlookChart v-if="item.trend" :item="item" :trend="item.trend" :label="formatMessage(item.sentence)" />
+        </Finding>
+        <Finding
+          v-for="{ topic, text, settings, guidance, action } of advice.open"
+          :key="topic"
+          starts-open
+          tone="neutral"
+          :text="translate(text)"
+          :area="topic"
+        >
+          <CommandText v-if="settings" :command="settings.join('\n')" can-copy />
+          <p v-if="guidance" class="faint">{{ translate(guidance.text) }} {{ guidance.source }}</p>
+          <p v-if="action && access.can('operate', clusterId)">
+            <Button size="s" variant="primary" @press="openPlan(action)">{{ t('readiness.plan') }}</Button>
+          </p>
+        </Finding>
+      </ul>
+      <EmptyState
+        v-else-if="isLoaded && !failure"
+        :icon="ShieldCheck"
+        :title="t('readiness.none')"
+        :text="forecasts.passed && t('readiness.noLimit')"
+      />
+      <LoadingState v-else-if="!failure" />
+      <details v-if="countOf('unchecked') > 0">
+        <summary>{{ t('readiness.unchecked') }}</summary>
+        <p v-if="forecasts.unchecked">{{ t('readiness.needsHistory', forecasts.unchecked.length) }}</p>
+        <p v-for="{ topic, text } of advice.unchecked" :key="topic">
+          <b>{{ t(`readiness.areas.${topic}`) }}</b> · {{ translate(text) }}
+        </p>
+      </details>
+    </Panel>
+    <Panel v-if="tuning?.rebalancing">
+      <Field :label="t('readiness.rebalance')" :hint="translate(tuning.rebalancing.text)" inline>
+        <Switch
+          :model-value="tuning.rebalancing.everyMs !== null"
+          :disabled="!access.can('admin', clusterId)"
+          @update:model-value="setRebalancing"
+        />
+      </Field>
+    </Panel>
+  </div>
+</template>
+
+<style scoped>
+details {
+  padding: var(--space-2) var(--space-3);
+  border-top: 1px solid var(--line);
+  color: var(--text-2);
+}
+details p {
+  margin-top: var(--space-2);
+}
+</style>

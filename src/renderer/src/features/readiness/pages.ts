@@ -1,0 +1,5 @@
+import type { FeaturePages } from '../../composables'
+
+export default {
+  clusterPages: [{ name: 'readiness', order: 58, component: () => import('./Page.vue') }],
+} satisfies FeaturePages
