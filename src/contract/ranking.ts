@@ -1,15 +1,16 @@
 /** Ranks clusters by urgency, for the overview and for `quorate status`. Pure. */
-import type { AttentionLevel, ClusterDerivation } from '../core/observe'
+import type { AttentionLevel } from '../core/observe'
+import { compareConditions, conditionOf, type Condition, type Status } from '../core/observe/condition'
 import { SECTIONS, type ClusterInfo, type Section } from './clusters'
 import { awaitsAcknowledgement, type AlertState } from './health'
-import { hasOutage, type Incident } from './incidents'
+import type { Incident } from './incidents'
 import { silenceEndMs, type Silence } from './silences'
 
-export type Status = Pick<ClusterDerivation, 'state' | 'need' | 'sentence' | 'writes' | 'isReadOnly'>
+export type { Status }
 
 export interface Rank {
   readonly need: AttentionLevel
-  readonly hasNoQuorum: boolean
+  readonly condition: Condition
   readonly isStopped: boolean
 }
 export interface RankedCluster extends Rank {
@@ -56,7 +57,7 @@ export function isClusterSilenced(
 /** A cluster without data is ranked `watch`. */
 export const rankOf = (status: Status | null): Rank => ({
   need: status?.need ?? 'watch',
-  hasNoQuorum: status !== null && hasOutage(status),
+  condition: conditionOf(status),
   isStopped: status?.state === 'stopped',
 })
 
@@ -66,4 +67,4 @@ export const sectionOf = ({ need, isSilenced, isStopped }: RankedCluster): Secti
 
 export const worstFirst = (one: RankedCluster, other: RankedCluster): number =>
   SECTIONS.indexOf(sectionOf(one)) - SECTIONS.indexOf(sectionOf(other)) ||
-  Number(other.hasNoQuorum) - Number(one.hasNoQuorum)
+  compareConditions(one.condition, other.condition)

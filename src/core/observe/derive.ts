@@ -78,12 +78,14 @@ function asCluster(group: DerivedGroup): ClusterDerivation {
     withWrites(group, found),
     withRefusals(found, [{ state: group.group.state, refusal: refusingRule(groupState) }]),
   ]
-  const summary = withNotes(groupSummary(derived, issues), summaryInputOf(derived, issues), groupState)
+  const input = summaryInputOf(derived, issues)
+  const summary = withNotes(groupSummary(derived, issues), input, groupState)
   return {
     clusterId: groupState.moment.clusterId,
     atMs: groupState.nowMs,
     ...withMatrixAndPositions(derived),
     need: groupAttentionLevel(derived, issues),
+    ...(input.limit?.isAtRisk === true && { isDependencyAtRisk: true }),
     sentence: summary,
     topology,
     issues,

@@ -392,6 +392,8 @@ export interface ClusterDerivation extends Omit<GroupDerivation, 'groupId' | 'st
   readonly totals?: GroupTotals
   /** Set only for a sharded cluster whose table is known. */
   readonly shards?: ShardsDerivation
+  /** The cluster that it depends on has lost redundancy, and limits its margin. */
+  readonly isDependencyAtRisk?: true
   /** Omitted by older servers. */
   readonly evidence?: WriteEvidence
 }

@@ -4,6 +4,17 @@ import type { Rank } from '../../../../contract/ranking'
 export type { Section } from '../../../../contract/clusters'
 export { sectionOf, worstFirst, type Rank, type RankedCluster } from '../../../../contract/ranking'
 
+/** The suffix of each state's colour token. */
+export const TONES = {
+  down: 'lost',
+  'partly-down': 'lost',
+  'at-risk': 'risk',
+  degraded: 'risk',
+  unknown: 'unknown',
+  healthy: 'ok',
+  stopped: 'unknown',
+} as const
+
 const RANK_DEBOUNCE_MS = 2_000
 
 export interface DebouncedRank extends Rank {
@@ -16,7 +27,7 @@ export function debounceRank(previous: DebouncedRank | undefined, now: Rank, now
   const retainsPrevious =
     previous !== undefined &&
     !now.isStopped &&
-    (previous.need !== now.need || previous.hasNoQuorum !== now.hasNoQuorum) &&
+    (previous.need !== now.need || previous.condition !== now.condition) &&
     Math.abs(nowMs - differsSinceMs) < RANK_DEBOUNCE_MS
   return retainsPrevious ? { ...previous, differsSinceMs } : { ...now, differsSinceMs: null }
 }

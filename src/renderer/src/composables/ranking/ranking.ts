@@ -78,7 +78,7 @@ export const useRanking = defineStore('ranking', () => {
       return rankOf(status)
     return {
       need: needs.includes('needs-you') ? 'needs-you' : (needs[0] ?? 'well'),
-      hasNoQuorum: false,
+      condition: needs.length > 0 ? 'degraded' : 'healthy',
       isStopped: false,
     }
   }

@@ -7,7 +7,7 @@ import { changesBetween, linesOf, type Order } from './model'
 
 const ranked = (name: string, need: AttentionLevel, group: string | null = null): RankedCluster => ({
   need,
-  hasNoQuorum: false,
+  condition: 'healthy',
   isSilenced: false,
   isStopped: false,
   cluster: {
@@ -57,7 +57,8 @@ it('counts the clusters that changed, not those that they push aside', () => {
 it('changes a rank for trouble that lasts, not for one slow answer', () => {
   let rank: DebouncedRank | undefined
   const shown = (['well', 'watch', 'well', 'watch', 'needs-you', 'needs-you'] as const).map(
-    (need, second) => (rank = debounceRank(rank, { need, hasNoQuorum: false, isStopped: false }, second * 1_000)).need,
+    (need, second) =>
+      (rank = debounceRank(rank, { need, condition: 'healthy', isStopped: false }, second * 1_000)).need,
   )
   expect(shown).toEqual(['well', 'well', 'well', 'well', 'well', 'needs-you'])
 })

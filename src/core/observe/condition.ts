@@ -1,0 +1,44 @@
+/** The one word for a cluster's state that the window, the tray and the command line show. */
+import type { ClusterDerivation, QuorumMargin } from './types'
+
+/** Worst first. `stopped` is for a managed cluster that was stopped on purpose, which is not judged. */
+export const CONDITIONS = ['down', 'partly-down', 'at-risk', 'degraded', 'unknown', 'healthy', 'stopped'] as const
+export type Condition = (typeof CONDITIONS)[number]
+
+export const CONDITION_NAMES: Readonly<Record<Condition, { readonly en: string; readonly 'zh-CN': string }>> = {
+  down: { en: 'Down', 'zh-CN': '不可用' },
+  'partly-down': { en: 'Partly down', 'zh-CN': '部分不可用' },
+  'at-risk': { en: 'At risk', 'zh-CN': '有风险' },
+  degraded: { en: 'Degraded', 'zh-CN': '已降级' },
+  unknown: { en: 'Unknown', 'zh-CN': '未知' },
+  healthy: { en: 'Healthy', 'zh-CN': '健康' },
+  stopped: { en: 'Stopped', 'zh-CN': '已停止' },
+}
+
+export interface Status extends Pick<
+  ClusterDerivation,
+  'state' | 'need' | 'sentence' | 'writes' | 'isReadOnly' | 'isDependencyAtRisk'
+> {
+  /** Omitted by older servers. */
+  readonly margin?: Pick<QuorumMargin, 'canLose'>
+}
+
+/** Writes are acknowledged, but cannot be relied on. */
+const UNSAFE_HEADLINES = ['writes.split', 'state.overrun']
+
+export function conditionOf(status: Status | null): Condition {
+  if (status === null || status.state === 'behind') return 'unknown'
+  const { state, need, writes, sentence, isReadOnly, isDependencyAtRisk, margin } = status
+  if (state === 'stopped') return 'stopped'
+  if (UNSAFE_HEADLINES.includes(sentence.key) || (writes === 'refused' && !isReadOnly)) return 'down'
+  if (writes === 'partial' || (state === 'no-quorum' && writes !== 'accepted')) return 'partly-down'
+  if (state === 'unknown' || state === 'starting') return 'unknown'
+  if (need === 'well') return 'healthy'
+  const hasLostRedundancy = state !== 'quorate' || isDependencyAtRisk === true
+  return need === 'needs-you' && hasLostRedundancy && (margin === undefined || margin.canLose === 0)
+    ? 'at-risk'
+    : 'degraded'
+}
+
+export const compareConditions = (one: Condition, other: Condition): number =>
+  CONDITIONS.indexOf(one) - CONDITIONS.indexOf(other)
