@@ -1,16 +1,20 @@
 <script setup lang="ts">
-/** Command palette with fuzzy search. */
+/** Searches commands, pages, the fleet and the guide. */
 import { computed, nextTick, ref, useId, useTemplateRef, watch } from 'vue'
 import { DialogContent, DialogOverlay, DialogPortal, DialogRoot, DialogTitle } from 'reka-ui'
 import { useI18n } from 'vue-i18n'
 import { Search } from 'lucide-vue-next'
 import { findCommands, usePalette, type Command } from '../../composables'
+import { useGuideCommands } from '../../features/guide/commands'
 import { KeyHint } from '../../ui'
+import { useFleetCommands } from './useFleetCommands'
 
 const open = defineModel<boolean>('open', { required: true })
 const SHOWN_MAX = 60
 const { t } = useI18n()
 const palette = usePalette()
+useFleetCommands(open)
+useGuideCommands(open)
 const query = ref('')
 const active = ref(0)
 const id = useId()

@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, onScopeDispose, shallowReactive, toValue, type MaybeRefOrGetter } from 'vue'
-import { fuzzyFilter } from './fuzzy'
+import { scorerOf } from './search'
 
 export interface Command {
   /** Stable dotted id, such as `cluster.rename`. */
@@ -12,26 +12,25 @@ export interface Command {
   readonly keys?: string
   readonly words?: string
   readonly danger?: boolean
-  /** Listed after all other commands, however well it matches. For the Learn pages. */
+  /** Listed after all other commands, however well it matches. For Learn and the guide. */
   readonly ranksLast?: boolean
+  /** Not listed until two characters are typed. */
+  readonly needsQuery?: boolean
   run(): void
 }
 
-const NAME_CHARACTERS_MIN = 4
-const textOf = ({ text, group, words = '' }: Command): string => `${text} ${group} ${words}`.toLocaleLowerCase()
-
-/**
- * Returns the commands that match a query, in display order. If the query spells the start of a command that ranks
- * last, commands that match only by scattered letters are dropped: "theory" and Enter must not run one of those.
- */
+/** Returns the commands that match a query, best first. A match in the visible text beats one in the other words. */
 export function findCommands(query: string, commands: readonly Command[]): readonly Command[] {
-  const found = fuzzyFilter(query, commands, textOf)
-  const first = found.filter(({ ranksLast }) => !ranksLast)
-  const last = found.filter(({ ranksLast }) => ranksLast)
-  const typed = query.trim().toLocaleLowerCase()
-  const isNamed = typed.length >= NAME_CHARACTERS_MIN && last.some((command) => textOf(command).startsWith(typed))
-  const hasWords = (command: Command): boolean => typed.split(/\s+/).every((word) => textOf(command).includes(word))
-  return [...(isNamed ? first.filter(hasWords) : first), ...last]
+  const score = scorerOf(query)
+  return commands
+    .filter(({ needsQuery }) => !needsQuery || query.trim().length > 1)
+    .map((command) => {
+      const { text, group, words = '', ranksLast } = command
+      return { command, rank: ranksLast ? 1 : 0, inText: score(text), inAll: score(`${text} ${group} ${words}`) }
+    })
+    .filter(({ inAll }) => inAll > 0)
+    .sort((one, other) => one.rank - other.rank || other.inText - one.inText || other.inAll - one.inAll)
+    .map(({ command }) => command)
 }
 
 /** The commands of the command palette. */

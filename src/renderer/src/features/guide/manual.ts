@@ -57,3 +57,27 @@ export async function loadContents(): Promise<readonly ContentsEntry[]> {
     return link === null ? [] : [{ page: link.page, title: text }]
   })
 }
+
+export interface Section extends PageLink {
+  readonly title: string
+  /** As Markdown. */
+  body: string
+}
+
+/** Returns the guide's pages, split at their headings. */
+export async function loadSections(): Promise<readonly Section[]> {
+  const sectionsOf = async ({ page, title }: ContentsEntry): Promise<Section[]> => {
+    let section: Section = { page, hash: '', title, body: '' }
+    const sections = [section]
+    for (const token of (await loadPage(page)) ?? []) {
+      const { depth = 1, text } = token as Partial<Tokens.Heading>
+      if (depth > 1 && text) {
+        section = { page, hash: `#${anchorOf(text)}`, title: `${title} › ${text.replaceAll('`', '')}`, body: '' }
+        sections.push(section)
+      } else section.body += token.raw
+    }
+    return sections
+  }
+  const pages = (await loadContents()).filter(({ page }) => !page.startsWith('reference/'))
+  return (await Promise.all(pages.map(sectionsOf))).flat()
+}
