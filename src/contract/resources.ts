@@ -10,6 +10,9 @@ export type Spec = Readonly<Record<string, unknown>>
 /** Stands for a secret in a spec. Sent back, it leaves the secret as it is. */
 export const STORED = '(stored)'
 
+/** `x`, `xFile` and `xEnv` are three ways to give one value. */
+export const stemOf = (key: string): string => key.replace(/(?<=.)(File|Env)$/, '')
+
 export interface ResourceItem {
   readonly kind: string
   /** A change keeps it. */
@@ -22,6 +25,8 @@ export interface ResourceItem {
   /** Only the configuration file can change it. */
   readonly isDeclared: boolean
   readonly spec: Spec
+  /** The keys of the secrets that a restart loses, or has lost, for lack of a secret store. */
+  readonly unsavedSecrets?: readonly string[]
 }
 
 export interface SavedResource extends ResourceItem {

@@ -35,9 +35,15 @@ function cellOf(value: unknown = '-'): string {
 const stateOf = ({ enabled, isDeclared }: ResourceItem): string =>
   `${enabled ? 'enabled' : 'disabled'}${isDeclared ? ', declared' : ''}`
 
+function withItem(text: string, item: SavedResource): Outcome {
+  const [outcome, keys] = [printed(text, EXIT.ok, publicResource(item)), item.unsavedSecrets?.join(', ')]
+  const stderr = `! Without a secret store, a restart loses ${keys}. Set QUORATE_SECRET_KEY_FILE for the console, and give it again.\n`
+  return keys === undefined ? outcome : { ...outcome, stderr }
+}
+
 function done(verb: string, saved: SavedResource): Outcome {
   const sentence = oneLine(`${verb} the ${saved.kind} ${saved.name}.`)
-  const outcome = printed(saved.issued ?? sentence, EXIT.ok, publicResource(saved))
+  const outcome = withItem(saved.issued ?? sentence, saved)
   return saved.issued === undefined ? outcome : { ...outcome, stderr: `${sentence} Its secret is shown only now.\n` }
 }
 
@@ -84,7 +90,7 @@ export function actionsOn(
         (client) => client.call('resources.get', { kind, name }),
         (item) => {
           const heading = oneLine(`# ${kind} ${item.id}: ${stateOf(item)}, revision ${item.revision}`)
-          return printed(`${heading}\n${stringify(item.spec, { lineWidth: 0 })}`, EXIT.ok, publicResource(item))
+          return withItem(`${heading}\n${stringify(item.spec, { lineWidth: 0 })}`, item)
         },
       ),
     add: (spec: Spec) =>

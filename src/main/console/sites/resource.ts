@@ -16,7 +16,7 @@ import {
 } from '../../config/fields'
 import { parseServerUrl } from '../../remote/server-url'
 import { defineResource, enabledKey, KeptSecret } from '../platform/resources'
-import { passwordFileOf, unsealSecret } from '../platform/stored-secret'
+import { isUnsaved, passwordFileOf, unsealSecret } from '../platform/stored-secret'
 import { NO_MEMORY, storedSiteSchema, type StoredSite } from './schemas'
 
 export interface SiteSpec extends SiteAddress {
@@ -85,7 +85,8 @@ function tokenKeyOf({ token, tokenVersion = '', secret }: SiteEntry) {
   const tokenFile = secret?.file ?? passwordFileOf(token)
   if (tokenFile !== undefined) return { tokenFile }
   if (secret?.variable !== undefined) return { tokenEnv: secret.variable }
-  return { token: new KeptSecret(tokenVersion, async (store) => secret?.value ?? unsealSecret(store, token)) }
+  const read: KeptSecret['read'] = async (store) => secret?.value ?? unsealSecret(store, token)
+  return { token: new KeptSecret(tokenVersion, read, undefined, isUnsaved(token)) }
 }
 
 export const siteResource = defineResource<SiteSpec, SiteEntry>({

@@ -14,6 +14,7 @@ const ITEM = v.looseObject({
   enabled: v.boolean(),
   isDeclared: described(v.boolean(), 'Only the configuration file can change it.'),
   spec: described(v.looseObject({}), 'The keys that create it. A secret reads "(stored)".'),
+  unsavedSecrets: v.exactOptional(described(v.array(v.string()), 'Secrets that a restart loses.')),
 })
 const SAVED = { resource: ITEM, issued: v.exactOptional(described(v.string(), 'A new token. It is shown only now.')) }
 

@@ -8,7 +8,7 @@ import type { EngineRecord } from '../../engines/attach/stored-record'
 import { isPemText } from '../../engines/connection/tls'
 import type { StoredSettings } from '../../operations/settings'
 import { KeptSecret, type Clusters } from '../../platform/resources'
-import { passwordFileOf } from '../../platform/stored-secret'
+import { isUnsaved, passwordFileOf } from '../../platform/stored-secret'
 import { hasSecret, readSecret, storedSecretOf, versionOf, type SecretHolder } from '../../platform/stored-secret/held'
 import type { StoredCanary } from '../canary'
 import type { StoredSource } from '../prometheus'
@@ -77,7 +77,12 @@ export function specOf(cluster: ClusterEntry, clusters: Pick<Clusters, 'nameOf'>
     const file = passwordFileOf(storedSecretOf(holder))
     const exported = file === undefined ? undefined : () => ({ [`${key}File`]: file })
     return {
-      [key]: new KeptSecret(isDeclared ? '' : versionOf(holder), (store) => readSecret(store, holder), exported),
+      [key]: new KeptSecret(
+        isDeclared ? '' : versionOf(holder),
+        (store) => readSecret(store, holder),
+        exported,
+        !isDeclared && isUnsaved(storedSecretOf(holder)),
+      ),
     }
   }
   const login = (user: string | undefined, holder: SecretHolder | undefined): Spec =>

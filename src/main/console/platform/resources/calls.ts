@@ -1,8 +1,8 @@
 /** One caller's calls on one kind. Each passes the guard as a call of its own, such as `route.change`. */
-import type * as v from 'valibot'
+import * as v from 'valibot'
 import { declaredError } from '../../../../contract/declared'
 import { call, visibleEntries, visibleItem, type InputOf, type Scope } from '../../../../contract/define'
-import { fieldsOf } from '../../../../contract/marks'
+import { fieldsOf, marked } from '../../../../contract/marks'
 import type { SecretStore } from '../../../../contract/ports'
 import type { ResourceItem, resourcesContract, SavedResource, Spec } from '../../../../contract/resources'
 import { fail, isSameName, nameKey, ok, type Result } from '../../../../core/base'
@@ -12,7 +12,7 @@ import { staleError } from './collection'
 import { clusterOf, isEnabled, nameOf, type Controller, type Resource } from './define'
 import { Edit } from './edit'
 import type { Resources } from './resources'
-import { masked, replaceKeys, revisionOf } from './spec'
+import { masked, replaceKeys, revisionOf, unsavedSecretsOf } from './spec'
 
 export interface CallsPorts {
   readonly resources: Resources
@@ -25,6 +25,9 @@ type Target = Pick<Change, 'name' | 'revision'>
 
 /** Stands for a cluster that the caller may not see. */
 const HIDDEN_NAME = '•••'
+
+/** In the audit record of a change: its keys that hold a secret, a file or a command, whose values it may omit. */
+const SENSITIVE_KEYS = v.object({ sensitiveKeys: marked(v.array(v.string()), 'audited') })
 
 export class ResourceCalls {
   readonly #resource: Resource
@@ -124,14 +127,19 @@ export class ResourceCalls {
   ): Promise<Result<Value>> {
     const [resource, entry, named] = [this.#resource, found.ok ? found.value : undefined, changes?.['cluster']]
     const own = entry && named === undefined ? clusterOf(entry) : null
+    const sensitive = fieldsOf(this.#schema, (entry && changes) ?? {}).filter(({ marks, removes = [] }) =>
+      [...marks, ...removes].some((mark) => mark === 'secret' || mark === 'local'),
+    )
     const input = {
       ...(entry && { name: nameOf(resource, entry) }),
       ...changes,
+      sensitiveKeys: [...new Set(sensitive.map(({ path }) => path[0]))],
       clusterId: typeof named === 'string' ? this.#ports.resources.clusters.idOf(named) : own,
     }
     // No approval would help a declared entry.
     const approval = (): boolean => !(entry && this.#controller.isDeclared(entry)) && !!resource.approval?.(changes)
-    const definition = call(resource.access.write, { scope: resource.access.scope, approval })(this.#schema, [])
+    const schema = v.intersect([this.#schema, SENSITIVE_KEYS])
+    const definition = call(resource.access.write, { scope: resource.access.scope, approval })(schema, [])
     const request = { name: `${resource.kind}.${verb}`, definition, input, caller: this.#context.caller }
     return this.#ports.guard(request, async () => (found.ok ? run(found.value) : found))
   }
@@ -170,7 +178,9 @@ export class ResourceCalls {
 
   #itemOf(entry: object): ResourceItem {
     const spec = this.#specOf(entry)
+    const unsavedSecrets = unsavedSecretsOf(spec)
     return {
+      ...(unsavedSecrets.length > 0 && { unsavedSecrets }),
       kind: this.#resource.kind,
       id: this.#resource.key(entry),
       name: nameOf(this.#resource, entry),

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import type { SecretStore } from '../../../../contract/ports'
-import { STORED, type Spec } from '../../../../contract/resources'
+import { stemOf, STORED, type Spec } from '../../../../contract/resources'
 import { isMapping } from '../../../config/keys'
 import type { Variables } from '../../../config/write'
 
@@ -16,8 +16,11 @@ export class KeptSecret {
   readonly read: (store: SecretStore) => Promise<string | null>
   /** The keys that replace it in an export. Default: `KEYEnv`, with a new variable. */
   readonly exported: ((variables: Variables) => Spec) | undefined
+  /** It ends with the process that was given it. */
+  readonly isUnsaved: boolean
 
-  constructor(version: string, read: KeptSecret['read'], exported?: KeptSecret['exported']) {
+  constructor(version: string, read: KeptSecret['read'], exported?: KeptSecret['exported'], isUnsaved = false) {
+    this.isUnsaved = isUnsaved
     this.version = version
     this.read = read
     this.exported = exported
@@ -44,6 +47,16 @@ const replaceSecrets = (spec: Spec, replace: (key: string, secret: KeptSecret, a
 
 export const masked = (spec: Spec): Spec => replaceSecrets(spec, (key) => ({ [key]: STORED }))
 
+/** Returns the dotted keys of the secrets that do not survive a restart. */
+export function unsavedSecretsOf(spec: Spec): string[] {
+  const keys: string[] = []
+  replaceSecrets(spec, (key, { isUnsaved }, above) => {
+    if (isUnsaved) keys.push([...above, key].join('.'))
+    return {}
+  })
+  return keys
+}
+
 export const exported = (spec: Spec, owner: string, variables: Variables): Spec =>
   replaceSecrets(
     spec,
@@ -62,9 +75,6 @@ export const valueAt = (spec: unknown, path: Path): unknown =>
     (parent, key) => (parent instanceof Object && Object.hasOwn(parent, key) ? Reflect.get(parent, key) : undefined),
     spec,
   )
-
-/** `x`, `xFile` and `xEnv` are three ways to give one value. */
-const stemOf = (key: string): string => key.replace(/(?<=.)(File|Env)$/, '')
 
 /** Applies a JSON merge patch (RFC 7396). A key also replaces the other ways to give its value. */
 export function patched(spec: unknown, patch: Spec): Spec {

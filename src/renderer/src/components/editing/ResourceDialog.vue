@@ -2,11 +2,12 @@
 /** Edits one entry of any kind. */
 import { computed, nextTick, provide, useId, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { stemOf } from '../../../../contract/resources'
 import { failureText, useFailureFormatter } from '../../composables'
 import { useSiteFailure } from '../../composables/sites/useSiteFailure'
 import { Button, Dialog, FailureNotice, LoadingState, Notice } from '../../ui'
 import FieldGroup from './FieldGroup.vue'
-import { stemOf, type FormField } from './form'
+import type { FormField } from './form'
 import { FORM } from './layout'
 import { useResource, type Consent } from './useResource'
 
@@ -15,7 +16,7 @@ const emit = defineEmits<{ close: []; changed: [] }>()
 const [i18n, formId] = [useI18n(), useId()]
 const describe = props.kind === 'site' ? useSiteFailure() : useFailureFormatter()
 const { t } = i18n
-const { form, failure, mistakes, overridden, busy, maySet, load, save, askForSecrets } = useResource(
+const { item, form, failure, mistakes, overridden, busy, maySet, load, save, askForSecrets } = useResource(
   props.kind,
   () => props.id,
   props.applies,
@@ -66,6 +67,7 @@ async function submit(consent?: Consent): Promise<void> {
 
 <template>
   <Dialog open stays :width-px="600" :title="t('resources.title', { name })" @update:open="emit('close')">
+    <Notice v-if="item?.unsavedSecrets" severity="warning" :title="t('resources.unsaved')" />
     <form v-if="form" :id="formId" ref="fields" @submit.prevent="submit()">
       <FieldGroup :key="form.id" :fields="form.children" parent="" />
     </form>

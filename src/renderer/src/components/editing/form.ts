@@ -1,6 +1,6 @@
 /** The form of a resource: a tree of fields, built from the JSON Schema of its kind and the spec of one entry. */
 import { hasFields, type Mark } from '../../../../contract/marks'
-import { STORED, type Spec } from '../../../../contract/resources'
+import { stemOf, STORED, type Spec } from '../../../../contract/resources'
 
 export interface Schema {
   readonly type?: string
@@ -54,8 +54,6 @@ const entriesOf = (value: unknown): Spec => (hasFields(value) ? value : {})
 const alternativesOf = (schema: Schema): Schema[] => (schema.anyOf ?? schema.oneOf)?.flatMap(alternativesOf) ?? [schema]
 const marksOf = (schema: Schema | undefined, { marks }: Context): Mark[] => [...marks, ...(schema?.['x-marks'] ?? [])]
 
-/** `x`, `xFile` and `xEnv` are three ways to give one value. */
-export const stemOf = (key: string): string => key.replace(/(?<=.)(File|Env)$/, '')
 /** A default that is one word, as the description gives it. */
 export const defaultOf = ({ description = '' }: Schema): string | undefined =>
   /Default: (\S+)\.$/.exec(description)?.[1]

@@ -19,6 +19,7 @@ export default {
     notSet: 'Not set',
     byDefault: 'Default ({value})',
     lines: 'One per line.',
+    unsaved: 'The console has no secret store. After each restart, enter the secrets again.',
     stored: 'Stored. Type to replace.',
     removed: 'Removed when you save',
     asFile: '{label} (file)',

@@ -22,6 +22,7 @@ export default {
     notSet: '未设置',
     byDefault: '默认（{value}）',
     lines: '每行一个。',
+    unsaved: '控制台没有密钥存储，每次重启后都需要重新输入密钥。',
     stored: '已保存，输入即可替换',
     removed: '保存时将移除',
     asFile: '{label}（文件）',

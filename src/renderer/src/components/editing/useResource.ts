@@ -1,11 +1,11 @@
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { CHANGE_TIMEOUT_MS, type ResourceItem, type Spec } from '../../../../contract/resources'
+import { CHANGE_TIMEOUT_MS, stemOf, type ResourceItem, type Spec } from '../../../../contract/resources'
 import { ok, type Failure } from '../../../../core/base'
 import { desktopApi } from '../../bridge'
 import { useAccess, useConsole, useRequest } from '../../composables'
 import { carryOver, incompleteRowsOf, patchOf, placeMistakes } from './changes'
-import { formOf, pathsOf, stemOf, type FormField, type MaySet } from './form'
+import { formOf, pathsOf, type FormField, type MaySet } from './form'
 import { LAYOUTS } from './layout'
 
 /** What the user has agreed to after a refusal. */
@@ -108,5 +108,5 @@ export function useResource(kind: string, id: () => string, applies: (key: strin
 
   const busy = computed(() => reading.busy.value || writing.busy.value)
   const setEnabled = (enabled: boolean) => writing.run({ spec: { enabled } })
-  return { form, failure, mistakes, overridden, busy, maySet, load, save, askForSecrets, setEnabled }
+  return { item, form, failure, mistakes, overridden, busy, maySet, load, save, askForSecrets, setEnabled }
 }
