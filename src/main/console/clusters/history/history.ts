@@ -19,6 +19,8 @@ import { HistoryWriter, type HistoryLog } from './writer'
 import { HISTORY_LIMITS } from './limits'
 import { momentAt, recordingOf, type Recording } from './observation-reader'
 import type { SeriesQuery } from './sample-store'
+import { Scheduler } from './scheduler'
+import type { Stores } from './stores'
 
 export interface HistoryOptions {
   readonly file: string
@@ -29,7 +31,7 @@ export interface HistoryOptions {
   readonly log: HistoryLog
   /** Renders a message as text. The default has no messages for engine rules. */
   readonly formatMessage?: MessageFormatter
-  /** Flush interval. If null, the caller must call `tick`. */
+  /** The interval of the scheduler's turns. If null, the caller must call `tick`. */
   readonly flushEveryMs?: number | null
 }
 
@@ -61,7 +63,7 @@ export class History {
   private readonly eventListeners = new Set<(event: RecordedEvent) => void>()
   private readonly expected = new Map<string, readonly ExpectedMember[]>()
   private readonly compactors = new Map<string, GroupCompactor>()
-  private readonly timer: NodeJS.Timeout | null
+  private readonly scheduler: Scheduler
   private lastEventId = 0
   private retentionDays: number | null = null
   private nextRetentionAtMs = Number.NEGATIVE_INFINITY
@@ -78,15 +80,16 @@ export class History {
       onChange: () => this.statusListeners.forEach((each) => each()),
       onNewFile: () => this.expected.clear(),
     })
-    const intervalMs = options.flushEveryMs === undefined ? HISTORY_LIMITS.flushEveryMs : options.flushEveryMs
-    this.timer = intervalMs === null ? null : setInterval(() => this.writer.isFlushDue() && this.tick(), intervalMs)
-    this.timer?.unref()
+    this.scheduler = new Scheduler(
+      this.writer,
+      [(stores) => this.seal(stores), (stores) => this.retain(stores)],
+      options.flushEveryMs === undefined ? HISTORY_LIMITS.turnMs : options.flushEveryMs,
+    )
   }
 
   readonly alerts: AlertHistory = {
     open: () => this.readOr([], (stores) => stores.alerts.open()),
-    save: (alerts, atMs) =>
-      this.writer.writeDurably((stores) => alerts.forEach((alert) => stores.alerts.save(alert, atMs))),
+    save: (alerts, atMs) => this.saveAll(alerts, (stores, alert) => stores.alerts.save(alert, atMs)),
     resolved: (clusterId, sinceMs, limit) =>
       this.readOr([], (stores) => stores.alerts.resolved(clusterId, sinceMs, limit)),
     at: (clusterId, atMs) => this.readOr([], (stores) => stores.alerts.at(clusterId, atMs)),
@@ -96,7 +99,7 @@ export class History {
     open: () => this.readOr([], (stores) => stores.incidents.open()),
     list: (query: IncidentQuery) => this.readOr([], (stores) => stores.incidents.list(query)),
     get: (id: string) => this.readOr(undefined, (stores) => stores.incidents.get(id)),
-    save: (incident: StoredIncident) => this.writer.writeDurably((stores) => stores.incidents.save(incident)),
+    save: (incident: StoredIncident) => this.saveAll([incident], (stores) => stores.incidents.save(incident)),
   }
 
   status(): HistoryStatus {
@@ -126,7 +129,7 @@ export class History {
   record(observation: NodeObservation, withMetrics: ReadonlySet<string> = new Set()): void {
     const compactor = this.compactors.get(observation.clusterId) ?? new GroupCompactor()
     this.compactors.set(observation.clusterId, compactor)
-    this.writer.append(observation.clusterId, compactor.compact(observation, withMetrics), samplesOf(observation))
+    this.append(observation.clusterId, compactor.compact(observation, withMetrics), samplesOf(observation))
   }
 
   /**
@@ -134,8 +137,8 @@ export class History {
    * observation.
    */
   closeSegments(clusterId: string): void {
-    this.writer.writeDurably((stores) => stores.observations.closeSegments(clusterId))
-    this.writer.flush()
+    this.writer.read((stores) => stores.observations.closeSegments(clusterId))
+    this.scheduler.schedule(clusterId, true)
   }
 
   /** Records observations, oldest first, for a gap that follows `closeSegments`. */
@@ -149,7 +152,7 @@ export class History {
 
   /** Records additional samples, such as load and computed lag. */
   recordSamples(clusterId: string, samples: readonly Sample[]): void {
-    this.writer.append(clusterId, null, samples)
+    if (samples.length > 0) this.append(clusterId, null, samples)
   }
 
   /** Records the expected members of a cluster from now on. Cheap if they are unchanged. */
@@ -164,7 +167,7 @@ export class History {
     if (events.length === 0) return []
     if (this.lastEventId === 0) this.lastEventId = this.firstEventId()
     const recorded = events.map((event) => ({ id: ++this.lastEventId, ...event }))
-    this.writer.writeDurably((stores) => recorded.forEach((event) => stores.events.insert(event, this.formatMessage)))
+    this.saveAll(recorded, (stores, event) => stores.events.insert(event, this.formatMessage))
     for (const event of recorded) this.eventListeners.forEach((listener) => listener(event))
     return recorded
   }
@@ -248,7 +251,6 @@ export class History {
   setRetention(days: number): void {
     this.retentionDays = days
     this.nextRetentionAtMs = Number.NEGATIVE_INFINITY
-    this.writer.needsFlush = true
   }
 
   /** Sets the maximum file size, or null for no limit. */
@@ -260,6 +262,7 @@ export class History {
   forget(clusterId: string): void {
     this.expected.delete(clusterId)
     this.compactors.delete(clusterId)
+    this.scheduler.forget(clusterId)
     this.writer.writeDurably((stores) => stores.forget(clusterId))
   }
 
@@ -272,22 +275,38 @@ export class History {
     )
   }
 
-  /**
-   * Flushes buffered data, retries after disk errors and applies retention. Runs automatically every second, or less
-   * often while idle.
-   */
+  /** Does at once all the work that is otherwise scheduled: flushing, sealing and retention. */
   tick(): void {
-    this.writer.flush()
-    const nowMs = this.options.now()
-    if (this.retentionDays === null || nowMs < this.nextRetentionAtMs) return
-    const more = this.writer.dropBefore(nowMs - this.retentionDays * DAY_MS)
-    this.writer.needsFlush ||= more
-    this.nextRetentionAtMs = more ? nowMs : nowMs + HISTORY_LIMITS.retainEveryMs
+    this.scheduler.runAll()
   }
 
   close(): void {
-    if (this.timer !== null) clearInterval(this.timer)
+    this.scheduler.close()
     this.writer.close()
+  }
+
+  private append(clusterId: string, observation: NodeObservation | null, samples: readonly Sample[]): void {
+    this.scheduler.schedule(clusterId, this.writer.append(clusterId, observation, samples))
+  }
+
+  /** Saves records durably, and has the metrics that led to them flushed. */
+  private saveAll<Saved extends { readonly clusterId: string | null }>(
+    records: readonly Saved[],
+    save: (stores: Stores, record: Saved) => void,
+  ): boolean {
+    for (const { clusterId } of records) if (clusterId !== null) this.scheduler.schedule(clusterId, true)
+    return this.writer.writeDurably((stores) => records.forEach((record) => save(stores, record)))
+  }
+
+  private *seal(stores: Stores): Generator<void> {
+    if (this.writer.diskError === null) yield* stores.seal(this.options.now())
+  }
+
+  private *retain(stores: Stores): Generator<void> {
+    const nowMs = this.options.now()
+    if (this.retentionDays === null || nowMs < this.nextRetentionAtMs) return
+    this.nextRetentionAtMs = nowMs + HISTORY_LIMITS.retainEveryMs
+    while (stores.dropBefore(nowMs - this.retentionDays * DAY_MS)) yield
   }
 
   /**

@@ -1,9 +1,15 @@
 /** Limits of the history. Each name includes its unit. */
 export const HISTORY_LIMITS = {
-  /** Flush interval for observations and samples: the most that a crash can lose. */
-  flushEveryMs: 1_000,
-  /** Flush interval while there are no events, no log growth and no role changes. */
-  quietFlushEveryMs: 30_000,
+  /** Flush interval of a cluster whose state does not change: the most metrics that a crash can lose. */
+  flushEveryMs: 30_000,
+  /** Clusters are flushed in turns, so many in one transaction. */
+  turnMs: 1_000,
+  clustersPerTurn: 16,
+  /** A cluster that buffers this many does not wait for its turn. */
+  pendingSamplesMax: 50_000,
+  /** Work yields to the event loop after a slice, and background work then pauses. */
+  sliceMs: 20,
+  jobPauseMs: 150,
   /** Backoff after a disk error. */
   retryAfterMs: 5_000,
   /** How long to wait for a lock that another process holds. */

@@ -2,7 +2,6 @@
 import { deflateSync, inflateSync } from 'node:zlib'
 import { applyPatch, fromJson, type Patch } from '../../../../core/base'
 import type { GroupObservation, NodeObservation } from '../../../../core/observation'
-import type { RecordedObservation } from './group-compaction'
 import { compress, addChecksum, decompress, verifyChecksum } from './blob-codec'
 
 /** One record: its timestamp, and its delta from the previous record ('' if unchanged). */
@@ -10,6 +9,8 @@ export interface StoredRecord {
   readonly atMs: number
   readonly patch: string
 }
+
+export const isKeyframe = ({ patch }: StoredRecord): boolean => patch.startsWith('[')
 
 /** An observation without identity and timestamp, which the stream and the record supply. */
 export type ObservationBody = Omit<NodeObservation, 'clusterId' | 'nodeId' | 'atMs'>
@@ -92,15 +93,14 @@ const withDefaultQuorumRule = (group: GroupObservation): GroupObservation =>
     ? { ...group, rule: 'byzantine' }
     : group
 
-export class DeltaDecoder {
+class DeltaDecoder {
   private readonly clusterId: string
   private readonly nodeId: string
-  private body: ObservationBody | null
+  private body: ObservationBody | null = null
 
-  constructor(clusterId: string, nodeId: string, body: ObservationBody | null = null) {
+  constructor(clusterId: string, nodeId: string) {
     this.clusterId = clusterId
     this.nodeId = nodeId
-    this.body = body
   }
 
   /** Applies one record and returns the observation, or null if there is no valid base. */
@@ -138,27 +138,10 @@ export function decodeSegment(clusterId: string, nodeId: string, data: unknown):
   })
 }
 
-/**
- * Returns true if more than metrics changed, in which case downsampling must retain the observation. Compares by
- * identity, because decoding shares unchanged parts.
- */
-export function isStateChange(before: RecordedObservation, after: RecordedObservation): boolean {
-  if (before.crowd !== after.crowd || before.progress?.findings?.length !== after.progress?.findings?.length)
-    return true
-  if (before.reachability !== after.reachability || before.alarms !== after.alarms || before.version !== after.version)
-    return true
-  if (before.groups.length !== after.groups.length || before.links.length !== after.links.length) return true
-  const groups = after.groups.some((group, i) => {
-    const previous = before.groups[i]
-    if (previous === undefined || previous === group) return previous === undefined
-    return (
-      previous.role !== group.role ||
-      previous.fence !== group.fence ||
-      previous.leaderId !== group.leaderId ||
-      previous.members !== group.members ||
-      previous.placement?.table !== group.placement?.table ||
-      previous.shard?.preparedCount !== group.shard?.preparedCount
-    )
-  })
-  return groups || after.links.some((link, i) => link.connected !== before.links[i]?.connected)
+/** Returns the valid observations of records that start with a keyframe. */
+export function decodeRecords(clusterId: string, nodeId: string, records: readonly StoredRecord[]): NodeObservation[] {
+  const replay = new DeltaDecoder(clusterId, nodeId)
+  return records.flatMap(
+    ({ atMs, patch }) => replay.next(atMs, patch === '' ? null : (revive(JSON.parse(patch)) as Patch)) ?? [],
+  )
 }

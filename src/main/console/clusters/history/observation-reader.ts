@@ -1,10 +1,10 @@
 /** Rebuilds past moments and recordings from the observation store. */
-import { fromJson, toJson } from '../../../../core/base'
+import { diff, fromJson, toJson } from '../../../../core/base'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../../core/observation'
 import { narrowToGroup, type RecordedObservation } from './group-compaction'
 import { HISTORY_LIMITS } from './limits'
 import type { ObservationStore, Stream } from './observation-store'
-import { isStateChange } from './observation-codec'
+import { changesState } from './state-change'
 
 /** Segments to try, going backwards, in order to skip corrupt ones. */
 const SEGMENTS_TRIED = 3
@@ -23,7 +23,7 @@ function latestUntil(observations: readonly NodeObservation[], atMs: number): No
 }
 
 function observationAt(store: ObservationStore, stream: Stream, atMs: number): NodeObservation | null {
-  if (stream.head.some((record) => record.atMs <= atMs)) {
+  if (stream.headFromMs <= atMs) {
     const latest = latestUntil(store.readHead(stream), atMs)
     if (latest !== null) return latest
   }
@@ -98,9 +98,9 @@ function downsample(
     if (each.atMs <= fromMs || each.atMs > toMs) continue
     if (
       before === undefined ||
-      isStateChange(before, each) ||
       each.atMs - retainedAtMs >= HISTORY_LIMITS.refreshEveryMs ||
-      each.atMs < retainedAtMs
+      each.atMs < retainedAtMs ||
+      changesState(diff(before, each))
     ) {
       retained.push(each)
       retainedAtMs = each.atMs
@@ -118,7 +118,7 @@ function* observationsIn(
 ): Generator<NodeObservation> {
   for (const { id } of store.segmentsIn(stream, fromMs, toMs, HISTORY_LIMITS.segmentsPerReadMax))
     yield* store.readSegment(stream, id)
-  if (stream.head.some((record) => record.atMs <= toMs)) yield* store.readHead(stream)
+  if (stream.headFromMs <= toMs) yield* store.readHead(stream)
 }
 
 /**

@@ -1,8 +1,8 @@
 /**
- * Stores every observation as a delta. Each member has sealed segments, each starting with a keyframe, and an in-memory
- * head that is backed by a table.
+ * Stores every observation as a delta. Each member has sealed segments, each starting with a keyframe, and a head
+ * of rows that are not sealed yet. Memory holds only the last observation and the records that await a flush.
  */
-import { diff, fromJson, toJson, type Patch } from '../../../../core/base'
+import { diff, toJson, type Patch } from '../../../../core/base'
 import type { ExpectedMember, NodeObservation } from '../../../../core/observation'
 import type { Sqlite, Statement } from './database'
 import { HISTORY_LIMITS } from './limits'
@@ -12,31 +12,41 @@ import {
   decodeSegment,
   encodeHead,
   encodeSegment,
-  isStateChange,
-  DeltaDecoder,
+  decodeRecords,
+  isKeyframe,
   type ObservationBody,
   type StoredRecord,
 } from './observation-codec'
-
-interface HeadRecord extends StoredRecord {
-  /** The full observation. It shares unchanged parts with the previous one. */
-  readonly replayed: NodeObservation
-}
+import { changesState } from './state-change'
 
 export interface Stream {
   readonly id: number
   readonly clusterId: string
   readonly nodeId: string
-  /** Records not yet sealed into a segment, oldest first. */
-  head: HeadRecord[]
-  /** Number of head records that are in the file. */
-  written: number
-  /** The base for the next delta. Null if the next record is a keyframe. */
+  /** The end of the head, which is not in the file yet. */
+  pending: StoredRecord[]
+  /** The time of the head's oldest record. Infinity if it is empty. */
+  headFromMs: number
+  /** What this process has added to the head. If nothing, the next record is a keyframe. */
+  headRecords: number
+  headCharacters: number
   last: ObservationBody | null
-  lastAtMs: number
+  /** Null until it is needed or a record is appended. */
+  lastAtMs: number | null
   stored: boolean
-  /** If true, the head is sealed at the next flush, however short it is. */
-  isBrokenOff: boolean
+}
+
+const emptyHead = () => ({ pending: [], headFromMs: Infinity, headRecords: 0, headCharacters: 0 })
+
+interface Decoded {
+  readonly observations: readonly NodeObservation[]
+  /** Of a segment in the file. A head counts none, since its next record evicts it. */
+  readonly bytes: number
+}
+
+interface HeadRow {
+  readonly at_ms: number
+  readonly data: Uint8Array
 }
 
 export interface SegmentRow {
@@ -57,17 +67,16 @@ const textOf = (patch: Patch | undefined): string => (patch === undefined ? '' :
 export class ObservationStore {
   private readonly db: Sqlite
   private readonly insertHead: Statement
+  private readonly selectHead: Statement
   private readonly streams = new Map<string, Map<string, Stream>>()
   private nextId = 1
-  /** LRU cache of decoded segments, most recently used last. */
-  private readonly segmentCache = new Map<
-    number,
-    { readonly observations: readonly NodeObservation[]; readonly bytes: number }
-  >()
+  /** LRU cache of decoded segments and heads, most recently used last. */
+  private readonly decoded = new Map<number | Stream, Decoded>()
 
   constructor(db: Sqlite) {
     this.db = db
     this.insertHead = db.prepare('INSERT INTO observation_head (stream_id, at_ms, data) VALUES (?, ?, ?)')
+    this.selectHead = db.prepare('SELECT at_ms, data FROM observation_head WHERE stream_id = ? ORDER BY id DESC')
     this.load()
   }
 
@@ -79,29 +88,36 @@ export class ObservationStore {
     return [...this.streams.keys()]
   }
 
-  /** Appends an observation. Returns whether it is significant: a state change, or a new log position. */
+  /** Buffers an observation. Returns true if it should be flushed at once: a state change, or a large head. */
   append(observation: NodeObservation): boolean {
     const stream = this.streamOf(observation.clusterId, observation.nodeId)
     const atMs = Math.round(observation.atMs)
     if (!Number.isSafeInteger(atMs)) return false
-    if (atMs < stream.lastAtMs && stream.lastAtMs - atMs < LATE_MS_MAX) return false
-    // Nothing can be sealed during disk errors, so the head is discarded to bound memory.
-    if (stream.head.length >= HISTORY_LIMITS.pendingObservationsMax) Object.assign(stream, { head: [], written: 0 })
+    const stepMs = atMs - (stream.lastAtMs ?? atMs)
+    if (stepMs < 0 && stepMs > -LATE_MS_MAX) return false
     const body = bodyOf(observation)
-    const before = stream.head.length === 0 ? null : stream.last
-    const patch: Patch | undefined = before === null ? [body] : diff(before, body)
-    this.appendRecord(stream, atMs, patch ?? null, textOf(patch))
-    const [previous, current] = [stream.head.at(-2)?.replayed, stream.head.at(-1)?.replayed]
-    return (
-      previous === undefined ||
-      current === undefined ||
-      isStateChange(previous, current) ||
-      current.groups.some(({ log }, i) => log !== previous.groups[i]?.log)
-    )
+    const change = diff(stream.last, body)
+    // A keyframe starts a segment, so that none spans a jump of the clock.
+    const isFirst = stream.headRecords === 0 || stepMs < 0 || stepMs > HISTORY_LIMITS.segmentAgeMsMax
+    const patch = textOf(isFirst ? [body] : change)
+    stream.pending.push({ atMs, patch })
+    stream.headFromMs = Math.min(stream.headFromMs, atMs)
+    stream.headRecords += 1
+    if (!isFirst) stream.headCharacters += patch.length
+    this.decoded.delete(stream)
+    stream.last = body
+    stream.lastAtMs = atMs
+    return changesState(change) || stream.headCharacters >= HISTORY_LIMITS.segmentCharactersMax
   }
 
+  /** Seals the heads of a cluster. If that fails, the next records still start new segments. */
   closeSegments(clusterId: string): void {
-    for (const stream of this.streamsOf(clusterId)) stream.isBrokenOff = stream.head.length > 0
+    for (const stream of this.streamsOf(clusterId)) Object.assign(stream, { headRecords: 0, headCharacters: Infinity })
+    for (const stream of this.streamsOf(clusterId)) this.sealStream(stream)
+  }
+
+  discardPending(): void {
+    for (const stream of this.allStreams()) Object.assign(stream, { pending: [], headRecords: 0 })
   }
 
   /** Writes one segment for each member. Readers require that a member's segments do not overlap. */
@@ -119,34 +135,33 @@ export class ObservationStore {
   }
 
   /** Call inside a transaction, and call the returned function after the commit. */
-  flush(nowMs: number): () => void {
-    const commitActions: (() => void)[] = []
-    for (const stream of [...this.streams.values()].flatMap((each) => [...each.values()])) {
-      if (!stream.stored) {
-        this.insertStream(stream)
-        commitActions.push(() => (stream.stored = true))
-      }
-      const old = nowMs - (stream.head[0]?.atMs ?? nowMs) >= HISTORY_LIMITS.segmentAgeMsMax
-      const isLarge =
-        stream.written < stream.head.length &&
-        stream.head.reduce((sum, { patch }, i) => (i === 0 ? 0 : sum + patch.length), 0) >=
-          HISTORY_LIMITS.segmentCharactersMax
-      if (stream.head.length >= HISTORY_LIMITS.segmentRecords || old || isLarge || stream.isBrokenOff) {
-        commitActions.push(this.sealStream(stream))
-        continue
-      }
-      const unwritten = stream.head.slice(stream.written)
-      if (unwritten[0] === undefined) continue
-      this.insertHead.run(stream.id, unwritten[0].atMs, encodeHead(unwritten))
-      const written = stream.head.length
-      commitActions.push(() => (stream.written = written))
+  flush(clusterId: string): () => void {
+    const streams = this.streamsOf(clusterId)
+    for (const stream of streams) {
+      if (!stream.stored) this.insertStream(stream)
+      const [first] = stream.pending
+      if (first !== undefined) this.insertHead.run(stream.id, first.atMs, encodeHead(stream.pending))
     }
-    return () => commitActions.forEach((each) => each())
+    return () => streams.forEach((stream) => Object.assign(stream, { pending: [], stored: true }))
+  }
+
+  /** Seals the heads that are full or old, one in each step. */
+  *seal(nowMs: number): Generator<void> {
+    for (const stream of this.allStreams()) {
+      if (
+        stream.headRecords < HISTORY_LIMITS.segmentRecords &&
+        stream.headCharacters < HISTORY_LIMITS.segmentCharactersMax &&
+        nowMs - stream.headFromMs < HISTORY_LIMITS.segmentAgeMsMax
+      )
+        continue
+      this.sealStream(stream)
+      yield
+    }
   }
 
   recordExpected(clusterId: string, atMs: number, expected: readonly ExpectedMember[]): void {
     const text = toJson(expected)
-    if (this.expectedAt(clusterId, Number.MAX_SAFE_INTEGER) === text) return
+    if (this.expectedAt(clusterId, Math.round(atMs)) === text) return
     this.db
       .prepare('INSERT OR REPLACE INTO expected (cluster_id, at_ms, data) VALUES (?, ?, ?)')
       .run(clusterId, Math.round(atMs), text)
@@ -171,27 +186,20 @@ export class ObservationStore {
   }
 
   readSegment(stream: Stream, id: number): readonly NodeObservation[] {
-    const data = this.segmentCache.has(id)
-      ? null
-      : this.db.prepare('SELECT data FROM segment WHERE id = ?').pluck().get(id)
-    const segment = this.segmentCache.get(id) ?? {
-      observations: decodeSegment(stream.clusterId, stream.nodeId, data),
-      bytes: data instanceof Uint8Array ? data.length : 0,
-    }
-    this.segmentCache.delete(id)
-    this.segmentCache.set(id, segment)
-    let bytes = [...this.segmentCache.values()].reduce((sum, each) => sum + each.bytes, 0)
-    for (const [oldest, each] of this.segmentCache) {
-      if (this.segmentCache.size <= HISTORY_LIMITS.segmentsCached && bytes <= HISTORY_LIMITS.segmentsCachedBytesMax)
-        break
-      this.segmentCache.delete(oldest)
-      bytes -= each.bytes
-    }
-    return segment.observations
+    return this.cached(id, () => {
+      const data = this.db.prepare('SELECT data FROM segment WHERE id = ?').pluck().get(id)
+      return {
+        observations: decodeSegment(stream.clusterId, stream.nodeId, data),
+        bytes: data instanceof Uint8Array ? data.length : 0,
+      }
+    })
   }
 
-  readHead(stream: Stream): NodeObservation[] {
-    return stream.head.map(({ replayed }) => replayed)
+  readHead(stream: Stream): readonly NodeObservation[] {
+    return this.cached(stream, () => ({
+      observations: decodeRecords(stream.clusterId, stream.nodeId, this.headRuns(stream).flat()),
+      bytes: 0,
+    }))
   }
 
   expectedAt(clusterId: string, atMs: number): unknown {
@@ -206,7 +214,8 @@ export class ObservationStore {
     const first = this.db.prepare('SELECT from_ms FROM segment WHERE stream_id = ? ORDER BY from_ms LIMIT 1').pluck()
     const last = this.db.prepare('SELECT to_ms FROM segment WHERE stream_id = ? ORDER BY from_ms DESC LIMIT 1').pluck()
     for (const stream of (clusterId === null ? this.clusterIds() : [clusterId]).flatMap((id) => this.streamsOf(id))) {
-      for (const time of [first.get(stream.id), last.get(stream.id), stream.head[0]?.atMs, stream.head.at(-1)?.atMs]) {
+      const head = stream.headFromMs === Infinity ? [] : [stream.headFromMs, this.lastAtMsOf(stream)]
+      for (const time of [first.get(stream.id), last.get(stream.id), ...head]) {
         if (typeof time !== 'number') continue
         fromMs = Math.min(fromMs ?? time, time)
         toMs = Math.max(toMs ?? time, time)
@@ -220,7 +229,7 @@ export class ObservationStore {
       'DELETE FROM segment WHERE id IN (SELECT id FROM segment WHERE stream_id = ? AND from_ms < ? AND to_ms < ? LIMIT ?)',
     )
     let left = rowsMax
-    for (const stream of [...this.streams.values()].flatMap((each) => [...each.values()])) {
+    for (const stream of this.allStreams()) {
       if (left > 0) left -= drop.run(stream.id, cutoffMs, cutoffMs, left).changes
     }
     return left === 0
@@ -232,49 +241,68 @@ export class ObservationStore {
         .prepare(`DELETE FROM ${table} WHERE stream_id IN (SELECT id FROM stream WHERE cluster_id = ?)`)
         .run(clusterId)
     }
+    // A pass of `seal` may be under way.
+    this.streams.get(clusterId)?.clear()
     this.streams.delete(clusterId)
-    this.segmentCache.clear()
+    this.decoded.clear()
   }
 
   private load(): void {
-    const byId = new Map<number, Stream>()
-    for (const { id, cluster_id, node_id } of this.db
-      .prepare<[], { id: number; cluster_id: string; node_id: string }>('SELECT * FROM stream')
-      .all()) {
-      byId.set(id, this.addStream(id, cluster_id, node_id, true))
-      this.nextId = Math.max(this.nextId, id + 1)
-    }
-    const rows = this.db.prepare<[], { stream_id: number; at_ms: number; data: Uint8Array }>(
-      'SELECT stream_id, at_ms, data FROM observation_head ORDER BY id',
+    const rows = this.db.prepare<[], { id: number; cluster_id: string; node_id: string; from_ms: number | null }>(
+      'SELECT *, (SELECT min(at_ms) FROM observation_head WHERE stream_id = stream.id) AS from_ms FROM stream',
     )
-    const broken = new Set<number>()
-    for (const { stream_id, at_ms, data } of rows.iterate()) {
-      const stream = byId.get(stream_id)
-      const records = decodeHead(at_ms, data)
-      // A corrupt record invalidates all later deltas, up to the next keyframe.
-      if (records === null || stream === undefined) {
-        broken.add(stream_id)
-        if (stream !== undefined) stream.last = null
-        continue
-      }
-      for (const { atMs, patch } of records) {
-        if (broken.has(stream_id) && !patch.startsWith('[')) continue
-        broken.delete(stream_id)
-        if (this.appendRecord(stream, atMs, patch === '' ? null : (fromJson(patch) as Patch), patch))
-          stream.written += 1
-        else broken.add(stream_id)
-      }
+    for (const { id, cluster_id, node_id, from_ms } of rows.all()) {
+      this.addStream(id, cluster_id, node_id, true).headFromMs = from_ms ?? Infinity
+      this.nextId = Math.max(this.nextId, id + 1)
     }
   }
 
-  /** Appends a record to the head. Returns false if there is no valid base for its delta. */
-  private appendRecord(stream: Stream, atMs: number, patch: Patch | null, text: string): boolean {
-    const replayed = new DeltaDecoder(stream.clusterId, stream.nodeId, stream.last).next(atMs, patch)
-    if (replayed === null) return false
-    stream.head.push({ atMs, patch: text, replayed })
-    stream.last = bodyOf(replayed)
-    stream.lastAtMs = atMs
-    return true
+  private cached(key: number | Stream, decode: () => Decoded): readonly NodeObservation[] {
+    const found = this.decoded.get(key) ?? decode()
+    this.decoded.delete(key)
+    this.decoded.set(key, found)
+    let bytes = [...this.decoded.values()].reduce((sum, each) => sum + each.bytes, 0)
+    for (const [oldest, each] of this.decoded) {
+      if (this.decoded.size <= HISTORY_LIMITS.segmentsCached && bytes <= HISTORY_LIMITS.segmentsCachedBytesMax) break
+      this.decoded.delete(oldest)
+      bytes -= each.bytes
+    }
+    return found.observations
+  }
+
+  private *allStreams(): Generator<Stream> {
+    for (const cluster of this.streams.values()) yield* cluster.values()
+  }
+
+  private lastAtMsOf(stream: Stream): number | null {
+    if (stream.lastAtMs !== null) return stream.lastAtMs
+    const row = this.selectHead.get(stream.id) as HeadRow | undefined
+    stream.lastAtMs = (row && decodeHead(row.at_ms, row.data))?.at(-1)?.atMs ?? null
+    return stream.lastAtMs
+  }
+
+  /** Returns the head in runs that each start with a keyframe. A corrupt row invalidates the rest of its run. */
+  private headRuns(stream: Stream): StoredRecord[][] {
+    const rows = (this.selectHead.all(stream.id) as HeadRow[]).reverse()
+    const runs: StoredRecord[][] = []
+    let run: StoredRecord[] | null = null
+    for (const records of [...rows.map(({ at_ms, data }) => decodeHead(at_ms, data)), stream.pending]) {
+      if (records === null) run = null
+      for (const record of records ?? []) {
+        if (isKeyframe(record)) runs.push((run = []))
+        run?.push(record)
+      }
+    }
+    return runs
+  }
+
+  private sealStream(stream: Stream): void {
+    this.db.transaction(() => {
+      if (!stream.stored) this.insertStream(stream)
+      for (const records of this.headRuns(stream)) this.insertSegment(stream, records)
+      this.db.prepare('DELETE FROM observation_head WHERE stream_id = ?').run(stream.id)
+    })()
+    Object.assign(stream, emptyHead())
   }
 
   private streamOf(clusterId: string, nodeId: string): Stream {
@@ -285,17 +313,7 @@ export class ObservationStore {
   }
 
   private addStream(id: number, clusterId: string, nodeId: string, stored: boolean): Stream {
-    const stream: Stream = {
-      id,
-      clusterId,
-      nodeId,
-      head: [],
-      written: 0,
-      last: null,
-      lastAtMs: Number.NEGATIVE_INFINITY,
-      stored,
-      isBrokenOff: false,
-    }
+    const stream: Stream = { id, clusterId, nodeId, ...emptyHead(), last: null, lastAtMs: null, stored }
     const cluster = this.streams.get(clusterId) ?? new Map<string, Stream>()
     cluster.set(nodeId, stream)
     this.streams.set(clusterId, cluster)
@@ -316,17 +334,5 @@ export class ObservationStore {
     this.db
       .prepare('INSERT INTO segment (stream_id, from_ms, to_ms, data) VALUES (?, ?, ?, ?)')
       .run(stream.id, fromMs, toMs, encodeSegment(records))
-  }
-
-  private sealStream(stream: Stream): () => void {
-    const taken = stream.head.length
-    this.insertSegment(stream, stream.head)
-    this.db.prepare('DELETE FROM observation_head WHERE stream_id = ?').run(stream.id)
-    return () => {
-      stream.head = stream.head.slice(taken)
-      stream.written = 0
-      stream.isBrokenOff = false
-      stream.last = null
-    }
   }
 }

@@ -19,7 +19,8 @@ afterEach(() => {
 const rows = (table: string): number => Number(db.prepare(`SELECT count(*) FROM ${table}`).pluck().get())
 
 function flush(store: SampleStore, nowMs: number): void {
-  db.transaction(() => store.flush(nowMs))()()
+  db.transaction(() => store.flush('c1'))()()
+  Array.from(store.seal(nowMs))
 }
 
 function fill(store: SampleStore, from: number, count: number): void {
@@ -50,7 +51,7 @@ test('a flush that is not committed is done again in full', () => {
   fill(store, 0, 600)
   expect(() =>
     db.transaction(() => {
-      store.flush(START)
+      store.flush('c1')
       throw new Error('no space')
     })(),
   ).toThrow('no space')

@@ -1,6 +1,6 @@
 /**
- * Stores samples: in-memory heads backed by a write-ahead table, sealed into compressed chunks per series. Series
- * sampled at the same times share one timestamp column.
+ * Stores samples: a head of rows for each cluster, sealed into compressed chunks per series. Series sampled at the same
+ * times share one timestamp column. Memory holds only the samples that await a flush.
  */
 import type { Metric, SeriesPoints } from '../../../../contract/history'
 import type { Sample } from '../../../../core/observe'
@@ -23,19 +23,25 @@ interface Series {
   readonly nodeId: string
   readonly metric: Metric
   readonly peerId: string
-  head: ChunkWriter
-  stored: boolean
+  /** What this process has added to the head. */
+  headSamples: number
 }
 
 interface Cluster {
-  readonly series: Map<string, Series>
-  readonly byId: Map<number, Series>
+  readonly series: Series[]
+  /** By member, then by `keyOf`. */
+  readonly index: Map<string, Map<string, Series>>
+  /** How many of `series` are in the file. */
+  seriesStored: number
   /** Triples of series ID, time and value that are not yet in the file. */
   pending: number[]
   headSamples: number
-  headSinceMs: number | null
+  /** The time of the head's oldest sample. Infinity if it is empty. */
+  headFromMs: number
   largestHead: number
 }
+
+const emptyHead = () => ({ pending: [], headSamples: 0, headFromMs: Infinity, largestHead: 0 })
 
 export interface SeriesQuery {
   readonly clusterId: string
@@ -58,6 +64,8 @@ interface ChunkRow {
   data: Uint8Array
 }
 
+const SELECT_HEAD = 'SELECT data FROM sample_head WHERE cluster_id = ? ORDER BY id'
+
 /** More than this many sampling intervals without a sample count as a gap. */
 const GAP_INTERVALS = 2.5
 
@@ -70,6 +78,8 @@ export class SampleStore {
   private readonly selectChunks: Statement
   private readonly clusters = new Map<string, Cluster>()
   private nextSeriesId = 1
+  /** The head rows that were read last, since a page asks for several charts of one cluster. */
+  private lastRead: { readonly cluster: Cluster; readonly rows: readonly Float64Array[] } | null = null
 
   constructor(db: Sqlite) {
     this.db = db
@@ -80,38 +90,57 @@ export class SampleStore {
     this.load()
   }
 
-  /** Buffers samples in memory until `flush`. */
-  append(clusterId: string, samples: readonly Sample[]): void {
-    const cluster = this.clusterOf(clusterId)
-    for (const { nodeId, metric, peerId, atMs, value } of samples) {
-      const at = Math.round(atMs)
-      if (!Number.isSafeInteger(at) || Number.isNaN(value)) continue
-      const series = this.seriesOf(cluster, nodeId, metric, peerId ?? '')
-      this.appendToHead(cluster, series, at, value)
-      cluster.pending.push(series.id, at, value)
-    }
+  clusterIds(): string[] {
+    return [...this.clusters.keys()]
   }
 
-  /**
-   * Writes pending samples, and seals heads that are full or old. Call inside a transaction, and call the returned
-   * function after the commit.
-   */
-  flush(nowMs: number): () => void {
-    const commitActions: (() => void)[] = []
-    for (const [clusterId, cluster] of this.clusters) {
-      const unsaved = [...cluster.series.values()].filter((series) => !series.stored)
-      for (const series of unsaved) this.insertSeries(clusterId, series)
-      if (unsaved.length > 0) commitActions.push(() => unsaved.forEach((series) => (series.stored = true)))
-      if (this.isFull(cluster, nowMs)) {
-        commitActions.push(this.sealCluster(clusterId, cluster))
-      } else if (cluster.pending.length > 0) {
-        const { buffer } = Float64Array.from(cluster.pending)
-        this.insertHead.run(clusterId, compress(new Uint8Array(buffer)))
-        const taken = cluster.pending.length
-        commitActions.push(() => (cluster.pending = cluster.pending.slice(taken)))
-      }
+  /** Buffers samples until `flush`. Returns true if there are so many that it should come at once. */
+  append(clusterId: string, samples: readonly Sample[]): boolean {
+    const cluster = this.clusterOf(clusterId)
+    for (const { nodeId, metric, peerId = '', atMs, value } of samples) {
+      const at = Math.round(atMs)
+      if (!Number.isSafeInteger(at) || Number.isNaN(value)) continue
+      const series =
+        cluster.index.get(nodeId)?.get(keyOf(metric, peerId)) ??
+        this.addSeries(cluster, { id: this.nextSeriesId, nodeId, metric, peerId, headSamples: 0 })
+      cluster.pending.push(series.id, at, value)
+      series.headSamples += 1
+      cluster.headSamples += 1
+      cluster.largestHead = Math.max(cluster.largestHead, series.headSamples)
+      cluster.headFromMs = Math.min(cluster.headFromMs, at)
     }
-    return () => commitActions.forEach((each) => each())
+    return cluster.pending.length >= 3 * HISTORY_LIMITS.pendingSamplesMax
+  }
+
+  discardPending(): void {
+    for (const cluster of this.clusters.values()) cluster.pending = []
+  }
+
+  /** Call inside a transaction, and call the returned function after the commit. */
+  flush(clusterId: string): () => void {
+    const cluster = this.clusters.get(clusterId)
+    if (cluster === undefined || cluster.pending.length === 0) return () => undefined
+    this.insertSeries(clusterId, cluster)
+    this.insertHead.run(clusterId, compress(new Uint8Array(new Float64Array(cluster.pending).buffer)))
+    if (this.lastRead?.cluster === cluster) this.lastRead = null
+    return () => Object.assign(cluster, { pending: [], seriesStored: cluster.series.length })
+  }
+
+  /** Seals the heads that are full or old, one in each step. */
+  *seal(nowMs: number): Generator<void> {
+    for (const [clusterId, cluster] of this.clusters) {
+      if (
+        cluster.largestHead < HISTORY_LIMITS.chunkSamples &&
+        cluster.headSamples < HISTORY_LIMITS.headSamplesMax &&
+        nowMs - cluster.headFromMs < HISTORY_LIMITS.headAgeMsMax
+      )
+        continue
+      this.db.transaction(() => this.sealCluster(clusterId, cluster))()
+      for (const series of cluster.series) series.headSamples = 0
+      Object.assign(cluster, emptyHead(), { seriesStored: cluster.series.length })
+      this.lastRead = null
+      yield
+    }
   }
 
   /** Returns the points of every matching series that has data in the range. */
@@ -120,13 +149,16 @@ export class SampleStore {
     if (cluster === undefined || toMs < fromMs) return []
     const times = new Map<number, Float64Array | null>()
     const found: SeriesPoints[] = []
-    for (const series of cluster.series.values()) {
-      if (!metrics.includes(series.metric) || (nodeIds !== null && !nodeIds.includes(series.nodeId))) continue
+    const wanted = cluster.series.filter(
+      ({ metric, nodeId }) => metrics.includes(metric) && (nodeIds?.includes(nodeId) ?? true),
+    )
+    const heads = this.readHead(clusterId, cluster, wanted)
+    for (const series of wanted) {
       const stepMs = stepFor(fromMs, toMs, pointsMax)
       const buckets = new Buckets(Math.floor(fromMs / stepMs) * stepMs, stepMs)
       this.readChunks(series.id, fromMs, toMs, buckets, times)
-      const head = series.head.columns()
-      addInRange(buckets, head.times, head.values, fromMs, toMs)
+      const head = heads.get(series.id)?.columns()
+      if (head !== undefined) addInRange(buckets, head.times, head.values, fromMs, toMs)
       const { atMs, minimum, maximum, last } = buckets.finish()
       if (atMs.length === 0) continue
       const intervals = atMs.slice(1).map((at, i) => at - (atMs[i] ?? 0))
@@ -180,81 +212,66 @@ export class SampleStore {
       .all()
     for (const { id, cluster_id, node_id, metric, peer_id } of rows) {
       const cluster = this.clusterOf(cluster_id)
-      const series: Series = { id, nodeId: node_id, metric, peerId: peer_id, head: new ChunkWriter(), stored: true }
-      cluster.series.set(keyOf(node_id, metric, peer_id), series)
-      cluster.byId.set(id, series)
-      this.nextSeriesId = Math.max(this.nextSeriesId, id + 1)
+      this.addSeries(cluster, { id, nodeId: node_id, metric, peerId: peer_id, headSamples: 0 })
+      cluster.seriesStored += 1
     }
-    for (const { cluster_id, data } of this.db
-      .prepare<[], { cluster_id: string; data: Uint8Array }>('SELECT cluster_id, data FROM sample_head ORDER BY id')
-      .iterate()) {
-      // Older versions did not compress these rows.
-      const bytes = verifyChecksum(data) ?? decompress(data)
-      if (bytes === null || bytes.length % 24 !== 0) continue
-      const triples = new Float64Array(new Uint8Array(bytes).buffer)
-      const cluster = this.clusterOf(cluster_id)
-      for (let i = 0; i < triples.length; i += 3) {
-        const series = cluster.byId.get(triples[i] ?? -1)
-        if (series !== undefined) this.appendToHead(cluster, series, triples[i + 1] ?? 0, triples[i + 2] ?? Number.NaN)
-      }
+    const first = this.db.prepare<[string], Uint8Array>(SELECT_HEAD).pluck()
+    for (const [clusterId, cluster] of this.clusters) {
+      const data = first.get(clusterId)
+      if (data !== undefined) cluster.headFromMs = decodeTriples(data)[1] ?? 0
     }
   }
 
   private clusterOf(clusterId: string): Cluster {
     let cluster = this.clusters.get(clusterId)
     if (cluster === undefined) {
-      cluster = { series: new Map(), byId: new Map(), pending: [], headSamples: 0, headSinceMs: null, largestHead: 0 }
+      cluster = { series: [], index: new Map(), seriesStored: 0, ...emptyHead() }
       this.clusters.set(clusterId, cluster)
     }
     return cluster
   }
 
-  private seriesOf(cluster: Cluster, nodeId: string, metric: Metric, peerId: string): Series {
-    const key = keyOf(nodeId, metric, peerId)
-    let series = cluster.series.get(key)
-    if (series === undefined) {
-      series = { id: this.nextSeriesId, nodeId, metric, peerId, head: new ChunkWriter(), stored: false }
-      this.nextSeriesId += 1
-      cluster.series.set(key, series)
-      cluster.byId.set(series.id, series)
-    }
+  private addSeries(cluster: Cluster, series: Series): Series {
+    const ofMember = cluster.index.get(series.nodeId) ?? new Map<string, Series>()
+    cluster.index.set(series.nodeId, ofMember.set(keyOf(series.metric, series.peerId), series))
+    cluster.series.push(series)
+    this.nextSeriesId = Math.max(this.nextSeriesId, series.id + 1)
     return series
   }
 
-  private appendToHead(cluster: Cluster, series: Series, atMs: number, value: number): void {
-    // Nothing can be sealed during disk errors, so the heads are discarded to bound memory.
-    if (cluster.headSamples >= HISTORY_LIMITS.headSamplesMax * 2) {
-      for (const each of cluster.series.values()) each.head = new ChunkWriter()
-      Object.assign(cluster, { pending: [], headSamples: 0, headSinceMs: null, largestHead: 0 })
+  private insertSeries(clusterId: string, { series, seriesStored }: Cluster): void {
+    if (seriesStored === series.length) return
+    const insert = this.db.prepare(
+      'INSERT OR REPLACE INTO series (id, cluster_id, node_id, metric, peer_id) VALUES (?, ?, ?, ?, ?)',
+    )
+    for (const { id, nodeId, metric, peerId } of series.slice(seriesStored))
+      insert.run(id, clusterId, nodeId, metric, peerId)
+  }
+
+  /** Returns the heads of the wanted series, by ID. */
+  private readHead(clusterId: string, cluster: Cluster, wanted: readonly Series[]): Map<number, ChunkWriter> {
+    const heads = new Map(wanted.map(({ id }) => [id, new ChunkWriter()]))
+    if (wanted.length === 0) return heads
+    if (this.lastRead?.cluster !== cluster) {
+      const rows = this.db.prepare<[string], Uint8Array>(SELECT_HEAD).pluck().all(clusterId)
+      this.lastRead = { cluster, rows: rows.map(decodeTriples) }
     }
-    series.head.append(atMs, value)
-    cluster.headSamples += 1
-    cluster.largestHead = Math.max(cluster.largestHead, series.head.count)
-    cluster.headSinceMs = Math.min(cluster.headSinceMs ?? atMs, atMs)
+    for (const triples of [...this.lastRead.rows, new Float64Array(cluster.pending)])
+      for (let i = 0; i < triples.length; i += 3)
+        heads.get(triples[i] ?? -1)?.append(triples[i + 1] ?? 0, triples[i + 2] ?? Number.NaN)
+    return heads
   }
 
-  private insertSeries(clusterId: string, { id, nodeId, metric, peerId }: Series): void {
-    this.db
-      .prepare('INSERT OR REPLACE INTO series (id, cluster_id, node_id, metric, peer_id) VALUES (?, ?, ?, ?, ?)')
-      .run(id, clusterId, nodeId, metric, peerId)
-  }
-
-  private isFull({ largestHead, headSamples, headSinceMs }: Cluster, nowMs: number): boolean {
-    if (headSamples === 0) return false
-    const old = headSinceMs !== null && nowMs - headSinceMs >= HISTORY_LIMITS.headAgeMsMax
-    return largestHead >= HISTORY_LIMITS.chunkSamples || headSamples >= HISTORY_LIMITS.headSamplesMax || old
-  }
-
-  private sealCluster(clusterId: string, cluster: Cluster): () => void {
+  private sealCluster(clusterId: string, cluster: Cluster): void {
+    this.insertSeries(clusterId, cluster)
     const insertTimes = this.db.prepare('INSERT INTO times (to_ms, data) VALUES (?, ?)')
     const insertChunk = this.db.prepare(
       'INSERT INTO chunk (series_id, from_ms, to_ms, count, minimum, maximum, last, sum, times_id, data) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
     )
     const shared = new Map<string, number>()
-    const sealed: Series[] = []
-    for (const series of cluster.series.values()) {
-      if (series.head.count === 0) continue
-      const { times, values } = series.head.columns()
+    for (const [seriesId, head] of this.readHead(clusterId, cluster, cluster.series)) {
+      if (head.count === 0) continue
+      const { times, values } = head.columns()
       const bytes = Buffer.from(encodeTimes(times))
       const [fromMs, toMs] = [times[0] ?? 0, times[times.length - 1] ?? 0]
       const name = bytes.toString('latin1')
@@ -262,7 +279,7 @@ export class SampleStore {
       shared.set(name, timesId)
       const sum = aggregateOf(times, values)
       insertChunk.run(
-        series.id,
+        seriesId,
         fromMs,
         toMs,
         times.length,
@@ -273,13 +290,8 @@ export class SampleStore {
         timesId,
         addChecksum(encodeValues(values)),
       )
-      sealed.push(series)
     }
     this.db.prepare('DELETE FROM sample_head WHERE cluster_id = ?').run(clusterId)
-    return () => {
-      for (const series of sealed) series.head = new ChunkWriter()
-      Object.assign(cluster, { pending: [], headSamples: 0, headSinceMs: null, largestHead: 0 })
-    }
   }
 
   private readChunks(
@@ -313,7 +325,15 @@ export class SampleStore {
   }
 }
 
-const keyOf = (nodeId: string, metric: string, peerId: string): string => `${metric}\n${nodeId}\n${peerId}`
+const keyOf = (metric: string, peerId: string): string => (peerId === '' ? metric : `${metric}\n${peerId}`)
+
+/** Returns no triples for a corrupt row. Older versions did not compress these rows. */
+function decodeTriples(data: Uint8Array): Float64Array {
+  const bytes = verifyChecksum(data) ?? decompress(data)
+  return bytes === null || bytes.length % 24 !== 0
+    ? new Float64Array(0)
+    : new Float64Array(new Uint8Array(bytes).buffer)
+}
 
 function addInRange(buckets: Buckets, times: Float64Array, values: Float64Array, fromMs: number, toMs: number): void {
   for (let i = 0; i < times.length; i += 1) {

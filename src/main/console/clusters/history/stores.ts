@@ -26,12 +26,24 @@ export class Stores {
   }
 
   /**
-   * Writes samples and observations to the file. The latest data survives a crash of the console, but not necessarily
-   * of the machine.
+   * Writes the samples and observations of the clusters in `due`, and removes those from it that it reaches in time.
+   * They then survive a crash of the console, but not necessarily of the machine.
    */
-  flush(nowMs: number): void {
-    const committed = this.db.transaction(() => [this.samples.flush(nowMs), this.observations.flush(nowMs)])()
+  flush(due: Set<string>, hasTime: () => boolean): void {
+    const committed: (() => void)[] = []
+    this.db.transaction(() => {
+      for (const id of due) {
+        committed.push(this.samples.flush(id), this.observations.flush(id), () => due.delete(id))
+        if (!hasTime()) break
+      }
+    })()
     for (const done of committed) done()
+  }
+
+  /** Seals the heads that are full or old, one in each step. */
+  *seal(nowMs: number): Generator<void> {
+    yield* this.observations.seal(nowMs)
+    yield* this.samples.seal(nowMs)
   }
 
   /** Runs the writes in one transaction, which is on disk when this returns. */

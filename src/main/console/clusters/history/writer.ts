@@ -43,15 +43,13 @@ export class HistoryWriter {
     observation: NodeObservation | null
     samples: readonly Sample[]
   }[] = []
-  private retryAtMs = Number.NEGATIVE_INFINITY
+  private failedAtMs = Number.NEGATIVE_INFINITY
   private closed = false
   private replacing = false
   private isBatching = false
   private bytesMax: number | null = null
   private identity: string | null = null
-  private flushedAtMs = Number.NEGATIVE_INFINITY
-  /** True if more than routine metric changes is waiting for the next flush. */
-  needsFlush = false
+  private appendsSinceFlush = 0
   diskError: DiskError | null = null
   replacedFileNotice: LocalizedMessage | null = null
 
@@ -60,21 +58,27 @@ export class HistoryWriter {
     this.open()
   }
 
-  append(clusterId: string, observation: NodeObservation | null, samples: readonly Sample[]): void {
-    if (this.closed) return
-    if (this.stores !== null) {
-      if (observation !== null && this.stores.observations.append(observation)) this.needsFlush = true
-      this.stores.samples.append(clusterId, samples)
-      return
+  /** Buffers data until its cluster is flushed. Returns true if that should happen at once. */
+  append(clusterId: string, observation: NodeObservation | null, samples: readonly Sample[]): boolean {
+    if (this.closed) return false
+    if (this.stores === null) {
+      this.pendingObservations.push({ clusterId, observation, samples })
+      if (this.pendingObservations.length > HISTORY_LIMITS.pendingObservationsMax) this.pendingObservations.shift()
+      return false
     }
-    this.pendingObservations.push({ clusterId, observation, samples })
-    if (this.pendingObservations.length > HISTORY_LIMITS.pendingObservationsMax) this.pendingObservations.shift()
+    this.appendsSinceFlush += 1
+    if (this.diskError !== null && this.appendsSinceFlush > HISTORY_LIMITS.pendingObservationsMax) {
+      this.stores.observations.discardPending()
+      this.stores.samples.discardPending()
+      this.appendsSinceFlush = 0
+    }
+    const isUrgent = observation !== null && this.stores.observations.append(observation)
+    return this.stores.samples.append(clusterId, samples) || isUrgent
   }
 
   /** Returns true if the write is on disk, or false if it is queued in memory. Writes must be idempotent. */
   writeDurably(write: Write): boolean {
     if (this.closed) return false
-    this.needsFlush = true
     this.pendingWrites.push(write)
     if (this.pendingWrites.length > HISTORY_LIMITS.pendingWritesMax) this.pendingWrites.shift()
     return !this.isBatching && !this.isBackingOff() && this.attempt(() => this.drain())
@@ -92,6 +96,7 @@ export class HistoryWriter {
     }
   }
 
+  /** Runs a query, or upkeep that need not be retried. */
   read<Value>(work: (stores: Stores) => Value): Result<Value, 'unavailable'> {
     if (!this.closed && this.stores === null && !this.isBackingOff()) this.open()
     if (this.closed || this.stores === null)
@@ -104,34 +109,16 @@ export class HistoryWriter {
     }
   }
 
-  /** Returns whether a flush is worth its I/O now. */
-  isFlushDue(): boolean {
-    const { file, now } = this.options
-    return (
-      this.needsFlush ||
-      this.diskError !== null ||
-      Math.abs(now() - this.flushedAtMs) >= HISTORY_LIMITS.quietFlushEveryMs ||
-      fileIdentity(file) !== this.identity
-    )
-  }
-
-  /** Writes all buffered data to the file, unless backing off after a disk error. */
-  flush(): void {
-    if (this.closed || this.isBackingOff()) return
-    this.needsFlush = false
-    this.flushedAtMs = this.options.now()
+  /** Writes what is queued, and the buffers of `due` as `Stores.flush` does. Returns false during a disk error. */
+  flush(due: Set<string>, hasTime: () => boolean): boolean {
+    if (this.closed || this.isBackingOff()) return false
     this.recreateIfDeleted()
-    this.attempt(() => {
+    return this.attempt(() => {
       this.drain()
-      this.stores?.flush(this.options.now())
+      if (due.size === 0) return
+      this.stores?.flush(due, hasTime)
+      this.appendsSinceFlush = 0
     })
-  }
-
-  /** Deletes a batch of data older than the cutoff. Returns true if there is more to delete. */
-  dropBefore(cutoffMs: number): boolean {
-    let more = false
-    if (!this.closed && !this.isBackingOff()) this.attempt(() => (more = this.stores?.dropBefore(cutoffMs) ?? false))
-    return more
   }
 
   /** Sets the maximum file size, or null for no limit. */
@@ -142,7 +129,6 @@ export class HistoryWriter {
 
   close(): void {
     if (this.closed) return
-    this.flush()
     this.closed = true
     try {
       this.stores?.close()
@@ -153,7 +139,7 @@ export class HistoryWriter {
   }
 
   private isBackingOff(): boolean {
-    return this.diskError !== null && this.options.now() < this.retryAtMs
+    return this.diskError !== null && Math.abs(this.options.now() - this.failedAtMs) < HISTORY_LIMITS.retryAfterMs
   }
 
   private attempt(work: () => void): boolean {
@@ -281,7 +267,7 @@ export class HistoryWriter {
   }
 
   private setDiskError(diskError: DiskError | null): void {
-    if (diskError !== null) this.retryAtMs = this.options.now() + HISTORY_LIMITS.retryAfterMs
+    if (diskError !== null) this.failedAtMs = this.options.now()
     if (diskError === this.diskError) return
     this.diskError = diskError
     this.options.onChange()
