@@ -265,6 +265,14 @@ export const CONSOLE_MESSAGES = {
     'Operation {id} on {cluster} was interrupted, and writes may be paused. Continue or undo it.',
   'notice.config-invalid':
     'The configuration file {file} has a mistake at line {line}. The previous configuration stays in force.',
+  'notice.config-cut-off':
+    'The configuration file {file} has no {section} any more, as if it was cut off. The previous configuration stays in force. If that is intended, write "{section}: []".',
+  'notice.secret-unavailable':
+    'What needs {key} of the configuration file does not work. {reason} A file is used as soon as it is back; a variable takes a restart.',
+  'notice.disk-unwritable':
+    'Changes cannot be saved. {reason} Observation and pages go on. Silences and acknowledgements hold in memory until they can be saved.',
+  'event.clock-set-ahead': "The console's clock was set ahead by {forMs}.",
+  'event.clock-set-back': "The console's clock was set back by {forMs}.",
   'notice.config-unreadable':
     'The configuration file {file} cannot be read. The previous configuration stays in force.',
   'cause.config-invalid': 'The file, or a secret that it refers to, was changed. The server would not start with it.',

@@ -232,6 +232,13 @@ export default {
     '已忽略 {file} 中的无效条目：{entries}。它们仍保留在文件中。请先停止控制台，再修正或删除它们。',
   'notice.operation-interrupted': '{cluster} 上的操作 {id} 已中断，写入可能仍处于暂停状态。请继续或撤销该操作。',
   'notice.config-invalid': '配置文件 {file} 的第 {line} 行有错误。之前的配置仍然有效。',
+  'notice.config-cut-off':
+    '配置文件 {file} 中不再有 {section}，可能已被截断。之前的配置仍然有效。如确有此意，请写明“{section}: []”。',
+  'notice.secret-unavailable':
+    '依赖配置文件中 {key} 的功能无法工作。{reason} 文件恢复后会立即生效；环境变量则需要重启。',
+  'notice.disk-unwritable': '无法保存更改。{reason} 观测和通知照常进行。静默和确认暂存于内存，直到可以保存。',
+  'event.clock-set-ahead': '控制台的时钟被调快了 {forMs}。',
+  'event.clock-set-back': '控制台的时钟被调慢了 {forMs}。',
   'notice.config-unreadable': '无法读取配置文件 {file}。之前的配置仍然有效。',
   'cause.config-invalid': '该文件或其引用的密钥被修改。服务器将无法用它启动。',
   'advice.config-invalid': '对该文件运行 quorate config check，改正错误，然后重新加载服务器（SIGHUP）。',

@@ -33,7 +33,8 @@ const logTo = (terminal: Terminal): Log => ({
 
 async function readConfig(file: string): Promise<Result<Config, 'invalid-config'>> {
   const { loadConfig, invalidConfig } = await import('../config')
-  const loaded = await loadConfig(file)
+  // A missing secret stops only what needs it.
+  const loaded = await loadConfig(file, process.env, () => true)
   return loaded.ok ? loaded : invalidConfig(file, loaded.mistakes)
 }
 

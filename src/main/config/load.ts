@@ -7,6 +7,7 @@ import { isMapping } from './keys'
 import type { Finding, Mistake } from './mistakes'
 import { parseKeys } from './parse'
 import { configSchema, type Config } from './schema'
+import { asUnavailable, markUnavailable, STAND_INS, withoutUnavailable, type Unavailable } from './unavailable'
 import { parseYaml } from './yaml'
 
 const FILE_BYTES_MAX = 8 * 1024 * 1024
@@ -30,8 +31,46 @@ function* duplicateNames(section: string, list: unknown, lineOf: (finding: Findi
   }
 }
 
+/** Whether to go on without a secret or a certificate. By default each is a mistake. */
+type Tolerates = (unavailable: Unavailable) => boolean
+
+/** Parses the sections of a file, and reads what they refer to. */
+export function resolveConfig(
+  sections: Config['written'],
+  file: string,
+  environment: Source['environment'],
+  tolerates: Tolerates = () => false,
+): { readonly config?: Config; readonly findings: readonly Finding[] } {
+  const source = {
+    directory: path.dirname(file),
+    environment,
+    clusterNames: sections['clusters']
+      ? new Map(namesIn(sections['clusters']).map(([, name]) => [nameKey(name), name]))
+      : null,
+  }
+  const schema = configSchema(source)
+  // A section whose entries are all commented out is null.
+  const written = Object.fromEntries(
+    Object.entries(sections).filter(([key, each]) => each !== null || !(key in schema.entries)),
+  )
+  const { output, findings } = parseKeys(schema, written)
+  if (output !== undefined) return { config: { ...output, file, written }, findings }
+  const unavailable = findings.flatMap((each) => asUnavailable(each, written) ?? []).filter(tolerates)
+  if (unavailable.length < findings.length) return { findings }
+  const lenient = configSchema({ ...source, environment: { ...environment, ...STAND_INS } })
+  const rest = parseKeys(lenient, withoutUnavailable(written, unavailable)).output
+  if (rest === undefined) return { findings }
+  for (const each of unavailable) markUnavailable(rest, each, path.resolve(source.directory, each.reference))
+  return { config: { ...rest, file, written, unavailable }, findings: [] }
+}
+
 /** `file` is absolute. Secrets and certificates are read at once. */
-export function parseConfig(text: string, file: string, environment: Source['environment']): Loaded {
+export function parseConfig(
+  text: string,
+  file: string,
+  environment: Source['environment'],
+  tolerates?: Tolerates,
+): Loaded {
   const { value, mistakes, locate } = parseYaml(text)
   if (value === undefined) return { ok: false, mistakes }
   if (!isMapping(value))
@@ -39,30 +78,24 @@ export function parseConfig(text: string, file: string, environment: Source['env
       ok: false,
       mistakes: [locate({ path: [], message: 'The file must be a mapping, with keys such as clusters.' })],
     }
-  const schema = configSchema({
-    directory: path.dirname(file),
-    environment,
-    clusterNames: value['clusters']
-      ? new Map(namesIn(value['clusters']).map(([, name]) => [nameKey(name), name]))
-      : null,
-  })
-  // A section whose entries are all commented out is null.
-  const sections = Object.entries(value).filter(([key, each]) => each !== null || !(key in schema.entries))
-  const duplicates = sections.flatMap(([section, list]) => [...duplicateNames(section, list, locate)])
-  const written = Object.fromEntries(sections)
-  const { output, findings } = parseKeys(schema, written)
+  const duplicates = Object.entries(value).flatMap(([section, list]) => [...duplicateNames(section, list, locate)])
+  const { config, findings } = resolveConfig(value, file, environment, tolerates)
   const all = [...mistakes, ...[...duplicates, ...findings].map(locate)]
-  return output !== undefined && all.length === 0
-    ? { ok: true, value: { ...output, file, written } }
+  return config !== undefined && all.length === 0
+    ? { ok: true, value: config }
     : {
         ok: false,
         mistakes: all.sort((a, b) => Number(a.line) - Number(b.line) || Number(a.column) - Number(b.column)),
       }
 }
 
-export async function loadConfig(file: string, environment: Source['environment'] = process.env): Promise<Loaded> {
+export async function loadConfig(
+  file: string,
+  environment: Source['environment'] = process.env,
+  tolerates?: Tolerates,
+): Promise<Loaded> {
   const read = await readTextFile(file, { bytesMax: FILE_BYTES_MAX })
-  if (read.ok) return parseConfig(read.value, path.resolve(file), environment)
+  if (read.ok) return parseConfig(read.value, path.resolve(file), environment, tolerates)
   const { message, hint } = read.error
   return {
     ok: false,

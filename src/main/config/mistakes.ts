@@ -7,6 +7,8 @@ export type KeyPath = readonly (string | number)[]
 export interface Finding {
   readonly path: KeyPath
   readonly message: string
+  /** The key is in its place and has the right type, but what it gives is not usable. */
+  readonly isOfValue?: boolean
   /** The last key of the path is not shown. */
   readonly hidesKey?: boolean
 }

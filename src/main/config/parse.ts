@@ -6,10 +6,11 @@ import type { Finding, KeyPath } from './mistakes'
 
 /** Of a union's issues, those of the alternative that has the value's type say more than the union's own. */
 const findingsOf = (issues: readonly v.BaseIssue<unknown>[], above: KeyPath = []): Finding[] =>
-  issues.flatMap(({ path: items = [], message, issues: inner = [] }) => {
+  issues.flatMap(({ path: items = [], type, message, issues: inner = [] }) => {
     const at = [...above, ...items.map(({ key }) => (typeof key === 'number' ? key : String(key)))]
     const specific = inner.filter((each) => each.path !== undefined || each.kind !== 'schema')
-    return specific.length > 0 ? findingsOf(specific, at) : [{ path: at, message }]
+    const isOfValue = type === 'raw_transform' || type === 'check'
+    return specific.length > 0 ? findingsOf(specific, at) : [{ path: at, message, isOfValue }]
   })
 
 /** There is an `output` only if nothing was found. */

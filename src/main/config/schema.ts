@@ -10,6 +10,7 @@ import { haSection } from './ha'
 import { oidcSection } from './oidc'
 import { serverSection } from './server'
 import { settingsSection } from './settings'
+import type { Unavailable } from './unavailable'
 
 /** Each kind reads its own keys, so the type leaves them out. */
 const resourceKeys = (source: Source): object =>
@@ -39,4 +40,6 @@ export interface Config extends v.InferOutput<ReturnType<typeof configSchema>> {
   readonly file: string
   /** The sections as they are written, with their references unresolved. */
   readonly written: Readonly<Record<string, unknown>>
+  /** The secrets and certificates that it has to do without. */
+  readonly unavailable?: readonly Unavailable[]
 }

@@ -4,7 +4,7 @@
  * line, then both sides use the contract.
  */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
-import { chmodSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import os from 'node:os'
 import path from 'node:path'
@@ -12,6 +12,8 @@ import * as v from 'valibot'
 import { fail, ok, type Result } from '../../core/base'
 import { socketChannel, type Channel } from '../../wire/channel'
 import { clientOver, type ConsoleClient } from '../../wire/client'
+import { createBlockless, readBlockless, removeBlockless } from './platform/data-directory/blockless-file'
+import { isDiskFull } from './platform/data-directory/durable-files'
 
 const LIMITS = {
   /** Time allowed for a client to send the token. */
@@ -40,7 +42,14 @@ const fileIn = (dataDirectory: string): string => path.join(dataDirectory, 'cons
 function writeConnection(dataDirectory: string, connection: Connection): void {
   const next = `${fileIn(dataDirectory)}.new`
   rmSync(next, { force: true })
-  writeFileSync(next, JSON.stringify(connection), { mode: 0o600, flag: 'wx' })
+  try {
+    writeFileSync(next, JSON.stringify(connection), { mode: 0o600, flag: 'wx' })
+  } catch (error) {
+    if (!isDiskFull(error)) throw error
+    rmSync(next, { force: true })
+    createBlockless(next, JSON.stringify(connection))
+  }
+  removeBlockless(fileIn(dataDirectory))
   renameSync(next, fileIn(dataDirectory))
 }
 
@@ -50,7 +59,7 @@ function writeConnection(dataDirectory: string, connection: Connection): void {
  */
 function readConnection(dataDirectory: string): Connection | null {
   try {
-    const parsed = v.safeParse(connectionSchema, JSON.parse(readFileSync(fileIn(dataDirectory), 'utf8')))
+    const parsed = v.safeParse(connectionSchema, JSON.parse(readBlockless(fileIn(dataDirectory))))
     return parsed.success ? parsed.output : null
   } catch {
     return null
@@ -194,7 +203,7 @@ export async function openCommandSocket({
 }: CommandSocketOptions): Promise<Result<CommandSocket, 'listen-failed'>> {
   const { socket, remove } = chooseSocket(dataDirectory)
   // The directory is locked, so any existing socket was left by a killed console.
-  if (remove === socket) rmSync(socket, { force: true })
+  if (remove === socket) removeBlockless(socket)
   const token = randomBytes(32).toString('hex')
   const callers = new Set<Socket>()
   const server = createServer((caller) => {
@@ -209,7 +218,8 @@ export async function openCommandSocket({
   const listening = await listen(server, socket)
   if (!listening.ok) return listening
   const removeSocket = (): void => {
-    if (remove !== '') rmSync(remove, { recursive: true, force: true })
+    if (remove === socket) removeBlockless(socket)
+    else if (remove !== '') rmSync(remove, { recursive: true, force: true })
   }
   try {
     writeConnection(dataDirectory, { format: 1, pid: process.pid, socket, token, version })
@@ -222,7 +232,7 @@ export async function openCommandSocket({
     path: socket,
     close: async () => {
       // The file is removed only if it still belongs to this console.
-      if (readConnection(dataDirectory)?.token === token) rmSync(fileIn(dataDirectory), { force: true })
+      if (readConnection(dataDirectory)?.token === token) removeBlockless(fileIn(dataDirectory))
       const closed = new Promise((resolve) => {
         server.close(resolve)
       })

@@ -20,7 +20,7 @@ import type { DrainGuard } from './operations/drain-guard'
 import { OperationsModule } from './operations/module'
 import { runsForCommand, type ConsoleOptions } from './options'
 import { runInBackground } from './platform/background'
-import { createReloader, declareClusters } from './platform/config'
+import { Reloader } from './platform/config'
 import {
   COMMAND_HOLDER,
   openDataDirectory,
@@ -120,7 +120,9 @@ const handlersOf = (modules: Modules): Handlers<ConsoleContract> => ({
 })
 
 /** Creates the service. It is usable immediately; nodes start and endpoints are polled in the background. */
-export async function createConsole(options: ConsoleOptions): Promise<Result<ConsoleService, DataDirectoryCode>> {
+export async function createConsole(
+  options: ConsoleOptions,
+): Promise<Result<ConsoleService, DataDirectoryCode | 'invalid-config'>> {
   const holder =
     options.mode === 'history'
       ? READ_ONLY_HOLDER
@@ -133,11 +135,21 @@ export async function createConsole(options: ConsoleOptions): Promise<Result<Con
     holder,
     nowMs: options.nowMs,
     onlyReads: options.onlyReads === true,
+    isOptional: options.config !== undefined && !runsForCommand(options.mode),
     report: (text) => options.log.warn(text),
   })
   if (!directory.ok) return directory
   try {
     const service = new ConsoleService(options, directory.value)
+    const section = options.config && service.reloader.lostSection(options.config)
+    if (section) {
+      await service.stop()
+      return fail(
+        'invalid-config',
+        `${options.config.file} has no ${section} any more. It may have been cut off.`,
+        `Restore the file. To do without ${section}, write "${section}: []".`,
+      )
+    }
     await service.start()
     return ok(service)
   } catch (error) {
@@ -153,6 +165,7 @@ export class ConsoleService {
   readonly metrics: MetricsEndpoint
   /** Reads the configuration file again. Null if it has mistakes: the running configuration then stays in force. */
   readonly reloadConfig: () => Promise<Config | null>
+  readonly reloader: Reloader
   readonly notices: Notices
   readonly ha: Ha
   readonly discovery: Discovery
@@ -167,7 +180,7 @@ export class ConsoleService {
   private stopping: Promise<void> | null = null
 
   constructor(options: ConsoleOptions, directory: DataDirectory) {
-    const [{ log }, file] = [options, options.config?.file]
+    const { log } = options
     this.options = options
     this.modules = openModules(options, directory, {
       isStopping: () => this.stopping !== null,
@@ -176,7 +189,7 @@ export class ConsoleService {
       onWake: (...span) => this.inOrder('onWake').forEach((each) => each.onWake?.(...span)),
       forget: (...args) => this.inOrder('forget').forEach((each) => each.forget?.(...args)),
     })
-    const { platform, alerting, sites, traffic, operations } = this.modules
+    const { platform, sites, traffic, operations } = this.modules
     this.dataDirectory = directory.path
     this.metrics = platform.metrics
     this.notices = platform.notices
@@ -185,8 +198,10 @@ export class ConsoleService {
     this.drainGuard = operations.drainGuard
     this.handlers = handlersOf(this.modules)
     this.handlersWithSites = withSites(sites.sites, this.handlers)
-    const apply = (config: Config): Promise<void> => this.applyConfig(config)
-    this.reloadConfig = createReloader({ log, file, notices: this.notices, health: alerting.health, apply })
+    this.reloader = new Reloader(this.modules, (config) =>
+      this.inOrder('configure').forEach((each) => each.configure?.(config)),
+    )
+    this.reloadConfig = this.reloader.reload
     log.info(`The console stores its data in ${directory.path}.`)
   }
 
@@ -197,18 +212,16 @@ export class ConsoleService {
     if (options.config) await this.applyConfig(options.config)
     for (const each of this.inOrder('start')) await each.start?.()
     // Other commands must not join a console that saves nothing.
-    if (!directory.isReadOnly) await runInBackground(options.log, 'commands', () => this.listenForCommands())
+    const listen = (): Promise<void> => runInBackground(options.log, 'commands', () => this.listenForCommands())
+    if (!directory.isReadOnly) await listen()
+    this.modules.platform.disk?.recovered.subscribe(() => void (this.commandSocket ?? this.stopping ?? listen()))
     for (const each of this.inOrder('resume')) each.resume?.()
     await this.ha.joined()
   }
 
   /** Hands each module its sections, at the start and at each reload. It never waits for the network. */
-  async applyConfig(config: Config): Promise<void> {
-    await this.modules.engines.loaded()
-    if (this.stopping) return
-    await declareClusters(config, this.modules)
-    for (const each of this.inOrder('configure')) each.configure?.(config)
-    this.options.log.info(`The configuration in ${config.file} is in force.`)
+  applyConfig(config: Config): Promise<void> {
+    return this.reloader.apply(config)
   }
 
   /** Sets the address of the page, without a token, for the links in notifications. */
@@ -249,6 +262,7 @@ export class ConsoleService {
   }
 
   private async shutDown(): Promise<void> {
+    this.reloader.close()
     for (const each of this.inOrder('stop')) await each.stop?.()
     for (const channel of this.channels) channel.close()
     await this.commandSocket?.close()

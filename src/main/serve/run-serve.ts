@@ -52,6 +52,7 @@ export type ServeCode =
   | 'listen-failed'
   | 'window-missing'
   | 'not-built'
+  | 'invalid-config'
   | 'usage'
 
 const SESSIONS_FILE = 'sign-ins.json'
@@ -92,12 +93,12 @@ export async function runServe(options: ServeOptions): Promise<Result<HeadlessCo
     await console.stop()
     return fail('usage', unmet.message, unmet.hint)
   }
-  // A port that a flag or the file asks for is as essential as the server's own.
+  // A server with a file has clusters to watch, so it reports a port that is in use, and keeps trying.
   const { errors, declared } = console.discovery.publishers.status()
   const [unopened] = (['dns', 'checks'] as const).flatMap((each) =>
     declared.includes(each) ? (errors[each] ?? []) : [],
   )
-  if (unopened !== undefined) {
+  if (unopened !== undefined && !options.config) {
     await console.stop()
     return fail('listen-failed', unopened, 'Stop the process that has it, or choose another address.')
   }
@@ -125,6 +126,7 @@ export async function runServe(options: ServeOptions): Promise<Result<HeadlessCo
     return server
   }
   const { port } = server.value
+  console.reloader.applied.subscribe((config) => server.value.auth.configure(signInSettings(config)))
   const pageUrl = publicUrlOf({ ...endpoint, port })
   console.setAddress(pageUrl.href)
   if (pageUrl.protocol === 'http:' && !isLoopbackHost(hostOf(pageUrl)))
@@ -175,7 +177,6 @@ function createReload(
   const reload = async (): Promise<void> => {
     const config = await console.reloadConfig()
     if (config) {
-      server.auth.configure(signInSettings(config))
       const wanted = resolveEndpoint(flags, config.server)
       if (tls && wanted.ok) tls = wanted.value.tls ?? tls
       if (!wanted.ok || !isDeepStrictEqual(fixedPart(wanted.value), fixedPart(running)))

@@ -232,12 +232,17 @@ export class Engines {
     )
     const planned = planDeclarations(file, resolved, clusters, nowMs())
     const connections = new Map(
-      planned.map(({ info, declared }) => [info.id, [declared.target, declared.certificates]]),
+      planned.map(({ info, declared }) => [info.id, [declared.target, declared.certificates, declared.unavailable]]),
     )
     const opened = new Map<string, Attachment>()
     for (const { engine, info, record, declared } of planned)
       if (!isDeepStrictEqual(this.#declared.get(info.id), connections.get(info.id)))
-        opened.set(info.id, await Attachment.open(this.#ports, engine, info, record, secretsOf(declared.target)))
+        opened.set(
+          info.id,
+          declared.unavailable === undefined
+            ? await Attachment.open(this.#ports, engine, info, record, secretsOf(declared.target))
+            : Attachment.withheld(this.#ports, engine, info, record, declared.unavailable),
+        )
     const commit = (): void => {
       if (this.#isClosed) return
       const removed = [...this.#declared.keys()].filter((id) => !connections.has(id))

@@ -15,6 +15,7 @@ import { Resources } from './resources'
 import { resourceHandlers } from './resources/handlers'
 import { createNotices, createSettings, UpdateChecker, type Notices, type SettingsStore } from './system'
 import { restoreDeferredNotices } from './system/deferred-notices'
+import { DiskWatch } from './system/disk-watch'
 import { systemHandlers } from './system/handlers'
 import { reportingInvalidData } from './system/stored-data-notices'
 import { createClock, type Clock } from './time/clock'
@@ -25,6 +26,8 @@ export class PlatformModule implements Module {
   readonly clock: Clock
   readonly startedAtMs: number
   readonly notices: Notices
+  /** Null for a single command, which holds nothing in memory. */
+  readonly disk: DiskWatch | null
   readonly document: OpenDocument
   readonly ha: Ha
   readonly resources: Resources
@@ -47,7 +50,9 @@ export class PlatformModule implements Module {
     this.clock = createClock(options.nowMs)
     this.startedAtMs = options.nowMs()
     this.notices = createNotices(options.nowMs, () => this.#publishStatus())
-    this.document = reportingInvalidData(directory, this.notices)
+    this.disk = isForCommand ? null : new DiskWatch(directory, this.notices)
+    const open = reportingInvalidData(directory, this.notices)
+    this.document = this.disk?.watching(open) ?? open
     this.#saveDeferredNotices = restoreDeferredNotices(this.document, this.notices, isForCommand)
     this.ha = new Ha({
       ...options,
@@ -122,6 +127,7 @@ export class PlatformModule implements Module {
 
   close(): void {
     this.#saveDeferredNotices()
+    this.disk?.close()
     this.directory.close()
   }
 

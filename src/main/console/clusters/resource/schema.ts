@@ -162,6 +162,10 @@ function* clusterMistakes(entries: Entries): Iterable<KeyMistake> {
 
 const address = required(clusterAddress, 'As for `quorate cluster attach`, without a password. One member is enough.')
 
+const formerNameKey = {
+  formerName: optional(clusterName, 'Its previous name, to keep its history when name and address change together.'),
+}
+
 export const clusterSchema = (source: Source) =>
   v.pipe(
     v.strictObject({
@@ -170,8 +174,9 @@ export const clusterSchema = (source: Source) =>
           clusterName,
           v.check((name) => !/\p{Cc}/u.test(name), 'A name has no control characters.'),
         ),
-        source.isRequest ? 'Its name.' : 'Identifies the cluster and its history. A new name starts a new history.',
+        source.isRequest ? 'Its name.' : 'Its name. Under a new name, the same address keeps its history.',
       ),
+      ...(source.isRequest ? ({} as typeof formerNameKey) : formerNameKey),
       // A request may concern a managed cluster, which has none.
       address: source.isRequest ? v.exactOptional(address) : address,
       ...inRequests(source, {
@@ -210,6 +215,7 @@ export const clusterSchema = (source: Source) =>
     checkKeys(clusterMistakes),
     v.transform((keys) => ({
       name: keys.name,
+      ...(keys.formerName !== undefined && { formerName: keys.formerName }),
       target: keys.address ? targetOf(keys.address, keys, source) : null,
       sameCluster: keys.sameCluster ?? false,
       passwordFiles: {

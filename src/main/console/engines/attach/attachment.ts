@@ -8,7 +8,7 @@ import { expectedMembersOf, type Membership } from '../polling/membership'
 import { ObservedCluster } from '../polling/observed-cluster'
 import { isPemText, loadTls, type TlsMaterial } from '../connection/tls'
 import { tunnelsTo, type EnginesPorts } from '../ports'
-import { unsealSecrets, withSecrets, type EngineRecord, type PlaintextSecrets } from './stored-record'
+import { passwordFilesOf, unsealSecrets, withSecrets, type EngineRecord, type PlaintextSecrets } from './stored-record'
 import { missingSecretError, type ConnectionError } from '../connection/errors'
 
 /** Issuers renew certificate files in place, so certificates given as paths are reloaded at this interval. */
@@ -51,6 +51,24 @@ export class Attachment {
     secrets: PlaintextSecrets | null,
   ): Promise<Attachment> {
     return new Attachment(ports, engine, info, record, secrets, await loadTlsState(record, secrets, ports.nowMs()))
+  }
+
+  /** For a declared cluster whose password or certificate cannot be read. */
+  static withheld(
+    ports: EnginesPorts,
+    engine: Engine,
+    info: ClusterInfo,
+    record: EngineRecord,
+    message: string,
+  ): Attachment {
+    const withheld = {
+      code: 'auth-failed',
+      reachability: 'auth-failed',
+      step: 'auth',
+      message,
+      hint: 'Restore it.',
+    } as const
+    return new Attachment(ports, engine, info, record, null, { tls: null, withheld })
   }
 
   static async resume(
@@ -115,22 +133,22 @@ export class Attachment {
     this.#ports.clusters.add(this.#info, this.#record)
   }
 
-  /** Switches to the certificates that are in the files now. Unusable ones are ignored. */
+  /** Switches to the certificates that are in the files now, and to a password file that is back. Unusable ones are ignored. */
   async reloadCertificates(): Promise<void> {
     const { tls } = this.#record.target
     const now = this.#ports.nowMs()
     const fromFiles =
       tls !== null && [tls.ca, tls.certificate, tls.key].some((part) => part !== null && !isPemText(part))
-    if (
-      !fromFiles ||
-      this.#secrets === null ||
-      Math.abs(now - this.#certificatesReadMs) < CERTIFICATE_RELOAD_INTERVAL_MS
-    )
-      return
+    const lacksFile =
+      this.#secrets === null && !this.#info.isDeclared && Object.keys(passwordFilesOf(this.#record)).length > 0
+    if ((!fromFiles && !lacksFile) || Math.abs(now - this.#certificatesReadMs) < CERTIFICATE_RELOAD_INTERVAL_MS) return
     this.#certificatesReadMs = now
-    const read = await loadTls(withSecrets(this.#record.target, this.#secrets).tls, now)
+    const secrets = lacksFile ? await unsealSecrets(this.#ports.secrets, this.#record) : this.#secrets
+    if (secrets === null) return
+    const read = await loadTls(withSecrets(this.#record.target, secrets).tls, now)
     // If the cluster was detached meanwhile, nothing would close new connections.
-    if (!read.ok || this.#closed || isDeepStrictEqual(read.value, this.#observed.tls)) return
+    if (!read.ok || this.#closed || (!lacksFile && isDeepStrictEqual(read.value, this.#observed.tls))) return
+    this.#secrets = secrets
     const before = this.#observed
     this.#observed = this.#createObservedCluster({ tls: read.value, withheld: null })
     before.close()

@@ -18,6 +18,9 @@ export interface DeclaredTarget extends Pick<ClusterInfo, 'name' | 'critical' | 
   readonly target: Target
   /** The content of the files that the target names. */
   readonly certificates: readonly unknown[]
+  readonly formerName?: string | undefined
+  /** Why its password or a certificate cannot be read. It must then not be contacted. */
+  readonly unavailable?: string
 }
 
 type KnownCluster = Pick<ClusterInfo, 'id' | 'name' | 'kind' | 'engine' | 'createdAtMs'> & { readonly record?: unknown }
@@ -64,6 +67,53 @@ function knownMembership(record: unknown, { endpoints, via }: Target): Membershi
   }
 }
 
+/** Returns a function that finds the clusters with an address of a target. Options tell apart those that share one. */
+function indexByAddress(clusters: readonly KnownCluster[]): (kind: string, target: Target) => KnownCluster[] {
+  const placeOf = (kind: string, { via, options = {}, kubeconfig }: Target, address: string): string =>
+    JSON.stringify([kind, via, Object.entries(options).sort(), kubeconfig, canonicalEndpoint(address)])
+  const index = new Map<string, KnownCluster[]>()
+  for (const cluster of clusters) {
+    const parsed = v.safeParse(recordSchema, cluster.record)
+    if (!parsed.success) continue
+    for (const address of identityOf(parsed.output).addresses) {
+      const place = placeOf(cluster.kind, parsed.output.target, address)
+      index.set(place, [...(index.get(place) ?? []), cluster])
+    }
+  }
+  return (kind, target) => target.endpoints.flatMap((each) => index.get(placeOf(kind, target, each)) ?? [])
+}
+
+/** Finds what each cluster was before. The stronger evidence goes first, so that two may even swap their names. */
+function predecessorsOf(
+  clusters: readonly DeclaredTarget[],
+  known: ReturnType<DeclaredList['known']>,
+): Map<DeclaredTarget, KnownCluster> {
+  const [stored, remembered, sameAs] = [byKey(known.stored), byKey(known.declared), indexByAddress(known.declared)]
+  const storedIds = new Set(known.stored.map(({ id }) => id))
+  const named = (kind: string, name: string, target: Target): KnownCluster[] => {
+    const [namesake, earlier] = [stored, remembered].map((each) => each.get(keyOf(kind, name)))
+    // A stored cluster that was taken over once may have got another name since.
+    if (earlier && (!storedIds.has(earlier.id) || earlier.id === namesake?.id)) return [earlier]
+    return namesake && knownMembership(namesake.record, target) ? [namesake] : []
+  }
+  const searches: ((kind: string, cluster: DeclaredTarget) => KnownCluster[])[] = [
+    (kind, { name, target }) => sameAs(kind, target).filter((each) => nameKey(each.name) === nameKey(name)),
+    (kind, { name, formerName, target }) =>
+      formerName === undefined || remembered.get(keyOf(kind, name))?.record ? [] : named(kind, formerName, target),
+    (kind, { target }) => sameAs(kind, target),
+    (kind, { name, target }) => named(kind, name, target),
+  ]
+  const [found, taken] = [new Map<DeclaredTarget, KnownCluster>(), new Set<string>()]
+  for (const search of searches)
+    for (const cluster of clusters.filter((each) => !found.has(each))) {
+      const match = search(engineOf(cluster.target)?.id ?? '', cluster).find(({ id }) => !taken.has(id))
+      if (match === undefined) continue
+      found.set(cluster, match)
+      taken.add(match.id)
+    }
+  return found
+}
+
 function recordOf(target: Target, membership: Membership, file: string): EngineRecord {
   const { password, secondPassword, dbPassword, key } = secretsOf(target)
   const held = (secret: string | null): StoredSecret => (secret === null ? { kind: 'none' } : { kind: 'memory', file })
@@ -88,14 +138,18 @@ export function withKnownEngines(
 ): Promise<DeclaredTarget[]> {
   const { stored, declared } = list.known()
   const known = byKey([...stored, ...declared])
+  const sameAs = indexByAddress(declared)
   return Promise.all(
     clusters.map(async (cluster) => {
-      const { name, target } = cluster
+      const { name, formerName = name, target, unavailable } = cluster
       const { id = '', fork } = engineOf(target) ?? {}
       const wasSeenAs = (kind: string): boolean =>
-        Boolean(knownMembership(known.get(keyOf(kind, name))?.record, target)?.members.length)
+        [known.get(keyOf(kind, name)), known.get(keyOf(kind, formerName)), ...sameAs(kind, target)].some(
+          (each) => knownMembership(each?.record, target)?.members.length,
+        )
       if (fork === undefined || wasSeenAs(id)) return cluster
-      return { ...cluster, target: wasSeenAs(fork) ? asFork(target, fork) : await detect(target) }
+      if (wasSeenAs(fork)) return { ...cluster, target: asFork(target, fork) }
+      return unavailable === undefined ? { ...cluster, target: await detect(target) } : cluster
     }),
   )
 }
@@ -108,19 +162,18 @@ export function planDeclarations(
   nowMs: number,
 ): Declaration[] {
   const known = list.known()
-  const [stored, remembered] = [byKey(known.stored), byKey(known.declared)]
-  const storedIds = new Set(known.stored.map(({ id }) => id))
+  const predecessors = predecessorsOf(clusters, known)
+  const ids = new Set(known.declared.map(({ id }) => id))
+  // A renamed cluster still has the id of its first name.
+  const newId = (kind: string, name: string): string =>
+    ids.has(idOf(kind, name)) ? newId(kind, `${name}\0`) : idOf(kind, name)
   return clusters.flatMap((declared) => {
     const { name, target, critical, approval, group } = declared
     const engine = engineOf(target)
     if (engine === null) return []
-    const [namesake, earlier] = [stored, remembered].map((each) => each.get(keyOf(engine.id, name)))
-    const storedMembership = knownMembership(namesake?.record, target)
-    // A stored cluster that was taken over once may have got another name since.
-    const isStillItself = earlier !== undefined && (!storedIds.has(earlier.id) || earlier.id === namesake?.id)
-    const before = isStillItself ? earlier : storedMembership ? namesake : undefined
+    const before = predecessors.get(declared)
     const info: ClusterInfo = {
-      id: before?.id ?? idOf(engine.id, name),
+      id: before?.id ?? newId(engine.id, name),
       name,
       kind: engine.id,
       isManaged: false,

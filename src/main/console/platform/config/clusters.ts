@@ -7,26 +7,28 @@ import { declareSettings } from '../../clusters/resource/declared'
 import type { DeclaredCluster } from '../../clusters/resource/schema'
 import type { Modules } from '../../module'
 
-/** Applies the keys `settings`, `rules` and `clusters`. All domains change in one step, so no poll sees a mixture. */
-export async function declareClusters(config: Config, modules: Modules): Promise<void> {
+/** Returns the function that applies the keys `settings`, `rules` and `clusters`. */
+export async function prepareClusters(config: Config, modules: Modules): Promise<() => void> {
   const { file, settings = {} } = config
   const clusters = declaredClusters(config)
   const prepared = await modules.engines.engines.prepareDeclared(file, clusters)
   const idOf = (name: string): string => prepared.ids.get(nameKey(name)) ?? ''
   const byId = <Value>(pick: (cluster: DeclaredCluster) => Value): ReadonlyMap<string, Value> =>
     new Map(clusters.map((each) => [idOf(each.name), pick(each)]))
-  modules.hosts.kubernetes.declareAllowed(
-    clusters.flatMap(({ allowCommands, target }) =>
-      allowCommands
-        ? kubernetesAddressesOf(target).map((address) => [address, target.kubeconfig ?? null] as const)
-        : [],
-    ),
-  )
-  modules.alerting.evaluator.batch(prepared.commit)
-  modules.alerting.health.rules.declare(
-    config,
-    byId((each) => each),
-  )
-  declareSettings(modules.platform.resources, file, clusters, idOf)
-  modules.platform.settings.declare(file, settings)
+  return () => {
+    modules.hosts.kubernetes.declareAllowed(
+      clusters.flatMap(({ allowCommands, target }) =>
+        allowCommands
+          ? kubernetesAddressesOf(target).map((address) => [address, target.kubeconfig ?? null] as const)
+          : [],
+      ),
+    )
+    modules.alerting.evaluator.batch(prepared.commit)
+    modules.alerting.health.rules.declare(
+      config,
+      byId((each) => each),
+    )
+    declareSettings(modules.platform.resources, file, clusters, idOf)
+    modules.platform.settings.declare(file, settings)
+  }
 }

@@ -1,4 +1,3 @@
 /** Applies the configuration file to a running console. */
-export { declareClusters } from './clusters'
-export { createReloader } from './reload'
+export { Reloader } from './reload'
 export { configHandlers } from './handlers'

@@ -22,6 +22,8 @@ export interface Document<Content> {
   readonly get: () => Content
   /** Replaces the content durably. On failure the old content stays in effect. */
   readonly set: (next: Content) => Result<null, WriteCode>
+  /** `set` succeeds even while the disk refuses the content. */
+  readonly holdsInMemory?: boolean
   /** True if the file did not exist. */
   readonly isNew: boolean
   /** True if the file as a whole could not be parsed. */

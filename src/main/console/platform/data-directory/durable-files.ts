@@ -39,11 +39,15 @@ export function replaceFile(file: string, text: string): Result<null, WriteCode>
     fs.renameSync(`${file}.new`, file)
     return ok(null)
   } catch (error) {
-    if (isDiskFull(error)) return fail('no-space', `The disk with ${file} is full.`, 'Free some space and try again.')
-    return fail(
-      'write-failed',
-      `${file} could not be written (${errorCode(error)}).`,
-      'Check that the directory belongs to you and is not read-only.',
-    )
+    return writeFailure(file, error)
   }
 }
+
+export const writeFailure = (file: string, error: unknown): Result<never, WriteCode> =>
+  isDiskFull(error)
+    ? fail('no-space', `The disk with ${file} is full.`, 'Free some space and try again.')
+    : fail(
+        'write-failed',
+        `${file} could not be written (${errorCode(error)}).`,
+        'Check that the directory belongs to you and is not read-only.',
+      )

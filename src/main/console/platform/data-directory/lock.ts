@@ -4,13 +4,14 @@
  * updates the file's mtime.
  */
 import { randomBytes } from 'node:crypto'
-import { linkSync, readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+import { linkSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import path from 'node:path'
 import * as v from 'valibot'
 import type { Failure, Result } from '../../../../core/base'
 import { fail, ok } from '../../../../core/base'
-import { isDiskFull } from './durable-files'
+import { createBlockless, readBlockless, removeBlockless } from './blockless-file'
+import { errorCode, isDiskFull } from './durable-files'
 import { bootId, isAlive, processStartTime } from './process-identity'
 import { waitUntil } from '../time/wait'
 
@@ -120,27 +121,30 @@ function tryCreateLock(file: string, self: Holder): boolean {
     return true
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false
-    if (isDiskFull(error)) throw error
-    return tryCreateWithoutLink(file, self)
+    // Fallback for file systems without hard links.
+    if (!isDiskFull(error))
+      return tryCreate(() => writeFileSync(file, JSON.stringify(self), { mode: 0o600, flag: 'wx' }))
+    // A command is better off with the error than with a history that it cannot open.
+    if (self.what === COMMAND_HOLDER || self.what === READ_ONLY_HOLDER) throw error
+    return tryCreate(() => createBlockless(file, JSON.stringify(self)))
   } finally {
     rmSync(temporary, { force: true })
   }
 }
 
-/** Fallback for file systems without hard links. */
-function tryCreateWithoutLink(file: string, self: Holder): boolean {
+function tryCreate(create: () => void): boolean {
   try {
-    writeFileSync(file, JSON.stringify(self), { mode: 0o600, flag: 'wx' })
+    create()
     return true
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false
+    if (errorCode(error) === 'EEXIST') return false
     throw error
   }
 }
 
 function read(file: string): { readonly text: string; readonly holder: Holder | null } | null {
   try {
-    const text = readFileSync(file, 'utf8')
+    const text = readBlockless(file)
     return { text, holder: parse(text) }
   } catch {
     return null
@@ -182,7 +186,8 @@ function removeStale(file: string, staleText: string): void {
   const aside = `${file}.stale.${randomBytes(4).toString('hex')}`
   try {
     renameSync(file, aside)
-    if (readFileSync(aside, 'utf8') !== staleText) linkSync(aside, file)
+    if (readBlockless(aside) === staleText) removeBlockless(aside)
+    else linkSync(aside, file)
   } catch {
     // Another console removed it first; the next attempt finds the new holder.
   } finally {
@@ -213,7 +218,7 @@ function startHeartbeat(file: string, self: Holder, touchEveryMs: number): Lock 
   return {
     release: () => {
       clearInterval(timer)
-      if (isMine()) rmSync(file, { force: true })
+      if (isMine()) removeBlockless(file)
     },
   }
 }

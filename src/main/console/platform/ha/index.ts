@@ -82,7 +82,10 @@ export class Ha {
       settings &&
       new Election({
         endpoints: settings.endpoints,
-        open: (endpoint) => openStore(endpoint, settings),
+        open: (endpoint) =>
+          settings.unavailable === undefined
+            ? openStore(endpoint, settings)
+            : Promise.reject(new Error(settings.unavailable)),
         replica: this.#replica,
         self: () => ({ name: this.#name, url: this.#url, version }),
         onChange: () => this.#publish(),

@@ -45,6 +45,7 @@ type State = v.InferOutput<typeof haStateSchema>
 
 interface Stored<Content> {
   readonly isNew: boolean
+  readonly holdsInMemory?: boolean
   get(): Content
   set(content: Content): Result<null>
 }
@@ -196,7 +197,7 @@ export class SharedLists {
   }
 
   /** Changes are queued from the first join on, so a command also queues them while the server is stopped. */
-  #enqueueDifferences({ prefix, isEdited, entries: old }: List, entries: readonly Identified[]): Result<null> {
+  #enqueueDifferences({ prefix, isEdited, file, entries: old }: List, entries: readonly Identified[]): Result<null> {
     const [before, after, pending] = [byKey(prefix, old), byKey(prefix, entries), new Map(this.#pending)]
     const changed = [...new Set([...before.keys(), ...after.keys()])].filter(
       (key) => !isEqual(before.get(key), after.get(key)),
@@ -207,7 +208,8 @@ export class SharedLists {
     const queued = [...this.#pending.keys()].filter((key) => key.startsWith(prefix))
     for (const key of queued.slice(0, -PENDING_MAX)) this.#pending.delete(key)
     const saved = this.#saveState()
-    if (!saved.ok) this.#pending = pending
+    if (saved.ok || file.holdsInMemory) return ok(null)
+    this.#pending = pending
     return saved
   }
 

@@ -53,6 +53,8 @@ export interface StoreSettings {
     readonly serverName: string | null
   } | null
   readonly login: { readonly user: string; readonly password: string } | null
+  /** Why its password or a certificate cannot be read. The server is then isolated. */
+  readonly unavailable?: string
   /** Ends with a slash. */
   readonly prefix: string
 }

@@ -5,6 +5,7 @@ export {
   enabledKey,
   isEnabled,
   listSection,
+  nameOf,
   sectionOf,
   type ChangeContext,
   type Clusters,

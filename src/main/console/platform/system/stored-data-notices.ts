@@ -10,6 +10,7 @@ const WITHOUT_OWN_MESSAGE = [
   'approvals',
   'declared',
   'ha',
+  'member-ids',
   'notifications',
   'allowed-commands',
   'notices',

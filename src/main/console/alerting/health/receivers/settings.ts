@@ -101,7 +101,9 @@ export function declaredSettings({ name, target, clusters, ...rest }: ReceiverSp
     clusters: clusters ?? null,
     destination: isCommand
       ? commandLine(target.command)
-      : destinationOf(new URL(typeof target.url === 'string' ? target.url : '')),
+      : typeof target.url === 'string'
+        ? destinationOf(new URL(target.url))
+        : '',
     target: isCommand ? target : { ...target, isSealed: false },
   }
 }
