@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import { diff, piecesOf, type Patch } from '../core/base'
 import type { ClusterMoment } from '../core/observation'
-import type { ClusterDerivation, Thresholds } from '../core/observe'
+import type { ClusterDerivation, Condition, Thresholds } from '../core/observe'
 import type { Role } from './access'
 import { call, stream, visibleItem, type Sees } from './define'
 import { clusterId, clusterName } from './fields'
@@ -48,6 +48,8 @@ export type Section = (typeof SECTIONS)[number]
 export interface ClusterStatus {
   readonly cluster: ClusterInfo
   readonly section: Section
+  /** Omitted by older servers. */
+  readonly condition?: Condition
   readonly hasOpenIncident: boolean
   readonly summary: Pick<ClusterDerivation, 'state' | 'writes' | 'need'> & {
     /** In English. */

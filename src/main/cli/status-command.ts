@@ -2,10 +2,11 @@
 import { existsSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { Command } from 'commander'
-import type { ClusterStatus, Section, StatusReport } from '../../contract/clusters'
+import type { ClusterStatus, StatusReport } from '../../contract/clusters'
 import type { HaStatus } from '../../contract/ha'
 import { fullNameOf } from '../../contract/sites'
 import { ok, type Result } from '../../core/base'
+import { CONDITION_NAMES, conditionOf } from '../../core/observe/condition'
 import type { ConsoleClient } from '../../wire/client'
 import { publicClusterStatus } from '../public-json/status'
 import { formatColumns } from './columns'
@@ -28,12 +29,9 @@ function hasDeclaredClusters(dataDirectory: string): boolean {
   return existsSync(file) && statSync(file).size > '[]\n'.length
 }
 
-const LABELS: Readonly<Record<Section, string>> = {
-  'needs-you': 'needs attention',
-  watch: 'warning',
-  silenced: 'silenced',
-  well: 'healthy',
-  stopped: 'stopped',
+function formatState({ condition, section, summary }: ClusterStatus): string {
+  const shown = condition ?? conditionOf({ ...summary, margin: summary, sentence: { key: '', parameters: {} } })
+  return `${CONDITION_NAMES[shown].en.toLowerCase()}${section === 'silenced' ? ' (silenced)' : ''}`
 }
 
 export const requestStatus = (client: ConsoleClient): Promise<Result<StatusReport>> =>
@@ -85,16 +83,16 @@ export function statusExitCode(clusters: readonly ClusterStatus[]): ExitCode {
 
 interface Listing {
   readonly headings: readonly string[]
-  readonly rowOf: (status: ClusterStatus) => readonly string[]
+  readonly rowOf: (status: ClusterStatus, state: string) => readonly string[]
   readonly exitCodeOf: (clusters: readonly ClusterStatus[]) => ExitCode
 }
 
 const STATUS: Listing = {
   headings: ['CLUSTER', 'ENGINE', 'STATUS', 'SUMMARY'],
-  rowOf: ({ cluster, section, hasOpenIncident, summary }) => [
+  rowOf: ({ cluster, hasOpenIncident, summary }, state) => [
     fullNameOf(cluster),
     cluster.engine,
-    LABELS[section],
+    state,
     `${summary.sentence}${hasOpenIncident && summary.state === 'quorate' ? ' An incident is open.' : ''}`,
   ],
   exitCodeOf: statusExitCode,
@@ -102,12 +100,12 @@ const STATUS: Listing = {
 
 const LIST: Listing = {
   headings: ['CLUSTER', 'ID', 'ENGINE', 'KIND', 'STATUS'],
-  rowOf: ({ cluster, section }) => [
+  rowOf: ({ cluster }, state) => [
     fullNameOf(cluster),
     cluster.id,
     cluster.engine,
     cluster.isManaged ? 'managed' : 'attached',
-    LABELS[section],
+    state,
   ],
   exitCodeOf: () => EXIT.ok,
 }
@@ -135,7 +133,10 @@ async function listClusters(listing: Listing, dataDirectory: string, name?: stri
         )
   if (named?.ok === false) return failed(named.error)
   const clusters = all.filter(({ cluster }) => named === null || cluster.id === named.value.id)
-  const text = clusters.length === 0 ? NO_CLUSTERS : formatColumns([listing.headings, ...clusters.map(listing.rowOf)])
+  const text =
+    clusters.length === 0
+      ? NO_CLUSTERS
+      : formatColumns([listing.headings, ...clusters.map((each) => listing.rowOf(each, formatState(each)))])
   const ha = listing === STATUS ? report.value.ha : undefined
   const warning = isDataMissing(dataDirectory)
     ? `No data directory was found at ${dataDirectory}. If the console uses another, add --data DIR.`

@@ -105,7 +105,7 @@ export async function reportStatus(sources: StatusSources): Promise<StatusReport
     const { cluster, canLose, evidence, hasOpenIncident, status } = each
     const { state, writes, need } = status
     const summary = { state, writes, need, sentence: formatInEnglish(status.sentence), canLose, evidence }
-    return { cluster, section: sectionOf(each), hasOpenIncident, summary }
+    return { cluster, section: sectionOf(each), condition: each.condition, hasOpenIncident, summary }
   })
   return { atMs, isLive, clusters }
 }

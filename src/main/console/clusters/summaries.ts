@@ -27,12 +27,20 @@ const NO_SUCH_CLUSTER = fail('not-found', 'There is no such cluster.')
 const rounded = (value: Measured<number>): Measured<number> => (isUnknown(value) ? value : Number(value.toPrecision(3)))
 
 function summaryOf(clusterId: string, status: Status, { moment, derivation, thresholds }: ClusterView): ClusterSummary {
-  const { state, need, sentence, writes, isReadOnly } = status
+  const { state, need, sentence, writes, isReadOnly, isDependencyAtRisk, margin } = status
   const { requests, commit, lag, lagBytes } = overviewMetricsOf(moment, derivation)
   const isCurrent = state !== 'stopped' && state !== 'behind'
   return {
     clusterId,
-    status: { state, need, sentence, writes, ...(isReadOnly !== undefined && { isReadOnly }) },
+    status: {
+      state,
+      need,
+      sentence,
+      writes,
+      ...(isReadOnly !== undefined && { isReadOnly }),
+      ...(isDependencyAtRisk && { isDependencyAtRisk }),
+      ...(margin && { margin: { canLose: margin.canLose } }),
+    },
     canLose: isCurrent ? derivation.margin.canLose : null,
     evidence: isCurrent ? (derivation.evidence?.kind ?? 'none') : 'none',
     margin: isCurrent ? overviewMarginOf(derivation) : null,

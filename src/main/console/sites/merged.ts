@@ -1,11 +1,12 @@
 /** The calls and streams about all clusters, with what the mirrors hold added. None of them uses a link. */
 import { SECTIONS, type ClusterStatus } from '../../../contract/clusters'
 import type { ConsoleContract } from '../../../contract/console'
-import { affectedClusterIds, hasOutage } from '../../../contract/incidents'
+import { affectedClusterIds } from '../../../contract/incidents'
 import { isClusterSilenced, rankOf, sectionOf, withOpenRecords } from '../../../contract/ranking'
 import { isSilenceActive } from '../../../contract/silences'
 import { siteOf } from '../../../contract/sites'
 import { diff, ok, type Result } from '../../../core/base'
+import { compareConditions, conditionOf } from '../../../core/observe'
 import type { StreamSink, Handlers } from '../../../wire/handlers'
 import type { Topic } from '../../../wire/topic'
 import { formatInEnglish } from '../platform/messages'
@@ -44,6 +45,7 @@ function statusRowsOf(sites: Sites, site: OpenSite, atMs: number): ClusterStatus
     return {
       cluster,
       section: sectionOf({ ...rankOf(status), cluster, isSilenced }),
+      condition: conditionOf(status),
       hasOpenIncident: open.incidents.length > 0,
       summary: { state, writes, need, sentence: formatInEnglish(status.sentence), canLose, evidence },
     }
@@ -52,7 +54,7 @@ function statusRowsOf(sites: Sites, site: OpenSite, atMs: number): ClusterStatus
 
 const worstFirst = (one: ClusterStatus, other: ClusterStatus): number =>
   SECTIONS.indexOf(one.section) - SECTIONS.indexOf(other.section) ||
-  Number(hasOutage(other.summary)) - Number(hasOutage(one.summary))
+  compareConditions(one.condition ?? 'unknown', other.condition ?? 'unknown')
 
 export function mergedHandlers(sites: Sites, own: Handlers<ConsoleContract>): Partial<Handlers<ConsoleContract>> {
   const ofAll = <Item>(pick: (mirror: Mirror) => readonly Item[]): Item[] =>
