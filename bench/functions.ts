@@ -50,7 +50,6 @@ function setUp() {
       nameOf: () => null,
       onChange: () => undefined,
     },
-    setIssue: () => undefined,
     onSetAside: () => undefined,
   })
   functions.start()

@@ -246,6 +246,18 @@ export const CONSOLE_MESSAGES = {
   'notice.silences-set-aside': 'The silences could not be read. They were saved as {file}, and nothing is silenced.',
   'notice.receivers-set-aside': 'The alert receivers could not be read. They were saved as {file}. Add them again.',
   'notice.receiver-fails': 'Alerts cannot be delivered to {name}. {reason}',
+  'notice.receiver-works': 'Alerts could not be delivered here. Delivery works again.',
+  'notice.more-faults': 'Further faults of the kind {code}: {count}. The log names each.',
+  'notice.polling-stalled':
+    'No poll has been evaluated for over {limitMs}, so an outage would go unnoticed. Check the load of this machine, and restart Quorate.',
+  'notice.server-certificate-expiry':
+    'The server certificate in {file} expires on {date}. Renew it; the new file is used without a restart.',
+  'notice.server-certificate-expired':
+    'The server certificate in {file} expired on {date}. Renew it; the new file is used without a restart.',
+  'notice.server-certificate-unusable':
+    'The previous certificate stays in use. {reason} Correct {file} or its key before the next start.',
+  'cause.console-fault': 'This is a fault of Quorate itself.',
+  'advice.console-fault': 'Run quorate doctor to check the installation.',
   'notice.notification-failed':
     'The system did not show a notification. {title}: {body} Allow notifications for Quorate in the system settings, or add an alert receiver. macOS shows no notifications from an unsigned app.',
   'notice.engines-set-aside':

@@ -15,6 +15,16 @@ export interface SystemNotice {
   readonly dismissible: boolean
 }
 
+export const isFault = ({ severity }: SystemNotice): boolean => severity !== 'info'
+
+/** These have a cause and an advice of their own. Their notices' ids are `RULE` or `RULE:NAME`. */
+const FAULT_RULES = ['config-invalid', 'function-failed', 'functions-unavailable', 'service-down']
+export const ruleOfFault = (id: string): string | undefined => FAULT_RULES.find((rule) => rule === id.split(':')[0])
+
+/** The name of a fault's kind in alerts, metrics and JSON. */
+export const faultCode = ({ id, sentence }: SystemNotice): string =>
+  ruleOfFault(id) ?? sentence.key.replace(/^notice\./, '').replaceAll('.', '-')
+
 export interface SystemStatus {
   readonly version: string
   readonly transport: 'desktop' | 'loopback'

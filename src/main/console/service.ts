@@ -33,6 +33,7 @@ import type { Ha } from './platform/ha'
 import type { MetricsEndpoint } from './platform/metrics'
 import { PlatformModule } from './platform/module'
 import type { Notices } from './platform/system'
+import type { ServerCertificate } from './platform/system/certificate'
 import { ownsSites, withSites } from './sites'
 import { SitesModule } from './sites/module'
 import type { Discovery } from './traffic/discovery/handlers'
@@ -73,6 +74,8 @@ const FIRST: { readonly [Step in keyof Module]?: readonly ModuleName[] } = {
   forget: ['traffic', 'functions', 'alerting', 'clusters'],
   // A rollback needs all other modules. The lease is released once nothing acts under it.
   stop: [
+    // A notice that is withdrawn by the shutdown has not recovered.
+    'alerting',
     'operations',
     'functions',
     'traffic',
@@ -228,6 +231,11 @@ export class ConsoleService {
   setAddress(url: string): void {
     this.modules.alerting.receivers.setAddress(url)
     this.drainGuard.setAddress(url)
+  }
+
+  /** Names the certificate that the server presents, for the outlook, the metrics and `doctor`. */
+  setCertificate(certificate: ServerCertificate): void {
+    this.modules.platform.certificate = certificate
   }
 
   /** Returns the caller that holds a token, or null if the token is unknown, revoked or expired. */

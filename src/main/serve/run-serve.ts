@@ -12,6 +12,7 @@ import type { Log } from '../../contract/ports'
 import { createConsole, type ConsoleOptions, type ConsoleService } from '../console/service'
 import { newToken } from '../listening'
 import { findBuildPaths, type BuildPaths } from './build-paths'
+import { CertificateWatcher } from './certificate'
 import { isExposed, publicUrlOf, type Endpoint } from './endpoint'
 import { startServer, type RunningServer } from './server'
 import { readCertificate, resolveEndpoint, signInSettings, type EndpointFlags } from './settings'
@@ -132,13 +133,18 @@ export async function runServe(options: ServeOptions): Promise<Result<HeadlessCo
   if (pageUrl.protocol === 'http:' && !isLoopbackHost(hostOf(pageUrl)))
     log.warn(`${pageUrl.href} is not HTTPS, so tokens and sessions cross the network unencrypted.`)
   console.ha.advertise(publicUrlOf({ ...endpoint, port, url: null }).href)
+  const watcher =
+    endpoint.tls && certificate.value
+      ? new CertificateWatcher(endpoint.tls, certificate.value, { console, log, use: server.value.setCertificate })
+      : null
   return ok({
     console,
     port,
     ...greet(console, pageUrl, formatAddress(endpoint.host, port), runToken),
-    reload: createReload(console, server.value, endpoint, options),
+    reload: createReload(console, server.value, watcher, endpoint, options),
     stop: async () => {
       isStopping = true
+      watcher?.close()
       await Promise.all([server.value.close(), console.stop()])
     },
   })
@@ -165,6 +171,7 @@ function greet(
 function createReload(
   console: ConsoleService,
   server: RunningServer,
+  watcher: CertificateWatcher | null,
   running: Endpoint,
   { flags, log }: ServeOptions,
 ): () => Promise<void> {
@@ -183,9 +190,7 @@ function createReload(
         log.warn('A change of the listen address, the URL, the proxies or the use of TLS applies at the next start.')
     }
     // A mistake in the configuration file must not keep a renewed certificate out.
-    const certificate = tls && (await readCertificate(tls))
-    if (certificate?.ok) server.setCertificate(certificate.value)
-    else if (certificate) log.error(`The previous certificate stays in use. ${certificate.error.message}`)
+    await watcher?.reload(tls)
   }
   let last = Promise.resolve()
   return () => (last = last.then(reload, reload))

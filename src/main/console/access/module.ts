@@ -24,7 +24,7 @@ export class AccessModule implements Module {
       onFailure: (reason) =>
         reason === null
           ? notices.withdraw('audit-failed')
-          : notices.raise('audit-failed', 'warning', 'notice.audit-failed', { reason }),
+          : notices.raise('audit-failed', 'warning', 'notice.audit-failed', { reason }, false),
     })
     this.tokens = new Tokens(resources.of(tokenResource), nowMs)
     resources.control(tokenResource, this.tokens.controller)

@@ -1,20 +1,25 @@
 /** Turns the state of clusters into alerts and incidents, and notifies people of them. */
+import { CONSOLE_ALERTS_ID } from '../../../contract/health'
 import { ok } from '../../../core/base'
 import type { Config } from '../../config'
 import type { ClusterUpdate } from '../clusters/live'
 import { canFire } from '../engines'
 import type { Module, Modules } from '../module'
-import { isReadOnly } from '../options'
+import { isReadOnly, runsForCommand } from '../options'
 import { badgeOf, BadgePublisher } from './badge'
+import { alertOnFaults } from './console-alerts'
 import { Evaluator } from './evaluator'
 import { Receivers, type Health } from './health'
 import { ruleController, silenceController } from './health/controllers'
+import { faultIdOf } from './health/receivers/dispatcher'
+import { DELIVERIES_FILE, lastDeliveriesSchema } from './health/receivers/last-deliveries'
 import { receiverResource } from './health/receivers/resource'
 import { ruleResource } from './health/rule-resource'
 import { silenceResource } from './health/silence-resource'
 import type { Incidents } from './incidents'
 import { Notifier } from './notifier'
 import { reportHandlers } from './report/handlers'
+import { watchPolling } from './watchdog'
 
 export class AlertingModule implements Module {
   readonly evaluator: Evaluator
@@ -24,6 +29,7 @@ export class AlertingModule implements Module {
   readonly receivers: Receivers
   readonly badge: BadgePublisher
   readonly #modules: Modules
+  #stops: readonly (() => void)[] = []
 
   constructor(modules: Modules) {
     const { options, settings, ha, resources } = modules.platform
@@ -94,7 +100,25 @@ export class AlertingModule implements Module {
 
   start(): void {
     const { activeRecorder, registry } = this.#modules.clusters
-    if (activeRecorder) this.evaluator.retainOnly(registry.list().map(({ id }) => id))
+    if (activeRecorder) this.evaluator.retainOnly([CONSOLE_ALERTS_ID, ...registry.list().map(({ id }) => id)])
+  }
+
+  resume(): void {
+    const { options, notices, settings } = this.#modules.platform
+    if (runsForCommand(options.mode)) return
+    this.#stops = [
+      alertOnFaults(notices, this.health),
+      watchPolling({
+        notices,
+        nowMs: options.nowMs,
+        pollIntervalMs: () => settings.get().pollIntervalMs,
+        hasPolledSince: (atMs) => this.evaluator.hasPolledSince(atMs),
+      }),
+    ]
+  }
+
+  stop(): void {
+    for (const stop of this.#stops) stop()
   }
 
   onUpdate(update: ClusterUpdate): void {
@@ -112,7 +136,7 @@ export class AlertingModule implements Module {
   }
 
   #openReceivers(): Receivers {
-    const { options, notices, resources } = this.#modules.platform
+    const { options, directory, notices, resources } = this.#modules.platform
     const { secrets, nowMs, mode, mayRun = () => Promise.resolve(false) } = options
     const receivers = new Receivers({
       collections: resources,
@@ -127,10 +151,11 @@ export class AlertingModule implements Module {
         return found.ok ? found.value : null
       },
       hasPolledSince: (atMs) => this.evaluator.hasPolledSince(atMs),
-      onFailure: ({ id, name }, reason) =>
+      deliveries: directory.document(DELIVERIES_FILE, lastDeliveriesSchema, []),
+      onFailure: ({ id, name }, reason, severity = 'warning') =>
         reason === null
-          ? notices.withdraw(`receiver-${id}`)
-          : notices.raise(`receiver-${id}`, 'warning', 'notice.receiver-fails', { name, reason }),
+          ? notices.withdraw(faultIdOf(id))
+          : notices.raise(faultIdOf(id), severity, 'notice.receiver-fails', { name, reason }, false),
     })
     if (isReadOnly(mode)) return receivers
     this.incidents.watch((incident) => receivers.onIncident(incident))

@@ -73,7 +73,10 @@ function setUp(more = {}) {
         identity: () => null,
         onChange: (listener) => (world.onLease = listener),
       },
-      setIssue: (code, issue, key = code) => (issue ? world.alerts.set(key, issue) : world.alerts.delete(key)),
+      notices: {
+        raise: (id, _severity, key) => world.alerts.set(id, { sentence: { key } }),
+        withdraw: (id) => world.alerts.delete(id),
+      },
       onSetAside: (file) => (world.setAside = file),
       primaryOf: () => world.answer,
       recorded: () => [],

@@ -1,7 +1,6 @@
 /** The functions domain: runs the user's code on events. Without a function, it opens no file and does no work. */
 import { existsSync } from 'node:fs'
 import type { FunctionInfo, FunctionSettings, FunctionsState, FunctionUsage } from '../../../contract/functions'
-import type { AlertState } from '../../../contract/health'
 import type { Log } from '../../../contract/ports'
 import { createTopic } from '../../../wire/topic'
 import type { Happening } from '../clusters/happenings'
@@ -41,11 +40,6 @@ export interface FunctionsPorts
   readonly detached: (clusterId: string) => Pick<Cluster, 'name'> | undefined
   readonly viewOf: (clusterId: string) => View | null
   readonly ha: VetoesPorts['ha'] & Pick<Ha, 'role' | 'term' | 'onChange'>
-  readonly setIssue: (
-    code: string,
-    issue: Pick<AlertState, 'severity' | 'sentence' | 'cause' | 'advice'> | null,
-    key?: string,
-  ) => void
   readonly onSetAside: (file: string) => void
 }
 
@@ -345,24 +339,19 @@ export class Functions {
   }
 
   #setAlerts(): void {
-    const issue = (code: string, severity: 'warning' | 'critical', parameters: Record<string, string | number>) => ({
-      severity,
-      sentence: { key: `notice.${code}`, parameters },
-      cause: `cause.${code}`,
-      advice: `advice.${code}`,
-    })
-    const { setIssue } = this.#ports
-    setIssue(UNAVAILABLE, this.#error === null ? null : issue(UNAVAILABLE, 'critical', { reason: this.#error }))
+    const [{ notices }, reason] = [this.#ports, this.#error]
+    if (reason === null) notices.withdraw(UNAVAILABLE)
+    else notices.raise(UNAVAILABLE, 'critical', 'notice.functions-unavailable', { reason }, false)
     const enabled = new Set(this.definitions.enabled().map(({ name }) => name))
     const failures = new Map([...(this.#parts?.store.failures() ?? [])].filter(([name]) => enabled.has(name)))
     for (const name of new Set([...this.#alerted.keys(), ...failures.keys()])) {
       const count = failures.get(name)
       if (count === this.#alerted.get(name)) continue
       const [last] = this.#parts?.store.runs({ name, only: 'failed', limit: 1 }) ?? []
-      const failed = count === undefined ? null : issue(FAILED, 'warning', { name, count })
       // Its output may be secret, and viewers and receivers get alerts.
-      if (failed && last?.reason === LOOP) failed.sentence.key = 'notice.function-loop'
-      setIssue(FAILED, failed, `${FAILED}:${name}`)
+      const key = last?.reason === LOOP ? 'notice.function-loop' : 'notice.function-failed'
+      if (count === undefined) notices.withdraw(`${FAILED}:${name}`)
+      else notices.raise(`${FAILED}:${name}`, 'warning', key, { name, count }, 'hides')
     }
     this.#alerted = failures
   }

@@ -36,12 +36,6 @@ export class FunctionsModule implements Module {
       clusters: () => registry.list(),
       cluster: registry.get,
       detached: registry.former,
-      setIssue: (code, issue, key = code) => {
-        modules.alerting.health.setConsoleIssue(code, issue, key)
-        // The window shows alerts by cluster, and these have none.
-        if (issue === null) notices.withdraw(key)
-        else notices.raise(key, issue.severity, issue.sentence.key, issue.sentence.parameters)
-      },
       onSetAside: (file) => notices.raise('functions-set-aside', 'warning', 'notice.file-set-aside', { file }),
     })
     modules.alerting.evaluator.subscribe(this.functions.onHappening)

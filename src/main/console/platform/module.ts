@@ -11,9 +11,11 @@ import { configHandlers } from './config'
 import type { DataDirectory, OpenDocument } from './data-directory'
 import { Ha, haStateSchema } from './ha'
 import { MetricsEndpoint } from './metrics'
+import { consoleFamilies } from './metrics/console-families'
 import { Resources } from './resources'
 import { resourceHandlers } from './resources/handlers'
 import { createNotices, createSettings, UpdateChecker, type Notices, type SettingsStore } from './system'
+import type { ServerCertificate } from './system/certificate'
 import { restoreDeferredNotices } from './system/deferred-notices'
 import { DiskWatch } from './system/disk-watch'
 import { systemHandlers } from './system/handlers'
@@ -33,6 +35,8 @@ export class PlatformModule implements Module {
   readonly resources: Resources
   readonly settings: SettingsStore
   readonly metrics: MetricsEndpoint
+  /** The one that the server presents. Null without TLS. */
+  certificate: ServerCertificate | null = null
   readonly #modules: Modules
   readonly #updates: UpdateChecker | null
   readonly #saveDeferredNotices: () => void
@@ -41,6 +45,7 @@ export class PlatformModule implements Module {
   #secretStore: SystemStatus['secretStore'] = 'system'
   /** The configuration in force. */
   #config: Config | undefined
+  #configuredAtMs: number | null = null
 
   constructor(modules: Modules, options: ConsoleOptions, directory: DataDirectory) {
     const isForCommand = runsForCommand(options.mode)
@@ -49,7 +54,7 @@ export class PlatformModule implements Module {
     this.directory = directory
     this.clock = createClock(options.nowMs)
     this.startedAtMs = options.nowMs()
-    this.notices = createNotices(options.nowMs, () => this.#publishStatus())
+    this.notices = createNotices(options.nowMs, () => this.#publishStatus(), options.log)
     this.disk = isForCommand ? null : new DiskWatch(directory, this.notices)
     const open = reportingInvalidData(directory, this.notices)
     this.document = this.disk?.watching(open) ?? open
@@ -84,7 +89,16 @@ export class PlatformModule implements Module {
       notices: this.notices,
       portOwner,
       haStatus: () => this.ha.status(),
-      otherFamilies: () => modules.functions.functions.metricFamilies(),
+      otherFamilies: () => [
+        ...consoleFamilies({
+          faults: this.notices.faults(),
+          isRecording: modules.clusters.recorder.history?.status().recording ?? false,
+          configuredAtMs: this.#configuredAtMs,
+          certificateEndsAtMs: this.certificate?.endsAtMs ?? null,
+        }),
+        ...modules.alerting.receivers.metricFamilies(),
+        ...modules.functions.functions.metricFamilies(),
+      ],
       clusters: () => modules.clusters.registry.list(),
       viewOf: (clusterId) => modules.clusters.live.lastPublishedView(clusterId),
       alertsOf: (clusterId) => modules.alerting.health.open(clusterId),
@@ -105,6 +119,7 @@ export class PlatformModule implements Module {
 
   configure(config: Config): void {
     this.#config = config
+    this.#configuredAtMs = this.options.nowMs()
     this.#publishStatus()
     void this.ha.declare(config.ha ?? null)
     this.resources.configure(config)

@@ -197,9 +197,7 @@ export class Ha {
     if (role !== before.status?.role) {
       if (reason === null) notices.withdraw(NOTICE)
       else notices.raise(NOTICE, 'warning', NOTICE, { reason }, false)
-      if (reason !== null)
-        log.warn(`High availability: this server is isolated, and notifies whatever the others do. ${reason}`)
-      else log.info(`High availability: ${role === undefined ? 'off' : `this server is ${role}`}.`)
+      log.info(`High availability: ${role === undefined ? 'off' : `this server is ${role}`}.`)
     }
     this.#changes.publish()
   }

@@ -10,6 +10,7 @@ import { decodeText, fail, ok, type Failure, type Result } from '../../../../cor
 import type { Handlers } from '../../../../wire/handlers'
 import { createRequestGuard, listen, newToken, tokensEqual, type HttpListener } from '../../../listening'
 import { replaceFile, type DataDirectory } from '../data-directory'
+import type { Notices } from '../system'
 import { metricFamilies, type ScrapeInput } from './families'
 import { CONTENT_TYPES, exposition, negotiateFormat, type MetricFamily } from './exposition'
 
@@ -26,10 +27,7 @@ export interface MetricsEndpointOptions {
   /** The metrics of other domains. */
   readonly otherFamilies?: () => readonly MetricFamily[]
   readonly portOwner: (port: number) => Promise<string | null>
-  readonly notices: {
-    raise(id: string, severity: 'warning', key: string, parameters: Readonly<Record<string, string>>): void
-    withdraw(id: string): void
-  }
+  readonly notices: Pick<Notices, 'raise' | 'withdraw'>
 }
 
 const NOTICE = 'notice.metrics-port'
@@ -125,10 +123,13 @@ export class MetricsEndpoint {
       this.#failure = desired && (await this.#listen(desired))
       if (desired === null || this.#failure === null) this.#ports.notices.withdraw(NOTICE)
       else
-        this.#ports.notices.raise(NOTICE, 'warning', NOTICE, {
-          address: `${desired.host}:${desired.port}`,
-          reason: this.#failure.message,
-        })
+        this.#ports.notices.raise(
+          NOTICE,
+          'warning',
+          NOTICE,
+          { address: `${desired.host}:${desired.port}`, reason: this.#failure.message },
+          false,
+        )
     })
   }
 

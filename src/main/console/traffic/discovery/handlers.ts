@@ -12,7 +12,7 @@ import type { Registry } from '../../clusters/registry'
 import type { Notices } from '../../platform/system'
 import { Discovery, NOTHING_PUBLISHED, storedPublishingSchema } from '.'
 import { incumbentsSchema } from './incumbents'
-import { SERVICE_DOWN, serviceDown } from './issues'
+import { SERVICE_DOWN } from './issues'
 import { probe } from './probe'
 import type { ServicePorts } from './services'
 
@@ -58,18 +58,15 @@ export const openDiscovery = ({
     onUnsaved: (clusterId, reason) =>
       reason === null
         ? notices.withdraw(`primary-unsaved-${clusterId}`)
-        : notices.raise(`primary-unsaved-${clusterId}`, 'warning', 'notice.primary-unsaved', { reason }),
+        : notices.raise(`primary-unsaved-${clusterId}`, 'warning', 'notice.primary-unsaved', { reason }, false),
     downServices: () =>
       health
         .open(CONSOLE_ALERTS_ID)
         .flatMap(({ code, sentence }) => (code === SERVICE_DOWN ? String(sentence.parameters['name']) : [])),
-    setServiceDown: (name, isDown) => {
-      const [key, issue] = [`${SERVICE_DOWN}:${name}`, serviceDown(name)]
-      health.setConsoleIssue(SERVICE_DOWN, isDown ? issue : null, key)
-      // The window shows alerts by cluster, and this one has none.
-      if (isDown) notices.raise(key, issue.severity, issue.sentence.key, { name })
-      else notices.withdraw(key)
-    },
+    setServiceDown: (name, isDown) =>
+      isDown
+        ? notices.raise(`${SERVICE_DOWN}:${name}`, 'critical', 'notice.service-down', { name }, 'hides')
+        : notices.withdraw(`${SERVICE_DOWN}:${name}`),
     storedPublishing: document('discovery.json', storedPublishingSchema, NOTHING_PUBLISHED),
     inputOf: (clusterId) => {
       const cluster = registry.get(clusterId)

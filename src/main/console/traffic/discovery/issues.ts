@@ -4,13 +4,6 @@ import type { HealthIssue, Resolution } from '../../../../core/observe'
 
 export const SERVICE_DOWN = 'service-down'
 
-export const serviceDown = (name: string): Pick<HealthIssue, 'severity' | 'sentence' | 'cause' | 'advice'> => ({
-  severity: 'critical',
-  sentence: { key: 'notice.service-down', parameters: { name } },
-  cause: 'cause.service-down',
-  advice: 'advice.service-down',
-})
-
 export function rivalIssues(
   cluster: { readonly id: string; readonly name: string },
   { rivalIds, abandonedIds, members, last }: Resolution,

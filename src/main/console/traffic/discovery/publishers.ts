@@ -14,6 +14,7 @@ import type { Log, SecretStore } from '../../../../contract/ports'
 import { fail, ok, type Result } from '../../../../core/base'
 import type { Handlers } from '../../../../wire/handlers'
 import { sealSecret, storedSecretSchema, unsealSecret } from '../../platform/stored-secret'
+import type { Notices } from '../../platform/system'
 import type { ConsulTarget } from './consul'
 import type { Directory, RunningPublisher } from './directory'
 
@@ -44,10 +45,7 @@ export interface PublisherPorts {
   readonly isActive: () => boolean
   /** The listeners that flags of `quorate serve` set. They override the file. */
   readonly flags: DeclaredPublishing
-  readonly notices: {
-    raise(id: string, severity: 'warning', key: string, parameters: Readonly<Record<string, string>>): void
-    withdraw(id: string): void
-  }
+  readonly notices: Pick<Notices, 'raise' | 'withdraw'>
 }
 
 /** A port that is in use may be released soon, as by a predecessor that is stopping. */
@@ -220,14 +218,13 @@ export class Publishers {
   }
 
   #report(name: Publisher, reason: string | null): void {
-    const { notices, log } = this.#ports
+    const { notices } = this.#ports
     if ((this.#errors[name] ?? null) === reason) return
     if (reason === null) {
       Reflect.deleteProperty(this.#errors, name)
       return notices.withdraw(`discovery-${name}`)
     }
     this.#errors[name] = reason
-    log.warn(`Discovery (${name}) does not work. ${reason}`)
-    notices.raise(`discovery-${name}`, 'warning', `notice.discovery-${name}`, { reason })
+    notices.raise(`discovery-${name}`, 'warning', `notice.discovery-${name}`, { reason }, false)
   }
 }

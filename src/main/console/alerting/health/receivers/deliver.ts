@@ -4,14 +4,17 @@ import type { SecretStore } from '../../../../../contract/ports'
 import { runCommand } from './command'
 import { codeOf, DELIVERY_TIMEOUT_MS, notDelivered, timedOut, type Delivery } from './delivery'
 import { sendMail } from './email'
-import { resolveEndpoint, type StoredService } from './endpoint'
+import { resolveEndpoint, type Endpoint, type StoredService } from './endpoint'
 import { sendRequest } from './http'
 import { toWebhookMessage, type Notification } from './message'
 import { toPage } from './page'
+import { quote } from './quote'
 import { toRequest } from './services'
 
 /** A mail server may delay its greeting, and check a message before it accepts it. */
 const MAIL_TIMEOUT_MS = 25_000
+/** A `Date` header is rounded, and takes time to arrive. */
+const CLOCK_TOLERANCE_MS = 5_000
 
 export type StoredTarget = StoredService | { readonly kind: 'command'; readonly command: string[] }
 
@@ -23,17 +26,28 @@ export interface Attempt {
   readonly nowMs: () => number
 }
 
-async function send(
-  { target, language, notifications, secrets, nowMs }: Attempt,
-  stop: AbortSignal,
-): Promise<Delivery> {
+async function sendTo(endpoint: Endpoint, attempt: Attempt, stop: AbortSignal): Promise<Delivery> {
+  const [{ kind }, { language, notifications, nowMs }] = [endpoint, attempt]
+  const [first] = notifications
+  if (kind === 'email') return first ? sendMail(endpoint, toPage(first, language), stop) : null
+  const write = (offsetMs: number) =>
+    toRequest(kind, notifications, { endpoint, language, nowMs: nowMs() + offsetMs, offsetMs })
+  const request = write(0)
+  const { failure, offsetMs = 0 } = await sendRequest(request, nowMs, stop)
+  const isMistimed = Math.abs(offsetMs) > CLOCK_TOLERANCE_MS && request.dependsOnClock?.(failure) === true
+  return isMistimed ? (await sendRequest(write(offsetMs), nowMs, stop)).failure : failure
+}
+
+async function send(attempt: Attempt, stop: AbortSignal): Promise<Delivery> {
+  const { target, notifications, secrets } = attempt
   if (target.kind === 'command') return runCommand(target.command, notifications.map(toWebhookMessage).join(''), stop)
   const endpoint = await resolveEndpoint(target, secrets)
   if (!endpoint.ok) return notDelivered(endpoint.error.message, endpoint.error.hint)
-  const [first] = notifications
-  if (target.kind === 'email') return first ? sendMail(endpoint.value, toPage(first, language), stop) : null
-  const request = toRequest(target.kind, notifications, { endpoint: endpoint.value, language, nowMs: nowMs() })
-  return sendRequest(request, nowMs, stop)
+  const delivery = await sendTo(endpoint.value, attempt, stop)
+  if (delivery === null) return null
+  const { response = '', ...failure } = delivery
+  const quoted = quote(response, endpoint.value)
+  return quoted === '' ? failure : { ...failure, reason: `${failure.reason} It says: "${quoted}"` }
 }
 
 export function deliver(attempt: Attempt, stop: AbortSignal): Promise<Delivery> {

@@ -1,4 +1,4 @@
-/** The result of one attempt. A failure includes neither the URL nor the response, because both may contain secrets. */
+/** The result of one attempt. A failure never includes the URL, which may contain secrets. */
 
 export const DELIVERY_TIMEOUT_MS = 10_000
 
@@ -9,6 +9,10 @@ export interface DeliveryFailure {
   readonly isRefusal?: true
   /** The receiver asks for this pause. */
   readonly retryAfterMs?: number
+  /** The service's own words. They may echo secrets, so `deliver` removes them, and quotes what is safe. */
+  readonly response?: string
+  /** The recipients of an e-mail that did not accept it, while others have. */
+  readonly missed?: string[]
 }
 
 /** Null if the message was delivered. */

@@ -7,12 +7,22 @@ import type { Incident, ReportLanguage } from '../../../../../contract/incidents
 import type { SecretStore } from '../../../../../contract/ports'
 import { KIND_TRAITS, RECEIVER_LIMITS } from '../../../../../contract/receivers'
 import type { LocalizedMessage } from '../../../../../core/observe'
+import { notificationText } from '../../../platform/messages'
 import { isEnabled } from '../../../platform/resources'
 import { deliver } from './deliver'
 import type { Delivery } from './delivery'
-import { alertLetter, incidentAnnotations, testLetter, type Letter, type Notification, type Wording } from './message'
-import type { OutboxPolicy, OutboxPorts, Outgoing, Subject } from './outbox'
-import { ALERTMANAGER } from './services'
+import type { Outgoing } from './entry'
+import {
+  alertLetter,
+  fingerprintOf,
+  incidentAnnotations,
+  testLetter,
+  type Letter,
+  type Notification,
+  type Wording,
+} from './message'
+import type { OutboxPolicy, OutboxPorts, Subject } from './outbox'
+import { ALERTMANAGER, PACES } from './services'
 import { isDeclared, show, type Settings } from './settings'
 import { sentPageSchema, SharedRecord, type SentPage } from './shared-record'
 import { sharedKey, subjectsFor } from './subjects'
@@ -20,6 +30,9 @@ import { sharedKey, subjectsFor } from './subjects'
 /** Attempts are at most a minute apart: about an hour for webhooks and commands, and a day for the others. */
 export const ATTEMPTS_MAX = { plain: 60, service: 24 * 60 } as const
 const TEST_ID = 'test'
+
+/** The id of the notice, and the key of the alert, that a receiver fails. */
+export const faultIdOf = (receiverId: string): string => `receiver-${receiverId}`
 
 /** The election among the servers of a highly available console. */
 export interface Election {
@@ -53,7 +66,11 @@ export class Dispatcher {
   private readonly writerId = randomBytes(8).toString('hex')
   private group: { readonly election: Election; readonly list: SharedList<SentPage> } | null = null
 
-  constructor(ports: DispatcherPorts) {
+  /** False while every receiver is down. */
+  private readonly canPage: () => boolean
+
+  constructor(ports: DispatcherPorts, canPage: () => boolean) {
+    this.canPage = canPage
     this.ports = ports
   }
 
@@ -66,7 +83,7 @@ export class Dispatcher {
   }
 
   subjectsFor(settings: Settings): Subject[] {
-    return subjectsFor(show(settings, this.nameOf), {
+    const subjects = subjectsFor(show(settings, this.nameOf), {
       alerts: this.alerts,
       incidents: [...this.incidents.values()],
       site: this.server.url ?? '',
@@ -74,6 +91,15 @@ export class Dispatcher {
       wordingOf: (clusterId, language) => this.wordingOf(clusterId, language),
       isShared: (clusterId) =>
         this.group !== null && isDeclared(settings) && this.ports.cluster(clusterId)?.isDeclared === true,
+    })
+    return subjects.flatMap((subject) => {
+      const alert = this.alerts.get(subject.id)
+      if (alert?.clusterId !== CONSOLE_ALERTS_ID) return subject
+      if (alert.issueKey === faultIdOf(settings.id)) return []
+      if (settings.target.kind !== 'pagerduty') return subject
+      // One server's recovery must not end the page about another's fault.
+      const fingerprint = fingerprintOf(`${this.writerId}/${alert.issueKey}`)
+      return { ...subject, letter: () => ({ ...subject.letter(), fingerprint }) }
     })
   }
 
@@ -89,6 +115,7 @@ export class Dispatcher {
         const found = KIND_TRAITS[current().target.kind].gets === 'incidents' ? incident(id) : null
         return found?.untilMs === null && found.id !== id ? found.id : null
       },
+      probe: ({ atMs }) => this.probeMessage(current(), atMs),
       send: (outgoing, stop) => this.send(current(), outgoing, stop),
     }
   }
@@ -97,20 +124,36 @@ export class Dispatcher {
     return [{ id: TEST_ID, letter: testLetter(this.ports.nowMs(), language), heard: null, resolvedAtMs: null }]
   }
 
+  /** The end of the receiver's own fault, which is true if it arrives. */
+  private probeMessage({ id, target, language = 'en' }: Settings, startsAtMs: number): Outgoing[] | null {
+    if (target.kind === 'heartbeat') return null
+    const [issue, cluster] = [faultIdOf(id), this.nameOf(CONSOLE_ALERTS_ID)]
+    const letter = {
+      labels: { alertname: 'receiver-fails', cluster, cluster_id: CONSOLE_ALERTS_ID, issue, severity: 'warning' },
+      annotations: { summary: notificationText([{ key: 'notice.receiver-works', parameters: {} }], language) },
+      startsAtMs,
+      fingerprint: fingerprintOf(`${CONSOLE_ALERTS_ID}/${issue}`),
+    }
+    return [{ id: issue, letter, heard: null, resolvedAtMs: this.ports.nowMs() }]
+  }
+
   private policyOf(settings: Settings): OutboxPolicy {
     const { target } = settings
     const { gets } = KIND_TRAITS[target.kind]
     return {
       isDisabled: !isEnabled(settings),
       attemptsMax: target.kind === 'webhook' || target.kind === 'command' ? ATTEMPTS_MAX.plain : ATTEMPTS_MAX.service,
-      // PagerDuty adds it to the open page. Elsewhere it would be a second message.
+      // PagerDuty adds it to the open page. Elsewhere it is a further message.
       sendsEscalation: gets === 'alerts' || target.kind === 'pagerduty',
+      pace: PACES[target.kind],
       ...(target.kind === 'alertmanager' && { repeatMs: ALERTMANAGER.repeatMs }),
       ...(target.kind === 'heartbeat' && {
         repeatMs: target.everyMs ?? RECEIVER_LIMITS.heartbeatMs.default,
         // A standby's beat would hide that the active server has stopped polling.
         shouldRepeat: (lastAtMs) =>
-          this.ports.hasPolledSince(lastAtMs) && (!isDeclared(settings) || this.group?.election.mayNotify() !== false),
+          this.canPage() &&
+          this.ports.hasPolledSince(lastAtMs) &&
+          (!isDeclared(settings) || this.group?.election.mayNotify() !== false),
       }),
     }
   }
@@ -172,7 +215,8 @@ export class Dispatcher {
         link,
       }
     })
-    return deliver({ ...this.ports, target, language, notifications }, stop)
+    const to = outgoing[0]?.to
+    return deliver({ ...this.ports, target: { ...target, ...(to && { to }) }, language, notifications }, stop)
   }
 
   private linkTo(clusterId: string, incidentId?: string): string | null {

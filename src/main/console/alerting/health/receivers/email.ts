@@ -31,25 +31,52 @@ export function transportOptions({
   }
 }
 
-function failureOf(error: unknown): DeliveryFailure {
-  const { responseCode } = error as { responseCode?: number }
+interface SmtpError {
+  readonly responseCode?: number | undefined
+  readonly response?: string | undefined
+  readonly recipient?: string | undefined
+  readonly rejectedErrors?: readonly SmtpError[] | undefined
+}
+
+/** Exchange Online's codes for a password login that is turned off. */
+const NO_PASSWORD_LOGIN = /\b5\.7\.(30|139)\b/
+
+/** A 4xx reply to RCPT asks for a retry for that recipient (RFC 5321, 4.2.1). */
+function rejectionOf(errors: readonly SmtpError[]): DeliveryFailure {
+  const isDeferred = ({ responseCode = 0 }: SmtpError): boolean => responseCode < 500
+  const parts = errors.map(
+    (each) =>
+      `${isDeferred(each) ? 'deferred' : 'refused'} the message with status ${each.responseCode ?? 0} for ${each.recipient ?? ''}`,
+  )
+  const failure = errors.some(isDeferred) ? notDelivered : refused
+  return {
+    ...failure(`The server ${parts.join(', and ')}.`, 'Check the sender and the recipients.'),
+    response: errors[0]?.response ?? '',
+  }
+}
+
+function failureOf(error: SmtpError): DeliveryFailure {
+  const { responseCode, response = '', rejectedErrors = [] } = error
+  if (rejectedErrors.length > 0) return rejectionOf(rejectedErrors)
   if (responseCode === undefined) return unreachable(error)
   if (codeOf(error) === 'ETLS')
     return notDelivered('The server offers no STARTTLS.', 'Use smtps://, or a port with STARTTLS, such as 587.')
   if (responseCode < 500) return notDelivered(`The server deferred the message with status ${responseCode}.`)
+  const loginHint = NO_PASSWORD_LOGIN.test(response)
+    ? 'The server may take no password logins. Send through a relay instead.'
+    : 'Check the user and the password.'
   return codeOf(error) === 'EAUTH' || responseCode === 530
-    ? refused(`The server refused the login with status ${responseCode}.`, 'Check the user and the password.')
+    ? refused(`The server refused the login with status ${responseCode}.`, loginHint)
     : refused(`The server refused the message with status ${responseCode}.`, 'Check the sender and the recipients.')
 }
 
-/** A message that some recipients accept is delivered: a retry would reach them twice. */
 export async function sendMail(endpoint: Endpoint, page: Page, stop: AbortSignal): Promise<Delivery> {
   const { createTransport } = await import('nodemailer')
   const socket = new Socket({ signal: stop }).on('error', () => undefined)
   // Mail programs show the end of an incident in the thread of its start.
   const threadId = `<${page.key}.${page.startsAtMs}@quorate.invalid>`
   try {
-    await createTransport({ ...transportOptions(endpoint), socket }).sendMail({
+    const sent: SmtpError = await createTransport({ ...transportOptions(endpoint), socket }).sendMail({
       from: endpoint.from,
       to: endpoint.to,
       subject: page.title,
@@ -57,8 +84,10 @@ export async function sendMail(endpoint: Endpoint, page: Page, stop: AbortSignal
       references: threadId,
       headers: { 'Auto-Submitted': 'auto-generated' },
     })
-    return null
+    const { rejectedErrors = [] } = sent
+    if (rejectedErrors.length === 0) return null
+    return { ...rejectionOf(rejectedErrors), missed: rejectedErrors.flatMap(({ recipient }) => recipient ?? []) }
   } catch (error) {
-    return failureOf(error)
+    return { response: (error as SmtpError).response ?? '', ...failureOf(error as SmtpError) }
   }
 }

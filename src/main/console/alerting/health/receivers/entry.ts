@@ -1,5 +1,6 @@
 /** What an outbox knows of one alert or incident. */
 import * as v from 'valibot'
+import type { DeliveryFailure } from './delivery'
 import { dateMs, letterSchema } from './message'
 
 /** `heard` is the severity last delivered to the receiver; null if nothing was delivered. */
@@ -17,6 +18,11 @@ export interface Entry extends StoredEntry {
   isQuiet: boolean
   /** Nothing is sent before this time. */
   heldUntilMs: number
+  /** Why its message was refused or given up. Cleared by a delivery. */
+  lostTo?: DeliveryFailure | undefined
 }
+
+/** One entry's part of a message. `to`: only for these recipients of an e-mail. */
+export type Outgoing = StoredEntry & { readonly to?: string[] }
 
 export const toEntry = (stored: StoredEntry): Entry => ({ ...stored, attempts: 0, isQuiet: false, heldUntilMs: 0 })

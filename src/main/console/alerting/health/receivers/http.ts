@@ -2,6 +2,7 @@
 import type { IncomingMessage } from 'node:http'
 import { hostOf } from '../../../../../contract/loopback'
 import { DeadlineError, ProxyError, readBody, send, TooLargeError } from '../../../../outgoing'
+import { withTimeoutOr } from '../../../platform/time/with-timeout'
 import {
   DELIVERY_TIMEOUT_MS,
   notDelivered,
@@ -18,13 +19,22 @@ export interface HttpRequest {
   readonly body?: string
   readonly headers?: Readonly<Record<string, string>>
   readonly ca?: string | undefined
-  /** Judges a response with status 2xx by its body. Without it, no body is read. */
+  /** Judges a response by its body. Without it, only the body of an error is read. */
   readonly judge?: (body: string) => Delivery
+  /** Whether, after this result, to send it again with the service's own time if that differs from ours. */
+  readonly dependsOnClock?: (failure: Delivery) => boolean
+}
+
+interface Outcome {
+  readonly failure: Delivery
+  /** How far the service's clock is ahead of ours. */
+  readonly offsetMs?: number
 }
 
 /** A receiver cannot delay a page for longer. */
 export const RETRY_AFTER_MS_MAX = 15 * 60_000
 const BODY_BYTES_MAX = 64 * 1024
+const ERROR_BODY_TIMEOUT_MS = 1_000
 /** Client errors that pass: a proxy's login, timeout, too early, and too many requests. */
 const TRANSIENT_STATUSES = [407, 408, 425, 429]
 const HINTS: Readonly<Record<number, string>> = {
@@ -57,11 +67,33 @@ function failureOf(response: IncomingMessage, nowMs: number): DeliveryFailure {
   return { ...notDelivered(reason, status === 429 ? 'The service limits the rate.' : undefined), ...retryAfter }
 }
 
+async function deliveryOf(response: IncomingMessage, judge: HttpRequest['judge'], nowMs: number): Promise<Delivery> {
+  const status = response.statusCode ?? 0
+  const read = async (): Promise<string> => String(await readBody(response, BODY_BYTES_MAX))
+  if (status < 300) return judge ? judge(await read()) : null
+  const failure = failureOf(response, nowMs)
+  if (status < 400) return failure
+  const body = await withTimeoutOr(
+    read().catch(() => ''),
+    ERROR_BODY_TIMEOUT_MS,
+    '',
+  )
+  // A bot may report its rate limit under status 400.
+  const judged = failure.isRefusal && judge?.(body)
+  return judged?.retryAfterMs === undefined ? { ...failure, response: body } : judged
+}
+
+function errorOf(error: unknown): DeliveryFailure {
+  if (error instanceof ProxyError) return notDelivered(`The proxy ${error.predicate}.`, error.hint)
+  if (error instanceof DeadlineError) return timedOut(DELIVERY_TIMEOUT_MS)
+  return error instanceof TooLargeError ? notDelivered('The response is too large.') : unreachable(error)
+}
+
 export async function sendRequest(
   { url, body, headers, ca, judge }: HttpRequest,
   nowMs: () => number,
   signal: AbortSignal,
-): Promise<Delivery> {
+): Promise<Outcome> {
   const [, host] = Object.entries(headers ?? {}).find(([name]) => name.toLowerCase() === 'host') ?? []
   const request = {
     method: body === undefined ? 'GET' : 'POST',
@@ -70,13 +102,11 @@ export async function sendRequest(
     timeoutMs: DELIVERY_TIMEOUT_MS,
   }
   try {
-    return await send(url, { ...request, body, ca, signal }, async (response) => {
-      if (Math.floor((response.statusCode ?? 0) / 100) !== 2) return failureOf(response, nowMs())
-      return judge ? judge(String(await readBody(response, BODY_BYTES_MAX))) : null
-    })
+    return await send(url, { ...request, body, ca, signal }, async (response) => ({
+      offsetMs: Date.parse(response.headers.date ?? '') - nowMs() || 0,
+      failure: await deliveryOf(response, judge, nowMs()),
+    }))
   } catch (error) {
-    if (error instanceof ProxyError) return notDelivered(`The proxy ${error.predicate}.`, error.hint)
-    if (error instanceof DeadlineError) return timedOut(DELIVERY_TIMEOUT_MS)
-    return error instanceof TooLargeError ? notDelivered('The response is too large.') : unreachable(error)
+    return { failure: errorOf(error) }
   }
 }

@@ -4,10 +4,11 @@
  */
 import { SEVERITIES, type Receiver, type Severity } from '../../../../../contract/receivers'
 import { backoff } from '../../../../../core/base'
-import type { Delivery } from './delivery'
-import { toEntry, type Entry, type StoredEntry } from './entry'
+import { notDelivered, type Delivery } from './delivery'
+import { toEntry, type Entry, type Outgoing, type StoredEntry } from './entry'
 import { fingerprintOf, severityOf, type Letter } from './message'
-import type { SharedRecord } from './shared-record'
+import { Remainders } from './remainders'
+import { SHARED_LIMITS, type SharedRecord } from './shared-record'
 
 export const OUTBOX_LIMITS = {
   /** The backoff doubles with each consecutive failure. */
@@ -15,11 +16,20 @@ export const OUTBOX_LIMITS = {
   retryMsMax: 60_000,
   /** A repeat that has failed is made again after at most this long. */
   repeatRetryMs: 10_000,
+  /** A failing receiver with nothing to retry is probed at growing intervals, and soon after a start or a change. */
+  probeFirstMs: 30_000,
+  probeMsMax: 5 * 60_000,
+  probeSoonMs: 5_000,
   /** At the limit the oldest resolved entry is evicted. If there is none, further ones wait. */
   entriesMax: 1_000,
   /** Per letter. */
   keysMax: 50,
 } as const
+
+const QUEUE_FULL = notDelivered(
+  `Its queue is full with ${OUTBOX_LIMITS.entriesMax} open alerts, so further ones wait.`,
+  'Raise its severity, or divide the clusters among several receivers.',
+)
 
 /** An open alert or incident. */
 export interface Subject {
@@ -32,16 +42,14 @@ export interface Subject {
   readonly letter: () => Letter
 }
 
-/** One entry's part of a message. */
-export type Outgoing = Pick<Entry, 'id' | 'letter' | 'heard' | 'resolvedAtMs'>
-
 export interface OutboxPolicy {
   /** Nothing is sent, and only what was delivered is remembered. */
   readonly isDisabled?: boolean
   /** Per message. */
   readonly attemptsMax: number
-  /** Whether a higher severity is sent for what was already delivered. */
+  /** Whether any higher severity is sent for what was already delivered. Otherwise only `critical` is. */
   readonly sendsEscalation: boolean
+  readonly pace?: { readonly count: number; readonly perMs: number } | undefined
   /** All that is open is sent again at this interval, in one message. */
   readonly repeatMs?: number
   /** Whether a repeat is due, given the time of the last. Default: if anything is open. */
@@ -56,11 +64,18 @@ export interface OutboxPorts {
   /** Returns the open incident into which this one was merged, if there is one. */
   readonly mergedInto: (id: string) => string | null
   readonly send: (outgoing: readonly Outgoing[], stop: AbortSignal) => Promise<Delivery>
+  /** Returns a message that pages nobody, to see whether a failure is over. Null if the repeats show that. */
+  readonly probe?: (failure: { readonly atMs: number }) => readonly Outgoing[] | null
   /** Called after attempts. `isIdle`: everything is delivered, or the last attempt has failed. */
   readonly onProgress: (isIdle: boolean) => void
 }
 
 export class Outbox {
+  /** Of attempts, since the console started. */
+  readonly counts = { delivered: 0, failed: 0 }
+  /** The last attempt reached nobody. */
+  isDown: boolean
+  private readonly remainders = new Remainders()
   private readonly ports: OutboxPorts
   private readonly entries: Map<string, Entry>
   private readonly stop = new AbortController()
@@ -69,29 +84,45 @@ export class Outbox {
   private testing: Promise<Delivery> | null = null
   private consecutiveFailures = 0
   private lastRepeat = { atMs: 0, pauseMs: 0 }
-  private failure: Receiver['failure'] = null
+  private failure: Receiver['failure']
   private deliveredAtMs: number | null = null
   private givenUp = 0
   private restarts = 0
+  private isFull = false
+  private failedAtMs = 0
+  /** These times are monotonic. */
+  private recentSendsAtMs: number[] = []
+  private probing = { count: 0, dueAtMs: performance.now() + OUTBOX_LIMITS.probeSoonMs }
 
-  constructor(stored: readonly StoredEntry[], ports: OutboxPorts) {
+  /** `failure`: the receiver was down when the last console stopped. */
+  constructor(stored: readonly StoredEntry[], ports: OutboxPorts, failure: Receiver['failure'] = null) {
+    this.failure = failure
+    this.isDown = failure !== null
     this.ports = ports
     this.entries = new Map(stored.map((each) => [each.id, toEntry(structuredClone(each))]))
   }
 
   toStored(): StoredEntry[] {
+    // After a restart, some recipients get these twice, rather than others never.
+    const owed = new Set(this.remainders.list().map(({ outgoing }) => outgoing.id))
     return [...this.entries.values()]
       .filter((each) => each.heard !== null || !each.isQuiet)
-      .map(({ id, letter, heard, resolvedAtMs }) => ({ id, letter, heard, resolvedAtMs }))
+      .map(({ id, letter, heard, resolvedAtMs }) => ({ id, letter, heard: owed.has(id) ? null : heard, resolvedAtMs }))
   }
 
   state(): Pick<Receiver, 'failure' | 'deliveredAtMs' | 'waiting' | 'givenUp'> {
-    const waiting = [...this.entries.values()].filter((each) => this.isDue(each) && this.maySend(each)).length
+    const remainders = this.remainders.list()
+    const waiting =
+      [...this.entries.values()].filter((each) => this.isDue(each) && this.maySend(each)).length + remainders.length
+    // That one message has arrived does not make up for another.
+    const other = this.lost()[0]?.lostTo ?? remainders[0]?.failure ?? (this.isFull ? QUEUE_FULL : null)
+    const failure =
+      this.failure ?? (other && { atMs: this.failedAtMs, reason: other.reason, hint: other.hint, retryAtMs: null })
     return {
       waiting,
       givenUp: this.givenUp,
       deliveredAtMs: this.deliveredAtMs,
-      failure: this.failure && { ...this.failure, ...(waiting === 0 && { retryAtMs: null }) },
+      failure: failure && { ...failure, ...(waiting === 0 && { retryAtMs: null }) },
     }
   }
 
@@ -107,6 +138,7 @@ export class Outbox {
       else if (entry.heard !== null || !entry.isQuiet) covered.add(parentId)
     }
     const { isDisabled } = this.ports.policy()
+    this.isFull = false
     for (const subject of open) {
       const entry = this.entries.get(subject.id)
       if (entry !== undefined) update(entry, subject)
@@ -123,6 +155,8 @@ export class Outbox {
     if (this.retry !== undefined) return
     void this.drain()
     void this.repeat()
+    void this.sendRemainder()
+    void this.probe()
   }
 
   /** Concurrent tests share one attempt. */
@@ -138,6 +172,7 @@ export class Outbox {
   /** Makes what was refused or given up due again. */
   forgetAttempts(): void {
     for (const entry of this.entries.values()) entry.attempts = 0
+    this.probing = { count: 0, dueAtMs: performance.now() + OUTBOX_LIMITS.probeSoonMs }
   }
 
   /** Call it when the settings have changed. The next `advance` then waits for no retry and no interval. */
@@ -147,6 +182,14 @@ export class Outbox {
     this.retry = undefined
     this.lastRepeat.pauseMs = this.consecutiveFailures = 0
     this.forgetAttempts()
+    // The recipients may have changed.
+    for (const { outgoing } of this.remainders.list()) {
+      const entry = this.entries.get(outgoing.id)
+      if (entry && !this.ports.policy().isDisabled) entry.heard = outgoing.heard
+    }
+    this.remainders.clear()
+    if (this.ports.policy().isDisabled) this.isDown = false
+    if (!this.isDown) this.failure = null
     if (this.ports.policy().isDisabled) this.dropBacklog()
   }
 
@@ -193,7 +236,9 @@ export class Outbox {
   }
 
   private needsFiringMessage({ isQuiet, heard, letter }: Entry): boolean {
-    return !isQuiet && (heard === null || (heard !== severityOf(letter) && this.ports.policy().sendsEscalation))
+    const severity = severityOf(letter)
+    if (isQuiet || heard === severity) return false
+    return heard === null || severity === 'critical' || this.ports.policy().sendsEscalation
   }
 
   /**
@@ -209,7 +254,10 @@ export class Outbox {
 
   private maySend(entry: Entry): boolean {
     if (this.ports.policy().isDisabled) return false
-    return entry.heldUntilMs <= this.ports.nowMs() && this.ports.shared()?.maySend(entry) !== false
+    // A longer hold can only come from a wrong clock.
+    const heldMs = entry.heldUntilMs - this.ports.nowMs()
+    const isHeld = heldMs > 0 && heldMs <= SHARED_LIMITS.apartMs + SHARED_LIMITS.skewMs
+    return !isHeld && this.ports.shared()?.maySend(entry) !== false
   }
 
   private report(isIdle: boolean): void {
@@ -226,10 +274,14 @@ export class Outbox {
 
   /**
    * Returns the entry with the fewest attempts, so that a message that always fails blocks no other. Entries with the
-   * same fingerprint stay in order.
+   * same fingerprint stay in order. Where messages are paced, critical ones go first.
    */
   private next(): Entry | undefined {
-    if (this.stop.signal.aborted) return undefined
+    const { pace } = this.ports.policy()
+    this.recentSendsAtMs = this.recentSendsAtMs.filter((atMs) => performance.now() - atMs < (pace?.perMs ?? 0))
+    if (this.stop.signal.aborted || (pace && this.recentSendsAtMs.length >= pace.count)) return undefined
+    const urgency = ({ resolvedAtMs, letter }: Entry): number =>
+      Number(pace !== undefined && resolvedAtMs === null && severityOf(letter) === 'critical')
     const firstByFingerprint = new Map<string, Entry>()
     for (const entry of this.entries.values()) {
       if (this.isDue(entry))
@@ -238,7 +290,7 @@ export class Outbox {
     }
     return [...firstByFingerprint.values()]
       .filter((entry) => this.maySend(entry))
-      .sort((one, other) => one.attempts - other.attempts)[0]
+      .sort((one, other) => one.attempts - other.attempts || urgency(other) - urgency(one))[0]
   }
 
   private async send(entry: Entry): Promise<Delivery> {
@@ -247,16 +299,21 @@ export class Outbox {
       severityOf(entry.letter),
     ]
     const { restarts } = this
-    const failure = await this.attempt([{ ...entry, letter: structuredClone(entry.letter), resolvedAtMs }])
+    const outgoing = { ...entry, letter: structuredClone(entry.letter), resolvedAtMs }
+    const failure = await this.attempt([outgoing])
     // A failure under the former settings neither counts nor delays the next attempt.
     if (failure !== null && restarts !== this.restarts) return null
-    if (failure !== null) {
+    if (failure !== null && failure.missed === undefined) {
       const { attemptsMax } = this.ports.policy()
       entry.attempts = failure.isRefusal ? attemptsMax : entry.attempts + 1
-      if (entry.attempts === attemptsMax && this.entries.has(entry.id)) this.givenUp += 1
+      if (entry.attempts < attemptsMax) return failure
+      if (entry.lostTo === undefined && this.entries.has(entry.id)) this.givenUp += 1
+      entry.lostTo = failure
       return failure
     }
-    Object.assign(entry, { attempts: 0, heard: severity })
+    this.remainders.record(outgoing, failure)
+    if (entry.lostTo !== undefined) for (const each of this.lost()) each.attempts = 0
+    Object.assign(entry, { attempts: 0, heard: severity, lostTo: undefined })
     this.ports.shared()?.record(entry, resolvedAtMs === null ? null : this.ports.nowMs())
     // An incident may have reopened while its end was on the way.
     if (resolvedAtMs !== null && entry.resolvedAtMs === null) entry.heard = null
@@ -264,10 +321,51 @@ export class Outbox {
     return null
   }
 
+  /** Returns what is still open, and was refused or given up. */
+  private lost(): Entry[] {
+    return [...this.entries.values()].filter(
+      (each) => each.lostTo && each.resolvedAtMs === null && this.needsFiringMessage(each) && this.maySend(each),
+    )
+  }
+
+  /** Without it, a receiver that works again would count as failing until the next page. */
+  private async probe(): Promise<void> {
+    if (this.isSending || performance.now() < this.probing.dueAtMs) return
+    const lost = this.lost()
+    const entry = lost[this.probing.count % lost.length]
+    const message = this.isDown && this.failure && this.ports.probe?.(this.failure)
+    if (entry === undefined && !message) return
+    this.probing.count += 1
+    this.postponeProbe()
+    if (entry !== undefined) entry.attempts = 0
+    else if (message) await this.sendAside(message)
+  }
+
+  private postponeProbe(retryAfterMs = 0): void {
+    const waitMs = backoff(OUTBOX_LIMITS.probeFirstMs, this.probing.count, OUTBOX_LIMITS.probeMsMax)
+    this.probing.dueAtMs = performance.now() + Math.max(waitMs, retryAfterMs)
+  }
+
+  private async sendRemainder(): Promise<void> {
+    const outgoing = this.isSending ? undefined : this.remainders.due()
+    if (outgoing) await this.sendAside([outgoing], (failure) => this.remainders.record(outgoing, failure))
+  }
+
+  /** Sends a message that is not in the queue. */
+  private async sendAside(outgoing: readonly Outgoing[], onResult?: (failure: Delivery) => void): Promise<void> {
+    this.isSending = true
+    const failure = await this.attempt(outgoing)
+    this.isSending = false
+    onResult?.(failure)
+    this.report(true)
+  }
+
   private async repeat(): Promise<void> {
     const { repeatMs, shouldRepeat } = this.ports.policy()
     const [atMs, last] = [this.ports.nowMs(), this.lastRepeat]
-    if (repeatMs === undefined || this.isSending || Math.abs(atMs - last.atMs) < last.pauseMs) return
+    // The clock was set back.
+    if (atMs < last.atMs) last.atMs = atMs - last.pauseMs
+    if (repeatMs === undefined || this.isSending || atMs - last.atMs < last.pauseMs) return
     const open = [...this.entries.values()].flatMap((entry) =>
       entry.heard !== null && entry.resolvedAtMs === null && this.maySend(entry)
         ? [{ ...entry, letter: { ...entry.letter, labels: { ...entry.letter.labels, severity: entry.heard } } }]
@@ -276,32 +374,43 @@ export class Outbox {
     if (shouldRepeat?.(last.atMs) === false) return
     this.lastRepeat = { atMs, pauseMs: repeatMs }
     if (shouldRepeat === undefined && open.length === 0) return
-    this.isSending = true
-    const failure = await this.attempt(open)
-    this.isSending = false
-    if (failure !== null && !failure.isRefusal)
-      this.lastRepeat.pauseMs = Math.max(failure.retryAfterMs ?? 0, Math.min(repeatMs, OUTBOX_LIMITS.repeatRetryMs))
-    this.report(true)
+    await this.sendAside(open, (failure) => {
+      if (failure !== null && !failure.isRefusal)
+        this.lastRepeat.pauseMs = Math.max(failure.retryAfterMs ?? 0, Math.min(repeatMs, OUTBOX_LIMITS.repeatRetryMs))
+    })
   }
 
   private async attempt(outgoing: readonly Outgoing[]): Promise<Delivery> {
     const failure = await this.ports.send(outgoing, this.stop.signal)
     const atMs = this.ports.nowMs()
-    this.consecutiveFailures = failure === null || failure.isRefusal ? 0 : this.consecutiveFailures + 1
+    this.recentSendsAtMs.push(performance.now())
+    this.counts[failure === null ? 'delivered' : 'failed'] += 1
+    if (failure === null || outgoing[0]?.to === undefined) this.isDown = failure !== null && !failure.missed
+    this.consecutiveFailures = !this.isDown || failure?.isRefusal ? 0 : this.consecutiveFailures + 1
     this.failure = failure && {
       atMs,
       reason: failure.reason,
       hint: failure.hint,
       retryAtMs: this.failure?.retryAtMs ?? null,
     }
-    if (failure === null) this.deliveredAtMs = atMs
+    if (failure === null) {
+      this.deliveredAtMs = atMs
+      this.probing.count = 0
+    } else {
+      this.failedAtMs = atMs
+      this.postponeProbe(failure.retryAfterMs)
+    }
     return failure
   }
 
   private makeRoom(): boolean {
     if (this.entries.size < OUTBOX_LIMITS.entriesMax) return true
     const oldest = [...this.entries.values()].find(({ resolvedAtMs }) => resolvedAtMs !== null)
-    if (oldest === undefined) return false
+    if (oldest === undefined) {
+      this.isFull = true
+      this.failedAtMs = this.ports.nowMs()
+      return false
+    }
     // An entry without attempts left was counted when its last one failed.
     if (this.isDue(oldest)) this.givenUp += 1
     return this.entries.delete(oldest.id)

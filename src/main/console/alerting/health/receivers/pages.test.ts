@@ -90,10 +90,10 @@ describe('a disabled receiver', () => {
 
 describe('people', () => {
   test.each<[ServiceKind, Options, string[]]>([
-    ['slack', {}, ['warning', 'resolved']],
+    ['slack', {}, ['warning', 'critical', 'resolved']],
     ['slack', CRITICAL, ['critical', 'resolved']],
     ['pagerduty', {}, ['warning', 'critical', 'resolved']],
-    ['slack', { clusters: ['Orders'] }, ['warning', 'resolved']],
+    ['slack', { clusters: ['Orders'] }, ['warning', 'critical', 'resolved']],
     ['slack', { clusters: ['cache'] }, []],
   ])('on %s with %j hear of an incident that escalates: %j', async (kind, options, expected) => {
     const { see } = serverOf(kind, options)

@@ -5,10 +5,13 @@ import type { Incident } from '../../../../../contract/incidents'
 import { commandLine, KIND_TRAITS, type Receiver, type receiversContract } from '../../../../../contract/receivers'
 import { fail, isSameName, ok } from '../../../../../core/base'
 import type { Handlers } from '../../../../../wire/handlers'
+import type { MetricFamily } from '../../../platform/metrics/exposition'
 import { isEnabled, type Collection, type Resources } from '../../../platform/resources'
 import { createController, NO_SUCH_RECEIVER, type ControllerPorts } from './controller'
 import { Dispatcher, type DispatcherPorts, type Election } from './dispatcher'
 import type { StoredEntry } from './entry'
+import { outlineOf, type LastDelivery } from './last-deliveries'
+import { receiverFamilies } from './metrics'
 import { Outbox } from './outbox'
 import { receiverResource } from './resource'
 import {
@@ -23,16 +26,19 @@ import {
 
 const TICK_MS = 250
 
+type FaultSeverity = 'warning' | 'critical'
+
 interface ActiveReceiver {
   settings: Settings
   readonly outbox: Outbox
-  reportedReason: string | null
+  reported: readonly [reason: string, severity: FaultSeverity] | null
 }
 
 export interface ReceiversPorts extends DispatcherPorts, Omit<ControllerPorts, 'cluster'> {
   readonly collections: Pick<Resources, 'of'>
   /** Called when a receiver starts to fail or fails for a different reason, and with null when it recovers. */
-  readonly onFailure: (receiver: Pick<Receiver, 'id' | 'name'>, reason: string | null) => void
+  readonly onFailure: (receiver: Pick<Receiver, 'id' | 'name'>, reason: string | null, severity?: FaultSeverity) => void
+  readonly deliveries?: { get(): readonly LastDelivery[]; set(all: LastDelivery[]): unknown }
 }
 
 const queueOf = ({ outbox }: ActiveReceiver): StoredEntry[] => structuredClone(outbox.toStored())
@@ -42,6 +48,10 @@ const forNotice = ({ id, name, target }: Settings): Pick<Receiver, 'id' | 'name'
   id,
   name: target.kind === 'command' && name === commandLine(target.command) ? (target.command[0] ?? '') : name,
 })
+
+/** A notice also reaches the log and other receivers, and a command's output may be secret. */
+const reasonForNotice = ({ target }: Settings, reason: string): string =>
+  target.kind === 'command' ? reason.replace(/\. .*/s, '.') : reason
 
 export class Receivers {
   readonly controller: ReturnType<typeof createController>
@@ -58,7 +68,10 @@ export class Receivers {
 
   constructor(ports: ReceiversPorts) {
     this.ports = ports
-    this.dispatcher = new Dispatcher(ports)
+    this.dispatcher = new Dispatcher(
+      ports,
+      () => this.pagers().length === 0 || this.pagers().some(({ outbox }) => !outbox.isDown),
+    )
     this.collection = ports.collections.of(receiverResource)
     this.outboxes = ports.collections.of(declaredOutboxes)
     this.controller = createController(this.collection, ports)
@@ -142,17 +155,56 @@ export class Receivers {
     this.collection.update((stored) => stored.map(without))
   }
 
+  metricFamilies(): MetricFamily[] {
+    const named = this.all.map(({ settings, outbox }) => ({
+      ...forNotice(settings),
+      kind: settings.target.kind,
+      outbox,
+    }))
+    // Two receivers may have one name, and each needs its own series.
+    return receiverFamilies(
+      named.map((each) => (named.find(({ name }) => name === each.name) === each ? each : { ...each, name: each.id })),
+    )
+  }
+
+  /** How each enabled receiver last fared, also under an earlier console. */
+  lastDeliveries(): LastDelivery[] {
+    const stored = this.ports.deliveries?.get() ?? []
+    const current = this.all
+      .filter(({ settings }) => isEnabled(settings))
+      .map(({ settings, outbox }): LastDelivery => {
+        const { deliveredAtMs, failure } = outbox.state()
+        return {
+          ...forNotice(settings),
+          deliveredAtMs: deliveredAtMs ?? stored.find(({ id }) => id === settings.id)?.deliveredAtMs ?? null,
+          failure: failure && {
+            atMs: failure.atMs,
+            reason: reasonForNotice(settings, failure.reason),
+            hint: failure.hint,
+          },
+          isDown: outbox.isDown,
+        }
+      })
+    return this.isConfigured ? current : [...current, ...stored.filter(({ id }) => this.outboxes.get(id))]
+  }
+
   /** Saves the pending messages, which are delivered after the next start. */
   close(): void {
     clearInterval(this.ticker)
     for (const { outbox } of this.all) outbox.close()
-    this.save()
+    this.save(true)
+  }
+
+  /** The receivers through which somebody can be told. */
+  private pagers(): ActiveReceiver[] {
+    return this.all.filter(({ settings }) => isEnabled(settings) && settings.target.kind !== 'heartbeat')
   }
 
   private refresh(): void {
     if (this.ticker === undefined) return
     this.isStale = false
     for (const { settings, outbox } of this.all) outbox.sync(this.dispatcher.subjectsFor(settings))
+    this.report()
     if (this.all.length > 0) this.publishChange()
   }
 
@@ -184,7 +236,6 @@ export class Receivers {
       if (kept === undefined) return this.open(settings)
       kept.settings = settings
       kept.outbox.restart()
-      this.report(kept)
       return kept
     })
     const removed = before.filter((each) => !this.all.includes(each))
@@ -192,29 +243,43 @@ export class Receivers {
       outbox.close()
       this.ports.onFailure(settings, null)
     }
+    if (hasChanged) this.report()
     return removed.length > 0 || hasChanged
   }
 
   private open(settings: Settings): ActiveReceiver {
     const onProgress = (isIdle: boolean): void => {
-      this.report(receiver)
+      this.report()
       // People must not get a message again after a crash. Alerts come in storms, and their receivers deduplicate.
       if (isIdle || KIND_TRAITS[settings.target.kind].gets === 'incidents') this.save()
     }
     const declared = this.outboxes.get(settings.id)
     const { alerts } = declared?.kind === settings.target.kind ? declared : settings
+    const last = this.ports.deliveries?.get().find(({ id, isDown }) => id === settings.id && isDown)
+    const failure = last?.failure && isEnabled(settings) ? { ...last.failure, retryAtMs: null } : null
     const receiver: ActiveReceiver = {
       settings,
-      outbox: new Outbox(alerts, { ...this.dispatcher.portsFor(() => receiver.settings), onProgress }),
-      reportedReason: null,
+      outbox: new Outbox(alerts, { ...this.dispatcher.portsFor(() => receiver.settings), onProgress }, failure),
+      reported: null,
     }
     return receiver
   }
 
-  private report(receiver: ActiveReceiver): void {
-    const { settings, outbox, reportedReason } = receiver
-    const reason = isEnabled(settings) ? (outbox.state().failure?.reason ?? null) : null
-    if (reason !== reportedReason) this.ports.onFailure(forNotice(settings), (receiver.reportedReason = reason))
+  /** A fault that holds messages back is critical if a warning would reach nobody. */
+  private report(): void {
+    for (const receiver of this.all) {
+      const { settings, outbox } = receiver
+      const { failure, waiting, givenUp } = outbox.state()
+      const isWarningHeard = this.pagers().some(
+        (each) => each !== receiver && !each.outbox.isDown && each.settings.severity !== 'critical',
+      )
+      const severity = isWarningHeard || waiting + givenUp === 0 ? 'warning' : 'critical'
+      const fault =
+        failure && isEnabled(settings) ? ([reasonForNotice(settings, failure.reason), severity] as const) : null
+      if (isDeepStrictEqual(fault, receiver.reported)) continue
+      receiver.reported = fault
+      this.ports.onFailure(forNotice(settings), fault?.[0] ?? null, severity)
+    }
   }
 
   private refreshAndSave(): void {
@@ -222,7 +287,10 @@ export class Receivers {
     this.save()
   }
 
-  private save(): void {
+  private save(isClosing = false): void {
+    const { deliveries } = this.ports
+    const [before, last] = [deliveries?.get() ?? [], this.lastDeliveries()]
+    if (isClosing ? !isDeepStrictEqual(before, last) : outlineOf(before) !== outlineOf(last)) deliveries?.set(last)
     const declared = this.all.filter(({ settings }) => isDeclared(settings))
     // A console without the configuration file leaves the queues of its receivers alone.
     if (this.isConfigured)

@@ -118,7 +118,7 @@ describe('the message', () => {
     expect(
       (json() as Record<string, unknown>[]).map((each) => [each['labels'], each['endsAt'], each['generatorURL']]),
     ).toEqual([
-      [{ ...labels, severity: 'critical' }, '1970-01-01T00:06:40.000Z', LINK],
+      [{ ...labels, severity: 'critical' }, undefined, LINK],
       [{ ...labels, severity: 'warning' }, '1970-01-01T00:01:40.000Z', LINK],
     ])
   })
@@ -139,6 +139,9 @@ describe('a response', () => {
     ['dingtalk', 200, {}, '{"errcode":410100}', false, 60_000],
     ['feishu', 200, {}, '{"code":19021}', true, undefined],
     ['feishu', 200, {}, '{"code":11232}', false, 0],
+    ['feishu', 200, {}, '{"code":9499,"msg":"too many request"}', false, 0],
+    ['feishu', 400, {}, '{"code":9499,"msg":"too many request"}', false, 0],
+    ['feishu', 400, {}, '{"code":9499,"msg":"Bad Request"}', true, undefined],
     ['feishu', 200, {}, '<html>', false, undefined],
   ])('of %s with %i %j %s is a refusal: %s', async (kind, status, headers, body, isRefusal, retryAfterMs) => {
     const { url, got } = await serve((response) => response.writeHead(status, headers).end(body))
@@ -151,6 +154,23 @@ describe('a response', () => {
     ])
     expect(JSON.stringify(failure)).not.toContain('s3cret')
   })
+})
+
+test("a failure quotes the service's reason, briefly and without what it echoes", async () => {
+  const { url } = await serve((response, { path: target, headers }) =>
+    response.writeHead(403).end(`no_service\n${target} ${headers.authorization} pw! ${'and so on '.repeat(99)}`),
+  )
+  const failure = await send({ kind: 'webhook', url: `${url}/a/s3cret?key=t0k%2Fen`, user: 'me', secret: 'pw!' })
+  expect(failure?.reason).toContain('403. It says: "no_service /a/***?key=*** Basic *** *** and so on')
+  expect(failure?.reason.length).toBeLessThan(300)
+})
+
+test("a signature that is refused under a wrong clock is made again with the service's time", async () => {
+  const { url } = await serve((response, { body }) => {
+    const { timestamp } = JSON.parse(body) as { timestamp: string }
+    response.end(`{"code":${Math.abs(Number(timestamp) - Date.now() / 1_000) < 3_600 ? 0 : 19021}}`)
+  })
+  expect(await send({ kind: 'feishu', url, secret: 'demo' })).toBeNull()
 })
 
 describe('a proxy', () => {

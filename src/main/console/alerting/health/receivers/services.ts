@@ -1,7 +1,7 @@
 /** The request that each HTTP service expects. */
 import { createHmac } from 'node:crypto'
 import type { ReportLanguage } from '../../../../../contract/incidents'
-import { KIND_TRAITS, type ServiceKind } from '../../../../../contract/receivers'
+import { KIND_TRAITS, type ReceiverKind, type ServiceKind } from '../../../../../contract/receivers'
 import { basicAuthorization } from '../../../../outgoing'
 import { notDelivered, refused, type Delivery } from './delivery'
 import type { Endpoint } from './endpoint'
@@ -9,15 +9,24 @@ import type { HttpRequest } from './http'
 import { toWebhookMessage, type Notification } from './message'
 import { escaped, plainText, toPage, type Page } from './page'
 
-/**
- * Alertmanager ends an alert at its `endsAt`. Each repeat moves that, so the alert outlasts a restart or a takeover.
- */
-export const ALERTMANAGER = { repeatMs: 30_000, validForMs: 5 * 60_000 } as const
+/** A firing alert has no `endsAt`: Alertmanager ends it by its own clock, `resolve_timeout` after the last repeat. */
+export const ALERTMANAGER = { repeatMs: 30_000 } as const
+
+/** At most so many messages are sent to a chat within so long, to stay below its rate limit. */
+export const PACES: Readonly<Partial<Record<ReceiverKind, { readonly count: number; readonly perMs: number }>>> = {
+  slack: { count: 3, perMs: 3_000 },
+  teams: { count: 3, perMs: 2_000 },
+  ntfy: { count: 3, perMs: 1_000 },
+  dingtalk: { count: 3, perMs: 10_000 },
+  feishu: { count: 3, perMs: 2_000 },
+}
 
 interface Context {
   readonly endpoint: Endpoint
   readonly language: ReportLanguage
+  /** The service's time, as far as it is known, and how far that is ahead of ours. */
   readonly nowMs: number
+  readonly offsetMs: number
 }
 type Writer = (notifications: readonly Notification[], context: Context) => Partial<HttpRequest>
 
@@ -33,25 +42,26 @@ const hmac = (key: string, text: string): string => createHmac('sha256', key).up
 /** A zero-width space keeps chat services from taking text for a mention. */
 const withoutMentions = (text: string): string => text.replace(/@(?=channel|here|everyone|all|所有人)/gi, '@\u200b')
 
-const alertmanager: Writer = (notifications, { endpoint, nowMs }) => {
+const alertmanager: Writer = (notifications, { endpoint, nowMs, offsetMs }) => {
   const url = new URL(endpoint.url)
   url.pathname = url.pathname.replace(/(\/api\/v2(\/alerts)?)?\/*$/, '/api/v2/alerts')
   const alerts = notifications.flatMap(({ letter, heard, resolvedAtMs, link }) => {
     // The id of a cluster may differ between servers.
     const { cluster_id: _id, ...labels } = letter.labels
-    const alert = (severity: string | undefined, endsAtMs: number) => ({
+    const alert = (severity: string | undefined, endsAtMs?: number) => ({
       labels: { ...labels, severity },
       annotations: letter.annotations,
-      startsAt: iso(letter.startsAtMs),
-      endsAt: iso(Math.max(letter.startsAtMs, endsAtMs)),
+      startsAt: iso(Math.min(letter.startsAtMs + offsetMs, endsAtMs ?? nowMs)),
+      ...(endsAtMs !== undefined && { endsAt: iso(endsAtMs) }),
       ...(link !== null && { generatorURL: link }),
     })
     // Labels are an alert's identity, so a new severity ends the alert that had the old one.
-    if (resolvedAtMs !== null) return [alert(heard ?? labels['severity'], resolvedAtMs)]
-    const current = alert(labels['severity'], nowMs + ALERTMANAGER.validForMs)
+    if (resolvedAtMs !== null) return [alert(heard ?? labels['severity'], Math.min(resolvedAtMs + offsetMs, nowMs))]
+    const current = alert(labels['severity'])
     return heard === null || heard === labels['severity'] ? [current] : [current, alert(heard, nowMs)]
   })
-  return { url, body: JSON.stringify(alerts) }
+  // It refuses a start in its future, and goes on firing until an end in its future.
+  return { url, body: JSON.stringify(alerts), dependsOnClock: () => true }
 }
 
 const slack = single((page) => {
@@ -120,7 +130,7 @@ const ntfy = single(({ status, title, lines, link }) => ({
   },
 }))
 
-/** The error codes of a chat bot, which come with status 200. */
+/** The error codes of a chat bot, which mostly come with status 200. */
 interface BotCodes {
   readonly service: string
   /** The fields that may hold the code. */
@@ -145,11 +155,19 @@ const judgeBy =
     const code = codeIn(body, fields)
     if (code === 0) return null
     if (code === undefined) return notDelivered(`The response is not one of ${service}.`, 'Check the URL and the kind.')
-    const retryAfterMs = transient[code]
+    // Feishu's 9499 stands for a bad request too.
+    const retryAfterMs = transient[code] ?? (/too many request|too fast|frequency limit/i.test(body) ? 0 : undefined)
+    const hint = hints[code] ?? 'Check the URL and the bot.'
     return retryAfterMs === undefined
-      ? refused(`${service} refused the message with code ${code}.`, hints[code] ?? 'Check the URL and the bot.')
+      ? { ...refused(`${service} refused the message with code ${code}.`, hint), response: body }
       : { ...notDelivered(`${service} is busy, or limits the rate (code ${code}).`, 'Quorate retries.'), retryAfterMs }
   }
+
+/** A signature covers the time, which must be close to the service's. */
+const isSignatureInDoubt =
+  (secret: string | undefined) =>
+  (failure: Delivery): boolean =>
+    secret !== undefined && failure?.isRefusal === true
 
 const judgeDingTalk = judgeBy({
   service: 'DingTalk',
@@ -166,7 +184,12 @@ const dingtalk = single((page, { endpoint: { url, secret }, nowMs }) => {
     signed.searchParams.set('sign', hmac(secret, `${timestamp}\n${secret}`))
   }
   const content = plainText(escaped(page, withoutMentions))
-  return { url: signed, body: JSON.stringify({ msgtype: 'text', text: { content } }), judge: judgeDingTalk }
+  return {
+    url: signed,
+    body: JSON.stringify({ msgtype: 'text', text: { content } }),
+    judge: judgeDingTalk,
+    dependsOnClock: isSignatureInDoubt(secret),
+  }
 })
 
 const judgeFeishu = judgeBy({
@@ -191,6 +214,7 @@ const feishu = single((page, { endpoint: { secret }, nowMs }) => {
       content: { text },
     }),
     judge: judgeFeishu,
+    dependsOnClock: isSignatureInDoubt(secret),
   }
 })
 
