@@ -22,6 +22,8 @@ export interface EngineRule extends EngineLimit {
   readonly pendingForMs: number
   /** The verb that follows its advice. It gets the alert's member as `member`, and its subject as `slot`. */
   readonly verb?: string
+  /** It reports a right that the monitoring user lacks, so `quorate doctor` lists it. */
+  readonly isMissingGrant?: true
   /** Who publishes the rule, or "Quorate" if the engine's project has none. */
   readonly source: string
   /**

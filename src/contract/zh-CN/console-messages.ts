@@ -1,7 +1,9 @@
 import type { ConsoleMessageKey } from '../console-messages'
+import doctorMessages from './doctor-messages'
 
 /** The event and notice messages of the console service. The English originals are in the contract. */
 export default {
+  ...doctorMessages,
   'event.console-started': 'Quorate {version} 已启动。',
   'event.console-stopped': 'Quorate 已停止。',
   'event.console-gap-filled': '此控制台曾离线。主机记录了最近 {forMs} 的观测，现已补入历史。',

@@ -8,6 +8,7 @@ import { fullNameOf } from '../../contract/sites'
 import { ok, type Result } from '../../core/base'
 import { CONDITION_NAMES, conditionOf } from '../../core/observe/condition'
 import type { ConsoleClient } from '../../wire/client'
+import type { publicFaults } from '../public-json/doctor'
 import { publicClusterStatus } from '../public-json/status'
 import { formatColumns } from './columns'
 import { dataOption, jsonOption } from './flags'
@@ -24,7 +25,7 @@ const CLUSTER_RECORDS = ['clusters.json', 'engines.json', 'sandboxes', 'sites.js
 const DECLARED_UNKNOWN = 'No server is running, so the clusters of its configuration file are not observed.'
 
 /** A server records the clusters of its configuration file, but too little to poll them without it. */
-function hasDeclaredClusters(dataDirectory: string): boolean {
+export function hasDeclaredClusters(dataDirectory: string): boolean {
   const file = path.join(dataDirectory, 'declared.json')
   return existsSync(file) && statSync(file).size > '[]\n'.length
 }
@@ -37,21 +38,16 @@ function formatState({ condition, section, summary }: ClusterStatus): string {
 export const requestStatus = (client: ConsoleClient): Promise<Result<StatusReport>> =>
   client.call('clusters.status', {}, { timeoutMs: RESPONSE_TIMEOUT_MS })
 
-/** Matches the keys of the notices about stored data that cannot be parsed or shared, and about dead services. */
-const SHOWN_NOTICE = /(set-aside|-invalid|-unreadable|ha-isolated|veto-missing|service-down)/
+type Status = StatusReport & { readonly faults: ReturnType<typeof publicFaults>; readonly ha?: HaStatus | undefined }
 
-type Status = StatusReport & { readonly warnings: readonly string[]; readonly ha?: HaStatus | undefined }
-
-/** Requests the status, with warnings of stored data that may be missing from it. */
+/** Requests the status, with the console's own faults. */
 async function requestWithWarnings(client: ConsoleClient): Promise<Result<Status>> {
   const report = await requestStatus(client)
   if (!report.ok) return report
   const system = await client.call('system.status', {}, { timeoutMs: RESPONSE_TIMEOUT_MS })
-  const notices = (system.ok ? system.value.notices : []).filter(({ sentence }) => SHOWN_NOTICE.test(sentence.key))
-  const status = { ...report.value, ha: system.ok ? system.value.ha : undefined }
-  if (notices.length === 0) return ok({ ...status, warnings: [] })
-  const { formatInEnglish } = await import('../console/platform/messages')
-  return ok({ ...status, warnings: notices.map(({ sentence }) => formatInEnglish(sentence)) })
+  const notices = system.ok ? system.value.notices : []
+  const faults = notices.length === 0 ? [] : (await import('../public-json/doctor')).publicFaults(notices)
+  return ok({ ...report.value, faults, ha: system.ok ? system.value.ha : undefined })
 }
 
 /** Queries the running console. If there is none, a read-only console polls every cluster once. */
@@ -67,7 +63,7 @@ async function readStatus(dataDirectory: string): Promise<Result<Status>> {
     if (report.ok || !hasExited || isRemote()) return report
   }
   if (!CLUSTER_RECORDS.some((name) => existsSync(path.join(dataDirectory, name))))
-    return ok({ atMs: Date.now(), isLive: false, clusters: [], warnings: [] })
+    return ok({ atMs: Date.now(), isLive: false, clusters: [], faults: [] })
   const { acquireConsole, noConsoleFailure } = await import('./console-connection')
   const acquired = await acquireConsole(dataDirectory, { isNeeded: true, isReadOnly: true })
   if (acquired?.ok !== true) return acquired ?? { ok: false, error: noConsoleFailure(dataDirectory) }
@@ -119,7 +115,7 @@ function formatServers({ name, role, peers }: HaStatus): string {
 async function listClusters(listing: Listing, dataDirectory: string, name?: string): Promise<Outcome> {
   const report = await readStatus(dataDirectory)
   if (!report.ok) return failed(report.error)
-  const { atMs, isLive, clusters: all } = report.value
+  const { atMs, isLive, faults, clusters: all } = report.value
   const omitsDeclared = !isLive && hasDeclaredClusters(dataDirectory)
   // A server that has died must not pass for one without clusters.
   if (omitsDeclared && all.length === 0)
@@ -144,7 +140,7 @@ async function listClusters(listing: Listing, dataDirectory: string, name?: stri
       clusters.length > 0 &&
       'No console is running: the clusters were polled once, and no alerts are raised.'
   const warnings = [
-    ...report.value.warnings,
+    ...faults.map(({ sentence }) => sentence),
     ...(warning === false ? [] : [warning]),
     ...(omitsDeclared ? [DECLARED_UNKNOWN] : []),
   ]
@@ -153,6 +149,7 @@ async function listClusters(listing: Listing, dataDirectory: string, name?: stri
       atMs,
       isLive,
       clusters: clusters.map(publicClusterStatus),
+      ...(faults.length > 0 && { faults }),
       ...(ha && { ha }),
     }),
     ...(warnings.length > 0 && { stderr: warnings.map((each) => `! ${each}\n`).join('') }),

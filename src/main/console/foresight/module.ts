@@ -16,7 +16,7 @@ export class ForesightModule implements Module {
     const { registry, live, recorder } = clusters
     const sources = { nowMs: options.nowMs, registry, live, recorder }
     this.anomalies = new Anomalies(clusters.engineMetrics)
-    this.outlook = openOutlook({ ...sources, hosts: hosts.used })
+    this.outlook = openOutlook({ ...sources, hosts: hosts.used, certificate: () => platform.certificate })
     this.#tuner = openTuner({
       ...sources,
       document,

@@ -5,6 +5,7 @@ import { groupId } from '../../../contract/fields'
 import { managerSettingSchema } from '../../../contract/operation-settings'
 import { lookUpCluster } from '../../../core/base'
 import { withStaleness } from '../../../core/observe'
+import { publicFaults } from '../../public-json/doctor'
 import { publicImpact, unmatchedNames, withSiteClusters } from '../../public-json/impact'
 import { publicObservation } from '../../public-json/observation'
 import { publicClusterStatus } from '../../public-json/status'
@@ -29,6 +30,14 @@ export function requireCluster<Cluster extends Pick<ClusterInfo, 'id' | 'name'>>
 export const clusterNamed = async (call: Call, name: string): Promise<ClusterInfo> =>
   requireCluster(await call('clusters.list', {}), name)
 
+const FAULT = v.looseObject({
+  id: v.string(),
+  code: v.string(),
+  severity: v.string(),
+  sinceMs: v.number(),
+  sentence: v.string(),
+})
+
 const MANAGER_STATUS = {
   setting: v.string(),
   manager: v.nullable(
@@ -43,10 +52,16 @@ export const CLUSTER_ROUTES = [
     path: '/clusters',
     summary: 'Every cluster with its summary, worst first, as `quorate status`',
     through: 'clusters.status',
-    response: { atMs: v.number(), isLive: v.boolean(), clusters: v.array(RESOURCES.Cluster) },
+    response: {
+      atMs: v.number(),
+      isLive: v.boolean(),
+      clusters: v.array(RESOURCES.Cluster),
+      faults: v.exactOptional(v.array(FAULT)),
+    },
     handle: async ({ call }) => {
       const { atMs, isLive, clusters } = await call('clusters.status', {})
-      return { atMs, isLive, clusters: clusters.map(publicClusterStatus) }
+      const faults = publicFaults((await call('system.status', {})).notices)
+      return { atMs, isLive, clusters: clusters.map(publicClusterStatus), ...(faults.length > 0 && { faults }) }
     },
   }),
   route({

@@ -5,9 +5,9 @@ import { engineOf } from '../../engines'
 import type { UsedHosts } from '../../hosts/used-hosts'
 import type { Live } from '../../clusters/live'
 import type { Registry } from '../../clusters/registry'
-import { Outlook } from './outlook'
+import { Outlook, type OutlookPorts } from './outlook'
 
-interface Sources {
+interface Sources extends Required<Pick<OutlookPorts, 'certificate'>> {
   readonly nowMs: () => number
   readonly registry: Registry
   readonly live: Live
@@ -15,9 +15,10 @@ interface Sources {
   readonly hosts: UsedHosts
 }
 
-export const openOutlook = ({ nowMs, registry, live, recorder, hosts }: Sources): Outlook =>
+export const openOutlook = ({ nowMs, registry, live, recorder, hosts, certificate }: Sources): Outlook =>
   new Outlook({
     nowMs,
+    certificate,
     clusterIds: () => registry.list().flatMap(({ id, paused }) => (paused ? [] : [id])),
     series: (query) => recorder.series(query),
     sources: (clusterId, atMs) => {

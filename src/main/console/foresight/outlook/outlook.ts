@@ -1,9 +1,11 @@
 /** Keeps the forecasts of every cluster current, at a bounded cost. */
 import { setImmediate } from 'node:timers/promises'
+import { CONSOLE_ALERTS_ID } from '../../../../contract/health'
 import type { OutlookItem, outlookContract } from '../../../../contract/outlook'
 import { ok, UNIT_MS } from '../../../../core/base'
 import type { HealthIssue } from '../../../../core/observe'
 import type { Handlers } from '../../../../wire/handlers'
+import type { ServerCertificate } from '../../platform/system/certificate'
 import { dueAtMs, issueOf, itemAt, type Prediction } from './items'
 import { predict, type ReadSeries } from './predict'
 import { targetsOf, type Target, type TargetSources } from './targets'
@@ -14,6 +16,7 @@ export interface OutlookPorts {
   /** The cluster now, or at a past time. Null if nothing is known of it. */
   readonly sources: (clusterId: string, atMs: number | null) => TargetSources | null
   readonly series: ReadSeries
+  readonly certificate?: () => ServerCertificate | null
 }
 
 interface Entry {
@@ -67,7 +70,7 @@ export class Outlook {
 
   readonly handlers: Handlers<typeof outlookContract> = {
     'outlook.list': async ({ clusterId, atMs, isComplete }) => {
-      const items: OutlookItem[] = []
+      const items: OutlookItem[] = clusterId === null && atMs === null ? this.ownItems() : []
       for (const id of clusterId === null ? this.ports.clusterIds() : [clusterId]) {
         // The overview of many clusters takes the background's forecasts.
         const flatMs = clusterId === null ? FLAT_AGE_MS_MIN : ASKED_AGE_MS_MIN
@@ -121,6 +124,22 @@ export class Outlook {
 
   forget(clusterId: string): void {
     this.clusters.delete(clusterId)
+  }
+
+  private ownItems(): OutlookItem[] {
+    const [certificate, nowMs] = [this.ports.certificate?.(), this.ports.nowMs()]
+    if (!certificate) return []
+    const { file, endsAtMs: value } = certificate
+    const target: Target = {
+      key: 'certificate',
+      kind: 'certificate',
+      nodeId: null,
+      name: `Quorate (${file})`,
+      slot: null,
+      series: null,
+      value,
+    }
+    return [itemAt(predict(CONSOLE_ALERTS_ID, target, this.ports.series, nowMs), nowMs)]
   }
 
   private targets(clusterId: string, atMs: number | null): Target[] {

@@ -21,7 +21,7 @@ export type OpenDocument = <Schema extends v.GenericSchema>(
 
 export interface DataDirectory {
   readonly path: string
-  /** True for an older directory that is only read. It is not locked, and nothing in it may be changed. */
+  /** True for a directory that is only read. It is not locked, and nothing in it may be changed. */
   readonly isReadOnly: boolean
   readonly historyFile: string
   /** The files of format 1 that could not be parsed, each with the path of its backup if it was migrated. */
@@ -38,8 +38,8 @@ export interface DataDirectoryOptions {
   /** Identifies the holder of the lock to a second console. */
   readonly holder: string
   readonly nowMs: () => number
-  /** The caller has no changes to save, so an older directory is not migrated. */
-  readonly onlyReads?: boolean
+  /** The caller has no changes to save, so an older directory is not migrated. `strictly`: none is touched. */
+  readonly onlyReads?: boolean | 'strictly'
   /** The caller can work without its files, so neither a read-only disk nor an unreadable file is an error. */
   readonly isOptional?: boolean
   readonly timing?: LockTiming
@@ -150,7 +150,7 @@ function probe(directory: string, nowMs: number): Result<null, WriteCode> {
 async function openStrictly(directory: string, options: DataDirectoryOptions): Promise<Opened> {
   const format = checkFormat(directory)
   if (!format.ok) return format
-  const isReadOnly = options.onlyReads === true && format.value !== FORMAT
+  const isReadOnly = options.onlyReads === 'strictly' || (options.onlyReads === true && format.value !== FORMAT)
   try {
     return isReadOnly ? openReadOnly(directory, format.value, options) : await openLocked(directory, options)
   } catch (error) {
@@ -158,7 +158,7 @@ async function openStrictly(directory: string, options: DataDirectoryOptions): P
       return fail(
         'not-usable',
         isReadOnly
-          ? `The disk with ${tmpdir()} is full, so the history of the older data directory cannot be copied there.`
+          ? `The disk with ${tmpdir()} is full, so the history of the data directory cannot be copied there.`
           : `The disk with the data directory ${directory} is full.`,
         'Free some space and start again.',
       )

@@ -248,6 +248,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'etcd.status-denied',
+    isMissingGrant: true,
     ...NOTICE,
     translations: {
       en: {

@@ -156,6 +156,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'k8s.missing-privilege',
+    isMissingGrant: true,
     severity: 'info',
     limit: null,
     pendingForMs: 0,

@@ -172,6 +172,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'mariadb.unlisted-replicas',
+    isMissingGrant: true,
     severity: 'warning',
     limit: null,
     pendingForMs: 30_000,

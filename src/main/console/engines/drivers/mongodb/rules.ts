@@ -249,6 +249,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'mongodb.no-server-status',
+    isMissingGrant: true,
     ...LAYOUT,
     translations: {
       en: {

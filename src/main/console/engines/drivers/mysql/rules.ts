@@ -63,6 +63,7 @@ export const RULES: readonly EngineRule[] = [
   {
     ...WARNING,
     code: 'mysql.unlisted-replicas',
+    isMissingGrant: true,
     pendingForMs: 30_000,
     translations: {
       en: {
@@ -298,6 +299,7 @@ export const RULES: readonly EngineRule[] = [
   {
     ...LAYOUT,
     code: 'mysql.threads-hidden',
+    isMissingGrant: true,
     translations: {
       en: {
         title: 'Threads are not visible',

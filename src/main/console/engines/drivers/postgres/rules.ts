@@ -492,6 +492,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'postgres.unread',
+    isMissingGrant: true,
     severity: 'info',
     limit: null,
     pendingForMs: 0,

@@ -445,6 +445,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'rabbitmq.queues-hidden',
+    isMissingGrant: true,
     severity: 'info',
     limit: null,
     pendingForMs: 60_000,

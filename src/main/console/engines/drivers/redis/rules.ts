@@ -673,6 +673,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'redis.right-missing',
+    isMissingGrant: true,
     severity: 'info',
     limit: null,
     pendingForMs: 5_000,
