@@ -26,9 +26,14 @@ function parseOffset(text: string): number | null {
   return (sign === '-' ? -1 : 1) * (Number(hours) * UNIT_MS.h + Number(minutes) * UNIT_MS.min)
 }
 
+/** A format takes long to make, and a file has many times in one zone. */
+let latest: { readonly timeZone: string | undefined; readonly format: Intl.DateTimeFormat } | undefined
+
 function namedZone(timeZone: string | undefined): Zone | null {
   try {
-    const format = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' })
+    if (timeZone === undefined || latest?.timeZone !== timeZone)
+      latest = { timeZone, format: new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' }) }
+    const { format } = latest
     return (atMs) => parseOffset(/gmt[+-]\d\d:\d\d/.exec(format.format(atMs).toLowerCase())?.[0] ?? '') ?? 0
   } catch {
     return null

@@ -11,22 +11,45 @@ const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', '
 /** Spreadsheets count days from 1899-12-30. */
 const SERIAL_OF_1970 = 25_569
 
-/** Whether the cell is written like a time. It may still be an impossible one. */
-export const looksLikeTime = (cell: string): boolean =>
-  /^\d{4}[-/.年]\d\d?[-/.月]\d|^(\d{5}|\d{9,19})([.,]\d+)?$/.test(cell) ||
-  YEAR_LAST.test(cell) ||
+const COMPACT =
+  /^((?:19[7-9]|20\d)\d)(0[1-9]|1[0-2])([0-3]\d)(?:[T_ -]?([0-2]\d)([0-5]\d)(?:([0-5]\d)(?:\.?(\d{3})\d*)?)?(Z|[+-][\d:]+)?|([T ]\d\d?:.*))?$/
+const COMPACT_HOUR = /^20\d\d(0[1-9]|1[0-2])[0-3]\d[0-2]\d$/
+/** No time or number is longer. The limit bounds the work of the patterns. */
+const CELL_CHARACTERS_MAX = 100
+
+/** Rewrites the spellings of particular tools. */
+function respell(cell: string): string {
+  // These lengths are those of Unix times, which would be years before 2000 here.
+  const compact = /^1(\d{12}|\d{15}|\d{18})$/.test(cell)
+    ? null
+    : COMPACT.exec(COMPACT_HOUR.test(cell) ? `${cell}00` : cell)
+  if (compact) {
+    const [, year, month, day, hour = '00', minute = '00', second = '00', ms = '0', zone = '', clock] = compact
+    return `${year}-${month}-${day}${clock ?? ` ${hour}:${minute}:${second}.${ms}${zone}`}`
+  }
+  return cell
+    .replace(/^'|^(?:\[|=")(.*)[\]"]$/, '$1')
+    .replace(/^(mon|tue|wed|thu|fri|sat|sun)[a-z]*,? +| \(.*\)$|(?<=\d)(st|nd|rd|th)\b| @/gi, '')
+    .replace(/^(\d\d?)\/([a-z]{3})\/(\d{4}):?/i, '$1 $2 $3 ') // Access logs
+    .replace(/^([a-z]{3}) +(\d\d?) (\d\d:.*) (\d{4})$/i, '$1 $2 $4 $3') // date(1)
+}
+
+const isTimeShaped = (cell: string): boolean =>
+  /^\d{4}[-/.年]\d\d?[-/.月]\d|^(\d{5}|\d{9,19})([.,]\d+)?$|^1\.\d{7,}e\+?(09|9|12)$/i.test(cell) ||
+  (YEAR_LAST.test(cell) && !/^(\d+\.){3}\d/.test(cell)) ||
   NAMED_MONTH.test(cell)
 
-/** Returns the order of day and month that these cells allow; null if they allow both. */
-export function dateOrderOf(cells: readonly string[]): DateOrder | null {
-  let isAmbiguous = false
-  for (const cell of cells) {
-    const [, first, separator, second] = YEAR_LAST.exec(cell) ?? []
-    if (Number(first) > 12 || separator === '.') return 'dmy'
-    if (Number(second) > 12) return 'mdy'
-    isAmbiguous ||= first !== undefined && Number(first) !== Number(second)
-  }
-  return isAmbiguous ? null : 'dmy'
+/** Whether the cell is written like a time. It may still be an impossible one. */
+export const looksLikeTime = (cell: string): boolean =>
+  cell.length <= CELL_CHARACTERS_MAX && (isTimeShaped(cell) || (cell.length >= 8 && isTimeShaped(respell(cell))))
+
+/** Returns the order of day and month that the cell shows; undefined if the order makes no difference to it. */
+export function dateOrderOf(cell: string): DateOrder | 'ambiguous' | undefined {
+  const match = YEAR_LAST.exec(/^\d/.test(cell) ? cell : respell(cell.slice(0, CELL_CHARACTERS_MAX)))
+  if (match === null) return undefined
+  const [first, second] = [Number(match[1]), Number(match[3])]
+  if (first > 12 || match[2] === '.') return 'dmy'
+  return second > 12 ? 'mdy' : first === second ? undefined : 'ambiguous'
 }
 
 function yearFirst(cell: string, order: DateOrder): string {
@@ -39,8 +62,9 @@ function yearFirst(cell: string, order: DateOrder): string {
 }
 
 /** `timeZone` is that of a time that names none. A number counts from 1970, in the unit that its size suggests. */
-export function parseTimeCell(cell: string, order: DateOrder, timeZone: string): Result<number, 'usage'> {
-  if (!looksLikeTime(cell)) return fail('usage', `"${cell}" is not a time.`)
+function parseTimeCell(written: string, order: DateOrder, timeZone: string): Result<number, 'usage'> {
+  if (!looksLikeTime(written)) return fail('usage', `"${written.slice(0, 60)}" is not a time.`)
+  const cell = /^1[0-8][\d.]+$/.test(written) ? written : respell(written)
   let number = Number(cell.replace(',', '.'))
   if (number >= 1e8) {
     while (number >= 1e14) number /= 1_000
@@ -58,7 +82,42 @@ export function parseTimeCell(cell: string, order: DateOrder, timeZone: string):
   return parseTime(wallClock, { nowMs: 0, direction: 'past', timeZone })
 }
 
-const MISSING = /^(|-+|–|—|null|nil|none|undefined|nan|#?n\/?a|no data|[+-]?inf(inity)?|#[\w/]+[!?])$/i
+/** Parses each hour once, and adds the minutes and seconds: dates and zones are costly. */
+export function timeParser(order: DateOrder, timeZone: string): (cell: string) => Result<number, 'usage'> {
+  const hours = new Map<string, Result<number, 'usage'>>()
+  return (cell) => {
+    const match = /(?<=[T ]\d\d?):([0-5]\d)(?::([0-5]\d(?:\.\d+)?))?(?![\d:.,])/.exec(cell)
+    if (match === null) return parseTimeCell(cell, order, timeZone)
+    const key = `${cell.slice(0, match.index)}:00${cell.slice(match.index + match[0].length)}`
+    if (hours.size > 100_000) hours.clear()
+    let hour = hours.get(key)
+    if (hour === undefined) hours.set(key, (hour = parseTimeCell(key, order, timeZone)))
+    return hour.ok
+      ? ok(hour.value + Number(match[1]) * UNIT_MS.min + Math.round(Number(match[2] ?? 0) * UNIT_MS.s))
+      : parseTimeCell(cell, order, timeZone)
+  }
+}
+
+const PLAIN = /^-?\d{1,30}(\.\d{1,30})?$/
+/** Sign, days, hours, minutes and seconds, as SQL, pandas and .NET write them; as ISO 8601 does; as Go does. */
+const INTERVALS = [
+  /^(-?)(?:(\d+)(?: days?,? |\.))?(\d+):([0-5]\d):([0-5]\d(?:[.,]\d+)?)$/,
+  /^(-?)P(?:(\d+)D)?T(?=\d)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?$/,
+  /^(-?)(?=\d+[dhm] ?\d)(?:(\d+)d ?)?(?:(\d+)h ?)?(?:(\d+)m ?)?(?:(\d+(?:\.\d+)?)s)?$/,
+]
+
+function intervalSeconds(cell: string): number | null {
+  const [, sign, days = 0, hours = 0, minutes = 0, seconds = '0'] =
+    INTERVALS.find((each) => each.test(cell))?.exec(cell) ?? []
+  if (sign === undefined) return null
+  return (
+    (sign ? -1 : 1) *
+    (((Number(days) * 24 + Number(hours)) * 60 + Number(minutes)) * 60 + Number(seconds.replace(',', '.')))
+  )
+}
+
+const MISSING =
+  /^(|-+|–|—|null|nil|none|undefined|nan|#?n\/?a|no data|\\N|\(null\)|<nil>|[+-]?inf(inity)?|#[\w/]+[!?])$/i
 const NUMBER = /^([+-]?)[$€£¥]? ?([+-]?)(\d[\d.,' ]*|[.,]\d+)(e[+-]?\d+)? ?((?:[KMBT] )?[\p{L}%°$€£¥][\p{L}/°]*)?$/iu
 
 const TIME_FACTORS: Readonly<Record<string, number>> = {
@@ -100,26 +159,30 @@ const fold = (cell: string): string =>
     .replace('−', '-')
     .replaceAll('’', "'")
 
-/** Returns the decimal mark that these cells use; null if each comma in them may as well group thousands. */
-export function decimalMarkOf(cells: readonly string[], delimiter: string): DecimalMark | null {
-  let doubtful: string | undefined
-  for (const cell of cells) {
-    const digits = NUMBER.exec(fold(cell))?.[3]?.trim() ?? ''
-    const marks = digits.replaceAll(/[^.,]/g, '')
-    const [last, other] = marks.endsWith(',') ? ([',', '.'] as const) : (['.', ','] as const)
-    if (marks.length > 1) return marks.includes(other) ? last : other
-    if (marks !== '' && !/^[1-9]\d{0,2}[.,]\d{3}$/.test(digits)) return last
-    if (marks !== '') doubtful = last
-  }
-  return doubtful === ',' || (doubtful === '.' && delimiter === ';') ? null : '.'
+/** Returns the decimal mark that the cell shows; undefined if it has none, or one that may as well group thousands. */
+export function decimalMarkOf(cell: string): DecimalMark | undefined {
+  if (/^\d+$|^[1-9]\d{0,2}[.,]\d{3}$/.test(cell)) return undefined
+  const digits = NUMBER.exec(fold(cell))?.[3]?.trim() ?? ''
+  const marks = digits.replaceAll(/[^.,]/g, '')
+  const [last, other] = marks.endsWith(',') ? ([',', '.'] as const) : (['.', ','] as const)
+  if (marks.length > 1) return marks.includes(other) ? last : other
+  return marks === '' || /^[1-9]\d{0,2}[.,]\d{3}$/.test(digits) ? undefined : last
 }
+
+export const isValue = (cell: string): boolean =>
+  PLAIN.test(cell) || (parseValueCell(cell, '.') ?? parseValueCell(cell, ',')) !== null
 
 /** Returns the value in its base unit, which is NaN for a missing one. Null if the cell is no number. */
 export function parseValueCell(
   cell: string,
   mark: DecimalMark,
 ): { readonly value: number; readonly unit: string } | null {
+  if (mark === '.' && PLAIN.test(cell)) return { value: Number(cell), unit: '' }
+  if (cell.length > CELL_CHARACTERS_MAX) return null
   if (MISSING.test(cell)) return { value: NaN, unit: '' }
+  const seconds = intervalSeconds(cell)
+  if (seconds !== null) return { value: seconds, unit: 's' }
+  if (/^[a-z]/i.test(cell)) return null
   const [, sign, innerSign, digits, exponent = '', unit = ''] = NUMBER.exec(fold(cell)) ?? []
   const [whole = '', fraction = '', ...more] = digits?.trim().split(mark) ?? []
   if (digits === undefined || more.length > 0 || !/^\d*$|^\d{1,3}([.,' ]\d{2,3})*[.,' ]\d{3}$/.test(whole)) return null

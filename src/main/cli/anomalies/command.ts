@@ -11,9 +11,36 @@ import { EXIT } from '../exit-codes'
 import { clusterOption } from '../flags'
 import { failed, printed, type Finish, type Outcome } from '../outcome'
 import { readAnomalies } from './recorded'
-import type { SeriesFileOptions } from './series-file'
+import type { SeriesFile, SeriesFileOptions } from './series-file'
 
 const FILE_BYTES_MAX = 128 * 1024 * 1024
+const NAMES_MAX = 12
+
+const listed = (names: readonly string[]): string =>
+  `${names.slice(0, NAMES_MAX).join(', ')}${names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : ''}`
+
+/** Says how the file was understood, and what of it was not judged. */
+function describeReading({
+  series,
+  fromMs,
+  toMs,
+  timeColumns,
+  labelColumns,
+  ignoredColumns,
+  skippedLines,
+}: SeriesFile): string {
+  const short = series.filter(({ samples }) => samples <= LEARNING_SAMPLES).map(({ name }) => name)
+  return [
+    `Time: ${timeColumns.join(' and ') || 'the unnamed column'}, from ${new Date(fromMs).toISOString()} to ${new Date(toMs).toISOString()}.`,
+    `Series${labelColumns.length > 0 ? ` by ${listed(labelColumns)}` : ''}: ${listed(series.map(({ name }) => name))}.`,
+    ignoredColumns.length > 0 && `! Ignored columns: ${listed(ignoredColumns)}. See --column and --series-by.`,
+    skippedLines > 0 && `! Ignored lines, taken for titles, totals or notes: ${skippedLines}.`,
+    short.length > 0 &&
+      `! The series is too short to tell${series.length > 1 ? ` (${listed(short)})` : ''}: the detectors learn from its first ${LEARNING_SAMPLES} samples.`,
+  ]
+    .map((line) => (line ? `${line}\n` : ''))
+    .join('')
+}
 
 async function showAnomalies(file: string, options: SeriesFileOptions): Promise<Outcome> {
   if (!parseTime('00:00', { nowMs: 0, direction: 'future', timeZone: options.timeZone }).ok)
@@ -22,15 +49,16 @@ async function showAnomalies(file: string, options: SeriesFileOptions): Promise<
       message: `${options.timeZone} is not a time zone.`,
       hint: 'For example: Europe/Berlin.',
     })
-  const reading = { bytesMax: FILE_BYTES_MAX, standardInput: () => process.stdin, isLenient: true }
+  const reading = { bytesMax: FILE_BYTES_MAX, standardInput: () => process.stdin, isLenient: true, keepsLineEnds: true }
   const text = await readTextFile(file, reading)
   if (!text.ok) return failed({ ...text.error, code: 'invalid-input' })
   const parsed = (await import('./series-file')).parseSeriesFile(text.value, options)
   if (!parsed.ok) return failed({ ...parsed.error, message: `${nameOf(file, reading)}: ${parsed.error.message}` })
 
-  const isOne = parsed.value.length === 1
-  const findings = parsed.value
-    .flatMap(({ name, points }) => findAnomalies(points).map((anomaly) => ({ name, anomaly })))
+  const { series } = parsed.value
+  const isOne = series.length === 1
+  const findings = series
+    .flatMap((each) => findAnomalies(each.points()).map((anomaly) => ({ name: each.name, anomaly })))
     .sort((one, other) => one.anomaly.noticedAtMs - other.anomaly.noticedAtMs)
     .map(({ name, anomaly }) => ({
       noticedAt: new Date(anomaly.noticedAtMs).toISOString(),
@@ -38,16 +66,14 @@ async function showAnomalies(file: string, options: SeriesFileOptions): Promise<
       text: `${isOne ? '' : `${name}: `}${renderMessage(describeAnomaly(anomaly))}`,
       ...(!isOne && { series: name }),
     }))
-  const samples = Math.max(...parsed.value.map(({ points }) => points.length))
+  const samples = Math.max(...series.map((each) => each.samples))
   const table = formatColumns([
     ['NOTICED', 'KIND', 'FINDING'],
     ...findings.map((each) => [each.noticedAt, each.kind, each.text]),
   ])
   return {
     ...printed(findings.length > 0 ? table : `No anomalies in ${samples} samples.`, EXIT.ok, { findings }),
-    ...(samples <= LEARNING_SAMPLES && {
-      stderr: `! The series is too short to tell: the detectors learn from its first ${LEARNING_SAMPLES} samples.\n`,
-    }),
+    stderr: describeReading(parsed.value),
   }
 }
 
@@ -56,7 +82,7 @@ interface Flags extends SeriesFileOptions {
   readonly json?: boolean
 }
 
-const FILE_OPTIONS = ['column', 'timeZone', 'dateOrder', 'decimal']
+const FILE_OPTIONS = ['column', 'timeColumn', 'seriesBy', 'timeZone', 'dateOrder', 'decimal']
 const CONSOLE_OPTIONS = ['cluster', 'since', 'server']
 
 function run(file: string | undefined, flags: Flags, command: Command): Promise<Outcome> | Outcome {
@@ -82,6 +108,8 @@ export const anomaliesCommand = (dataDirectory: string, finish: Finish): Command
     .addOption(clusterOption('without a file: name or id of the cluster (default: all)'))
     .option('--since <time>', 'without a file: how far back (30m, 2h, 7d), or from when', '24h')
     .option('--column <name>', 'read only this column of values')
+    .option('--time-column <name>', 'the column of times, if several may be')
+    .option('--series-by <names>', 'the columns that tell series apart, such as host,device; or none')
     .option('--time-zone <zone>', 'zone of times that name none', 'UTC')
     .addOption(
       new Option('--date-order <order>', 'order of day and month, if the dates allow both').choices(['dmy', 'mdy']),

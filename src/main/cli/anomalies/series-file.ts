@@ -1,189 +1,162 @@
-/** Reads the series of a CSV file: one column of times, and one or more of values. */
-import { CsvError, parse } from 'csv-parse/sync'
-import { fail, ok, type Result } from '../../../core/base'
+/** Reads the series of a CSV file: one for each column of values and each combination of labels. */
+import { fail, ok, UNIT_MS, type Result } from '../../../core/base'
 import type { Point } from '../../../core/foresight'
-import {
-  dateOrderOf,
-  decimalMarkOf,
-  looksLikeTime,
-  parseTimeCell,
-  parseValueCell,
-  type DateOrder,
-  type DecimalMark,
-} from './cells'
+import { columnNamed, layoutOf, type Column } from './layout'
+import { quoted, Unreadable } from './rows'
+import { readTable, SERIES_MAX, type Label, type Table, type TableOptions } from './table'
 
 export interface Series {
   readonly name: string
+  readonly samples: number
   /** In time order, without missing values. */
-  readonly points: readonly Point[]
+  points(): Iterable<Point>
 }
 
-export interface SeriesFileOptions {
-  readonly timeZone: string
-  readonly dateOrder?: DateOrder
-  readonly decimal?: DecimalMark
-  /** The name of the only column to read. */
-  readonly column?: string
+export interface SeriesFile {
+  readonly series: readonly Series[]
+  readonly fromMs: number
+  readonly toMs: number
+  readonly timeColumns: readonly string[]
+  readonly labelColumns: readonly string[]
+  readonly ignoredColumns: readonly string[]
+  readonly skippedLines: number
 }
 
-interface Row {
-  readonly line: number
-  readonly cells: readonly string[]
+export interface SeriesFileOptions extends TableOptions {
+  readonly timeColumn?: string
+  /** The names of the label columns with commas between them, or `none`. */
+  readonly seriesBy?: string
 }
 
-type Parsed<Value> = Result<Value, 'invalid-input'>
+/** Indexes of rows, in time order. */
+type Rows = readonly number[]
 
-const DELIMITERS = ['\t', ';', ',', '|']
-const SNIFFED_CHARACTERS = 20_000
-const FORMAT_HINT = 'Give a CSV file with a time and a number on each line, such as: 2030-01-31 13:00:00,42.5'
-const SUMMARY_ROW = /^(grand total|total|sum|mean|average|合计|总计)\b|^(合计|总计)/i
-const quoted = (cell: string): string => `"${cell.slice(0, 60)}"`
+const LABEL_NAME =
+  /^_*(series|metric|measurement|field|name|instance|host|server|node|member|pod|device|主机|实例|节点)[ _.]?(name)?_*$/i
+/** Numbers in such a column may be names. */
+const ID_NAME =
+  /(^|[ _.])(id|pid|port|cpu|core|table|shard|partition|node|server|host|instance|member|replica|db|code|status)$/i
+const SERIES_HINT =
+  'Name the columns that tell the series apart with --series-by (or none), or the time with --time-column.'
 
-function rowsOf(text: string, delimiter: string): Row[] {
-  const rows: Row[] = []
-  parse(text, {
-    delimiter,
-    record_delimiter: '\n',
-    comment: '#',
-    comment_no_infix: true,
-    relax_column_count: true,
-    relax_quotes: true,
-    ltrim: true,
-    on_record: (cells: string[], { lines }) => {
-      if (cells.some((cell) => cell.trim() !== '')) rows.push({ line: lines, cells: cells.map((cell) => cell.trim()) })
-      return null
-    },
-  })
-  return rows
+function checkCount(series: number): void {
+  if (series > SERIES_MAX) throw new Unreadable(`It has more than ${SERIES_MAX} series.`, SERIES_HINT)
 }
 
-const isSample = ({ cells }: Row): boolean => cells.length > 1 && cells.some(looksLikeTime)
-
-function delimiterOf(text: string): string | undefined {
-  const start = text.slice(0, SNIFFED_CHARACTERS).replaceAll('"', '')
-  const counts = DELIMITERS.map((delimiter) => rowsOf(start, delimiter).filter(isSample).length)
-  // A decimal comma splits the same rows as the real delimiter, which therefore comes first.
-  return DELIMITERS.find((_, index) => (counts[index] ?? 0) > Math.max(...counts) / 2)
-}
-
-function readTimes(rows: readonly Row[], column: number, options: SeriesFileOptions): Parsed<number[]> {
-  const cells = rows.map((row) => row.cells[column] ?? '')
-  const order = options.dateOrder ?? dateOrderOf(cells)
-  if (order === null)
-    return fail(
-      'invalid-input',
-      `Line ${rows[0]?.line}: in dates such as ${quoted(cells[0] ?? '')}, day and month cannot be distinguished.`,
-      'Add --date-order dmy or --date-order mdy.',
-    )
-  const times: number[] = []
-  for (const [index, cell] of cells.entries()) {
-    const time = parseTimeCell(cell.slice(0, 60), order, options.timeZone)
-    if (!time.ok) return fail('invalid-input', `Line ${rows[index]?.line}: ${time.error.message}`, FORMAT_HINT)
-    times.push(time.value)
+function splitBy(groups: readonly Rows[], { codes, texts }: Label): readonly Rows[] {
+  if (texts.size === 1) return groups
+  const split: number[][] = []
+  for (const rows of groups) {
+    const parts = new Map<number | undefined, number[]>()
+    for (const row of rows) if (!parts.get(codes[row])?.push(row)) parts.set(codes[row], [row])
+    checkCount(split.push(...parts.values()))
   }
-  return ok(times)
+  return split
 }
 
-function readValues(rows: readonly Row[], column: number, mark: DecimalMark | null): Parsed<number[]> {
-  const values: number[] = []
-  let firstUnit = ''
-  for (const { line, cells } of rows) {
-    const cell = cells[column] ?? ''
-    if (mark === null && /\d[.,]\d/.test(cell))
-      return fail(
-        'invalid-input',
-        `Line ${line}: ${quoted(cell)} may be a fraction or a number in the thousands.`,
-        'Name the decimal mark with --decimal . or --decimal ,',
-      )
-    const parsed = parseValueCell(cell, mark ?? '.')
-    if (parsed === null)
-      return fail('invalid-input', `Line ${line}: ${quoted(cell)} is not a number.`, 'Correct it, or leave it empty.')
-    firstUnit ||= parsed.unit
-    if (parsed.unit !== '' && parsed.unit !== firstUnit)
-      return fail(
-        'invalid-input',
-        `Line ${line}: ${quoted(cell)} is not in the unit of earlier lines, ${firstUnit}.`,
-        'In Grafana, export without "Formatted data".',
-      )
-    values.push(parsed.value)
-  }
-  return ok(values)
+/** Counts the rows for which `holds` is true, given the row before them in their group. */
+function countSteps(groups: readonly Rows[], holds: (row: number, before: number) => boolean): number {
+  let count = 0
+  for (const rows of groups)
+    for (let at = 1; at < rows.length; at++) if (holds(rows[at] ?? 0, rows[at - 1] ?? 0)) count++
+  return count
 }
 
-function readTable(text: string, delimiter: string, options: SeriesFileOptions): Parsed<Series[]> {
-  const all = rowsOf(text, delimiter)
-  const start = all.findIndex(
-    (row) =>
-      isSample(row) &&
-      row.cells.filter((cell) => looksLikeTime(cell) || parseValueCell(cell, '.') || parseValueCell(cell, ',')).length >
-        1,
+/**
+ * A label tells series apart if its name says so, if it differs between rows of one time, or if its texts take turns.
+ * A note, or a state that changes now and then, would only cut a series into pieces.
+ */
+function chooseLabels({ times, labels }: Table, all: Rows): Label[] {
+  const chosen = labels.filter(
+    ({ name, isNumeric, texts }) =>
+      !isNumeric && LABEL_NAME.test(name) && (texts.size <= 10 || texts.size <= all.length / 2),
   )
-  const [header = [], first = []] = [all[start - 1]?.cells, all[start]?.cells]
-  // Notes below the table, totals, and the header of an appended export.
-  const rows = all
-    .slice(start, all.findLastIndex(isSample) + 1)
-    .filter(({ cells }) => cells.join() !== header.join() && !SUMMARY_ROW.test(cells[0] ?? ''))
-  // A number can be a time too, so a written date is preferred.
-  const written = first.findIndex((cell) => looksLikeTime(cell) && !/^\d+([.,]\d+)?$/.test(cell))
-  const timeColumn = written >= 0 ? written : first.findIndex(looksLikeTime)
-  const width = Math.max(header.length, header.length > 1 ? 0 : first.length)
-  const wide = rows.find(({ cells }) => cells.slice(width).some((cell) => cell !== ''))
-  if (wide !== undefined)
-    return fail(
-      'invalid-input',
-      `Line ${wide.line} has more than ${width} columns.`,
-      'Put a number that contains the delimiter in quotes.',
-    )
-  const times = readTimes(rows, timeColumn, options)
-  if (!times.ok) return times
-
-  const cellsOf = (column: number): string[] => rows.map(({ cells }) => cells[column] ?? '')
-  const isNumeric = (column: number): boolean => {
-    const filled = cellsOf(column).filter((cell) => cell !== '')
-    return filled.filter((cell) => parseValueCell(cell, '.') ?? parseValueCell(cell, ',')).length > filled.length / 2
+  let groups = chosen.reduce(splitBy, [all])
+  const stepMs = (row: number, before: number): number => (times[row] ?? 0) - (times[before] ?? 0)
+  const scoreOf = ({ codes, texts, isNumeric }: Label): number => {
+    if (texts.size === 1 || texts.size > Math.min(SERIES_MAX, all.length / 2)) return 0
+    const changesWithin = (ms: number): number =>
+      countSteps(groups, (row, before) => codes[row] !== codes[before] && stepMs(row, before) <= ms) / all.length
+    const atOnce = changesWithin(0)
+    // A numeric id has about as many values as there are rows of one time; a measurement has more.
+    if (isNumeric) return atOnce > 0.05 && texts.size <= 2 / (1 - atOnce) ? atOnce / 2 : 0
+    return atOnce > 0.05 ? atOnce : texts.size <= all.length / 20 && changesWithin(UNIT_MS.h) > 0.7 ? 0.01 : 0
   }
-  const columns = Array.from({ length: width }, (_, column) => ({
-    column,
-    name: header[column] ?? `column ${column + 1}`,
-  }))
-    // A nameless column before the times numbers the rows.
-    .filter(({ column, name }) => column !== timeColumn && (name !== '' || column > timeColumn))
-  const chosen = columns.filter(({ column, name }) =>
-    options.column === undefined ? isNumeric(column) : name === options.column,
+  for (;;) {
+    const [best] = labels
+      .map((label) => ({ label, score: scoreOf(label) }))
+      .sort((one, other) => other.score - one.score || one.label.texts.size - other.label.texts.size)
+    if (!best?.score) return labels.filter((each) => chosen.includes(each))
+    chosen.push(best.label)
+    groups = splitBy(groups, best.label)
+  }
+}
+
+function readSeries(text: string, options: SeriesFileOptions): SeriesFile {
+  const layout = layoutOf(text, options.timeColumn)
+  const given =
+    options.seriesBy === 'none'
+      ? []
+      : options.seriesBy?.split(',').map((name) => columnNamed(layout.others, name).index)
+  const table = readTable(
+    text,
+    layout,
+    options,
+    ({ index, name }, isNumeric) => given?.includes(index) ?? (!isNumeric || ID_NAME.test(name)),
   )
-  if (chosen.length === 0)
-    return options.column === undefined
-      ? fail('invalid-input', 'No column has numbers.', FORMAT_HINT)
-      : fail(
-          'invalid-input',
-          `There is no column ${quoted(options.column)}.`,
-          `Name one of: ${columns.map(({ name }) => name).join(', ')}.`,
+  const { times, skippedLines } = table
+  const timeOf = (row = 0): number => times[row] ?? NaN
+  const all = Array.from(times.keys()).sort((one, other) => timeOf(one) - timeOf(other))
+  const labels = given ? table.labels : chooseLabels(table, all)
+  const measures = table.measures.filter(({ index }) => !labels.some((label) => label.index === index))
+  if (measures.length === 0) throw new Unreadable('No column has numbers.')
+  const groups = labels.reduce(splitBy, [all])
+  checkCount(groups.length * measures.length)
+  const texts = labels.map((label) => [...label.texts.keys()])
+
+  const series = measures.flatMap(({ name, values }) =>
+    groups.map((group): Series => {
+      const rows = group.filter((row) => Number.isFinite(values[row]))
+      const conflicts = countSteps(
+        [rows],
+        (row, before) => times[row] === times[before] && values[row] !== values[before],
+      )
+      if (options.seriesBy !== 'none' && conflicts > rows.length / 4)
+        throw new Unreadable(
+          `The times in ${quoted(layout.time[0].name)} repeat, with different values of ${quoted(name)}.`,
+          SERIES_HINT,
         )
-  // Grafana's "Series as rows" names the series in a column before the times.
-  const labels = /^series$/i.test(header[0] ?? '') ? cellsOf(0) : null
-  const series: Series[] = []
-  for (const { column, name } of chosen) {
-    const values = readValues(rows, column, options.decimal ?? decimalMarkOf(cellsOf(column), delimiter))
-    if (!values.ok) return values
-    const points = times.value.map((atMs, index) => ({ atMs, value: values.value[index] ?? NaN }))
-    for (const label of new Set(labels ?? [name]))
-      series.push({
-        name: label,
-        points: points
-          .filter(({ value }, index) => Number.isFinite(value) && (labels?.[index] ?? label) === label)
-          .sort((one, other) => one.atMs - other.atMs),
-      })
+      const words =
+        groups.length === 1
+          ? []
+          : labels.map(({ codes }, at) => texts[at]?.[codes[group[0] ?? 0] ?? 0]?.slice(0, 1_000))
+      return {
+        name: [...words, ...(words.length === 0 || measures.length > 1 ? [name] : [])].join(' '),
+        samples: rows.length,
+        *points() {
+          for (const row of rows) yield { atMs: timeOf(row), value: values[row] ?? NaN }
+        },
+      }
+    }),
+  )
+  const used = new Set([...labels, ...measures].map(({ index }) => index))
+  const namesOf = (columns: readonly (Column | undefined)[]): string[] => columns.flatMap((each) => each?.name || [])
+  return {
+    series,
+    fromMs: timeOf(all[0]),
+    toMs: timeOf(all.at(-1)),
+    timeColumns: namesOf(layout.time),
+    labelColumns: namesOf(labels),
+    ignoredColumns: namesOf([...layout.otherTimes, ...layout.others.filter(({ index }) => !used.has(index))]),
+    skippedLines,
   }
-  return ok(series)
 }
 
-export function parseSeriesFile(text: string, options: SeriesFileOptions): Parsed<Series[]> {
-  const delimiter = delimiterOf(text)
-  if (delimiter === undefined) return fail('invalid-input', 'No line has a time and a value.', FORMAT_HINT)
+export function parseSeriesFile(text: string, options: SeriesFileOptions): Result<SeriesFile, 'invalid-input'> {
   try {
-    return readTable(text, delimiter, options)
+    return ok(readSeries(text, options))
   } catch (error) {
-    if (!(error instanceof CsvError)) throw error
-    return fail('invalid-input', `It is not valid CSV: ${error.message.slice(0, 200)}`, FORMAT_HINT)
+    if (!(error instanceof Unreadable)) throw error
+    return fail('invalid-input', error.message, error.hint)
   }
 }
