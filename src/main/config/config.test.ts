@@ -60,6 +60,12 @@ describe('a valid file', () => {
       rules: { 'node-failed': { pendingForMs: 0, resolveAfterMs: 60_000 } },
     }))
 
+  it('keeps anchors under x- keys, and variables in host commands', () => {
+    const members = 'members: { a: { service: { stop: "stop ${UNIT}", start: start } } }'
+    const config = valid(`x-usual: &usual { mode: operate, name: b }\n${cluster(`<<: *usual, ${members}`)}`)
+    expect(declaredClusters(config)).toMatchObject([{ name: 'a', mode: 'operate' }])
+  })
+
   it('lets hundreds of clusters merge one anchor', () => {
     const others = Array.from({ length: 300 }, (_, i) => `  - { <<: *usual, name: c${String(i)} }\n`)
     const config = valid(`clusters:\n  - &usual { name: a, address: "etcd://a", mode: operate }\n${others.join('')}`)
@@ -147,6 +153,13 @@ setings: {}
     ['server: { listen: 8123 }', 'Give an IP address and a port'],
     ['users: [{ name: a, role: boss }]', 'Give one of viewer, operator, admin.'],
     ['rules: { xyzzy: {} }', '`quorate config schema` lists them'],
+    ['receivers: [{ name: a, kind: slack, url: "https://a/${HOOK}" }]', 'its name as urlEnv'],
+    [cluster('user: "${USER:-a}"'), 'not substituted'],
+    [cluster('user: {{ user }}'), 'template'],
+    ['settings:\n\u00A0\u00A0retention: 7d', 'Line 2 has a no-break space'],
+    ['settings:\n  retention\u200B: 7d', 'invisible character'],
+    [cluster('mode: “operate”'), 'typographic quotes'],
+    ['clusters: &a [*a]', 'too many'],
     ['clusters:\n  name: a', 'Give a list'],
     ['clusters:\n  - redis://a', 'Give a mapping'],
     ['clusters:\n\t- name: a', 'Invalid YAML'],
@@ -159,6 +172,18 @@ setings: {}
   it.each(['utf8', 'utf16le'] as const)('keep their line after a byte order mark and CRLF, in %s', async (encoding) => {
     writeFileSync(file, '\uFEFFsettings:\r\n  retention: 7d\r\n  polInterval: 1s\r\n', encoding)
     expect(await loadConfig(file)).toMatchObject({ mistakes: [{ line: 3, column: 3, key: 'settings.polInterval' }] })
+  })
+
+  it.each([
+    ['nested more than', `clusters: ${'['.repeat(1e6)}`],
+    ['10,000 entries', `clusters: [${'a,'.repeat(10_001)}]`],
+    ['YAML tokens', `a: "${'a'.repeat(5e6)}"`],
+    ['Invalid YAML', `a: "${'\\q'.repeat(1e5)}"`],
+    ['800 more mistakes', Array.from({ length: 1_000 }, (_, i) => `key${i}: 1`).join('\n')],
+  ])('are bounded: %s', (message, text) => {
+    const found = mistakes(text)
+    expect(found.at(-1)).toContain(message)
+    expect(found.length).toBeLessThanOrEqual(201)
   })
 
   it('include an alias bomb', () => {

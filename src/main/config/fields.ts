@@ -33,6 +33,8 @@ export interface Secret {
 
 const FILE_BYTES_MAX = 1024 * 1024
 const PATH_CHARACTERS_MAX = 4_096
+/** Each of a fleet's clusters may have the same wrong reference, which would be compared with every name. */
+const SUGGESTED_FROM_MAX = 100
 const VARIABLE = /^[A-Za-z_]\w{0,255}$/
 
 /** Maps a value. `convert` returns an `Error` for a mistake. */
@@ -203,7 +205,7 @@ export const clusterReference = ({ clusterNames, isRequest }: Source) =>
         ? name
         : (clusterNames.get(nameKey(name)) ??
           new Error(
-            `No cluster named ${name} ${isRequest ? 'exists' : 'is declared'}.${suggestion(name, clusterNames.values())}`,
+            `No cluster named ${name} ${isRequest ? 'exists' : 'is declared'}.${suggestion(name, clusterNames.size > SUGGESTED_FROM_MAX ? [] : clusterNames.values())}`,
           )),
     ),
   )

@@ -40,5 +40,5 @@ export function jsonSchemaOf(keys: GenericSchema, withMarks = false): Spec {
 
 export function configJsonSchema(): string {
   const schema = jsonSchemaOf(configSchema({ directory: '/', environment: {}, clusterNames: null }))
-  return `${JSON.stringify({ title: 'quorate.yaml', ...schema }, null, 2)}\n`
+  return `${JSON.stringify({ title: 'quorate.yaml', ...schema, patternProperties: { '^x-': {} } }, null, 2)}\n`
 }

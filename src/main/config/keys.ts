@@ -9,6 +9,7 @@ interface Shape {
   readonly item?: Shape
   readonly value?: Shape
   readonly key?: unknown
+  readonly pipe?: readonly { readonly type: string; readonly requirement?: unknown }[]
   /** Schemas in a union or variant. */
   readonly options?: readonly unknown[]
   readonly entries?: Readonly<Record<string, Shape>>
@@ -45,6 +46,10 @@ function optionFor({ type, key, options: given = [] }: Shape, value: object): Sh
   })
 }
 
+/** One entry more shows that a list is too long, and the rest need no check. */
+const lengthMaxOf = ({ pipe = [] }: Shape): number =>
+  Math.min(...pipe.map((each) => (each.type === 'max_length' ? Number(each.requirement) : lengthMaxOf(each as Shape))))
+
 /** Returns a copy of the value without the keys that it reports. */
 export function withKnownKeys(
   shape: Shape,
@@ -61,7 +66,9 @@ export function withKnownKeys(
     return false
   }
   if (Array.isArray(value))
-    return item ? value.map((each, index) => withKnownKeys(item, each, report, [...path, index])) : value
+    return item
+      ? value.slice(0, lengthMaxOf(shape) + 1).map((each, index) => withKnownKeys(item, each, report, [...path, index]))
+      : value
   if (!isMapping(value) || (entries === undefined && type !== 'record')) return value
   const kept: [string, unknown][] = []
   for (const [key, each] of Object.entries(value)) {
@@ -73,7 +80,15 @@ export function withKnownKeys(
       name !== undefined &&
       [name, `${name}File`].find((other) => other !== key && other in value && other in entries)
     // A word without a value may be the rest of a secret that has a comma.
-    if (!child) report({ path: at, message: unknownKey(key, Object.keys(entries ?? {})), hidesKey: each === null })
+    if (!child)
+      report({
+        path: at,
+        // A suggestion is costly, and only the first findings are shown.
+        get message() {
+          return unknownKey(key, Object.keys(entries ?? {}))
+        },
+        hidesKey: each === null,
+      })
     else if (rival) report({ path: at, message: `Give ${rival} or ${key}, not both.` })
     else kept.push([key, withKnownKeys(child, each, report, at)])
   }

@@ -2,15 +2,18 @@
 import path from 'node:path'
 import { nameKey } from '../../core/base'
 import { readTextFile } from '../text-file'
+import { readYaml, type Yaml } from '../text-file/yaml'
 import type { Source } from './fields'
 import { isMapping } from './keys'
 import type { Finding, Mistake } from './mistakes'
 import { parseKeys } from './parse'
+import { placeholdersIn } from './placeholders'
 import { configSchema, type Config } from './schema'
 import { asUnavailable, markUnavailable, STAND_INS, withoutUnavailable, type Unavailable } from './unavailable'
 import { parseYaml } from './yaml'
 
 const FILE_BYTES_MAX = 8 * 1024 * 1024
+const MISTAKES_MAX = 200
 
 export type Loaded =
   | { readonly ok: true; readonly value: Config }
@@ -70,23 +73,26 @@ export function parseConfig(
   file: string,
   environment: Source['environment'],
   tolerates?: Tolerates,
+  yaml?: Yaml,
 ): Loaded {
-  const { value, mistakes, locate } = parseYaml(text)
+  const { value, mistakes, locate } = parseYaml(text, yaml)
   if (value === undefined) return { ok: false, mistakes }
   if (!isMapping(value))
     return {
       ok: false,
       mistakes: [locate({ path: [], message: 'The file must be a mapping, with keys such as clusters.' })],
     }
-  const duplicates = Object.entries(value).flatMap(([section, list]) => [...duplicateNames(section, list, locate)])
-  const { config, findings } = resolveConfig(value, file, environment, tolerates)
-  const all = [...mistakes, ...[...duplicates, ...findings].map(locate)]
-  return config !== undefined && all.length === 0
-    ? { ok: true, value: config }
-    : {
-        ok: false,
-        mistakes: all.sort((a, b) => Number(a.line) - Number(b.line) || Number(a.column) - Number(b.column)),
-      }
+  // As in Compose files, `x-` keys are the place for anchors.
+  const sections = Object.fromEntries(Object.entries(value).filter(([key]) => !key.startsWith('x-')))
+  const duplicates = Object.entries(sections).flatMap(([section, list]) => [...duplicateNames(section, list, locate)])
+  const { config, findings } = resolveConfig(sections, file, environment, tolerates)
+  const found = [...placeholdersIn(sections), ...duplicates, ...findings]
+  const all = [...mistakes, ...found.slice(0, MISTAKES_MAX).map(locate)].sort(
+    (a, b) => Number(a.line) - Number(b.line) || Number(a.column) - Number(b.column),
+  )
+  if (found.length > MISTAKES_MAX)
+    all.push(locate({ path: [], message: `${found.length - MISTAKES_MAX} more mistakes are not listed.` }))
+  return config !== undefined && all.length === 0 ? { ok: true, value: config } : { ok: false, mistakes: all }
 }
 
 export async function loadConfig(
@@ -95,7 +101,7 @@ export async function loadConfig(
   tolerates?: Tolerates,
 ): Promise<Loaded> {
   const read = await readTextFile(file, { bytesMax: FILE_BYTES_MAX })
-  if (read.ok) return parseConfig(read.value, path.resolve(file), environment, tolerates)
+  if (read.ok) return parseConfig(read.value, path.resolve(file), environment, tolerates, await readYaml(read.value))
   const { message, hint } = read.error
   return {
     ok: false,

@@ -21,6 +21,6 @@ export function parseKeys<Output>(
   const findings: Finding[] = []
   const known = withKnownKeys(schema, value, (finding) => findings.push(finding))
   const parsed = v.safeParse(schema, known, { message: issueMessage })
-  findings.push(...findingsOf(parsed.issues ?? []))
+  for (const finding of findingsOf(parsed.issues ?? [])) findings.push(finding)
   return parsed.success && findings.length === 0 ? { output: parsed.output, findings } : { findings }
 }

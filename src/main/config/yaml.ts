@@ -1,10 +1,20 @@
-/** Parses YAML, and finds the position of a key. */
-import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, visit, type YAMLError } from 'yaml'
+/** Words the mistakes of a YAML text, and finds the position of a key. */
+import { readYamlSync, type Yaml, type YamlProblem } from '../text-file/yaml'
 import { isPlainKey } from './keys'
 import type { Finding, KeyPath, Mistake } from './mistakes'
 
-/** Enough for every cluster to merge shared settings, and too few for an alias bomb. */
-const ALIASES_MAX = 50_000
+/** What wikis, word processors, input methods and templates leave in a line, and the eye passes over. */
+const LOOKALIKES: readonly (readonly [RegExp, string])[] = [
+  [/[\u00A0\u2007\u202F]/, 'a no-break space: replace it with a plain space'],
+  [/[\u2000-\u200A\u3000]/, 'a typographic or full-width space: replace it with a plain space'],
+  [/\p{Cf}/u, 'an invisible character, such as a zero-width space: type the line again'],
+  [/(^|[\s[{])[‘’“”„]/, 'typographic quotes: replace them with straight ones'],
+  [/^\s*[–—−•]/, 'a dash or bullet: a list takes the hyphen -'],
+  [/\w[：，]/, 'a full-width colon or comma: replace it with the ASCII one and a space'],
+  [/^(<{7}|={7}|>{7})/, 'the marker of a merge conflict'],
+  [/^```/, 'the fence of a Markdown code block: remove it'],
+]
+const LINE_CHARACTERS_MAX = 2_000
 
 export interface ParsedYaml {
   /** Undefined if the syntax is too broken to check the content. */
@@ -13,9 +23,8 @@ export interface ParsedYaml {
   readonly locate: (finding: Finding) => Mistake
 }
 
-function messageOf({ code, message }: YAMLError): string {
-  if (code === 'DUPLICATE_KEY') return 'This key is given twice.'
-  if (code === 'MULTIPLE_DOCS') return 'The file must have one YAML document.'
+function messageOf({ code, message }: YamlProblem): string {
+  if (code === 'DUPLICATE_KEY' || code === 'REFUSED') return message
   // What follows a colon quotes the file.
   return `Invalid YAML: ${message.replace(/(?<=\w): .*|(?<=escape sequence|reserved character|Unknown directive).*/s, '')}.`
 }
@@ -26,41 +35,31 @@ const formatKey = (path: KeyPath): string =>
     .join('')
     .replace(/^\./, '')
 
-export function parseYaml(text: string): ParsedYaml {
-  const lineCounter = new LineCounter()
-  const document = parseDocument(text, { lineCounter, merge: true, prettyErrors: false, logLevel: 'error' })
+export function parseYaml(text: string, { value, problems, lines, offsetOf }: Yaml = readYamlSync(text)): ParsedYaml {
+  const end = text.trimEnd().length
+  const lookalikeIn = (line: number): string => {
+    const written = text
+      .slice(lines.lineStarts[line - 1] ?? end, lines.lineStarts[line])
+      .slice(0, LINE_CHARACTERS_MAX)
+      .replace(/(^| )#.*/, '')
+    const found = LOOKALIKES.find(([pattern]) => pattern.test(written))
+    return found ? ` Line ${line} has ${found[1]}.` : ''
+  }
   const at = (offset: number, message: string, key = ''): Mistake => {
     // An unclosed bracket or quote is noticed after the last line.
-    const { line, col } = lineCounter.linePos(Math.min(offset, text.trimEnd().length))
-    return { line, column: col, key, message }
-  }
-  const locate = ({ path, message, hidesKey }: Finding): Mistake => {
-    let node: unknown = document.contents
-    let offset = document.contents?.range[0] ?? 0
-    for (const key of path) {
-      if (isAlias(node)) node = node.resolve(document)
-      const pair = isMap(node) ? node.items.find((each) => isScalar(each.key) && String(each.key.value) === key) : null
-      node = isSeq(node) ? node.items[Number(key)] : pair?.value
-      const start = pair?.key ?? node
-      if (isNode(start)) offset = start.range?.[0] ?? offset
+    const { line, col } = lines.linePos(Math.min(offset, end))
+    // A line that is no longer indented spoils its neighbours.
+    return {
+      line,
+      column: col,
+      key,
+      message: message + (lookalikeIn(line) || lookalikeIn(line + 1) || lookalikeIn(line - 1)),
     }
-    return at(offset, message, formatKey(hidesKey ? path.slice(0, -1) : path))
   }
-  const errors = [...document.errors, ...document.warnings]
-  const mistakes = errors.map((error) => at(error.pos[0], messageOf(error)))
-  if (errors.some(({ code }) => code !== 'DUPLICATE_KEY')) return { value: undefined, mistakes, locate }
-  try {
-    return { value: document.toJS({ maxAliasCount: ALIASES_MAX }) ?? {}, mistakes, locate }
-  } catch {
-    const before = mistakes.length
-    visit(document, {
-      Alias: (_key, alias) => {
-        if (!alias.resolve(document))
-          mistakes.push(at(alias.range?.[0] ?? 0, 'No anchor of this name precedes the alias.'))
-      },
-    })
-    if (mistakes.length === before)
-      mistakes.push(at(0, 'The aliases are too many, or merge something that is not a mapping.'))
-    return { value: undefined, mistakes, locate }
+  return {
+    value: value !== undefined && problems.every(({ code }) => code === 'DUPLICATE_KEY') ? (value ?? {}) : undefined,
+    mistakes: problems.map((problem) => at(problem.offset, messageOf(problem))),
+    locate: ({ path, message, hidesKey }) =>
+      at(offsetOf(path), message, formatKey(hidesKey ? path.slice(0, -1) : path)),
   }
 }

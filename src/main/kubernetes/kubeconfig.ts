@@ -102,25 +102,18 @@ const invalid = (message: string, hint = 'Correct the kubeconfig; `kubectl confi
 async function readConfigFile(file: string): Promise<Read<ConfigFile | null>> {
   const read = await readTextFile(file, { ...FILE_OPTIONS, name: `The kubeconfig ${file}` })
   if (!read.ok) return read.error.code === 'not-found' ? ok(null) : invalid(read.error.message)
-  const { parseDocument, LineCounter, isNode } = await import('yaml')
-  const lineCounter = new LineCounter()
-  const document = parseDocument(read.value, { lineCounter, merge: true, uniqueKeys: false })
-  const [error] = document.errors
-  if (error)
-    return invalid(`The kubeconfig ${file} is not valid YAML at line ${lineCounter.linePos(error.pos[0]).line}.`)
-  let content: unknown
-  try {
-    content = document.toJS()
-  } catch {
-    return invalid(`The kubeconfig ${file} has aliases that cannot be expanded.`)
+  const { value: content, problems, lines, offsetOf } = await (await import('../text-file/yaml')).readYaml(read.value)
+  if (content === undefined) {
+    const problem = problems.find(({ isWarning }) => !isWarning) ?? problems[0]
+    const cause = problem?.code === 'REFUSED' ? ` ${problem.message}` : ''
+    return invalid(
+      `The kubeconfig ${file} is not valid YAML at line ${lines.linePos(problem?.offset ?? 0).line}.${cause}`,
+    )
   }
-  const parsed = v.safeParse(fileSchema, content ?? {})
+  const parsed = v.safeParse(fileSchema, content ?? {}, { abortEarly: true })
   if (!parsed.success)
     return invalid(`The kubeconfig ${file} has an invalid value at ${v.getDotPath(parsed.issues[0]) ?? 'its top'}.`)
-  const execLineOf = (userIndex: number): number => {
-    const node = document.getIn(['users', userIndex, 'user', 'exec'], true)
-    return lineCounter.linePos((isNode(node) && node.range?.[0]) || 0).line
-  }
+  const execLineOf = (userIndex: number): number => lines.linePos(offsetOf(['users', userIndex, 'user', 'exec'])).line
   return ok({ ...parsed.output, file, execLineOf })
 }
 
