@@ -72,7 +72,7 @@ export function signInSettings({ server, oidc }: Pick<Config, 'server' | 'oidc'>
     sessionLifetimeMs: server?.sessionLifetime ?? SESSION_LIFETIME_MS,
     oidc: oidc
       ? {
-          clientAuthMethod: 'client_secret_basic',
+          groups: {},
           groupsClaim: 'groups',
           ...oidc,
           ca: oidc.caFile?.text,
