@@ -1,8 +1,9 @@
 // The parts of `npm run nightly`. Each is one entry of the ledger, or one for each of its engines.
 import { readdirSync, readFileSync } from 'node:fs'
 import { ensureCurrentEngines, requirePreviousEngines } from '../setup/engines.mjs'
+import { NEEDS, requireNeeds } from '../setup/packages.mjs'
 import { inRoot } from '../setup/places.mjs'
-import { ensureContainerRuntimes } from '../setup/unpacked.mjs'
+import { areRootTestsWanted, ensureContainerRuntimes } from '../setup/unpacked.mjs'
 import { AGREEMENT_REPORT } from './agreement.mjs'
 
 export const VITEST = inRoot('node_modules', 'vitest', 'vitest.mjs')
@@ -54,6 +55,14 @@ const PARTS = {
   disturbances: { argv: vitest('--project=nightly', 'disturbances'), env: {} },
   engines: byEngine('engines'),
   platforms: byEngine('platforms', { before: ensurePlatforms }),
+  container: {
+    argv: vitest('--project=nightly', 'test/nightly/container'),
+    env: {},
+    before: async () => {
+      await ensureCurrentEngines(['kubernetes-helm', 'kubernetes-server'])
+      if (areRootTestsWanted()) await requireNeeds(NEEDS.image, 'Building the image')
+    },
+  },
   routing: { argv: vitest('--project=nightly', 'test/nightly/routing'), env: {} },
   service: { argv: vitest('--project=nightly', 'test/nightly/service'), env: {} },
   functions: { argv: vitest('--project=nightly', 'test/nightly/functions'), env: {} },

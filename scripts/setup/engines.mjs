@@ -35,6 +35,7 @@ export const CURRENT_VERSIONS = {
   'mysql-server': '9.6.0',
   'kubernetes-server': '1.34.3',
   'kubernetes-client': '1.34.3',
+  'kubernetes-helm': '4.2.0',
   postgresql: '18.6',
   'redis-server': '8.8.0',
   'valkey-server': '9.1.0',

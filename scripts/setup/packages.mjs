@@ -65,6 +65,7 @@ export const NEEDS = {
   unpack: UNPACK,
   compile: COMPILE,
   deb: DEB,
+  image: [command('buildah', 'buildah'), command('debootstrap', 'debootstrap')],
   quickTests: QUICK_TESTS,
   tests: TESTS,
 }

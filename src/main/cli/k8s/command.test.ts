@@ -45,3 +45,11 @@ test.each<[Partial<DrainGuardSetup>, string | undefined, string]>([
 ])('a setup that cannot work gets a remedy (%#)', async (setup, context, said) => {
   expect(await textOf(setup, {}, context)).toContain(said)
 })
+
+test('a server in a pod is reached by its Service', async () => {
+  const serverUrl = 'https://quorate.ops.svc.cluster.local:8443/'
+  expect(await textOf({ serverUrl })).toContain('Give --service')
+  expect(await textOf({ serverUrl }, { service: { namespace: 'ops', name: 'quorate', port: 8443 } })).toMatch(
+    /service:\n +namespace: ops\n +name: quorate\n +port: 8443\n +path: \/drain-guard\/4b4559\n/,
+  )
+})

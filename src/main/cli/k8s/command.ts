@@ -8,7 +8,7 @@ import { readTextFile } from '../../text-file'
 import { historyCommand, withHistory } from '../alerts/history-access'
 import { EXIT } from '../exit-codes'
 import { printed, type Finish } from '../outcome'
-import { rbacObjects, webhookObject, type Account, type Webhook } from './manifest'
+import { rbacObjects, webhookObject, type Account, type Service, type Webhook } from './manifest'
 
 const PEM_BYTES_MAX = 256 * 1024
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
@@ -19,6 +19,7 @@ export interface ManifestFlags {
   readonly namespace?: readonly string[]
   readonly serviceAccount?: Account
   readonly url?: string
+  readonly service?: Service
   readonly caFile?: string
   readonly failurePolicy: Webhook['failurePolicy']
 }
@@ -33,6 +34,12 @@ function parseAccount(text: string): Account {
   if (more.length > 0 || ![namespace, ...name.split('.')].every((each) => LABEL.test(each)))
     throw new InvalidArgumentError('Give NAMESPACE/NAME, such as monitoring/quorate.')
   return { namespace, name }
+}
+
+function parseService(text: string): Service {
+  const [, name = '', port = '443'] = /^(.*?)(?::(\d+))?$/.exec(text) ?? []
+  if (Number(port) < 1 || Number(port) > 65_535) throw new InvalidArgumentError('A port is from 1 to 65535.')
+  return { ...parseAccount(name), port: Number(port) }
 }
 
 function parseUrl(text: string): string {
@@ -67,6 +74,14 @@ async function readAuthority(file: string): Promise<Result<string>> {
     : ok(`${certificates.join('\n')}\n`)
 }
 
+/** Each segment of a Service's path must be a DNS name, so the key is spelled in hexadecimal. */
+const servicePathOf = (path: string): string =>
+  path.slice(1).replace(/[^/]+$/, (key) =>
+    Buffer.from(key)
+      .toString('hex')
+      .replace(/.{200}(?=.)/g, '$&/'),
+  )
+
 async function webhookOf(guarded: GuardedContext, base: string | null, flags: ManifestFlags): Promise<Result<object>> {
   if (guarded.path === null || base === null)
     return fail(
@@ -74,12 +89,20 @@ async function webhookOf(guarded: GuardedContext, base: string | null, flags: Ma
       'The drain guard is off, or its server does not run.',
       'Add the section drainGuard to the file of `quorate serve --config`, and ask that server. Or use --only rbac.',
     )
-  if (!base.startsWith('https:'))
+  const { service } = flags
+  const { href: url, hostname } = new URL(guarded.path, base)
+  if (!service && /\.svc\.?$|\.svc\.(.+\.)?local\.?$/.test(hostname))
+    return fail(
+      'usage',
+      `The API server does not resolve ${hostname}, a name inside its cluster.`,
+      'Give --service NAMESPACE/NAME:PORT.',
+    )
+  if (!service && !base.startsWith('https:'))
     return fail('usage', `Kubernetes calls webhooks only over HTTPS, not at ${base}.`, 'Set server.tls, or give --url.')
   const authority = flags.caFile === undefined ? ok(null) : await readAuthority(flags.caFile)
   if (!authority.ok) return authority
-  const url = new URL(guarded.path, base).href
-  return ok(webhookObject({ ...guarded, url, authority: authority.value, failurePolicy: flags.failurePolicy }))
+  const target = service ? { service: { ...service, path: servicePathOf(guarded.path) } } : { url }
+  return ok(webhookObject({ ...guarded, target, authority: authority.value, failurePolicy: flags.failurePolicy }))
 }
 
 export async function manifestOf(
@@ -113,6 +136,11 @@ export const k8sCommand = (dataDirectory: string, finish: Finish): Command =>
       .option('--namespace <name>', 'a namespace besides those with attached clusters; repeatable', addNamespace)
       .option('--service-account <namespace/name>', 'who gets the rights (default: default/quorate)', parseAccount)
       .option('--url <url>', "the server's address, as the API server reaches it (default: server.url)", parseUrl)
+      .addOption(
+        new Option('--service <namespace/name:port>', 'its Service, if the server runs in a pod (default port: 443)')
+          .argParser(parseService)
+          .conflicts('url'),
+      )
       .option('--ca-file <file>', "the authority of the server's certificate, unless it is a public one")
       .addOption(
         new Option('--failure-policy <policy>', 'whether evictions pass or wait while the guard cannot be reached')

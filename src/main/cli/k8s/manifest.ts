@@ -11,10 +11,14 @@ export interface Account {
   readonly name: string
 }
 
+export interface Service extends Account {
+  readonly port: number
+}
+
 export interface Webhook {
   readonly context: string
   readonly namespaces: readonly string[]
-  readonly url: string
+  readonly target: { readonly url: string } | { readonly service: Service & { readonly path: string } }
   /** PEM text. Null: the API server's own roots. */
   readonly authority: string | null
   readonly failurePolicy: 'Ignore' | 'Fail'
@@ -50,7 +54,7 @@ export const rbacObjects = (account: Account, namespaces: readonly string[]): ob
 ]
 
 /** It has no `objectSelector`: an Eviction lacks its pod's labels, so none would match. */
-export const webhookObject = ({ context, namespaces, url, authority, failurePolicy }: Webhook): object => ({
+export const webhookObject = ({ context, namespaces, target, authority, failurePolicy }: Webhook): object => ({
   apiVersion: 'admissionregistration.k8s.io/v1',
   kind: 'ValidatingWebhookConfiguration',
   // Two contexts may name one Kubernetes cluster.
@@ -59,7 +63,7 @@ export const webhookObject = ({ context, namespaces, url, authority, failurePoli
     {
       name: `drain-guard.${NAME}.internal`,
       admissionReviewVersions: ['v1'],
-      clientConfig: { url, ...(authority !== null && { caBundle: Buffer.from(authority).toString('base64') }) },
+      clientConfig: { ...target, ...(authority !== null && { caBundle: Buffer.from(authority).toString('base64') }) },
       rules: [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods/eviction'] }],
       namespaceSelector: {
         matchExpressions: [{ key: 'kubernetes.io/metadata.name', operator: 'In', values: namespaces }],

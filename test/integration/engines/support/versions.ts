@@ -2,6 +2,7 @@ import { currentPrograms } from '../../../../scripts/setup/engines.mjs'
 
 type Package =
   | 'kubernetes-client'
+  | 'kubernetes-helm'
   | 'kubernetes-server'
   | 'mongodb'
   | 'mysql-server'
