@@ -22,9 +22,13 @@ export function advanceDerivationState(
   const ranking = groupRankingOf(moment, thresholds, prior)
   if (ranking === null) {
     const groupId = onlyGroupId(moment)
-    const { respondedAtMs, linked } = prior
+    const { respondedAtMs, failedAtMs, linked } = prior
     return {
-      ...advanceGroupState({ ...stateOfOnlyGroup(prior, groupId), respondedAtMs, linked }, moment, thresholds),
+      ...advanceGroupState(
+        { ...stateOfOnlyGroup(prior, groupId), respondedAtMs, failedAtMs, linked },
+        moment,
+        thresholds,
+      ),
       groupId,
       ranking,
       groups: INITIAL_DERIVATION_STATE.groups,

@@ -23,6 +23,8 @@ export interface LagPoint {
 export interface DerivationState extends DataLossState, StartTimes {
   /** When each member last responded. */
   readonly respondedAtMs: ReadonlyMap<string, number>
+  /** The first failed poll of each member that has not responded since. */
+  readonly failedAtMs: ReadonlyMap<string, number>
   /** When a quorum was last seen; null if never. */
   readonly quorumAtMs: number | null
   /** The last state in which the write status was known; null if there was none. */
@@ -51,6 +53,7 @@ export const linkKey = (fromId: string, toId: string): string => `${fromId}>${to
 
 export const INITIAL_DERIVATION_STATE: DerivationState = {
   respondedAtMs: new Map(),
+  failedAtMs: new Map(),
   linked: new Set(),
   quorumAtMs: null,
   lastSeen: null,
@@ -103,6 +106,13 @@ function withResponseTimes(
   return respondedAtMs
 }
 
+function withFailureTimes(known: DerivationState['failedAtMs'], moment: ClusterMoment): DerivationState['failedAtMs'] {
+  const failed = moment.observations.filter(({ reachability }) => reachability !== 'ok')
+  return failed.length + known.size === 0
+    ? known
+    : new Map(failed.map(({ nodeId, atMs }) => [nodeId, known.get(nodeId) ?? atMs]))
+}
+
 /** Returns the state for the only group of a cluster. */
 export function stateOfOnlyGroup(prior: DerivationState, groupId: string): DerivationState {
   const isSameGroup = prior.ranking === null && [groupId, ''].includes(prior.groupId)
@@ -115,7 +125,7 @@ export function stateOfRow(
   { groupId, everLed, known }: GroupRow,
   thresholds: Thresholds,
 ): DerivationState {
-  const { ranking, respondedAtMs } = prior
+  const { ranking, respondedAtMs, failedAtMs } = prior
   const was = prior.groups.has(groupId) ? undefined : ranking?.table.rows.get(groupId)
   const own =
     ranking && was
@@ -126,6 +136,7 @@ export function stateOfRow(
     ...known,
     everLed: own.everLed || everLed,
     respondedAtMs,
+    failedAtMs,
     ranking: null,
     groups: INITIAL_DERIVATION_STATE.groups,
   }
@@ -155,6 +166,7 @@ export function advanceGroupState(
     ...prior,
     ...known,
     respondedAtMs: withResponseTimes(prior.respondedAtMs, moment),
+    failedAtMs: withFailureTimes(prior.failedAtMs, moment),
     linked: extendLinked(prior.linked, moment),
     quorumAtMs: groupState.quorum ? moment.atMs : prior.quorumAtMs,
     ...startTimesOf(groupState, state, prior),

@@ -33,7 +33,7 @@ describe('the state in words', () => {
     [
       'one is silent',
       momentOf([responding('n1'), leader('n2'), unreachable('n3')]),
-      'Writes go on. n2 leads (term 7). n3 is unreachable for 12 s; losing one more stops writes.',
+      'Writes go on. n2 leads (term 7). n3 is unreachable; losing one more stops writes.',
       [quorate(NOW - 12_000)],
     ],
     [
@@ -78,7 +78,7 @@ describe('the state in words', () => {
         unreachable('n2', 'refused'),
         unreachable('n3'),
       ]),
-      'Writes have stopped for 48 s. 1 of 3 voters responds. n2, n3 are not responding for 49 s.',
+      'Writes have stopped for 48 s. 1 of 3 voters responds. n2, n3 are not responding for 48 s.',
       [
         quorate(NOW - 49_000),
         momentOf(

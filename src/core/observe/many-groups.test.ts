@@ -68,14 +68,14 @@ describe('4,180 queues on three brokers', () => {
     expect(told(killed, [calm])).toEqual([
       'no-quorum',
       'needs-you',
-      'Writes go on for 2,787 of 4,180 queues. 1,393 of 4,180 queues accept no writes (q2, q5, q8, …). 2,787 of 4,180 queues cannot lose another member. mq3 refuses connections for 100 ms.',
+      'Writes go on for 2,787 of 4,180 queues. 1,393 of 4,180 queues accept no writes (q2, q5, q8, …). 2,787 of 4,180 queues cannot lose another member. mq3 refuses connections.',
       'no-leader@groups',
       'node-failed:mq3',
     ])
     expect(told(after, [calm, killed])).toEqual([
       'at-risk',
       'needs-you',
-      'Writes go on. 4,180 of 4,180 queues cannot lose another member. mq3 refuses connections for 2 s.',
+      'Writes go on. 4,180 of 4,180 queues cannot lose another member. mq3 refuses connections for 1.9 s.',
       'node-failed:mq3',
     ])
     expect(told(calm, [calm, killed, after])).toEqual(told(calm))
@@ -247,7 +247,7 @@ test('shards: each member has its role, and one shard stops alone', () => {
   expect(told(lost, [calm]).slice(0, 3)).toEqual([
     'no-quorum',
     'needs-you',
-    'Writes go on for 2 of 3 shards. 1 of 3 shards accepts no writes (c). c1, c2 refuse connections for 0 ms.',
+    'Writes go on for 2 of 3 shards. 1 of 3 shards accepts no writes (c). c1, c2 refuse connections.',
   ])
 })
 

@@ -45,7 +45,7 @@ describe('a leader dies', () => {
   test('three answers, one issue, and an election that is no loss of the quorum', () => {
     const found = last(...story, at(120_000, elected))
     expect(renderMessage(found.sentence)).toBe(
-      `Writes go on. n3 leads since ${formatTimeOfDay(NOW + 428)} (term 8). n2 refuses connections for 2 min; losing one more stops writes.`,
+      `Writes go on. n3 leads since ${formatTimeOfDay(NOW + 428)} (term 8). n2 refuses connections for 119 s; losing one more stops writes.`,
     )
     expect(found).toMatchObject({ need: 'needs-you', issues: [{ key: 'node-failed:n2' }] })
     expect(told(...story).filter((line) => /critical|Quorum|no leader/.test(line))).toEqual([

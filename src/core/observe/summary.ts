@@ -154,9 +154,11 @@ function unreachableClauseWithDuration(
   unreachable: readonly MemberState[],
 ): LocalizedMessage {
   const who = unreachableClause(groupState, unreachable)
-  const forMs =
-    groupState.nowMs - Math.max(...unreachable.map(({ id }) => prior.respondedAtMs.get(id) ?? Number.POSITIVE_INFINITY))
-  return forMs < 0 || who.key === 'trouble.damaged'
+  // A member may have worked until just before its first failed poll. One that never responded has no known start.
+  const sinceMs = ({ id, observation }: MemberState): number =>
+    prior.respondedAtMs.has(id) ? (prior.failedAtMs.get(id) ?? observation?.atMs ?? Infinity) : Infinity
+  const forMs = groupState.nowMs - Math.max(...unreachable.map(sinceMs))
+  return forMs <= 0 || who.key === 'trouble.damaged'
     ? who
     : message('trouble.lasting', { ...who.parameters, whoKey: who.key, forMs })
 }

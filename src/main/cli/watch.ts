@@ -38,8 +38,11 @@ const changeKey = ({ state, writes, need, margin, sentence, totals }: ClusterDer
     margin.voters,
     margin.answering,
     ...(sentence.rest ?? [sentence]).map(({ key, parameters }) => [
-      key,
-      Object.entries(parameters).filter(([name, each]) => typeof each === 'string' && name !== 'value'),
+      key === 'trouble.lasting' ? parameters['whoKey'] : key,
+      Object.entries(parameters).filter(
+        ([name, each]) =>
+          typeof each === 'string' && name !== 'value' && (name !== 'whoKey' || key !== 'trouble.lasting'),
+      ),
     ]),
   ])
 
