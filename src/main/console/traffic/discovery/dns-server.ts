@@ -1,11 +1,11 @@
 /** An authoritative DNS server over UDP and TCP. It forwards nothing. */
-import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
-import { createServer, isIP, type Socket } from 'node:net'
+import { createServer, type Socket } from 'node:net'
 import packets, { type Answer as DnsRecord, type DecodedPacket } from 'dns-packet'
 import type { HostPort } from '../../../../contract/discovery'
 import { listenError, type Directory, type RunningPublisher } from './directory'
 import { RCODE, Zone, type ZoneReply } from './dns-zone'
+import { UdpServer } from './udp-server'
 
 const HEADER_BYTES = 12
 const RESPONSE_FLAG = 0x8000
@@ -102,11 +102,7 @@ async function serveConnection(zone: Zone, socket: Socket): Promise<void> {
 /** Rejects with a message for the user if either port cannot be opened. */
 export async function startDns(address: HostPort, directory: Directory): Promise<RunningPublisher> {
   const [zone, connections] = [new Zone(directory), new Set<Socket>()]
-  const udp = createSocket(isIP(address.host) === 6 ? 'udp6' : 'udp4', (message, peer) => {
-    void respond(zone, message, true).then((response) => {
-      if (response !== null && isOpen && peer.port > 0) udp.send(response, peer.port, peer.address, () => undefined)
-    })
-  })
+  const udp = new UdpServer(address, (message) => respond(zone, message, true))
   const tcp = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
     const [oldest] = connections
     if (oldest && connections.size >= CONNECTIONS_MAX && connections.delete(oldest)) oldest.destroy()
@@ -115,19 +111,14 @@ export async function startDns(address: HostPort, directory: Directory): Promise
     socket.setTimeout(IDLE_TIMEOUT_MS, end).on('error', end)
     serveConnection(zone, socket).then(end, end)
   })
-  let isOpen = true
   const close = async (): Promise<void> => {
-    isOpen = false
     for (const socket of connections) socket.destroy()
-    await Promise.all([
-      new Promise((resolve) => tcp.close(resolve)),
-      new Promise<void>((resolve) => udp.close(resolve)),
-    ])
+    await Promise.all([new Promise((resolve) => tcp.close(resolve)), udp.close()])
   }
-  for (const each of [udp, tcp]) each.on('error', () => undefined)
+  tcp.on('error', () => undefined)
   try {
     await once(tcp.listen({ ...address, exclusive: true }), 'listening')
-    await once(udp.bind({ address: address.host, port: address.port, exclusive: true }), 'listening')
+    await udp.listen()
   } catch (error) {
     await close()
     throw listenError(address, error as NodeJS.ErrnoException)
