@@ -15,10 +15,15 @@ const MATCHER = String.raw`\s*[a-zA-Z_]\w*\s*(=|!=|=~|!~)\s*"([^"\\\p{Cc}]|\\[^\
 /** Label matchers, with or without braces. No other PromQL is accepted. */
 export const LABEL_SELECTOR = new RegExp(String.raw`^(|${MATCHER}(,${MATCHER})*|\{${MATCHER}(,${MATCHER})*\})$`, 'u')
 
+/** Several tenants are joined by `|`. */
+export const TENANT = /^[\w!.*'()|-]{1,1000}$/
+
 export const prometheusSourceSchema = v.object({
   url: marked(v.pipe(v.string(), v.regex(PROMETHEUS_URL), v.url()), 'address'),
   /** Distinguishes this cluster from others in the same Prometheus. */
   selector: marked(v.pipe(v.string(), v.maxLength(1_000), v.regex(LABEL_SELECTOR)), 'text'),
+  /** Sent as X-Scope-OrgID, for Mimir and Cortex. */
+  tenant: v.exactOptional(marked(v.pipe(v.string(), v.regex(TENANT)), 'text')),
   /** True to connect through the cluster's SSH host, where the address is resolved. */
   isThroughHost: v.boolean(),
   /** With a user, the secret is a password. If empty, the secret is a bearer token. */

@@ -26,6 +26,9 @@ const responseSchema = v.variant('status', [
   v.object({ status: v.literal('error'), error: v.string() }),
   v.object({
     status: v.literal('success'),
+    warnings: v.nullish(v.array(v.string()), []),
+    /** VictoriaMetrics. */
+    isPartial: v.optional(v.boolean()),
     data: v.object({
       result: v.pipe(
         v.array(
@@ -82,6 +85,7 @@ export class PrometheusClient {
   /** Never rejects. */
   async queryRange(query: string, fromMs: number, toMs: number, stepMs: number): Promise<Rows> {
     const { host, pathname, protocol } = this.#url
+    const { tenant } = this.#source
     const seconds = (ms: number): string => String(ms / 1_000)
     const parameters = new URLSearchParams({
       query,
@@ -101,7 +105,7 @@ export class PrometheusClient {
     try {
       return await (this.#origin ??= this.#open(tls.value?.ca ?? undefined)).request(
         `${pathname.replace(/\/+$/, '')}/api/v1/query_range?${parameters.toString()}`,
-        { headers: { 'accept-encoding': 'gzip', ...this.#login() } },
+        { headers: { 'accept-encoding': 'gzip', ...this.#login(), ...(tenant && { 'x-scope-orgid': tenant }) } },
         async (response) =>
           this.#parseResponse(response.statusCode ?? 0, String(await readBody(response, LIMITS.answerBytesMax))),
       )
@@ -160,7 +164,9 @@ export class PrometheusClient {
       return fail(
         'prometheus-refused',
         `${host} refuses the login (status ${status}).`,
-        'Check the token, or the user and the password.',
+        /no org id/i.test(text)
+          ? 'Name the tenant, which is sent as X-Scope-OrgID.'
+          : 'Check the token, or the user and the password.',
       )
     const parsed = v.safeParse(parsedSchema, text, { abortEarly: true })
     if (!parsed.success)
@@ -169,14 +175,22 @@ export class PrometheusClient {
         `${host} does not respond as Prometheus does (status ${status}).`,
         'Specify the address of its web page, with the path if it has one.',
       )
-    if (parsed.output.status === 'error') {
-      const errorText = this.#secret === '' ? parsed.output.error : parsed.output.error.replaceAll(this.#secret, '…')
+    const shown = (said: string): string =>
+      (this.#secret === '' ? said : said.replaceAll(this.#secret, '…')).slice(0, LIMITS.textCharactersMax)
+    if (parsed.output.status === 'error')
       return fail(
         'prometheus-strange',
-        `${host} reports: ${errorText.slice(0, LIMITS.textCharactersMax)}`,
+        `${host} reports: ${shown(parsed.output.error)}`,
         'Check the label selector, or choose a shorter time.',
       )
-    }
+    // A sum over a part of the series would be a wrong value. Remarks on a query's style leave its result whole.
+    const warning = parsed.output.warnings.find((each) => !each.startsWith('PromQL info'))
+    if (warning !== undefined || parsed.output.isPartial)
+      return fail(
+        'prometheus-strange',
+        `The response of ${host} may be partial, and is not shown: ${shown(warning ?? 'a storage node is missing')}`,
+        'Check the stores that it queries.',
+      )
     return ok(
       parsed.output.data.result.map(({ metric, values }) => ({
         labels: metric,

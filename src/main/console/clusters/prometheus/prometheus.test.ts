@@ -190,3 +190,12 @@ it('lets neither a selector nor the name of a member write PromQL', () => {
     }),
   ).toBe(String.raw`group by (job, instance, name) (who{job="x",name=~"a|\"\\.\\*"})`)
 })
+
+it('sends the tenant, and does not take a partial response for a whole one', async () => {
+  const { prometheus, source, series } = await named((response) => {
+    const warnings = [`a store of ${String(response.req.headers['x-scope-orgid'])} is down`]
+    response.end(JSON.stringify({ status: 'success', warnings, data: { result: [] } }))
+  })
+  await prometheus.handlers['prometheus.set']({ clusterId: 'c1', source: { ...source, tenant: 'shop' }, secret: '' })
+  expect((await series()).failure?.message).toMatch(/partial.*a store of shop is down/)
+})

@@ -6,7 +6,7 @@ import { RULE_SET_NAMES } from '../../../../contract/health'
 import { marked } from '../../../../contract/marks'
 import { managerSettingSchema, MODES, serviceSchema, type NewLogin } from '../../../../contract/operation-settings'
 import { domainName } from '../../../../contract/placement'
-import { LABEL_SELECTOR, PROMETHEUS_URL, prometheusSourceSchema } from '../../../../contract/prometheus'
+import { LABEL_SELECTOR, PROMETHEUS_URL, prometheusSourceSchema, TENANT } from '../../../../contract/prometheus'
 import { nameKey } from '../../../../core/base'
 import { isEngineRule } from '../../../../core/observe'
 import { engineOf } from '../../engines/driver-table'
@@ -120,6 +120,10 @@ const prometheus = (source: Source) =>
         ),
         'Label matchers that tell this cluster from others.',
       ),
+      tenant: optional(
+        v.pipe(marked(v.string(), 'text'), v.regex(TENANT, 'Give the id of a tenant, or several joined by |.')),
+        'The tenant in Mimir or Cortex, sent as X-Scope-OrgID.',
+      ),
       throughHost: optional(marked(v.boolean(), 'address'), "Connects through the cluster's SSH host."),
       user: optional(
         v.pipe(
@@ -138,8 +142,15 @@ const prometheus = (source: Source) =>
         'The certificate authority as PEM text.',
       ),
     }),
-    v.transform(({ url, selector = '', throughHost = false, user = '', caFile, ...keys }) => ({
-      source: { url, selector, isThroughHost: throughHost, user, ca: caFile?.path ?? keys.ca ?? '' },
+    v.transform(({ url, selector = '', throughHost = false, user = '', tenant, caFile, ...keys }) => ({
+      source: {
+        url,
+        selector,
+        isThroughHost: throughHost,
+        user,
+        ca: caFile?.path ?? keys.ca ?? '',
+        ...(tenant && { tenant }),
+      },
       secret: secretOf(keys, 'secret') ?? '',
       secretFile: secretIn(keys, 'secret')?.file,
     })),

@@ -119,6 +119,7 @@ export function specOf(cluster: ClusterEntry, clusters: Pick<Clusters, 'nameOf'>
       compact({
         url: prometheus.source.url,
         selector: prometheus.source.selector || null,
+        tenant: prometheus.source.tenant,
         throughHost: prometheus.source.isThroughHost || null,
         user: prometheus.source.user || null,
         ...secret('secret', prometheus),
