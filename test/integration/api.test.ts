@@ -267,6 +267,7 @@ it.each<[string, string, unknown, number]>([
   ['PUT', '/silences', {}, 405],
   ['POST', '/silences', '{', 400],
   ['POST', '/silences', [], 400],
+  ['POST', '/silences', { reason: 'mistyped', for: '1h', members: ['n99'] }, 400],
   ['POST', '/silences', { reason: 'no end' }, 400],
   ['POST', '/silences', { reason: 'mistyped', for: '1h', clusterId: 'a' }, 400],
   ['POST', '/silences', { reason: 'x'.repeat(70_000), for: '1h' }, 413],

@@ -177,7 +177,10 @@ export const ALERT_ROUTES = [
       untilMs: v.exactOptional(timeMs),
       fromMs: v.exactOptional(described(timeMs, 'Default: now.')),
       cluster: v.exactOptional(clusterField),
-      members: v.optional(described(silenceSchema.entries.members, 'Exact ids or names.'), []),
+      members: v.optional(
+        described(silenceSchema.entries.members, 'Ids or names. One that no observed member has is refused.'),
+        [],
+      ),
       rule: v.optional(described(silenceSchema.entries.rule, 'The code of an alert rule.'), null),
     },
     status: 201,

@@ -1,7 +1,7 @@
 /** What the calls on resources do with rules and silences. */
 import type { AlertRule } from '../../../../contract/health'
 import type { Silence } from '../../../../contract/silences'
-import { diff, fail, filterByName, ok, type Result } from '../../../../core/base'
+import { diff, fail, ok, type Result } from '../../../../core/base'
 import type { Clusters, Controller } from '../../platform/resources'
 import type { Health } from './health'
 import type { RuleRegistry } from './rule-registry'
@@ -62,34 +62,12 @@ export function ruleController(
   }
 }
 
-/** Returns the names as the members spell them. A mistyped one would silence nothing, and go unnoticed. */
-function spelled(health: Health, clusterId: string | null, given: readonly string[]): Result<readonly string[]> {
-  const known = clusterId === null ? [] : health.membersOf(clusterId)
-  if (known.length === 0) return ok(given)
-  const names = known.flatMap(({ id, name }) => [id, name])
-  const found = given.map((member) => filterByName(names, member, (name) => [name]))
-  const missing = given.filter((_, index) => found[index]?.length === 0).join(', ')
-  return missing === ''
-    ? ok([...new Set(found.flat())])
-    : fail(
-        'invalid-input',
-        `The cluster has no member ${missing}.`,
-        `There are: ${known.map(({ name }) => name).join(', ')}.`,
-      )
-}
-
 export const silenceController = (health: Health, clusters: Clusters): Partial<Controller<SilenceSpec, Silence>> => ({
   all: () => health.silences.unexpired(),
-  put(
-    { cluster = null, members = [], rule = null, reason, from = null, until, enabled = true },
-    previous,
-    { caller, changes },
-  ) {
+  put({ cluster = null, members = [], rule = null, reason, from = null, until, enabled = true }, previous, { caller }) {
     const scope = scopeOf(clusters, cluster)
     if (!scope.ok) return scope
-    const named = 'members' in changes || 'cluster' in changes ? spelled(health, scope.value, members) : ok(members)
-    if (!named.ok) return named
-    const wanted = { clusterId: scope.value, members: named.value, rule, reason, fromMs: from, untilMs: until, enabled }
+    const wanted = { clusterId: scope.value, members, rule, reason, fromMs: from, untilMs: until, enabled }
     const saved = health.silence(wanted, previous, caller.name)
     return saved.ok ? ok({ entry: saved.value }) : saved
   },

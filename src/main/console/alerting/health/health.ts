@@ -10,7 +10,7 @@ import {
   type healthContract,
 } from '../../../../contract/health'
 import { silenceEndMs, type Silence, type silencesContract } from '../../../../contract/silences'
-import { diff, fail, ok, type Result } from '../../../../core/base'
+import { diff, fail, filterByName, ok, type Result } from '../../../../core/base'
 import {
   DEFAULT_THRESHOLDS,
   sharedRule,
@@ -366,7 +366,36 @@ export class Health {
   silence(wanted: WantedSilence, previous: Silence | undefined, by?: string): Result<Silence, CommonErrorCode> {
     if (wanted.rule !== null && !this.rules.rulesFor(null).has(wanted.rule))
       return noSuchRule(wanted.rule, this.rules.rulesFor(wanted.clusterId).values())
-    return this.rejectUnknownCluster(wanted.clusterId) ?? this.silences.put(wanted, previous, by)
+    const members = this.rejectUnknownCluster(wanted.clusterId) ?? this.spelled(wanted, previous)
+    return members.ok ? this.silences.put({ ...wanted, members: members.value }, previous, by) : members
+  }
+
+  /** Returns the names as the members spell them. A mistyped one would silence nothing, and go unnoticed. */
+  private spelled(
+    { clusterId, members }: WantedSilence,
+    previous?: Silence,
+  ): Result<readonly string[], 'invalid-input'> {
+    const known = clusterId === null ? [...this.members.values()].flat() : this.membersOf(clusterId)
+    if (known.length === 0) return ok(members)
+    // A member that has left may still have an alert, or be in the silence that is changed.
+    const names = [
+      ...[...known, ...this.open(clusterId ?? undefined).flatMap(alertMembersOf)].flatMap(({ id, name }) => [id, name]),
+      ...(previous?.clusterId === clusterId ? previous.members : []),
+    ]
+    const found = members.map((member) => filterByName(names, member, (name) => [name]))
+    const missing = members.filter((_, index) => found[index]?.length === 0).join(', ')
+    if (missing === '') return ok([...new Set(found.flat())])
+    return clusterId === null
+      ? fail(
+          'invalid-input',
+          `No observed cluster has a member ${missing}.`,
+          'Check the spelling, or name its cluster.',
+        )
+      : fail(
+          'invalid-input',
+          `The cluster has no member ${missing}.`,
+          `There are: ${known.map(({ name }) => name).join(', ')}.`,
+        )
   }
 
   /** Empty until the cluster is observed. */
@@ -420,7 +449,7 @@ export class Health {
   }
 
   private resolveMembers(clusterId: string, ids: readonly string[]): AlertMember[] {
-    const known = this.members.get(clusterId) ?? this.open(clusterId).flatMap(alertMembersOf)
+    const known = this.members.get(clusterId) ?? this.open(clusterId ?? undefined).flatMap(alertMembersOf)
     return ids.map((id) => ({ id, name: known.find((each) => each.id === id)?.name ?? id }))
   }
 
