@@ -21,6 +21,8 @@ export const approvalSchema = v.object({
   digest: v.nullable(v.string()),
   expiresAtMs: timeMs,
   approvedBy: v.nullable(v.string()),
+  /** The ids of the tokens that entitled the approver, if any did. An unused approval ends with the last of them. */
+  tokenIds: v.exactOptional(v.array(v.string())),
 })
 export type Approval = Readonly<v.InferOutput<typeof approvalSchema>>
 

@@ -215,6 +215,10 @@ it('a cluster that requires approval is changed only by two people', async () =>
   const [approved, other] = [await plan(), await plan()]
   expect(codeOf(await kimAgain.call('approvals.approve', { id: approved }))).toBe('forbidden')
   expect(await apply(approved)).toBe('approval-needed')
+  value(await (await signIn(running, 'max', 'operator')).call('approvals.approve', { id: approved }))
+  value(await kim.call('tokens.revoke', { name: 'max' }))
+  await signIn(running, 'max', 'operator')
+  expect(await apply(approved)).toBe('approval-needed')
   expect(value(await operator.call('approvals.approve', { id: approved })).approvedBy).toBe('lee')
   expect([await apply(earlier), await apply(other)]).toEqual(['approval-needed', 'approval-needed'])
 

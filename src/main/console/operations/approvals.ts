@@ -24,15 +24,23 @@ export interface ApprovalList {
   onChange?(listener: () => void): unknown
 }
 
+export interface ApprovalPorts {
+  /** The ids of this person's valid tokens that may approve the request. */
+  readonly tokenIdsOf: (name: string, request: Approval) => string[]
+  readonly hasRun: (planId: string) => boolean
+}
+
 export class Approvals {
+  readonly #ports: ApprovalPorts
   readonly #stored: ApprovalList
   readonly #nowMs: () => number
   readonly #changes = createTopic<null>()
 
-  constructor(stored: ApprovalList, nowMs: () => number) {
+  constructor(stored: ApprovalList, nowMs: () => number, ports: ApprovalPorts) {
+    this.#ports = ports
     this.#stored = stored
     this.#nowMs = nowMs
-    stored.onChange?.(() => this.#changes.publish(null))
+    stored.onChange?.(() => this.notify())
   }
 
   readonly handlers: Handlers<typeof approvalsContract> = {
@@ -49,7 +57,8 @@ export class Approvals {
       if (!hasAccess(caller.access, request.access))
         return fail('forbidden', `Approving ${id} needs the role ${roleOf(request.access)}.`, 'Ask an administrator.')
       if (request.approvedBy !== null) return ok(request)
-      const approved = { ...request, approvedBy: caller.name }
+      const tokenIds = this.#ports.tokenIdsOf(caller.name, request)
+      const approved = { ...request, approvedBy: caller.name, ...(tokenIds.length > 0 && { tokenIds }) }
       const saved = this.#replace(id, [approved])
       return saved.ok ? ok(approved) : saved
     },
@@ -115,13 +124,30 @@ export class Approvals {
     )
   }
 
+  /** Tells the watchers of a change that was made elsewhere. */
+  notify(): void {
+    this.#changes.publish(null)
+  }
+
+  /** An approval whose giver has lost the right is a request again, unless its run has begun. */
+  #all(): Approval[] {
+    return this.#stored.get().map((approval) => {
+      const { tokenIds, ...request } = approval
+      const holds =
+        tokenIds === undefined ||
+        request.expiresAtMs <= this.#nowMs() ||
+        this.#ports.tokenIdsOf(request.approvedBy ?? '', request).some((id) => tokenIds.includes(id)) ||
+        this.#ports.hasRun(request.id)
+      return holds ? approval : { ...request, approvedBy: null }
+    })
+  }
+
   #current(): Approval[] {
-    return this.#stored.get().filter(({ expiresAtMs }) => expiresAtMs > this.#nowMs())
+    return this.#all().filter(({ expiresAtMs }) => expiresAtMs > this.#nowMs())
   }
 
   #retained(): Approval[] {
-    return this.#stored
-      .get()
+    return this.#all()
       .filter(({ expiresAtMs, approvedBy, digest }) => expiresAtMs > this.#nowMs() || (approvedBy && digest === null))
       .sort((one, other) => other.expiresAtMs - one.expiresAtMs)
   }

@@ -247,6 +247,11 @@ export class Operations {
     return this.#store.latestRun(clusterId)
   }
 
+  hasRun(id: string): boolean {
+    const operation = this.#store.get(id)
+    return operation !== undefined && this.#store.runOf(operation) !== null
+  }
+
   /** Returns the cluster of a plan, or null if there is no such plan. */
   clusterOf(id: string): string | null {
     return this.#store.get(id)?.progress.plan.clusterId ?? null

@@ -1,5 +1,6 @@
 /** Plans and runs changes to clusters, and guards them against drains. */
 import type { Config } from '../../config'
+import { tokenResource } from '../access/tokens/resource'
 import { impactSubjectOf } from '../clusters/placement'
 import { canFire, declaredManager } from '../engines'
 import type { Module, Modules } from '../module'
@@ -32,7 +33,11 @@ export class OperationsModule implements Module {
       members: (clusterId) => engines.attached(clusterId)?.observed.expected ?? [],
       network: modules.hosts.network,
     })
-    this.approvals = new Approvals(ha.openList('approvals', approvalsSchema), options.nowMs)
+    this.approvals = new Approvals(ha.openList('approvals', approvalsSchema), options.nowMs, {
+      tokenIdsOf: (name, { access, clusterId }) => modules.access.tokens.idsOf(name, access, registry.get(clusterId)),
+      hasRun: (planId) => this.operations.hasRun(planId),
+    })
+    modules.platform.resources.of(tokenResource).watch(() => this.approvals.notify())
     this.operations = this.#openOperations()
     this.drainGuard = new DrainGuard({
       nowMs: options.nowMs,

@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
 import { isDeepStrictEqual } from 'node:util'
 import { accessOf, type accessContract, type NewToken, type TokenInfo } from '../../../../contract/access'
-import type { CommonErrorCode } from '../../../../contract/define'
-import { fail, ok, type Result } from '../../../../core/base'
+import { hasAccess, type CommonErrorCode } from '../../../../contract/define'
+import { fail, lookUpCluster, ok, type Result } from '../../../../core/base'
 import type { Caller, Handlers } from '../../../../wire/handlers'
 import type { Collection, Controller, Saved } from '../../platform/resources'
 import { hashOf, type Token, type TokenSpec } from './resource'
@@ -82,6 +82,15 @@ export class Tokens {
     }
     const { name, role, clusters } = entry
     return { name, access: accessOf(role), clusters, channel, signal: used.sessions.signal }
+  }
+
+  /** The person's valid tokens that give this access to the cluster. */
+  idsOf(name: string, access: Caller['access'], cluster: { id: string; name: string } | null): string[] {
+    return this.#tokens
+      .enabled()
+      .filter((each) => each.name === name && !this.#hasExpired(each) && hasAccess(accessOf(each.role), access))
+      .filter(({ clusters }) => clusters?.some((each) => cluster && lookUpCluster([cluster], each)) ?? true)
+      .map(({ id }) => id)
   }
 
   close(): void {
