@@ -30,6 +30,8 @@ export interface AlertState {
   readonly sinceMs: number
   readonly firedAtMs: number | null
   readonly resolvedAtMs: number | null
+  /** It ended without a recovery, because its cluster was removed or its rule disabled. */
+  readonly isNoLongerObserved?: true
   /** When the condition was last seen to hold. */
   readonly seenAtMs: number
   readonly by: readonly string[]

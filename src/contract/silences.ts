@@ -94,7 +94,8 @@ const visibleSilences = (silences: readonly Silence[], sees: Sees): readonly Sil
 export const silencesContract = {
   /** Lists scheduled, active and recently expired silences, latest start first. */
   'silences.list': call<readonly Silence[]>('read', { scope: visibleSilences })(v.object({}), []),
-  'silences.add': call<Silence>('operate', { scope: 'cluster' })(newSilenceSchema, []),
+  /** `warning` says that the silence holds only in memory. */
+  'silences.add': call<Silence & { readonly warning?: string }>('operate', { scope: 'cluster' })(newSilenceSchema, []),
   /** Expires a silence now. A scheduled one is removed. */
   'silences.end': call<null>('operate', { scope: 'cluster' })(
     v.object({ silenceId: marked(nonEmptyText(64), 'audited') }),

@@ -45,6 +45,7 @@ export function publicAlert(alert: AlertState, cluster: string | null) {
     cause: formatMessageKey(alert.cause),
     advice: formatInEnglish({ key: alert.advice, parameters: alert.sentence.parameters }),
     acknowledged,
+    ...(alert.isNoLongerObserved && { isNoLongerObserved: true }),
     ...(alert.needsAcknowledgement && { needsAcknowledgement: true }),
     silencedUntilMs,
   }

@@ -90,7 +90,7 @@ async function add(
   if (!added.ok) return added
   const silence = added.value
   return messageOutcome(
-    `Silence ${silence.id}: ${scopeOf(silence, records).join(', ')}, from ${localTime(silence.fromMs)} until ${localTime(silence.untilMs)}.`,
+    `Silence ${silence.id}: ${scopeOf(silence, records).join(', ')}, from ${localTime(silence.fromMs)} until ${localTime(silence.untilMs)}.${silence.warning === undefined ? '' : `\n${silence.warning}`}`,
     { silence },
   )
 }

@@ -26,7 +26,9 @@ export class AccessModule implements Module {
           ? notices.withdraw('audit-failed')
           : notices.raise('audit-failed', 'warning', 'notice.audit-failed', { reason }, false),
     })
-    this.tokens = new Tokens(resources.of(tokenResource), nowMs)
+    const tokens = resources.of(tokenResource)
+    const expiry = modules.platform.clock.expiry(() => tokens.all().flatMap(({ expiresAtMs }) => expiresAtMs ?? []))
+    this.tokens = new Tokens(tokens, expiry)
     resources.control(tokenResource, this.tokens.controller)
     this.guard = createGuard({
       configFile: options.config?.file,

@@ -95,6 +95,7 @@ export class Occurrences {
           sinceMs,
           members: alertMembersOf(alert).map(({ name }) => name),
           isSilenced: silencedUntilMs !== null,
+          ...(alert.isNoLongerObserved && { isNoLongerObserved: true }),
         },
         member: this.member(clusterId, nodeId),
         leader: this.leader(clusterId),

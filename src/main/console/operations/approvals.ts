@@ -9,6 +9,7 @@ import { PLAN_LIFETIME_MS, type Plan } from '../../../contract/plans'
 import { fail, ok, toJson, type Result } from '../../../core/base'
 import type { Handlers, Request } from '../../../wire/handlers'
 import { createTopic } from '../../../wire/topic'
+import type { ExpiryClock } from '../platform/time/clock'
 import { text } from './verb'
 
 /** As many as there are retained runs, which need their approval to be continued. */
@@ -33,10 +34,10 @@ export interface ApprovalPorts {
 export class Approvals {
   readonly #ports: ApprovalPorts
   readonly #stored: ApprovalList
-  readonly #nowMs: () => number
+  readonly #nowMs: ExpiryClock
   readonly #changes = createTopic<null>()
 
-  constructor(stored: ApprovalList, nowMs: () => number, ports: ApprovalPorts) {
+  constructor(stored: ApprovalList, nowMs: ExpiryClock, ports: ApprovalPorts) {
     this.#ports = ports
     this.#stored = stored
     this.#nowMs = nowMs
@@ -79,7 +80,7 @@ export class Approvals {
     const known = this.get(id)
     if (known?.digest === null && known.approvedBy !== null) return null
     // A run that began before approval was required may be continued after its plan has expired.
-    const expiresAtMs = planEndMs > this.#nowMs() ? planEndMs : this.#nowMs() + PLAN_LIFETIME_MS
+    const expiresAtMs = planEndMs > this.#nowMs(planEndMs) ? planEndMs : this.#nowMs() + PLAN_LIFETIME_MS
     if (known === undefined)
       this.#replace(id, [
         { id, clusterId, author, summary, access: 'operate', digest: null, expiresAtMs, approvedBy: null },
@@ -143,12 +144,15 @@ export class Approvals {
   }
 
   #current(): Approval[] {
-    return this.#all().filter(({ expiresAtMs }) => expiresAtMs > this.#nowMs())
+    return this.#all().filter(({ expiresAtMs }) => expiresAtMs > this.#nowMs(expiresAtMs))
   }
 
   #retained(): Approval[] {
     return this.#all()
-      .filter(({ expiresAtMs, approvedBy, digest }) => expiresAtMs > this.#nowMs() || (approvedBy && digest === null))
+      .filter(
+        ({ expiresAtMs, approvedBy, digest }) =>
+          expiresAtMs > this.#nowMs(expiresAtMs) || (approvedBy && digest === null),
+      )
       .sort((one, other) => other.expiresAtMs - one.expiresAtMs)
   }
 

@@ -73,6 +73,7 @@ type RunResult = Result<Refusable<{ readonly run: Run }>, 'not-found'>
 export class Operations {
   readonly #ports: OperationsPorts
   readonly #store: OperationStore
+  readonly deadlines = (): number[] => this.#store.deadlines()
   readonly #shared: SharedOperations
   /** By cluster id: the request that is being checked. */
   readonly #starting = new Map<string, Promise<unknown>>()
@@ -294,7 +295,7 @@ export class Operations {
     const { name, critical } = cluster.info
     // Only its own call applies a direct plan, since that call has the approval.
     if (plan.isDirect) return refusals.ALREADY_APPLIED
-    if (this.#ports.nowMs() > plan.expiresAtMs) return refusals.EXPIRED
+    if (this.#ports.nowMs(plan.expiresAtMs) > plan.expiresAtMs) return refusals.EXPIRED
     const busy = this.#whyBusy(cluster, plan.verb)
     if (busy !== null && !busy.canWaive) return { code: 'busy', ...busy }
     if (confirm !== undefined) return confirmsName(confirm, name) ? null : refusals.wrongConfirmation(name)

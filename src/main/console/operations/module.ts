@@ -33,7 +33,9 @@ export class OperationsModule implements Module {
       members: (clusterId) => engines.attached(clusterId)?.observed.expected ?? [],
       network: modules.hosts.network,
     })
-    this.approvals = new Approvals(ha.openList('approvals', approvalsSchema), options.nowMs, {
+    const approvals = ha.openList('approvals', approvalsSchema)
+    const expiry = modules.platform.clock.expiry(() => approvals.get().map(({ expiresAtMs }) => expiresAtMs))
+    this.approvals = new Approvals(approvals, expiry, {
       tokenIdsOf: (name, { access, clusterId }) => modules.access.tokens.idsOf(name, access, registry.get(clusterId)),
       hasRun: (planId) => this.operations.hasRun(planId),
     })
@@ -86,8 +88,9 @@ export class OperationsModule implements Module {
     const { options, directory, ha, notices } = platform
     const { registry, live, activeRecorder } = clusters
     const { engines } = this.#modules.engines
-    const operations = new Operations({
+    const operations: Operations = new Operations({
       ...options,
+      nowMs: platform.clock.expiry(() => operations.deadlines()),
       directory: directory.isReadOnly ? null : directory.file('operations'),
       ha,
       onInterrupted: () => void this.#warnOfInterrupted(),

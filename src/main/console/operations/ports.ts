@@ -76,7 +76,8 @@ export interface OperationsPorts {
   readonly onInterrupted?: () => void
   /** The folder of plans and journals; null if nothing may be stored. */
   readonly directory: string | null
-  readonly nowMs: () => number
+  /** With a plan's expiry, the time to compare that with. */
+  readonly nowMs: (deadlineMs?: number) => number
   readonly log: Log
   readonly cluster: (clusterId: string) => Promise<OperableCluster | null>
   readonly settings: (clusterId: string) => OperationSettings

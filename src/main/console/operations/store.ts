@@ -58,7 +58,14 @@ export class OperationStore {
   /** The plans that were not applied and have not expired, newest first. */
   openPlans(): Plan[] {
     const plans = [...this.#all.values()].flatMap((each) => (this.runOf(each) ? [] : [each.progress.plan]))
-    return plans.filter(({ expiresAtMs, isDirect }) => !isDirect && expiresAtMs >= this.#ports.nowMs()).reverse()
+    return plans
+      .filter(({ expiresAtMs, isDirect }) => !isDirect && expiresAtMs >= this.#ports.nowMs(expiresAtMs))
+      .reverse()
+  }
+
+  /** When each plan expires. */
+  deadlines(): number[] {
+    return [...this.#all.values()].map(({ progress }) => progress.plan.expiresAtMs)
   }
 
   /** The latest run of each cluster. */

@@ -111,6 +111,7 @@ export const RESOURCES = {
     enabled: v.exactOptional(v.boolean()),
     fromMs: time,
     untilMs: time,
+    warning: v.exactOptional(text),
   }),
   Plan: v.looseObject({
     id: text,

@@ -10,6 +10,7 @@ import * as v from 'valibot'
 import type { Log } from '../../../contract/ports'
 import type { Caller } from '../../../wire/handlers'
 import { replaceFile } from '../../console/platform/data-directory'
+import { createClock, type ExpiryClock } from '../../console/platform/time/clock'
 import { newToken } from '../../listening'
 
 /** A person, as an OpenID provider vouched for them. */
@@ -80,6 +81,7 @@ function readEntries(file: string): readonly Entry[] {
 
 export class Sessions {
   readonly #options: SessionsOptions
+  readonly #nowMs: ExpiryClock
   /** Oldest first. */
   #entries: readonly Entry[]
   readonly #inUse = new Map<string, InUse>()
@@ -88,12 +90,13 @@ export class Sessions {
   constructor(options: SessionsOptions) {
     this.#options = options
     this.#entries = readEntries(options.file)
+    this.#nowMs = createClock(options.nowMs).expiry(() => this.#entries.map(({ expiresAtMs }) => expiresAtMs))
   }
 
   /** Returns the secret for the cookie. */
   open(name: string, login: Login, lifetimeMs: number): string {
     const secret = newToken()
-    const nowMs = this.#options.nowMs()
+    const nowMs = this.#nowMs()
     const entry = { id: idOf(secret), name, expiresAtMs: nowMs + lifetimeMs, login: encrypt(secret, login) }
     const valid = this.#entries.filter(({ expiresAtMs }) => expiresAtMs > nowMs)
     const displaced = valid.filter((each) => each.name === name).at(-SESSIONS_PER_NAME_MAX)
@@ -105,7 +108,7 @@ export class Sessions {
   callerOf(secret: string): Caller | null {
     const id = idOf(secret)
     const entry = this.#entries.find((each) => each.id === id)
-    if (entry === undefined || entry.expiresAtMs <= this.#options.nowMs()) return null
+    if (entry === undefined || entry.expiresAtMs <= this.#nowMs(entry.expiresAtMs)) return null
     const used = this.#inUse.get(id) ?? this.#use(entry, decrypt(secret, entry.login))
     return used && { ...used.caller, signal: used.connections.signal }
   }
@@ -135,7 +138,7 @@ export class Sessions {
     signal.addEventListener('abort', () => caller.signal?.removeEventListener('abort', onRevoked))
     this.#inUse.set(entry.id, used)
     this.#timer ??= setInterval(
-      () => this.#disconnect((each) => each.entry.expiresAtMs <= this.#options.nowMs()),
+      () => this.#disconnect((each) => each.entry.expiresAtMs <= this.#nowMs(each.entry.expiresAtMs)),
       EXPIRY_CHECK_MS,
     ).unref()
     return used

@@ -7,6 +7,7 @@ import { hasAccess, type CommonErrorCode } from '../../../../contract/define'
 import { fail, lookUpCluster, ok, type Result } from '../../../../core/base'
 import type { Caller, Handlers } from '../../../../wire/handlers'
 import type { Collection, Controller, Saved } from '../../platform/resources'
+import type { ExpiryClock } from '../../platform/time/clock'
 import { hashOf, type Token, type TokenSpec } from './resource'
 
 /** Lets secret scanners recognise a token. */
@@ -24,12 +25,12 @@ function switched({ enabled: _enabled, ...token }: Token, enabled = true): Token
 
 export class Tokens {
   readonly #tokens: Collection<Token>
-  readonly #nowMs: () => number
+  readonly #nowMs: ExpiryClock
   /** The tokens in use, by hash, each as it was when its sessions began. */
   readonly #inUse = new Map<string, { readonly entry: Token; readonly sessions: AbortController }>()
   #timer: NodeJS.Timeout | undefined
 
-  constructor(tokens: Collection<Token>, nowMs: () => number) {
+  constructor(tokens: Collection<Token>, nowMs: ExpiryClock) {
     this.#tokens = tokens
     this.#nowMs = nowMs
     const end = (): void => this.#endStaleSessions()
@@ -120,7 +121,7 @@ export class Tokens {
   }
 
   #hasExpired({ expiresAtMs }: NewToken): boolean {
-    return expiresAtMs !== null && expiresAtMs <= this.#nowMs()
+    return expiresAtMs !== null && expiresAtMs <= this.#nowMs(expiresAtMs)
   }
 
   #endStaleSessions(): void {

@@ -129,6 +129,12 @@ function stepAbsent(tracked: TrackedAlert, rule: AlertRule, atMs: number, counte
 
 const resolve = (alert: AlertState, atMs: number): AlertState => ({ ...alert, phase: 'resolved', resolvedAtMs: atMs })
 
+/** Ends an alert that was not seen to recover. */
+export const abandon = (alert: AlertState, atMs: number): AlertState => ({
+  ...resolve(alert, atMs),
+  isNoLongerObserved: true,
+})
+
 /** Returns the observed time since the last step, and the time from which it counts again after a gap. */
 function observedTimeSince(
   { lastStepMs, settledAtMs }: AlertTracker,
@@ -147,7 +153,8 @@ function stepAlert(
   countedMs: number,
 ): TrackedAlert {
   const rule = step.rules.get(tracked.alert.code)
-  if (step.paused || rule?.enabled !== true) return { ...tracked, alert: resolve(tracked.alert, step.atMs) }
+  if (step.paused) return { ...tracked, alert: resolve(tracked.alert, step.atMs) }
+  if (rule?.enabled !== true) return { ...tracked, alert: abandon(tracked.alert, step.atMs) }
   if (tracked.alert.needsAcknowledgement)
     return tracked.alert.acknowledged === null ? tracked : stepAbsent(tracked, rule, step.atMs, countedMs)
   if (issue !== undefined)

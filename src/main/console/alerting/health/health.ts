@@ -21,8 +21,10 @@ import {
 import type { CommonErrorCode } from '../../../../contract/define'
 import type { CallContext, Handlers } from '../../../../wire/handlers'
 import type { Resources } from '../../platform/resources'
+import type { ExpiryClock } from '../../platform/time/clock'
 import { Acknowledgements, type Sharing } from './acknowledgements'
 import {
+  abandon,
   createPendingAlert,
   withAlert,
   updateOpenAlerts,
@@ -57,7 +59,7 @@ export interface HealthPorts {
   /** Returns the rules of a cluster's engine, or those of all engines for null. */
   readonly engineRules: (clusterId: string | null) => readonly EngineRule[]
   /** Console clock, milliseconds since 1970. */
-  readonly nowMs: () => number
+  readonly nowMs: ExpiryClock
   /** True if the cluster was stopped on purpose, so no alerts are raised. */
   readonly isPaused: (clusterId: string) => boolean
   /** Called for the event list when an alert fires, resolves after firing, or is acknowledged or silenced. */
@@ -155,7 +157,7 @@ export class Health {
     'health.ruleSet': ({ clusterId }) => ok(this.rules.setOf(clusterId)),
     'health.useRuleSet': ({ clusterId, set }) =>
       this.rejectUnknownCluster(clusterId) ?? this.rules.useSet(clusterId, set),
-    'silences.list': () => ok(this.silences.list()),
+    'silences.list': () => ok(this.silences.listable()),
     'silences.add': ({ replaces, ...wanted }, context?: CallContext) => {
       const previous = this.silences.unexpired().find(({ id }) => id === replaces)
       return this.silence(wanted, previous, context?.caller.name)
@@ -204,6 +206,9 @@ export class Health {
           phase === 'firing' &&
           topology.nodes.some(({ id, isUnobserved }) => isUnobserved && (id === nodeId || id === peerId))
         )
+          return false
+        // While nothing responds, not even a member's absence from the list means anything.
+        if (phase === 'firing' && state === 'unknown' && !topology.nodes.some((each) => each.reachability === 'ok'))
           return false
         if (nodeId !== null && stale.has(nodeId)) return false
         return peerId !== null ? !stale.has(peerId) : nodeId !== null || state !== 'unknown'
@@ -420,15 +425,17 @@ export class Health {
   forget(clusterId: string): void {
     this.rules.forget(clusterId)
     this.acknowledgements?.forget(clusterId)
-    this.resolveAll(clusterId)
+    this.closeAll(clusterId)
   }
 
-  private resolveAll(clusterId: string): void {
+  /** Ends the alerts of a cluster that is no longer observed. */
+  closeAll(clusterId: string): void {
     const atMs = this.ports.nowMs()
-    const ended = this.open(clusterId).map((alert): AlertState => ({ ...alert, phase: 'resolved', resolvedAtMs: atMs }))
+    const ended = this.open(clusterId).map((alert) => abandon(alert, atMs))
     this.trackers.delete(clusterId)
     this.members.delete(clusterId)
     if (ended.length > 0) this.ports.alerts.save(ended, atMs)
+    for (const alert of ended) if (alert.firedAtMs !== null) this.ports.onTransition(alert, 'alert-resolved')
     this.publishChange()
   }
 
@@ -438,7 +445,7 @@ export class Health {
    */
   retainOnly(clusterIds: readonly string[]): void {
     const retained = new Set(clusterIds)
-    for (const clusterId of [...this.trackers.keys()]) if (!retained.has(clusterId)) this.resolveAll(clusterId)
+    for (const clusterId of [...this.trackers.keys()]) if (!retained.has(clusterId)) this.closeAll(clusterId)
   }
 
   /** Returns null if the cluster is known or `clusterId` is null. */

@@ -6,6 +6,7 @@ import type { AlertState } from '../../../../contract/health'
 import { isSilenceActive, SILENCE_LIMITS, type NewSilence, type Silence } from '../../../../contract/silences'
 import { fail, ok, type Result } from '../../../../core/base'
 import { isEnabled, type Collection } from '../../platform/resources'
+import type { ExpiryClock } from '../../platform/time/clock'
 import { silenceResource } from './silence-resource'
 
 /** Without `enabled`, a change leaves that as it is. */
@@ -43,10 +44,10 @@ function whyInvalid({ fromMs, untilMs }: Silence, nowMs: number): Result<never, 
 
 export class Silences {
   private readonly stored: Collection<Silence>
-  private readonly nowMs: () => number
+  private readonly nowMs: ExpiryClock
   private all: readonly Silence[]
 
-  constructor(stored: Collection<Silence>, nowMs: () => number, onChange: () => void) {
+  constructor(stored: Collection<Silence>, nowMs: ExpiryClock, onChange: () => void) {
     this.stored = stored
     this.nowMs = nowMs
     this.all = stored.all().toSorted(latestFirst)
@@ -60,14 +61,17 @@ export class Silences {
     return this.all
   }
 
+  /** Without those that have expired, but whose end a clock that was set back shows as still to come. */
+  listable(): readonly Silence[] {
+    return this.all.filter(({ untilMs }) => untilMs <= this.nowMs() || untilMs > this.nowMs(untilMs))
+  }
+
   unexpired(): readonly Silence[] {
-    const nowMs = this.nowMs()
-    return this.all.filter(({ untilMs }) => untilMs > nowMs)
+    return this.all.filter(({ untilMs }) => untilMs > this.nowMs(untilMs))
   }
 
   active(): readonly Silence[] {
-    const nowMs = this.nowMs()
-    return this.all.filter((each) => isSilenceActive(each, nowMs))
+    return this.all.filter((each) => isSilenceActive(each, this.nowMs(each.untilMs)))
   }
 
   /** Adds a silence, or changes `previous`, which has not expired. */

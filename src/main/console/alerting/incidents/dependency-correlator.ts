@@ -75,7 +75,7 @@ export class DependencyCorrelator {
 
   /** True if the store is unhealthy and its own incident may be about to open. */
   awaitsCause({ clusterId, sinceMs }: IncidentRecord, atMs: number): boolean {
-    return this.stores.get(clusterId)?.isHealthy === false && atMs - sinceMs < LIMITS.storeWaitMs
+    return this.stores.get(clusterId)?.isHealthy === false && Math.abs(atMs - sinceMs) < LIMITS.storeWaitMs
   }
 
   /** True if the store recovered long ago and writes are accepted, so that the remaining problem has another cause. */

@@ -33,7 +33,7 @@ export class CanaryWriter {
 
   get result(): CanaryResult | null {
     const { waitingSinceMs = null, result = null } = this.#session ?? {}
-    return waitingSinceMs !== null && this.#nowMs() - waitingSinceMs >= CANARY_LIMITS.blockedAfterMs
+    return waitingSinceMs !== null && Math.abs(this.#nowMs() - waitingSinceMs) >= CANARY_LIMITS.blockedAfterMs
       ? { outcome: 'blocked', atMs: waitingSinceMs }
       : result
   }

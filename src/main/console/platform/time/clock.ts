@@ -25,10 +25,14 @@ export interface ClockSources {
 
 const SYSTEM: ClockSources = { monotonicMs: () => performance.now(), uptimeMs: () => uptime() * 1_000 }
 
+/** Returns the time to compare a deadline with. Without one, it is the wall clock. */
+export type ExpiryClock = (deadlineMs?: number) => number
+
 export type Clock = ReturnType<typeof createClock>
 
 export function createClock(wallMs: () => number, { monotonicMs, uptimeMs }: ClockSources = SYSTEM) {
   const jumps = createTopic<ClockJump>()
+  const anchorers: (() => void)[] = []
   let wallLeadMs = wallMs() - monotonicMs()
   let uptimeLeadMs = uptimeMs() - monotonicMs()
   /** The sum of all jumps. */
@@ -51,6 +55,7 @@ export function createClock(wallMs: () => number, { monotonicMs, uptimeMs }: Clo
     const byMs = Math.round(stepMs - (sleptMs < CLOCK_LIMITS.jumpMsMin / 2 ? 0 : sleptMs))
     if (Math.abs(byMs) < CLOCK_LIMITS.jumpMsMin) return atMs
     doubt = { offsetMs: settledOffsetMs(), untilMs: runningMs + CLOCK_LIMITS.settleMs }
+    for (const anchor of anchorers) anchor()
     offsetMs += byMs
     queueMicrotask(() => jumps.publish({ byMs, atMs }))
     return atMs
@@ -61,11 +66,20 @@ export function createClock(wallMs: () => number, { monotonicMs, uptimeMs }: Clo
     steadyMs: (): number => read() - offsetMs,
     /** For deletion by age: the wall clock, without the jumps ahead that have not settled. */
     settledMs: (): number => read() - offsetMs + settledOffsetMs(),
-    /** For what expires: returns a wall clock that follows later jumps ahead while they last, but none back. */
-    anchor: (): (() => number) => {
+    /** The sum of all jumps so far. */
+    offsetMs: (): number => {
       read()
-      const anchoredMs = offsetMs
-      return () => read() + Math.max(0, anchoredMs - offsetMs)
+      return offsetMs
+    },
+    /**
+     * For what expires. A deadline follows a later jump ahead while that lasts, but no jump back prolongs or revives
+     * it. `deadlines` lists those that exist.
+     */
+    expiry: (deadlines: () => readonly number[]): ExpiryClock => {
+      /** The offset under which each was set, if there was a jump since. */
+      let anchors = new Map<number | undefined, number>()
+      anchorers.push(() => (anchors = new Map(deadlines().map((each) => [each, anchors.get(each) ?? offsetMs]))))
+      return (deadlineMs) => read() + Math.max(0, (anchors.get(deadlineMs) ?? offsetMs) - offsetMs)
     },
     /** Sleep is no jump. Returns the unsubscribe function. */
     onJump: (listener: (jump: ClockJump) => void): (() => void) => jumps.subscribe(listener),

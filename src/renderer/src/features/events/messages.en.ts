@@ -23,6 +23,7 @@ export default {
     alerts: {
       'alert-fired': 'Alert: {what}',
       'alert-resolved': 'Resolved: {what}',
+      'alert-closed': 'No longer observed: {what}',
       'alert-acknowledged': 'Acknowledged: {what}',
       'alert-silenced': 'Silenced: {what}',
       'alert-unsilenced': 'Silence ended: {what}',
@@ -70,6 +71,7 @@ export default {
       'operation-member-trusted': 'trust restored',
       'alert-fired': 'alert',
       'alert-resolved': 'alert resolved',
+      'alert-closed': 'alert no longer observed',
       'alert-acknowledged': 'alert acknowledged',
       'alert-silenced': 'alert silenced',
       'alert-unsilenced': 'silence ended',
@@ -103,6 +105,7 @@ export default {
       'console-started': 'console started',
       'console-stopped': 'console stopped',
       'console-gap': 'console offline',
+      'console-clock': 'clock set',
     },
   },
 }

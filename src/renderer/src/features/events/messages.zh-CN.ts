@@ -26,6 +26,7 @@ export default {
     alerts: {
       'alert-fired': '告警：{what}',
       'alert-resolved': '已恢复：{what}',
+      'alert-closed': '不再观测：{what}',
       'alert-acknowledged': '已确认：{what}',
       'alert-silenced': '已静默：{what}',
       'alert-unsilenced': '静默结束：{what}',
@@ -73,6 +74,7 @@ export default {
       'operation-member-trusted': '重新信任',
       'alert-fired': '告警',
       'alert-resolved': '告警恢复',
+      'alert-closed': '告警不再观测',
       'alert-acknowledged': '告警已确认',
       'alert-silenced': '告警已静默',
       'alert-unsilenced': '静默结束',
@@ -106,6 +108,7 @@ export default {
       'console-started': '控制台启动',
       'console-stopped': '控制台停止',
       'console-gap': '控制台离线',
+      'console-clock': '时钟调整',
     },
   },
 } satisfies Translated<typeof en>
