@@ -37,7 +37,7 @@ export function configuration({ electron, staged, output, isFast }) {
   return {
     appId: 'app.quorate.console',
     directories: { output },
-    electronDist: process.platform === 'darwin' ? path.resolve(electron.dist, '../../..') : electron.dist,
+    electronDist: electron.dist,
     electronVersion: electron.version,
     electronLanguages: ['en', 'en-US', 'en-GB', 'zh-CN', 'zh_CN', 'zh-TW', 'zh_TW'],
     npmRebuild: false,
@@ -66,14 +66,30 @@ export function configuration({ electron, staged, output, isFast }) {
       compression: isFast ? 'gz' : 'xz',
       fpm: [...(isFast ? ['--deb-compression-level', '0'] : []), usr],
       depends: ['libgtk-3-0t64 | libgtk-3-0', 'libnss3', 'libasound2t64 | libasound2', 'libgbm1'],
-      recommends: ['libnotify4', 'libsecret-1-0', 'xdg-utils', 'openssh-client'],
+      recommends: ['libnotify4', 'libsecret-1-0', 'xdg-utils', 'openssh-client', 'dbus-bin | dbus'],
     },
     rpm: { ...installed, fpm: [usr], depends: ['gtk3', 'nss', 'alsa-lib', 'mesa-libgbm'] },
     // Left out, this would be --no-sandbox.
     appImage: { executableArgs: [] },
-    mac: { icon, category: 'public.app-category.developer-tools', hardenedRuntime: true },
+    mac: {
+      icon,
+      category: 'public.app-category.developer-tools',
+      hardenedRuntime: true,
+      minimumSystemVersion: '13.0',
+      extendInfo: {
+        NSLocalNetworkUsageDescription: 'Quorate connects to the clusters and hosts that you attach.',
+        // App Nap would delay polls while no window is open.
+        NSAppSleepDisabled: true,
+      },
+      extraResources: [{ from: inRoot('resources', 'mac', 'quorate'), to: 'bin/quorate' }],
+    },
     dmg: { writeUpdateInfo: false },
     win: { icon },
-    nsis: { oneClick: false, deleteAppDataOnUninstall: false, differentialPackage: false },
+    nsis: {
+      oneClick: false,
+      deleteAppDataOnUninstall: false,
+      differentialPackage: false,
+      include: inRoot('resources', 'windows', 'installer.nsh'),
+    },
   }
 }

@@ -30,22 +30,23 @@ function upToDate() {
   return true
 }
 
+/** Under `prepare`, npm would inherit the options of the user's own command, such as --global and --omit. */
+export const CLEAN_INSTALL = [
+  'ci',
+  '--global=false',
+  '--dry-run=false',
+  '--include=dev',
+  '--include=optional',
+  '--ignore-scripts',
+  '--no-audit',
+  '--no-fund',
+  '--loglevel=error',
+]
+
 async function install() {
   if (upToDate()) return
-  // Under `prepare`, npm would inherit the options of the user's own command, such as --global and --omit.
-  const args = [
-    'ci',
-    '--global=false',
-    '--dry-run=false',
-    '--include=dev',
-    '--include=optional',
-    '--ignore-scripts',
-    '--no-audit',
-    '--no-fund',
-    '--loglevel=error',
-  ]
   const result = await withProgress('Installing dependencies from the lockfile', () =>
-    run('npm', args, { cwd: inRoot() }),
+    run('npm', CLEAN_INSTALL, { cwd: inRoot() }),
   )
   if (result.code !== 0) {
     console.error(result.text)

@@ -5,6 +5,11 @@ import os from 'node:os'
 const STOP_GRACE_MS = 8_000
 const PARENT_POLL_MS = 1_000
 
+/** On Windows, the console itself tells every process of its events, and any signal would kill the child outright. */
+export function passSignal(child, signal) {
+  if (process.platform !== 'win32' || signal === 'SIGTERM') child.kill(signal)
+}
+
 /**
  * Resolves with the exit code; a signal counts as 128 plus its number, as shells have it. An app that was stopped as it
  * was asked to ends well; with `isCommand` that too counts as the signal, since a command that did not finish has no
@@ -21,16 +26,18 @@ export function runInForeground(
     let asked = false
     const onSignal = (signal) => {
       onStopping?.(signal, child.pid)
-      if (isPatient) return child.kill(signal)
+      if (isPatient) return passSignal(child, signal)
       // Ctrl-C reaches the whole group of the terminal by itself; a signal to this process alone has to be passed on.
       // Asked twice, or not done in time: it is ended.
       if (asked) return child.kill('SIGKILL')
       asked = true
-      child.kill(signal === 'SIGHUP' ? 'SIGTERM' : signal)
+      passSignal(child, signal === 'SIGHUP' ? 'SIGTERM' : signal)
       setTimeout(() => child.kill('SIGKILL'), STOP_GRACE_MS).unref()
     }
     const signals = ['SIGINT', 'SIGTERM', 'SIGHUP']
     for (const signal of signals) process.on(signal, onSignal)
+    // Ctrl+Break is for the program, which may reload on it.
+    if (process.platform === 'win32') process.on('SIGBREAK', () => {})
     const onStop = () => onSignal('SIGTERM')
     stop?.addEventListener('abort', onStop)
     // npm that is ended takes its shell along and leaves us behind: what nobody waits for any more is stopped as well.

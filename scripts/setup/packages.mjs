@@ -68,6 +68,19 @@ export const NEEDS = {
   image: [command('buildah', 'buildah'), command('debootstrap', 'debootstrap')],
   quickTests: QUICK_TESTS,
   tests: TESTS,
+  desktopSession: [
+    command('dbus-daemon', 'dbus'),
+    command('gdbus', 'libglib2.0-bin'),
+    command('/usr/lib/python3/dist-packages/gi', 'python3-gi'),
+    command('gnome-keyring-daemon', 'gnome-keyring'),
+    library('libsecret-1.so.0', 'libsecret-1-0'),
+  ],
+  portability: [
+    command('wine', 'wine'),
+    command('/usr/lib/wine/wine64', 'wine64'),
+    command('qemu-aarch64-static', 'qemu-user-static'),
+    command('/usr/aarch64-linux-gnu/lib/libstdc++.so.6', 'libstdc++6-arm64-cross'),
+  ],
 }
 
 /** The path of a command, or undefined. An absolute name stands for itself. */
