@@ -100,6 +100,8 @@ export const LAYERS = [
     ['electron'],
   ),
   row('src/main/installed', [], true),
+  // Starts the programs that users name.
+  row('src/main/programs', [], true),
   // The only writer of standard output and standard error.
   row('src/main/terminal', ['src/core/base'], true),
   // The one reader of users' files.
@@ -119,8 +121,10 @@ export const LAYERS = [
     [
       'src/contract',
       'src/core/base',
+      'src/core/observe/condition',
       'src/main/console/platform/data-directory/format',
       'src/main/installed',
+      'src/main/programs',
       'src/main/static-files',
       'src/main/terminal',
       'src/main/text-file',
@@ -152,7 +156,7 @@ export const LAYERS = [
       'engines/driver-table',
       'foresight/anomalies',
     ],
-    ['src/main/text-file'],
+    ['src/main/programs', 'src/main/text-file'],
     ['nodemailer'],
   ),
   // A cluster's spec spans the settings of several modules.
@@ -193,7 +197,10 @@ export const LAYERS = [
     ['ws'],
   ),
   // How a host is reached: configuration, known keys, connections. The console and the command line use it.
-  row('src/main/ssh', ['src/contract', 'src/core', 'src/main/text-file'], true, ['ssh2', 'valibot']),
+  row('src/main/ssh', ['src/contract', 'src/core', 'src/main/programs', 'src/main/text-file'], true, [
+    'ssh2',
+    'valibot',
+  ]),
   // How a Kubernetes cluster is reached: kubeconfig, API, port-forward. It shares the socket files of SSH tunnels.
   row(
     'src/main/kubernetes',
@@ -201,6 +208,7 @@ export const LAYERS = [
       'src/contract',
       'src/core',
       'src/main/outgoing',
+      'src/main/programs',
       'src/main/ssh/tunnels',
       'src/main/text-file',
       'src/runtime/trust',
@@ -217,6 +225,7 @@ export const LAYERS = [
       'src/main/config',
       'src/main/console',
       'src/main/kubernetes',
+      'src/main/outgoing',
       'src/main/ssh',
       'src/main/terminal',
     ],
@@ -252,6 +261,7 @@ export const LAYERS = [
       'src/sim',
       'src/theory',
       'src/main/kubernetes',
+      'src/main/programs',
       'src/main/ssh',
       'src/main/terminal',
       'src/runtime/client',

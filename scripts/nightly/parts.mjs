@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { ensureCurrentEngines, requirePreviousEngines } from '../setup/engines.mjs'
 import { NEEDS, requireNeeds } from '../setup/packages.mjs'
+import { NEEDS, requireNeeds } from '../setup/packages.mjs'
 import { inRoot } from '../setup/places.mjs'
 import { areRootTestsWanted, ensureContainerRuntimes } from '../setup/unpacked.mjs'
 import { AGREEMENT_REPORT } from './agreement.mjs'
@@ -98,7 +99,16 @@ const PARTS = {
     env: { THEORY_SEEDS: process.env.THEORY_SEEDS ?? '100', THEORY_ROUNDS: process.env.THEORY_ROUNDS ?? '5' },
   },
   explore: { argv: vitest('test/simulation/explore.test.ts'), env: { ...VARIANTS, EXPLORE: 'whole' } },
-  'window-variants': { argv: [inRoot('scripts', 'e2e.mjs'), '--grep=@variant'], env: {} },
+  'window-variants': {
+    argv: [inRoot('scripts', 'e2e.mjs'), '--grep=@variant'],
+    env: {},
+    before: () => requireNeeds(NEEDS.desktopSession, 'A desktop session'),
+  },
+  portability: {
+    argv: vitest('--project=nightly', 'test/nightly/portability'),
+    env: {},
+    before: () => requireNeeds(NEEDS.portability, 'The test of other platforms'),
+  },
   pictures: { argv: [inRoot('scripts', 'e2e.mjs'), '--grep=@pictures'], env: {} },
   planted: { argv: [inRoot('scripts', 'sim.mjs'), '--planted'], env: {} },
   'previous-engines': {

@@ -86,6 +86,23 @@ ${formatCases(contexts, (path, words) => `    case ${path}; set offered ${words}
   set -q offered[1]; and string match -- "$typed*" $offered; or __fish_complete_path "$typed"
 end
 complete -c quorate -f -a '(__quorate_offered)'`,
+  powershell: (
+    contexts: readonly CompletionContext[],
+  ) => `Register-ArgumentCompleter -Native -CommandName quorate -ScriptBlock {
+  param($typed, $line, $cursor)
+  $commands = -split '${paths(contexts, false).join(' ')}'
+  $options = -split '${paths(contexts, true).join(' ')}'
+  $at, $value = 'quorate', ''
+  foreach ($word in $line.CommandElements | Where-Object { $_.Extent.EndOffset -lt $cursor }) {
+    if ($value) { $value = '' }
+    elseif ($commands -contains "$at/$word") { $at = "$at/$word" }
+    elseif ($options -contains "$at/$word") { $value = "/$word" }
+  }
+  $offered = switch ("$at$value") {
+${formatCases(contexts, (path, words) => `    '${path}' { '${words}' }`)}
+  }
+  -split $offered | Where-Object { $_ -and $_.StartsWith($typed) }
+}`,
 }
 
 export function completionCommand(program: Command, finish: Finish): Command {
@@ -99,6 +116,7 @@ export function completionCommand(program: Command, finish: Finish): Command {
 Examples:
   $ source <(quorate completion bash)    # in ~/.bashrc
   $ source <(quorate completion zsh)     # in ~/.zshrc, after compinit
-  $ quorate completion fish > ~/.config/fish/completions/quorate.fish`,
+  $ quorate completion fish > ~/.config/fish/completions/quorate.fish
+  $ quorate completion powershell | Out-String | Invoke-Expression    # in $PROFILE`,
     )
 }

@@ -30,6 +30,8 @@ const terminal: Terminal = {
   ...output,
   untilStopped: () => new Promise((resolve) => onSignals(stopSignals, resolve)),
   onHangUp: (reload) => {
+    // On Windows, SIGHUP means that the terminal was closed. Ctrl+Break takes its place.
+    if (process.platform === 'win32') return void process.on('SIGBREAK', reload)
     stopSignals = ['SIGINT', 'SIGTERM']
     process.on('SIGHUP', reload)
   },

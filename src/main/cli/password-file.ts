@@ -2,6 +2,7 @@
 import { fail, ok, type Result } from '../../core/base'
 import { readTextFile } from '../text-file'
 import { processTerminal } from '../terminal/prompts'
+import { standardInput } from '../terminal/input'
 
 const FILE_BYTES_MAX = 64 * 1024
 const HINT = 'Give a file that holds the password on one line.'
@@ -13,7 +14,7 @@ export async function readPassword(
 ): Promise<Result<string | undefined, 'usage'>> {
   if (file === undefined) return ok(undefined)
   const name = `The password file ${file}`
-  const text = await readTextFile(file, { bytesMax: FILE_BYTES_MAX, name, standardInput: () => process.stdin })
+  const text = await readTextFile(file, { bytesMax: FILE_BYTES_MAX, name, standardInput })
   if (!text.ok) return fail('usage', text.error.message, text.error.hint ?? HINT)
   const lines = text.value.split('\n').filter((line) => line.trim() !== '')
   if (lines.length > 1) return fail('usage', `${name} has ${String(lines.length)} lines of text.`, HINT)

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { fail, ok, type Failure, type Result } from '../../core/base'
 import type { ConsoleClient } from '../../wire/client'
+import { standardInput } from '../terminal/input'
 
 export interface Server {
   readonly url: string
@@ -42,11 +43,7 @@ async function readToken({ token: given, tokenFile }: Server): Promise<Result<st
       : ok(given)
   const { readTextFile } = await import('../text-file')
   // The name is not repeated, since it may be the token itself.
-  const text = await readTextFile(tokenFile, {
-    bytesMax: TOKEN_BYTES_MAX,
-    name: 'The token file',
-    standardInput: () => process.stdin,
-  })
+  const text = await readTextFile(tokenFile, { bytesMax: TOKEN_BYTES_MAX, name: 'The token file', standardInput })
   return text.ok ? text : fail('usage', text.error.message, 'Give a file that holds the token on one line.')
 }
 

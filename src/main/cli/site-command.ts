@@ -13,6 +13,7 @@ import { dataOption, jsonOption } from './flags'
 import { failed, printed, type Finish, type Outcome } from './outcome'
 import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions, type SshFlags } from './ssh-options'
 import { withTunnels } from './tunnels'
+import { standardInput } from '../terminal/input'
 
 interface AddFlags extends SshFlags {
   readonly data: string
@@ -59,7 +60,7 @@ async function withConsole(
 /** Returns the text without the white space around it. */
 async function readNonEmpty(file: string, what: string, bytesMax: number): Promise<Result<string, 'usage'>> {
   const name = `The ${what} file ${file}`
-  const text = await readTextFile(file, { bytesMax, name, standardInput: () => process.stdin })
+  const text = await readTextFile(file, { bytesMax, name, standardInput })
   if (!text.ok) return fail('usage', text.error.message, text.error.hint)
   return text.value.trim() === '' ? fail('usage', `${name} is empty.`) : ok(text.value.trim())
 }

@@ -1,9 +1,9 @@
 /** Runs the program that a kubeconfig names to obtain credentials, once the user has allowed it. */
-import { spawn } from 'node:child_process'
 import path from 'node:path'
 import * as v from 'valibot'
 import type { HostCommand } from '../../contract/hosts'
 import { fail, KUBERNETES_SCHEME, ok, type Result } from '../../core/base'
+import { IN_BACKGROUND, killTree, spawnProgram } from '../programs'
 import { quote, type Attempt } from './failure'
 import type { Context, ExecPlugin } from './kubeconfig'
 
@@ -72,26 +72,37 @@ export interface PluginOptions {
   readonly signal: AbortSignal
 }
 
-function readOutput(
+const subjectOf = ({ command }: ExecPlugin, { name }: Context): string =>
+  `The exec plug-in ${path.basename(command)} of context ${name}`
+
+const notStarted = (plugin: ExecPlugin, context: Context, error: unknown): Result<never, 'plugin-failed'> =>
+  fail(
+    'plugin-failed',
+    `${subjectOf(plugin, context)} cannot be started (${(error as NodeJS.ErrnoException).code ?? 'unknown error'}).`,
+    `${quote(plugin.installHint) || 'Install it, or give its full path in the kubeconfig'}.`,
+  )
+
+async function readOutput(
   plugin: ExecPlugin,
   context: Context,
   { environment, timeoutMs, signal }: PluginOptions,
 ): Promise<Result<string, 'plugin-failed'>> {
-  const { command, args, env, file, installHint } = plugin
-  const subject = `The exec plug-in ${path.basename(command)} of context ${context.name}`
+  const { command, args, env, file } = plugin
+  const subject = subjectOf(plugin, context)
   const logIn = `Run \`kubectl --context ${context.name} version\` in a terminal, and log in there if it asks.`
-  // In a process group of its own, it cannot prompt on the terminal, and can be ended with its children.
-  const isGroup = process.platform !== 'win32'
-  const child = spawn(path.basename(command) === command ? command : path.resolve(path.dirname(file), command), args, {
-    env: {
-      ...environment,
-      ...Object.fromEntries(env.map(({ name, value }) => [name, value])),
-      KUBERNETES_EXEC_INFO: execInfoOf(plugin, context),
+  const child = spawnProgram(
+    path.basename(command) === command ? command : path.resolve(path.dirname(file), command),
+    args,
+    {
+      env: {
+        ...environment,
+        ...Object.fromEntries(env.map(({ name, value }) => [name, value])),
+        KUBERNETES_EXEC_INFO: execInfoOf(plugin, context),
+      },
+      stdio: ['ignore', 'pipe', 'pipe'],
+      ...IN_BACKGROUND,
     },
-    stdio: ['ignore', 'pipe', 'pipe'],
-    detached: isGroup,
-    windowsHide: true,
-  })
+  )
   return new Promise((resolve) => {
     let [output, errors] = ['', '']
     const finish = (result: Result<string, 'plugin-failed'>): void => {
@@ -100,11 +111,7 @@ function readOutput(
       resolve(result)
     }
     const stop = (what: string): void => {
-      try {
-        if (child.pid !== undefined) process.kill(isGroup ? -child.pid : child.pid, 'SIGKILL')
-      } catch {
-        // It has ended by itself.
-      }
+      killTree(child)
       for (const stream of [child.stdout, child.stderr]) stream.destroy()
       finish(fail('plugin-failed', `${subject} ${what}.`, logIn))
     }
@@ -115,10 +122,7 @@ function readOutput(
       if ((output += part).length > OUTPUT_BYTES_MAX) stop('printed more than 1 MiB, and was stopped')
     })
     child.stderr.setEncoding('utf8').on('data', (part: string) => (errors = (errors + part).slice(-OUTPUT_BYTES_MAX)))
-    child.on('error', ({ code }: NodeJS.ErrnoException) => {
-      const hint = quote(installHint) || 'Install it, or give its full path in the kubeconfig'
-      finish(fail('plugin-failed', `${subject} cannot be started (${code ?? 'unknown error'}).`, `${hint}.`))
-    })
+    child.on('error', (error) => finish(notStarted(plugin, context, error)))
     child.on('close', (exitCode, signalName) => {
       const reason = quote(errors.trim().split('\n').at(-1) ?? '') || `it ended with ${exitCode ?? signalName}`
       finish(exitCode === 0 ? ok(output) : fail('plugin-failed', `${subject} failed: ${reason}.`, logIn))
@@ -145,7 +149,9 @@ export async function runPlugin(
       `Context ${context.name} runs a command on this computer, which has not been allowed: ${command.text} (${file}, line ${line}).`,
       'Read it. If it is yours, allow it in the window, with --allow-commands, or with allowCommands in the configuration file.',
     )
-  const output = options.signal.aborted ? ok('') : await readOutput(plugin, context, options)
+  const output = options.signal.aborted
+    ? ok('')
+    : await readOutput(plugin, context, options).catch((error: unknown) => notStarted(plugin, context, error))
   if (!output.ok) return output
   const parsed = v.safeParse(credentialSchema, output.value)
   if (!parsed.success)

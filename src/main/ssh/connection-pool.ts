@@ -14,6 +14,7 @@ import { SSH_LIMITS } from './limits'
 import type { HostSettings } from './settings'
 import { saveAdditionalHostKeys, createHostKeyVerifier, type HostKeyVerifier } from './host-key-verification'
 import { createStagger } from './stagger'
+import { runProxyCommand } from './transport/proxy-command'
 
 export interface SshConnectionPoolOptions {
   /** The configuration file, as for `ssh -F`. Null for the user's default configuration. */
@@ -150,7 +151,8 @@ export class SshConnectionPool {
     const last = via.at(-1)
     const jump = last === undefined ? null : await this.connectToJumpHost(hop, settings, via)
     if (jump?.ok === false) return jump
-    const stream = jump === null ? await dialDirectly(settings) : await dialThrough(jump.value, last ?? '', settings)
+    const stream =
+      jump === null ? await this.dialFirstHop(settings) : await dialThrough(jump.value, last ?? '', settings)
     onStep(traceStep('connection', stream, `${settings.address} port ${settings.port} responded.`))
     if (!stream.ok) return stream
     // Loaded lazily, because most consoles never connect to a remote host.
@@ -178,6 +180,12 @@ export class SshConnectionPool {
     return isNew && (await this.trustNewKey(settings, key)) ? this.open(hop, settings, via, key) : connected
   }
 
+  private async dialFirstHop(settings: HostSettings): Promise<Result<Duplex, SshErrorCode>> {
+    if (settings.proxyCommand === null) return dialDirectly(settings)
+    const allowed = await authorizeCommands([settings.name], this.options.config, this.options.questions)
+    return allowed.ok ? ok(runProxyCommand(settings.proxyCommand)) : allowed
+  }
+
   /**
    * Connects with the system's `ssh`, which handles the whole route and runs the configured commands of each host on
    * it.
@@ -199,7 +207,7 @@ export class SshConnectionPool {
         fail(
           'needs-system-ssh',
           `${settings.name} is set up with ${needs}, which Quorate cannot use on Windows.`,
-          'Reach it through ProxyJump and with a plain key, or run `quorate serve` on Linux or macOS.',
+          'Reach it with a plain key, or run `quorate serve` on Linux or macOS.',
         ),
       )
     onStep(traceStep('name', ok(null), `Connecting with the system's ssh, because of ${needs}.`))
@@ -300,7 +308,7 @@ function systemSshReason(
   via: readonly string[],
   { needsCertificate }: HostKeyVerifier,
 ): string | null {
-  if (proxyCommand !== null && via.length === 0) return 'ProxyCommand'
+  if (proxyCommand !== null && via.length === 0 && process.platform !== 'win32') return 'ProxyCommand'
   return (
     needsSystemSsh ??
     (needsCertificate && process.platform !== 'win32' ? 'a certificate authority in known_hosts' : null)
@@ -345,6 +353,9 @@ const HINT: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'The host responds, but nothing listens on this port: check the port, and that the SSH server runs.',
   ENOTFOUND: 'Check the spelling of HostName in your SSH configuration, and your name server.',
   EAI_AGAIN: 'The name server did not respond: check the network.',
+  ...(process.platform === 'darwin' && {
+    EHOSTUNREACH: 'Check the network, and allow Quorate in System Settings > Privacy & Security > Local Network.',
+  }),
 }
 
 function dialDirectly(settings: HostSettings): Promise<Result<Duplex, SshErrorCode>> {

@@ -1,8 +1,9 @@
 /**
  * Exposes addresses that only a remote host can reach as local UNIX sockets: a connection to the socket is forwarded
  * through the host. This is for programs that cannot take an existing stream. No port is opened, and only the user can
- * access the folder.
+ * access the folder. On Windows it is a named pipe, to which other users cannot write.
  */
+import { randomUUID } from 'node:crypto'
 import { chmodSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { connect as connectTo, createServer, type Socket } from 'node:net'
 import path from 'node:path'
@@ -20,12 +21,6 @@ const LIMITS = {
 } as const
 const FOLDER = 'quorate-tunnel-'
 const FILE = 'socket'
-
-const UNSUPPORTED_ON_WINDOWS = fail(
-  'no-socket-files',
-  'On Windows, clusters cannot be reached through another host.',
-  'Run `quorate serve` on Linux or macOS, and open its page here.',
-)
 
 export interface TunnelFailure extends Failure<SshErrorCode> {
   /** True if the host responds, but the address behind it does not. */
@@ -89,7 +84,7 @@ export class Tunnels {
 
   private async connect(): Promise<Result<Connection, SshErrorCode>> {
     const { checks } = this.network
-    const connected = process.platform === 'win32' ? UNSUPPORTED_ON_WINDOWS : await this.network.connect(this.host)
+    const connected = await this.network.connect(this.host)
     const pauseMs = this.failed === null ? LIMITS.pauseMs : nextBackoff(this.failed.pauseMs, LIMITS.pauseMsMax)
     this.hasConnected ||= connected.ok
     this.failed = connected.ok
@@ -134,7 +129,10 @@ export class Tunnels {
 export function listenOnSocketFile(
   dial: () => Promise<Result<Duplex>>,
 ): Result<{ readonly file: string; readonly close: () => void }, 'no-socket-files'> {
-  if (process.platform === 'win32') return UNSUPPORTED_ON_WINDOWS
+  if (process.platform === 'win32') {
+    const file = `\\\\.\\pipe\\${FOLDER}${randomUUID()}`
+    return ok({ file, close: listenAt(file, dial) })
+  }
   const directory = tunnelDirectory()
   try {
     const folder = mkdtempSync(path.join(directory, FOLDER))
@@ -165,7 +163,7 @@ function listenAt(file: string, dial: () => Promise<Result<Duplex>>): () => void
   })
   // A listen error is emitted asynchronously. The file is then missing, and the next line throws.
   server.on('error', () => undefined).listen(file)
-  chmodSync(file, 0o600)
+  if (process.platform !== 'win32') chmodSync(file, 0o600)
   return () => {
     server.close()
     for (const socket of open) socket.destroy()

@@ -5,6 +5,7 @@
 import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
 import { escapeControls, oneLine } from '../../core/base'
+import { standardInput } from './input'
 
 export interface TerminalIo {
   /** Whether the terminal is interactive, so that prompts can be answered. */
@@ -90,7 +91,7 @@ let sharedTerminal: TerminalIo | null = null
 /** Returns the terminal of this process. */
 export const processTerminal = (): TerminalIo =>
   (sharedTerminal ??= createTerminalIo({
-    input: process.stdin,
+    input: standardInput() as NodeJS.ReadStream,
     output: process.stderr,
     interrupt: () => process.kill(process.pid, 'SIGINT'),
   }))

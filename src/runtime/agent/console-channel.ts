@@ -1,4 +1,5 @@
 /** The channel to the console: a MessagePort under Electron, lines of JSON on standard input and output elsewhere. */
+import { Socket } from 'node:net'
 import { AGENT_LIMITS, type FromAgent } from '../../contract/agent'
 import { fromJson, toJson } from '../../core/base'
 
@@ -72,7 +73,9 @@ function overPort(parent: ParentPortLike, handlers: ChannelHandlers): ConsoleCha
 }
 
 function overLines(handlers: ChannelHandlers): ConsoleChannel {
-  const { stdin, stdout } = process
+  const { stdout } = process
+  // On Windows, Electron replaces `process.stdin` with an empty stream.
+  const stdin: Socket = process.platform === 'win32' ? new Socket({ fd: 0, writable: false }) : process.stdin
   let rest = ''
   stdin.setEncoding('utf8')
   stdin.on('data', (chunk: string) => {

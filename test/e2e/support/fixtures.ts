@@ -33,7 +33,7 @@ interface Opened {
   close(): Promise<void>
 }
 
-const CHROMIUM = process.env['QUORATE_CHROMIUM'] ?? '/usr/bin/chromium'
+const CHROMIUM = process.env['QUORATE_CHROMIUM'] ?? (process.platform === 'linux' ? '/usr/bin/chromium' : undefined)
 const WINDOW = { width: 1360, height: 860 }
 
 let browser: Promise<Browser> | null = null
@@ -41,7 +41,9 @@ let browser: Promise<Browser> | null = null
 /** Each story has a context of its own in it; it ends with the worker. */
 export const sharedBrowser = (): Promise<Browser> =>
   (browser ??= chromium.launch({
-    executablePath: CHROMIUM,
+    ...(CHROMIUM === undefined
+      ? { channel: process.platform === 'win32' ? 'msedge' : 'chrome' }
+      : { executablePath: CHROMIUM }),
     chromiumSandbox: process.getuid?.() !== 0,
     args: WITHOUT_GPU,
   }))

@@ -68,7 +68,7 @@ export default async function setup(project: TestProject): Promise<() => void> {
     '<!doctype html><html><head><title>Quorate</title></head><body></body></html>',
   )
   writeFileSync(path.join(directory, 'package.json'), '{"type":"module","version":"0.0.0-test"}')
-  symlinkSync(path.join(root, 'node_modules'), path.join(directory, 'node_modules'))
+  symlinkSync(path.join(root, 'node_modules'), path.join(directory, 'node_modules'), 'junction')
   const entry = (name: string): string => path.join(main, `${name}.js`)
   project.provide('built', {
     directory,

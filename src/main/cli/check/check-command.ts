@@ -7,6 +7,7 @@ import { jsonOption } from '../flags'
 import type { Outcome, Finish } from '../outcome'
 import { inputError, type CheckJob } from './check-job'
 import { superviseCheck, type CheckContext } from './supervisor'
+import { standardInput } from '../../terminal/input'
 
 interface Options {
   readonly model: CheckJob['model']
@@ -49,7 +50,7 @@ async function check(file: string, options: Options, context: CheckContext): Pro
   }
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, stop)
   try {
-    const reading = { bytesMax: HISTORY_BYTES_MAX, standardInput: () => process.stdin, signal: controller.signal }
+    const reading = { bytesMax: HISTORY_BYTES_MAX, standardInput, signal: controller.signal }
     const bytes = await readBytes(file, reading)
     if (!bytes.ok)
       return inputError(

@@ -32,6 +32,7 @@ import { withDataConnection, type DataOptions, type DataConnection } from './clu
 import { sessionCommand } from './session-command'
 import { executeSaga, executeTransaction } from './transactions'
 import { listPendingTransactions } from './list-transactions'
+import { standardInput } from '../../terminal/input'
 
 const TIMEOUT_SECONDS = '10'
 const TIMEOUT_SECONDS_MAX = 3_600
@@ -91,7 +92,7 @@ async function withValue(
   work: (connection: DataConnection, value: Uint8Array) => Promise<DataResult>,
 ): Promise<Outcome> {
   if (!name.ok) return failed(name.error)
-  const value = await readValue(text, () => process.stdin)
+  const value = await readValue(text, standardInput)
   return value.ok
     ? runDataCommand(command, options, (connection) => work(connection, value.value))
     : failed(value.error)
@@ -277,7 +278,7 @@ function transactionCommands(data: Command, dependencies: DataCommandDependencie
     .argument('<file>', FILE_HELP)
     .option(...SESSION_OPTION)
     .action(async (file: string, options: DataOptions) => {
-      const transaction = await readRequest(file, () => process.stdin, parseTransaction)
+      const transaction = await readRequest(file, standardInput, parseTransaction)
       finish(
         transaction.ok
           ? await runDataCommand('transact', options, (connection) => executeTransaction(connection, transaction.value))
@@ -300,7 +301,7 @@ ${DATA_EXIT_CODES_HELP}`,
     .argument('<file>', FILE_HELP)
     .option(...SESSION_OPTION)
     .action(async (file: string, options: DataOptions) => {
-      const saga = await readRequest(file, () => process.stdin, parseSaga)
+      const saga = await readRequest(file, standardInput, parseSaga)
       finish(
         saga.ok
           ? await runDataCommand('saga', options, (connection) =>

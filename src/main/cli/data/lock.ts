@@ -2,10 +2,11 @@
  * Runs a command while holding a lock. The command receives a fencing token that is greater than all earlier ones, so
  * that a resource can reject a stale holder. A client cannot reliably detect by itself that it is stale.
  */
-import { spawn, type ChildProcess } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import os from 'node:os'
 import { ok, type Result } from '../../../core/base'
 import { openSession, operate, type ReadResult, type Session, type SessionLoss } from '../../../runtime/client'
+import { spawnProgram } from '../../programs'
 import { EXIT } from '../exit-codes'
 import { failed, type Outcome } from '../outcome'
 import { responseOutcome, type DataResponse } from './response'
@@ -184,7 +185,10 @@ function runChild(
   const [file = '', ...args] = command
   return new Promise((resolve) => {
     let isLost = false
-    const child = spawn(file, args, { stdio: 'inherit', env: { ...environment, QUORATE_FENCING_TOKEN: String(token) } })
+    const child = spawnProgram(file, args, {
+      stdio: 'inherit',
+      env: { ...environment, QUORATE_FENCING_TOKEN: String(token) },
+    })
     signals.forwardTo(child)
     session.onLost = (why) => {
       isLost = true

@@ -13,6 +13,7 @@ import { CONSENSUS_PROTOCOLS, type ConsensusProtocol } from './replica'
 import { openBroadcast, openGrowOnlySet } from './sets'
 import { openUniqueIds } from './unique-ids'
 import type { OpenWorkload } from './workload'
+import { standardInput } from '../../terminal/input'
 
 const WORKLOADS: Readonly<Record<string, (options: LinKvOptions) => OpenWorkload>> = {
   'lin-kv': openLinKv,
@@ -48,7 +49,7 @@ async function runNode(open: OpenWorkload): Promise<Result<undefined, 'invalid-i
     writeLine: (line) => output.out(`${line}\n`),
     log: (text) => output.err(`${text}\n`),
   })
-  const isComplete = await readLines(process.stdin, (line) => {
+  const isComplete = await readLines(standardInput(), (line) => {
     node.receiveLine(line)
   })
   node.stop()

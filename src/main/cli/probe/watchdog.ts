@@ -9,6 +9,7 @@ import { cliArguments } from '../../installed'
 import { EXIT } from '../exit-codes'
 import type { Outcome } from '../outcome'
 import { withConsole } from '../managed-clusters'
+import { standardInput } from '../../terminal/input'
 
 export const WATCHDOG_FLAG = '--guard'
 
@@ -25,6 +26,6 @@ export function startWatchdog(dataDirectory: string): () => void {
 }
 
 export async function runWatchdog(dataDirectory: string): Promise<Outcome> {
-  await text(process.stdin)
+  await text(standardInput())
   return withConsole(dataDirectory, () => Promise.resolve({ exitCode: EXIT.ok }))
 }

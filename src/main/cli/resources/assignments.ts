@@ -5,6 +5,7 @@ import { isMapping } from '../../config/keys'
 import { formatMistake } from '../../config/mistakes'
 import { parseYaml } from '../../config/yaml'
 import { readTextFile } from '../../text-file'
+import { standardInput } from '../../terminal/input'
 
 /** The parts of a kind's JSON Schema that are read here. */
 export interface KeySchema {
@@ -30,7 +31,7 @@ export interface Given {
   readonly shownAt?: string | undefined
 }
 
-const READING = { bytesMax: 1024 * 1024, standardInput: () => process.stdin }
+const READING = { bytesMax: 1024 * 1024, standardInput }
 
 export const alternativesOf = (schema: KeySchema): KeySchema[] => [
   schema,

@@ -2,6 +2,7 @@
  * Converts the built-in parser's result to the form that `ssh -G` prints: some values are expanded, others stay as
  * written.
  */
+import { SYSTEM_FOLDER } from './local-context'
 import { parseName } from './name'
 import { isOptionEnabled, optionValue, type Options } from './options'
 import type { ParsedConfig } from './parser'
@@ -15,7 +16,7 @@ const DEFAULTS: Options = new Map([
     ['id_rsa', 'id_ecdsa', 'id_ecdsa_sk', 'id_ed25519', 'id_ed25519_sk'].map((name) => `~/.ssh/${name}`),
   ],
   ['userknownhostsfile', ['~/.ssh/known_hosts', '~/.ssh/known_hosts2']],
-  ['globalknownhostsfile', ['/etc/ssh/ssh_known_hosts', '/etc/ssh/ssh_known_hosts2']],
+  ['globalknownhostsfile', [`${SYSTEM_FOLDER}/ssh_known_hosts`, `${SYSTEM_FOLDER}/ssh_known_hosts2`]],
 ])
 
 export function effectiveOptions({ options: found, originalHost, here, address }: ParsedConfig): Options {

@@ -66,7 +66,12 @@ export function configFiles(uid: number): ConfigFiles {
     if (found.isDirectory() || file === '/dev/null') return []
     if (!found.isFile() || found.size > FILE_BYTES_MAX)
       return reportProblem(`${file} is not a regular file of at most ${FILE_BYTES_MAX / 1024} KiB.`)
-    if (isOwn && ((found.uid !== 0 && found.uid !== uid) || (found.mode & OTHERS_WRITE) !== 0))
+    // Windows reports every writable file as writable by all.
+    if (
+      isOwn &&
+      process.platform !== 'win32' &&
+      ((found.uid !== 0 && found.uid !== uid) || (found.mode & OTHERS_WRITE) !== 0)
+    )
       return reportProblem(`Other users can write to ${file}.`)
     const bytes = await readBytes(file, { bytesMax: FILE_BYTES_MAX })
     if (!bytes.ok) return null
@@ -104,8 +109,10 @@ export function configFiles(uid: number): ConfigFiles {
 
 /** Returns the files that match an Include pattern, sorted by name. */
 export async function globFiles(pattern: string): Promise<readonly string[]> {
-  let found = [path.parse(pattern).root]
-  for (const part of pattern.split('/').filter((name) => name !== '')) {
+  const { root } = path.parse(pattern)
+  const parts = pattern.slice(root.length).replaceAll(path.sep, '/').split('/')
+  let found = [root]
+  for (const part of parts.filter((name) => name !== '')) {
     const isPattern = /[*?[]/.test(part)
     const next = await Promise.all(
       found.map(async (folder) => (isPattern ? matchingEntries(folder, part) : [path.join(folder, part)])),

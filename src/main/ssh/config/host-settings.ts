@@ -45,7 +45,9 @@ export async function hostSettings(
       explicitOptions.has(option),
     ),
   }
-  return { ...settings, needsSystemSsh: await needsSystemSsh(options, settings, here) }
+  // Only Apple's `ssh` can read the passphrases in the Keychain.
+  const usesKeychain = process.platform === 'darwin' && isOptionEnabled(explicitOptions, 'usekeychain')
+  return { ...settings, needsSystemSsh: usesKeychain ? 'UseKeychain' : await needsSystemSsh(options, settings, here) }
 }
 
 /** The agent pipe of OpenSSH for Windows. No environment variable points to it. */

@@ -11,6 +11,10 @@ export interface LocalContext {
   readonly environment: Readonly<Record<string, string | undefined>>
 }
 
+/** The folder of the system's ssh_config and known hosts. */
+export const SYSTEM_FOLDER =
+  process.platform === 'win32' ? `${process.env['ProgramData'] ?? 'C:/ProgramData'}/ssh` : '/etc/ssh'
+
 /** Returns the context of this process. */
 export function localContext(): LocalContext {
   const common = { machine: hostname(), environment: process.env }

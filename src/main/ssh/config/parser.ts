@@ -3,9 +3,10 @@
  * `Include` decide which lines apply. If `ssh -G` is available, it provides the host's settings, and this parser finds
  * the commands that it would run. Otherwise this parser does both.
  */
+import { isAbsolute } from 'node:path'
 import { canonicalName, normalizeAddress } from './canonical'
 import { globFiles, type ConfigFiles } from './files'
-import type { LocalContext } from './local-context'
+import { SYSTEM_FOLDER, type LocalContext } from './local-context'
 import type { ConfigLine } from './lines'
 import { evaluateMatch, MAYBE, NO, YES, type Applies } from './match'
 import type { HostName } from './name'
@@ -55,7 +56,7 @@ export function sourcesOf(configFile: string | null, { home }: LocalContext): re
   if (configFile !== null) return isNone(configFile) ? [] : [{ file: configFile, base: '~/.ssh', isNamed: true }]
   return [
     { file: `${home}/.ssh/config`, base: '~/.ssh', isNamed: false },
-    { file: '/etc/ssh/ssh_config', base: '/etc/ssh', isNamed: false },
+    { file: `${SYSTEM_FOLDER}/ssh_config`, base: SYSTEM_FOLDER, isNamed: false },
   ]
 }
 
@@ -149,7 +150,7 @@ export async function includedFiles(
   { environment, home }: LocalContext,
 ): Promise<readonly string[]> {
   const patterns = words.map((word) =>
-    expandHome(/^[/~]/.test(word) ? word : `${base}/${word}`, environment['HOME'] ?? home),
+    expandHome(word.startsWith('~') || isAbsolute(word) ? word : `${base}/${word}`, environment['HOME'] ?? home),
   )
   return (await Promise.all(patterns.map(globFiles))).flat()
 }

@@ -51,8 +51,9 @@ export async function resolveHost(
   // The user can approve only the commands that were found, so none runs if part of the configuration is unreadable.
   const mayExec = commands.length > 0 && files.problems.length === 0 && (await mayRun(commands))
   const [foreign] = files.foreign
+  // The `ssh` of Windows ignores SHELL, so it could not be kept from running `Match exec`.
   const sshOptions =
-    program === null
+    program === null || process.platform === 'win32'
       ? ok(null)
       : await querySshOptions(parsedName.value, {
           program,

@@ -104,7 +104,9 @@ function run(program: string, args: readonly string[], env: LocalContext['enviro
 /** Runs a `Match exec` command as `ssh` does, and returns whether it succeeded. */
 export function runMatchExec(command: string, env: LocalContext['environment']): Promise<boolean> {
   return new Promise((resolve) => {
-    const child = spawn(env['SHELL'] ?? '/bin/sh', ['-c', command], {
+    const child = spawn(command, {
+      shell: process.platform === 'win32' || env['SHELL'] || '/bin/sh',
+      windowsHide: true,
       env,
       stdio: 'ignore',
       timeout: TIMEOUT_MS,

@@ -151,7 +151,9 @@ export function fromSocketError(endpoint: string, error: NodeJS.ErrnoException):
         'unknown',
         'tcp',
         `There is no route to ${endpoint} (${error.code}).`,
-        'Check the address, the network and the VPN.',
+        process.platform === 'darwin'
+          ? 'Check the address, the network and the VPN, and allow Quorate in System Settings > Privacy & Security > Local Network.'
+          : 'Check the address, the network and the VPN.',
       )
     case 'ETIMEDOUT':
       return connectionError(

@@ -32,11 +32,25 @@ export function flushDirectory(directory: string): void {
   }
 }
 
+const RENAME_RETRIES = { count: 20, pauseMs: 50 } as const
+
+/** On Windows, a rename fails while a virus scanner or an indexer has either file open, so it is retried. */
+export function renameFile(from: string, to: string, retries: number = RENAME_RETRIES.count): void {
+  try {
+    fs.renameSync(from, to)
+  } catch (error) {
+    const isHeld = process.platform === 'win32' && ['EPERM', 'EACCES', 'EBUSY'].includes(errorCode(error))
+    if (!isHeld || retries === 0) throw error
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RENAME_RETRIES.pauseMs)
+    renameFile(from, to, retries - 1)
+  }
+}
+
 /** Replaces a file atomically and durably, with owner-only permissions. */
 export function replaceFile(file: string, text: string): Result<null, WriteCode> {
   try {
     writeDurably(`${file}.new`, text)
-    fs.renameSync(`${file}.new`, file)
+    renameFile(`${file}.new`, file)
     return ok(null)
   } catch (error) {
     return writeFailure(file, error)

@@ -12,7 +12,7 @@ import type { Failure, Result } from '../../../../core/base'
 import { fail, ok } from '../../../../core/base'
 import { createBlockless, readBlockless, removeBlockless } from './blockless-file'
 import { errorCode, isDiskFull } from './durable-files'
-import { bootId, isAlive, processStartTime } from './process-identity'
+import { bootId, hasLivenessPipe, isAlive, livenessPipe, machineId, processStartTime } from './process-identity'
 import { waitUntil } from '../time/wait'
 
 const FILE = 'console.lock'
@@ -44,6 +44,10 @@ const schema = v.object({
   what: v.string(),
   /** The boot ID that `mark` belongs to. Absent in locks of older versions. */
   boot: v.exactOptional(v.nullable(v.string())),
+  /** On macOS, it outlasts `host`. */
+  machine: v.optional(v.string()),
+  /** On Windows, it takes the place of `mark`. */
+  pipe: v.optional(v.pipe(v.string(), v.uuid())),
   /** When the lock was acquired. Unused, but older versions reject a lock without it. */
   atMs: v.number(),
 })
@@ -53,9 +57,12 @@ export interface Lock {
   release(): void
 }
 
+const isOnThisHost = ({ host, machine }: Holder): boolean =>
+  host === hostname() || (machine !== undefined && machine === machineId())
+
 /** Returns how long `what` waits for the holder to exit. */
 function waitTimeoutMs(holder: Holder | null | undefined, what: string): number {
-  if (holder?.host !== hostname() || isRunningHere(holder) === false) return 0
+  if (!holder || !isOnThisHost(holder) || isRunningHere(holder) === false) return 0
   if (holder.what === READ_ONLY_HOLDER) return READ_ONLY_WAIT_MS_MAX
   return holder.what === COMMAND_HOLDER && what !== COMMAND_HOLDER && what !== READ_ONLY_HOLDER
     ? COMMAND_WAIT_MS_MAX
@@ -79,6 +86,8 @@ export async function acquireLock(
     mark: processStartTime(process.pid),
     boot: bootId(),
     host: hostname(),
+    machine: machineId(),
+    pipe: livenessPipe(),
     what,
     atMs: nowMs(),
   }
@@ -161,9 +170,11 @@ function parse(text: string): Holder | null {
 }
 
 /** Returns whether the holder is a running process on this host, or null if its PID cannot decide that. */
-function isRunningHere({ pid, mark, boot, host }: Holder): boolean | null {
-  if (host !== hostname()) return null
+function isRunningHere(holder: Holder): boolean | null {
+  const { pid, mark, boot, pipe } = holder
+  if (!isOnThisHost(holder)) return null
   if (!isAlive(pid) || (boot !== undefined && boot !== bootId())) return false
+  if (pipe !== undefined) return hasLivenessPipe(pipe)
   const now = processStartTime(pid)
   // Without a start time, the PID may have been reused.
   return mark === null || now === null ? null : mark === now
@@ -196,7 +207,7 @@ function removeStale(file: string, staleText: string): void {
 }
 
 function inUse(directory: string, holder: Holder): { readonly ok: false; readonly error: Failure<'in-use'> } {
-  const where = holder.host === hostname() ? '' : ` on ${holder.host}`
+  const where = isOnThisHost(holder) ? '' : ` on ${holder.host}`
   return fail(
     'in-use',
     `The data directory ${directory} is in use by ${holder.what} (process ${holder.pid}${where}).`,

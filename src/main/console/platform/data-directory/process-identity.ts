@@ -1,6 +1,8 @@
 /** Distinguishes a process from a later one that reuses its PID. */
 import { execFileSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { randomUUID } from 'node:crypto'
+import { closeSync, openSync, readFileSync } from 'node:fs'
+import { createServer } from 'node:net'
 
 /** In /proc/PID/stat, counted after the command name. */
 const FIELDS = { state: 0, threads: 17, startTime: 19 } as const
@@ -29,6 +31,40 @@ export function processStartTime(pid: number): string | null {
     )
   } catch {
     return null
+  }
+}
+
+const pipeOf = (name: string): string => `\\\\.\\pipe\\quorate-process-${name}`
+let ownPipe: string | undefined
+
+/** On Windows, which reports no start time, returns the name of a pipe that exists as long as this process. */
+export function livenessPipe(): string | undefined {
+  if (process.platform !== 'win32' || ownPipe !== undefined) return ownPipe
+  const name = randomUUID()
+  const server = createServer((socket) => socket.destroy()).on('error', () => undefined)
+  return (ownPipe = server.listen(pipeOf(name)).unref().listening ? name : undefined)
+}
+
+export function hasLivenessPipe(name: string): boolean {
+  try {
+    closeSync(openSync(pipeOf(name), 'r'))
+    return true
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code !== 'ENOENT'
+  }
+}
+
+let ownMachine: string | undefined
+
+/** Returns the hardware's ID on macOS, whose host name changes with the network. */
+export function machineId(): string | undefined {
+  if (process.platform !== 'darwin') return undefined
+  try {
+    return (ownMachine ??= /"IOPlatformUUID" = "(.+)"/.exec(
+      execFileSync('/usr/sbin/ioreg', ['-rd1', '-c', 'IOPlatformExpertDevice'], { encoding: 'utf8', timeout: 2_000 }),
+    )?.[1])
+  } catch {
+    return undefined
   }
 }
 

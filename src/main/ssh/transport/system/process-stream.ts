@@ -7,10 +7,12 @@ import { Duplex, type Readable, type Writable } from 'node:stream'
  */
 export class ProcessStream extends Duplex {
   private readonly process: ChildProcessByStdio<Writable, Readable, Readable>
+  private readonly kill: () => void
 
-  constructor(process: ChildProcessByStdio<Writable, Readable, Readable>) {
+  constructor(process: ChildProcessByStdio<Writable, Readable, Readable>, kill = (): void => void process.kill()) {
     super({ allowHalfOpen: false })
     this.process = process
+    this.kill = kill
     process.stdin.on('error', () => undefined)
     process.stdout
       .on('error', () => undefined)
@@ -34,7 +36,7 @@ export class ProcessStream extends Duplex {
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
-    this.process.kill()
+    this.kill()
     done(error)
   }
 }

@@ -1,5 +1,5 @@
 /** Delivers a message to the standard input of a program. */
-import { spawn } from 'node:child_process'
+import { IN_BACKGROUND, killTree, spawnProgram } from '../../../../programs'
 import { codeOf, notDelivered, type Delivery } from './delivery'
 
 /** How much of the end of a command's stderr is shown. */
@@ -13,11 +13,10 @@ export const runCommand = (
   message: string,
   stop: AbortSignal,
 ): Promise<Delivery> =>
-  new Promise((done) => {
-    const hasGroup = process.platform !== 'win32'
-    const child = spawn(program, args, { stdio: ['pipe', 'ignore', 'pipe'], detached: hasGroup, windowsHide: true })
+  new Promise<Delivery>((done, failed) => {
+    const child = spawnProgram(program, args, { stdio: ['pipe', 'ignore', 'pipe'], ...IN_BACKGROUND })
     let stderrTail = ''
-    child.on('error', (error) => done(notDelivered(`The program did not start (${codeOf(error)}).`)))
+    child.on('error', failed)
     child.on('exit', () => setTimeout(() => child.stderr.destroy(), STDERR_DRAIN_MS).unref())
     child.on('close', (code, signal) => {
       const reason = `The program exited with ${signal ?? `exit code ${code}`}. ${stderrTail.replace(/\p{C}+/gu, ' ')}`
@@ -28,11 +27,5 @@ export const runCommand = (
       .on('data', (text: string) => (stderrTail = (stderrTail + text).slice(-STDERR_CHARACTERS_MAX)))
     // A program need not read its input: its exit code decides.
     child.stdin.on('error', () => undefined).end(message)
-    stop.addEventListener('abort', () => {
-      try {
-        if (child.pid !== undefined) process.kill(hasGroup ? -child.pid : child.pid, 'SIGKILL')
-      } catch {
-        // The process has already exited.
-      }
-    })
-  })
+    stop.addEventListener('abort', () => killTree(child))
+  }).catch((error: unknown) => notDelivered(`The program did not start (${codeOf(error)}).`))
