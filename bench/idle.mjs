@@ -1,14 +1,16 @@
-// npm run bench -- idle [--only app|shards] [--after 60] [--seconds 30]: what the app costs with one Raft cluster of 3
-// nodes and nothing to do, with its window open and hidden; and idle-shards.ts, which also takes --rounds. Linux only:
-// it reads /proc. Switches behind a further `--` go to Electron.
+// npm run bench -- idle [--only app|tray|shards] [--after 60] [--seconds 30]: what the app costs with one Raft cluster of 3
+// nodes and nothing to do, with its window open and hidden, and in the tray beside `serve`; and idle-shards.ts, which
+// also takes --rounds. Linux only: it reads /proc. Switches behind a further `--` go to Electron.
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
+import { runnerImport } from 'vite'
 import { startDisplay } from '../scripts/setup/display.mjs'
 import { runStep } from '../scripts/setup/failure.mjs'
 import { isRoot } from '../scripts/setup/launch.mjs'
+import { NEEDS, requireNeeds } from '../scripts/setup/packages.mjs'
 import { inRoot } from '../scripts/setup/places.mjs'
 import { desktopEnvironment, prepareBuild, prepareDesktop } from '../scripts/setup/steps.mjs'
 
@@ -16,6 +18,7 @@ const BUDGET = {
   open: { cpuPercent: 5, diskKilobytesPerSecond: 5 },
   hidden: { cpuPercent: 2, diskKilobytesPerSecond: 5 },
 }
+const TRAY_BUDGET = { extraCpuPercent: 1 }
 const TICKS_PER_SECOND = 100
 const HIDING_MS = 3_000
 const STOP_TIMEOUT_MS = 10_000
@@ -77,12 +80,18 @@ async function inMain(address, expression) {
   return result.value
 }
 
-async function measure(child, afterSeconds, seconds) {
+/** Waits, then returns the address of the main process's debugger. */
+async function settle(child, afterSeconds) {
   let said = ''
   child.stderr.on('data', (chunk) => (said += chunk))
   await sleep(afterSeconds * 1000)
   const address = /Debugger listening on (\S+)/.exec(said)?.[1]
   if (address === undefined || child.exitCode !== null) throw new Error(`The app does not run: ${said.slice(-500)}`)
+  return address
+}
+
+async function measure(child, afterSeconds, seconds) {
+  const address = await settle(child, afterSeconds)
   const expectInPage = async (condition) => {
     if (!(await inMain(address, `${WINDOW}.webContents.executeJavaScript(${JSON.stringify(condition)})`)))
       throw new Error(`In the page this does not hold: ${condition}`)
@@ -105,7 +114,7 @@ async function measure(child, afterSeconds, seconds) {
   }
 }
 
-async function measureApp({ after = '60', seconds = '30' }, switches) {
+async function withApp(switches, environment, work) {
   const electron = await prepareDesktop()
   await prepareBuild()
   const screen = await startDisplay()
@@ -121,12 +130,12 @@ async function measureApp({ after = '60', seconds = '30' }, switches) {
     data,
   ]
   const child = spawn(electron.executable, args, {
-    env: { ...process.env, ...desktopEnvironment(electron), DISPLAY: screen.display },
+    env: { ...process.env, ...desktopEnvironment(electron), ...environment, DISPLAY: screen.display },
     stdio: ['ignore', 'ignore', 'pipe'],
   })
   const exited = once(child, 'exit')
   try {
-    return await measure(child, Number(after), Number(seconds))
+    return await work(child, data)
   } finally {
     child.kill('SIGTERM')
     setTimeout(() => child.kill('SIGKILL'), STOP_TIMEOUT_MS).unref()
@@ -134,6 +143,31 @@ async function measureApp({ after = '60', seconds = '30' }, switches) {
     screen.stop()
     rmSync(data, { recursive: true, force: true })
   }
+}
+
+/** Closes the window, and measures the app and `serve` at the same time, each with its own sandbox. */
+async function measureTray(switches, afterSeconds, seconds) {
+  await requireNeeds(NEEDS.desktopSession, 'A tray')
+  const { module } = await runnerImport(inRoot('test', 'e2e', 'support', 'desktop-session.ts'))
+  const session = await module.startDesktopSession()
+  const panel = await session.startTray()
+  return withApp(switches, session.environment, async (child, data) => {
+    const server = session.start(process.execPath, inRoot('out', 'main', 'serve.js'), '--data', `${data}/serve`)
+    const address = await settle(child, afterSeconds / 2)
+    await inMain(
+      address,
+      `require("electron").dialog.showMessageBox = async () => ({ response: 0 }); ${WINDOW}.close()`,
+    )
+    await sleep((afterSeconds / 2) * 1000)
+    const shown = await panel.toolTip()
+    if ((await inMain(address, `Boolean(${WINDOW})`)) || !shown.includes('Local cluster') || server.exitCode !== null)
+      throw new Error(`The app is not in the tray, or serve has ended: ${shown}`)
+    const [app, serve] = await Promise.all([child, server].map(async ({ pid }) => (await costOf(pid, {}, seconds)).all))
+    server.kill()
+    await once(server, 'exit')
+    const extraCpuPercent = Number((app.cpuPercent - serve.cpuPercent).toFixed(2))
+    return { tray: { app, serve, extraCpuPercent, budget: TRAY_BUDGET } }
+  }).finally(session.close)
 }
 
 function measureShards(options) {
@@ -154,13 +188,16 @@ await runStep(async () => {
     values: { only, ...options },
     positionals,
   } = parseArgs({ allowPositionals: true, options: { only: text, after: text, seconds: text, rounds: text } })
-  if (![undefined, 'app', 'shards'].includes(only)) {
-    console.error('Parts: app, shards')
+  if (![undefined, 'app', 'tray', 'shards'].includes(only)) {
+    console.error('Parts: app, tray, shards')
     process.exit(2)
   }
+  const runs = (part) => (only ?? part) === part
+  const times = [Number(options.after ?? 60), Number(options.seconds ?? 30)]
   const results = {
-    ...(only !== 'shards' && (await measureApp(options, positionals))),
-    ...(only !== 'app' && measureShards(options)),
+    ...(runs('app') && (await withApp(positionals, {}, (child) => measure(child, ...times)))),
+    ...(runs('tray') && (await measureTray(positionals, ...times))),
+    ...(runs('shards') && measureShards(options)),
   }
   process.stdout.write(`${JSON.stringify(results, null, 2)}\n`)
 })

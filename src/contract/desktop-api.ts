@@ -17,6 +17,10 @@ export interface DesktopApi {
   saveFile(suggestedName: string, content: string | Uint8Array): Promise<Result<{ readonly path: string | null }>>
   /** Prompts for a text file and reads it. Null if the user cancelled. */
   openTextFile(title: string): Promise<Result<{ readonly name: string; readonly text: string } | null>>
+  /** Prompts for the path of a file, without reading or writing it. Null if the user cancelled. */
+  choosePath(title: string, mode: 'open' | 'save'): Promise<Result<string | null>>
+  /** Returns whether the app starts at login, after setting that if `isOn` is given. Null if it cannot be set. */
+  startAtLogin(isOn?: boolean): Promise<Result<boolean | null>>
   /**
    * Requests a connection to the console service. Once the service runs, the window receives a message event with data
    * PORT_MESSAGE and one MessagePort (check `event.source === window`), which carries ClientMessage and ServerMessage.
@@ -33,12 +37,16 @@ export interface DesktopApi {
    * previous one.
    */
   onOpenLink(listener: (link: string) => void): void
+  /** Called with the path of a page that the user chose in a menu. A new listener replaces the previous one. */
+  onOpenPage(listener: (path: string) => void): void
 }
 
 /** All IPC channels between the preload script and the main process. */
 export const DESKTOP_CHANNELS = {
   saveFile: 'desktop.saveFile',
   openTextFile: 'desktop.openTextFile',
+  choosePath: 'desktop.choosePath',
+  startAtLogin: 'desktop.startAtLogin',
   connect: 'desktop.connect',
   /** From the main process, with one port. */
   port: 'desktop.port',
@@ -46,4 +54,6 @@ export const DESKTOP_CHANNELS = {
   showCluster: 'desktop.showCluster',
   /** From the main process, with a `quorate:` link. */
   openLink: 'desktop.openLink',
+  /** From the main process, with a page's path. */
+  openPage: 'desktop.openPage',
 } as const

@@ -22,5 +22,10 @@ export const desktopContract = {
     v.object({ title: v.pipe(v.string(), v.maxLength(120)) }),
     ['read-failed', 'too-large'],
   ),
+  'desktop.choosePath': call<string | null>('admin')(
+    v.object({ title: v.pipe(v.string(), v.maxLength(120)), mode: v.picklist(['open', 'save']) }),
+    [],
+  ),
+  'desktop.startAtLogin': call<boolean | null>('admin')(v.object({ isOn: v.optional(v.boolean()) }), []),
 } as const
 export type DesktopContract = typeof desktopContract

@@ -1,3 +1,25 @@
+import type { Condition } from '../core/observe'
+import type { Settings } from './system'
+
+/** The status for the tray and the dock badge. */
+export interface Badge {
+  /** Number of clusters that need attention and have a firing, unsilenced alert. */
+  readonly firing: number
+  readonly worst: Condition
+  /** The clusters in that state. */
+  readonly names: readonly string[]
+}
+
+export type Appearance = Pick<Settings, 'theme' | 'language'>
+
+/** The names of what stops with the console. Operations and local members go by their clusters' names. */
+export type Duties = Readonly<
+  Record<
+    'operations' | 'clusters' | 'sites' | 'receivers' | 'functions' | 'services' | 'routes' | 'members',
+    readonly string[]
+  >
+>
+
 /** Messages from the console service to its parent (Electron's main process), over the parent port. */
 export type ToHost =
   | { readonly kind: 'ready' }
@@ -21,9 +43,11 @@ export type ToHost =
       readonly host?: string | undefined
       readonly purpose?: 'function' | undefined
     }
-  /** The status for the tray and the dock badge. */
-  | { readonly kind: 'badge'; readonly firing: number; readonly worst: 'quorate' | 'at-risk' | 'no-quorum' | 'unknown' }
-  | { readonly kind: 'theme'; readonly theme: 'system' | 'light' | 'dark' }
+  | ({ readonly kind: 'badge' } & Badge)
+  | ({ readonly kind: 'appearance' } & Appearance)
+  | { readonly kind: 'duties'; readonly duties: Duties }
+  /** The host replies `proxy`. */
+  | { readonly kind: 'resolve-proxy'; readonly id: number; readonly url: string }
   | { readonly kind: 'stopped' }
 
 export type FromHost =
@@ -47,6 +71,12 @@ export type FromHost =
   | { readonly kind: 'consent'; readonly id: number; readonly isGiven: boolean }
   /** The system refused to show this notification. */
   | { readonly kind: 'not-shown'; readonly title: string; readonly body: string }
+  /** The variables of the user's shell. The service starts once it has them. */
+  | { readonly kind: 'environment'; readonly variables: Readonly<Record<string, string>> }
+  /** The system's choice, as a PAC script gives it: `PROXY host:port` or `DIRECT`. */
+  | { readonly kind: 'proxy'; readonly id: number; readonly rule: string }
+  /** The service replies `duties`. */
+  | { readonly kind: 'list-duties' }
   | { readonly kind: 'stop' }
 
 /**

@@ -32,10 +32,13 @@ const api: DesktopApi = {
   platform: process.platform,
   saveFile: (suggestedName, content) => ipcRenderer.invoke(DESKTOP_CHANNELS.saveFile, { suggestedName, content }),
   openTextFile: (title) => ipcRenderer.invoke(DESKTOP_CHANNELS.openTextFile, { title }),
+  choosePath: (title, mode) => ipcRenderer.invoke(DESKTOP_CHANNELS.choosePath, { title, mode }),
+  startAtLogin: (isOn) => ipcRenderer.invoke(DESKTOP_CHANNELS.startAtLogin, { isOn }),
   connect: () => ipcRenderer.send(DESKTOP_CHANNELS.connect),
   onShowCluster: heldBack<[string, string | null]>(DESKTOP_CHANNELS.showCluster, (clusterId, incidentId) =>
     typeof clusterId === 'string' ? [clusterId, typeof incidentId === 'string' ? incidentId : null] : null,
   ),
   onOpenLink: heldBack<[string]>(DESKTOP_CHANNELS.openLink, (link) => (typeof link === 'string' ? [link] : null)),
+  onOpenPage: heldBack<[string]>(DESKTOP_CHANNELS.openPage, (path) => (typeof path === 'string' ? [path] : null)),
 }
 contextBridge.exposeInMainWorld(DESKTOP_API, api)

@@ -17,14 +17,22 @@ describe('the doors of the main process', () => {
 
   it('are these and no others', () => {
     expect(Object.values(DESKTOP_CHANNELS).sort()).toEqual([
+      'desktop.choosePath',
       'desktop.connect',
       'desktop.openLink',
+      'desktop.openPage',
       'desktop.openTextFile',
       'desktop.port',
       'desktop.saveFile',
       'desktop.showCluster',
+      'desktop.startAtLogin',
     ])
-    expect(Object.keys(desktopContract).sort()).toEqual(['desktop.openTextFile', 'desktop.saveFile'])
+    expect(Object.keys(desktopContract).sort()).toEqual([
+      'desktop.choosePath',
+      'desktop.openTextFile',
+      'desktop.saveFile',
+      'desktop.startAtLogin',
+    ])
   })
 
   it('lead outside in one file', () => {

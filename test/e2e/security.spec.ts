@@ -258,7 +258,17 @@ test('the page has exactly the agreed functions of the desktop', async () => {
     node: ['require', 'process', 'module', 'Buffer', 'ipcRenderer', 'electron'].filter((name) => name in window),
   }))
   expect(seen).toEqual({
-    keys: ['connect', 'onOpenLink', 'onShowCluster', 'openTextFile', 'platform', 'saveFile'],
+    keys: [
+      'choosePath',
+      'connect',
+      'onOpenLink',
+      'onOpenPage',
+      'onShowCluster',
+      'openTextFile',
+      'platform',
+      'saveFile',
+      'startAtLogin',
+    ],
     frozen: true,
     node: [],
   })

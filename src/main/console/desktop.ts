@@ -42,6 +42,9 @@ const fromHostSchema = v.variant('kind', [
   v.object({ kind: v.literal('unsealed'), id, text: v.nullable(v.string()) }),
   v.object({ kind: v.literal('consent'), id, isGiven: v.boolean() }),
   v.object({ kind: v.literal('not-shown'), title: v.string(), body: v.string() }),
+  v.object({ kind: v.literal('environment'), variables: v.record(v.string(), v.string()) }),
+  v.object({ kind: v.literal('proxy'), id, rule: v.string() }),
+  v.object({ kind: v.literal('list-duties') }),
   v.object({ kind: v.literal('stop') }),
 ])
 
@@ -180,6 +183,17 @@ export function desktopSecrets(desktop: Desktop): SecretStore {
         response?.kind === 'unsealed' ? response.text : null,
       ),
   }
+}
+
+const PROXY_TIMEOUT_MS = 2_000
+
+/** Returns a function that asks the system's settings for the proxy of a URL. */
+export function desktopProxy(desktop: Desktop): (url: string) => Promise<string> {
+  const request = createRequester(desktop, ['proxy'], PROXY_TIMEOUT_MS)
+  return (url) =>
+    request((id) => ({ kind: 'resolve-proxy', id, url })).then((response) =>
+      response?.kind === 'proxy' ? response.rule : 'DIRECT',
+    )
 }
 
 /** Returns a function that prompts in a native dialog, which no page can control. A timeout counts as refusal. */

@@ -1,5 +1,6 @@
 /** Options that the embedding process passes to the console service. */
 import type { HostPort } from '../../contract/discovery'
+import type { Appearance, Badge } from '../../contract/host'
 import type { Log, SecretStore } from '../../contract/ports'
 import type { Config } from '../config'
 import type { ForkAgent } from './hosts'
@@ -23,12 +24,6 @@ export interface Notification {
   /** The incident that a click on the notification opens. */
   readonly incidentId?: string
   readonly critical: boolean
-}
-
-export interface Badge {
-  /** Number of clusters that need attention and have a firing, unsilenced alert. */
-  readonly firing: number
-  readonly worst: 'quorate' | 'at-risk' | 'no-quorum' | 'unknown'
 }
 
 export interface ConsoleOptions {
@@ -70,5 +65,5 @@ export interface ConsoleOptions {
   readonly nowMs: () => number
   readonly notify: (notification: Notification) => void
   readonly onBadge?: (badge: Badge) => void
-  readonly onTheme?: (theme: 'system' | 'light' | 'dark') => void
+  readonly onAppearance?: (appearance: Appearance) => void
 }

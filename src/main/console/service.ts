@@ -1,5 +1,6 @@
 /** The console: its modules, and their order in each step. It is the same for the desktop app and `quorate serve`. */
 import { consoleContract, type ConsoleContract } from '../../contract/console'
+import type { Duties } from '../../contract/host'
 import { fail, ok, type Result } from '../../core/base'
 import type { Channel } from '../../wire/channel'
 import type { Caller, Handlers } from '../../wire/handlers'
@@ -10,6 +11,7 @@ import { AccessModule } from './access/module'
 import { AlertingModule } from './alerting/module'
 import { ClustersModule } from './clusters/module'
 import { openCommandSocket, type CommandSocket } from './command-socket'
+import { dutiesOf } from './duties'
 import { EnginesModule } from './engines/module'
 import { ForesightModule } from './foresight/module'
 import { FunctionsModule } from './functions/module'
@@ -39,7 +41,8 @@ import { SitesModule } from './sites/module'
 import type { Discovery } from './traffic/discovery/handlers'
 import { TrafficModule } from './traffic/module'
 
-export type { Badge, ConsoleOptions, Notification } from './options'
+export type { Badge } from '../../contract/host'
+export type { ConsoleOptions, Notification } from './options'
 
 declare module './module' {
   interface Modules {
@@ -261,6 +264,10 @@ export class ConsoleService {
       caller.signal?.removeEventListener('abort', close)
     })
     this.serve(channel, caller, ownsSites(caller) ? this.handlersWithSites : this.handlers)
+  }
+
+  duties(): Duties {
+    return dutiesOf(this.modules)
   }
 
   /** Stops every process that it started and closes the database, within five seconds. Idempotent. */

@@ -5,8 +5,17 @@
 import type { FromHost } from '../../contract/host'
 import type { Log } from '../../contract/ports'
 import { portChannel } from '../../wire/channel'
+import { useSystemProxy } from '../outgoing'
 import { output } from '../terminal/output'
-import { desktopConsent, desktopOver, desktopSecrets, utilityProcesses, type Desktop, type ParentPort } from './desktop'
+import {
+  desktopConsent,
+  desktopOver,
+  desktopProxy,
+  desktopSecrets,
+  utilityProcesses,
+  type Desktop,
+  type ParentPort,
+} from './desktop'
 import { createConsole, type ConsoleService } from './service'
 
 type Configuration = Extract<FromHost, { kind: 'configure' }>
@@ -39,8 +48,13 @@ function isParentPort(value: unknown): value is ParentPort {
   return typeof value === 'object' && value !== null && 'postMessage' in value && 'on' in value
 }
 
+const shellEnvironment = (desktop: Desktop): Promise<Readonly<Record<string, string>>> =>
+  new Promise((resolve) => desktop.onMessage((message) => message.kind === 'environment' && resolve(message.variables)))
+
 async function open(configuration: Configuration, desktop: Desktop): Promise<ConsoleService> {
   const { dataDirectory, version, locale, nativeBinding, firstCluster } = configuration
+  Object.assign(process.env, await shellEnvironment(desktop))
+  useSystemProxy(desktopProxy(desktop))
   const opened = await createConsole({
     dataDirectory,
     version,
@@ -56,7 +70,7 @@ async function open(configuration: Configuration, desktop: Desktop): Promise<Con
     nowMs: Date.now,
     notify: (notification) => desktop.post({ kind: 'notify', ...notification }),
     onBadge: (badge) => desktop.post({ kind: 'badge', ...badge }),
-    onTheme: (theme) => desktop.post({ kind: 'theme', theme }),
+    onAppearance: ({ theme, language }) => desktop.post({ kind: 'appearance', theme, language }),
   })
   if (opened.ok) return opened.value
   const { message, hint = '' } = opened.error
@@ -90,6 +104,8 @@ function main(): void {
       void service?.then(({ notices }) =>
         notices.raise('notification-failed', 'warning', 'notice.notification-failed', { title, body }),
       )
+    } else if (message.kind === 'list-duties') {
+      void service?.then((console) => desktop.post({ kind: 'duties', duties: console.duties() }))
     } else if (message.kind === 'stop') {
       void Promise.resolve(service)
         .then((console) => console?.stop())

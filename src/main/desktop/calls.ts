@@ -1,4 +1,4 @@
-/** The desktop calls available to a page: save a file, and read a file that the user selects. */
+/** The desktop calls available to a page: files that the user selects, and start at login. */
 import { writeFile } from 'node:fs/promises'
 import path from 'node:path'
 import { BrowserWindow, app, dialog } from 'electron'
@@ -7,6 +7,7 @@ import { fail, ok } from '../../core/base'
 import { readTextFile } from '../text-file'
 import type { ErrorLog } from './error-log'
 import type { DesktopHandlers } from './ipc'
+import { startsAtLogin } from './login-item'
 
 const TEXT_FILE_BYTES_MAX = 256 * 1024
 
@@ -20,8 +21,18 @@ function windowOf(sender: WebContents): BrowserWindow {
 export const safeFileName = (name: string): string =>
   name.replace(/[^\p{L}\p{N} ._-]/gu, '-').replace(/^[.\s]+/, '') || 'quorate'
 
-export function desktopCalls(log: ErrorLog): DesktopHandlers {
+export function desktopCalls(log: ErrorLog, setStartsAtLogin: (isOn: boolean) => void): DesktopHandlers {
   return {
+    'desktop.startAtLogin': ({ isOn }) => {
+      if (isOn !== undefined) setStartsAtLogin(isOn)
+      return Promise.resolve(ok(startsAtLogin()))
+    },
+    'desktop.choosePath': async ({ title, mode }, sender) => {
+      const window = windowOf(sender)
+      if (mode === 'save') return ok((await dialog.showSaveDialog(window, { title })).filePath || null)
+      const { filePaths } = await dialog.showOpenDialog(window, { title, properties: ['openFile', 'showHiddenFiles'] })
+      return ok(filePaths[0] ?? null)
+    },
     'desktop.saveFile': async ({ suggestedName, content }, sender) => {
       const defaultPath = path.join(app.getPath('downloads'), safeFileName(suggestedName))
       const { canceled, filePath } = await dialog.showSaveDialog(windowOf(sender), { defaultPath })

@@ -3,9 +3,9 @@
  * message ports that the main process only hands out.
  */
 import path from 'node:path'
-import { MessageChannelMain, utilityProcess } from 'electron'
+import { MessageChannelMain, session, utilityProcess } from 'electron'
 import type { MessagePortMain, UtilityProcess, WebContents } from 'electron'
-import type { FromHost, ToHost } from '../../contract/host'
+import type { Appearance, Badge, Duties, FromHost, ToHost } from '../../contract/host'
 import { DESKTOP_CHANNELS } from '../../contract/desktop-api'
 import { Agents } from './agents'
 import { childEnvironment } from './environment'
@@ -14,6 +14,7 @@ import { RestartLimit } from './restart-limit'
 import { seal, unseal } from './secrets'
 
 const STOP_TIMEOUT_MS = 5_000
+const DUTIES_TIMEOUT_MS = 2_000
 const RESTARTS_MAX = 5
 const RESTARTS_WITHIN_MS = 60_000
 const RESTART_DELAY_MS = 250
@@ -21,13 +22,15 @@ const RESTART_DELAY_MS = 250
 export interface ConsoleSettings {
   /** The directory of the built process entry points. */
   readonly folder: string
+  readonly shellEnvironment: Promise<Record<string, string>>
   readonly configuration: Extract<FromHost, { kind: 'configure' }>
 }
 
 export interface ConsoleEvents {
   notify(notice: Extract<ToHost, { kind: 'notify' }>): void
-  badge(counts: Extract<ToHost, { kind: 'badge' }>): void
-  theme(theme: 'system' | 'light' | 'dark'): void
+  /** Null once the service has exited. */
+  badge(badge: Badge | null): void
+  appearance(appearance: Appearance): void
   confirmCommand(line: string, host?: string, purpose?: 'function'): Promise<boolean>
   /** The service could not start or exited repeatedly, and is no longer restarted. */
   onFatalExit(reason: string | null): void
@@ -46,6 +49,7 @@ export class ConsoleProcess {
   #stopping = false
   #waiting: WebContents[] = []
   #onStopped: (() => void) | null = null
+  #onDuties: ((duties: Duties) => void) | null = null
 
   constructor(settings: ConsoleSettings, events: ConsoleEvents, log: ErrorLog) {
     this.#settings = settings
@@ -72,6 +76,7 @@ export class ConsoleProcess {
     child.on('error', (type, location) => this.#log.write('the console service broke', `${type} at ${location}`))
     child.once('exit', (code) => this.#handleExit(code, agents))
     this.#post(child, this.#settings.configuration)
+    void this.#settings.shellEnvironment.then((variables) => this.#post(child, { kind: 'environment', variables }))
     // Pages need not wait for readiness: their requests are served as soon as the service is ready.
     for (const contents of this.#waiting.splice(0)) this.connect(contents)
   }
@@ -112,8 +117,17 @@ export class ConsoleProcess {
       case 'badge':
         this.#events.badge(message)
         break
-      case 'theme':
-        this.#events.theme(message.theme)
+      case 'duties':
+        this.#onDuties?.(message.duties)
+        break
+      case 'resolve-proxy':
+        void session.defaultSession
+          .resolveProxy(message.url)
+          .catch(() => 'DIRECT')
+          .then((rule) => this.#post(child, { kind: 'proxy', id: message.id, rule }))
+        break
+      case 'appearance':
+        this.#events.appearance(message)
         break
       case 'stopped':
         this.#onStopped?.()
@@ -126,6 +140,7 @@ export class ConsoleProcess {
     this.#child = null
     this.#onStopped?.()
     if (this.#stopping) return
+    this.#events.badge(null)
     this.#log.write(
       'the console service ended',
       `exit code ${exitCode}${this.#startupError === null ? '' : `, ${this.#startupError}`}`,
@@ -151,6 +166,16 @@ export class ConsoleProcess {
   /** Reports that the system did not show a notification, so that the window shows a notice instead. */
   reportNotificationFailure({ title, body }: Extract<ToHost, { kind: 'notify' }>): void {
     if (this.#child !== null) this.#post(this.#child, { kind: 'not-shown', title, body })
+  }
+
+  /** Returns what would stop with the service, or null if it does not respond. */
+  duties(): Promise<Duties | null> {
+    return new Promise((resolve) => {
+      if (this.#child === null) return resolve(null)
+      this.#onDuties = resolve
+      setTimeout(resolve, DUTIES_TIMEOUT_MS, null)
+      this.#post(this.#child, { kind: 'list-duties' })
+    })
   }
 
   /** Requests that the service stop its clusters, and kills it if it does not within the timeout. */

@@ -121,10 +121,10 @@ export function bringToFront(window: BrowserWindow): void {
   window.focus()
 }
 
-/** Brings the window to the front, and sends its page the cluster or link to show. */
+/** Brings the window to the front, and sends its page the cluster, link or path to show. */
 export function showIn(
   window: BrowserWindow,
-  what: 'showCluster' | 'openLink',
+  what: 'showCluster' | 'openLink' | 'openPage',
   ...values: readonly (string | null)[]
 ): void {
   bringToFront(window)

@@ -12,9 +12,12 @@ import type { ErrorLog } from './error-log'
 import { desktopMessagesFor } from './messages'
 import { registerAppScheme } from './scheme'
 import { hardenEverything } from './security'
+import { readShellEnvironment, shellToRead } from './shell-environment'
 import { isPackaged, LINK_SCHEME, findDeepLink } from '../installed'
 import { output } from '../terminal/output'
 
+/** As in scripts/package/configuration.mjs. */
+const APP_ID = 'app.quorate.console'
 const EXIT_NO_DATA_FOLDER = 73
 const EXIT_INTERNAL_ERROR = 70
 
@@ -79,6 +82,16 @@ function runNetworkInMain({ commandLine } = app): void {
   )
 }
 
+async function loadShellEnvironment(log: ErrorLog): Promise<Record<string, string>> {
+  const shell = shellToRead()
+  try {
+    return shell === null ? {} : await readShellEnvironment(shell)
+  } catch (error) {
+    log.write("the shell's environment was not read", error)
+    return {}
+  }
+}
+
 /** @param out the build's `out` folder */
 export function runDesktop(out: string): void {
   const { dataDirectory: requestedDirectory, firstCluster } = readArguments(process.argv.slice(1), process.cwd())
@@ -92,6 +105,7 @@ export function runDesktop(out: string): void {
   }
   const log = openErrorLog(dataDirectory)
   installCrashHandlers(log)
+  const shellEnvironment = loadShellEnvironment(log)
   runNetworkInMain()
   // Otherwise Electron builds its default menu, which ours would only replace.
   Menu.setApplicationMenu(null)
@@ -106,17 +120,24 @@ export function runDesktop(out: string): void {
   })
   // On Linux and macOS the package registers the scheme.
   if (isPackaged && process.platform === 'win32') app.setAsDefaultProtocolClient(LINK_SCHEME)
+  // Windows shows notifications only under the ID of the installer's shortcut.
+  if (process.platform === 'win32') app.setAppUserModelId(isPackaged ? APP_ID : process.execPath)
   // `ready` fires only after the entry module is evaluated, so it must not be awaited at the top level.
   void app.whenReady().then(() => {
     // Opening a link never starts a cluster, not even the sandbox of the first start.
-    const desktop = new Desktop({ out, dataDirectory, firstCluster: firstCluster && firstLink === null, log })
+    const desktop = new Desktop({
+      out,
+      dataDirectory,
+      firstCluster: firstCluster && firstLink === null,
+      shellEnvironment,
+      log,
+    })
     openLink = (link) => (link === null ? desktop.show() : desktop.openLink(link))
     app.on('second-instance', (_event, argv) => openLink(findDeepLink(argv)))
     app.on('activate', () => desktop.show())
     app.on('before-quit', (event) => desktop.beforeQuit(event))
-    app.on('window-all-closed', () => {
-      if (process.platform !== 'darwin') app.quit()
-    })
+    // Without a listener, Electron would quit.
+    app.on('window-all-closed', () => undefined)
     desktop.start()
     if (firstLink !== null) desktop.openLink(firstLink)
   })

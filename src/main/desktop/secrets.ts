@@ -12,16 +12,19 @@ const INSECURE_BACKENDS: readonly string[] = ['basic_text', 'unknown']
  */
 const FALLBACK_PREFIX = 'v10'
 
+/** Older Electrons have only the synchronous calls, which Electron 46 removes. */
+const isAsync = (): boolean => 'encryptStringAsync' in safeStorage
+
 async function storeIsTrusted(): Promise<boolean> {
   if (process.platform === 'linux' && INSECURE_BACKENDS.includes(safeStorage.getSelectedStorageBackend())) return false
-  return safeStorage.isAsyncEncryptionAvailable()
+  return isAsync() ? safeStorage.isAsyncEncryptionAvailable() : safeStorage.isEncryptionAvailable()
 }
 
 /** Returns base64, or null if the secret must be held in memory only. */
 export async function seal(text: string, log: Pick<ErrorLog, 'write'>): Promise<string | null> {
   try {
     if (!(await storeIsTrusted())) return null
-    const sealed = await safeStorage.encryptStringAsync(text)
+    const sealed = isAsync() ? await safeStorage.encryptStringAsync(text) : safeStorage.encryptString(text)
     return process.platform === 'linux' && sealed.toString('latin1').startsWith(FALLBACK_PREFIX)
       ? null
       : sealed.toString('base64')
@@ -34,9 +37,9 @@ export async function seal(text: string, log: Pick<ErrorLog, 'write'>): Promise<
 /** Returns null if the keychain has changed or is locked. The user must then enter the secret again. */
 export async function unseal(sealed: string, log: Pick<ErrorLog, 'write'>): Promise<string | null> {
   try {
-    return (await storeIsTrusted())
-      ? (await safeStorage.decryptStringAsync(Buffer.from(sealed, 'base64'))).result
-      : null
+    if (!(await storeIsTrusted())) return null
+    const bytes = Buffer.from(sealed, 'base64')
+    return isAsync() ? (await safeStorage.decryptStringAsync(bytes)).result : safeStorage.decryptString(bytes)
   } catch (error) {
     log.write('secret not unsealed', error)
     return null

@@ -10,6 +10,8 @@ const stateSchema = v.object({
   maximized: v.boolean(),
   zoomLevel: v.pipe(v.number(), v.minValue(-5), v.maxValue(5)),
   theme: v.picklist(['system', 'light', 'dark']),
+  /** The user has been told that closing the window leaves the app in the tray. */
+  knowsTray: v.exactOptional(v.boolean()),
 })
 export type WindowState = v.InferOutput<typeof stateSchema>
 export interface Rectangle {

@@ -4,5 +4,5 @@ export { destinationOf, endpointOf, openConnection, startTls, type Destination }
 export { abortError, DeadlineError, ProxyError, reasonOf, TooLargeError } from './errors'
 export { agentOf, directAgent, exchange, readBody } from './exchange'
 export { download, Origin, send } from './origin'
-export { basicAuthorization, parseProxy, proxyFor } from './proxy'
+export { basicAuthorization, parseProxy, proxyFor, useSystemProxy } from './proxy'
 export { openWebSocket } from './web-socket'

@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream'
 import { connectDirectly, connectToProxy, destinationOf, openConnection, startTls, type Deadline } from './connect'
 import { ProxyError } from './errors'
 import { agentOf, exchange, readBody, type Reader } from './exchange'
-import { credentialsIn, isSocks, proxyFor } from './proxy'
+import { credentialsIn, isSocks, proxyFor, systemProxyFor } from './proxy'
 
 const CONNECTIONS_MAX = 4
 const REDIRECTS_MAX = 5
@@ -84,14 +84,21 @@ export class Origin {
     this.#agent.destroy()
   }
 
+  /** The system's proxy may want a login that only a browser can give, so a direct connection follows its failure. */
+  async #connect(deadline: Deadline): Promise<Duplex> {
+    const to = destinationOf(this.#url)
+    const system = this.#route.isDirect ? null : await systemProxyFor(this.#url)
+    const tunnel =
+      system && (await openConnection(to, system, { ...deadline, timeoutMs: deadline.timeoutMs / 3 }).catch(() => null))
+    return tunnel ?? openConnection(to, this.#proxy, deadline)
+  }
+
   async #open(): Promise<Duplex> {
     const to = destinationOf(this.#url)
     const { timeoutMs, ca, serverName = to.host, socketPath: path } = this.#route
     const deadline = { timeoutMs, signal: this.#closed.signal }
     if (this.#forwarder) return connectToProxy(this.#forwarder, deadline)
-    const socket = await (path === undefined
-      ? openConnection(to, this.#proxy, deadline)
-      : connectDirectly({ path }, deadline))
+    const socket = await (path === undefined ? this.#connect(deadline) : connectDirectly({ path }, deadline))
     return this.#url.protocol === 'http:' ? socket : startTls(socket, serverName, { ca }, deadline)
   }
 }

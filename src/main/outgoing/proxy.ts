@@ -37,16 +37,35 @@ function isExempt(url: URL, entry: string): boolean {
   return name === '*' || `.${hostOf(url)}`.endsWith(`.${name.replace(/^\*?\.|^\[|\]$/g, '')}`)
 }
 
-/** Null for a direct connection. Throws if the variable is not usable, so that a typo bypasses no proxy. */
-export function proxyFor(url: URL, environment: NodeJS.ProcessEnv = process.env): URL | null {
-  const read = (name: string): string =>
-    [environment[name.toLowerCase()], environment[name]].find(Boolean)?.trim() ?? ''
-  const variable = url.protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY'
-  const given = read(variable)
-  const exempt = read('NO_PROXY')
+const read = (environment: NodeJS.ProcessEnv, name: string): string =>
+  [environment[name.toLowerCase()], environment[name]].find(Boolean)?.trim() ?? ''
+
+const isInNoProxy = (url: URL, environment: NodeJS.ProcessEnv): boolean =>
+  read(environment, 'NO_PROXY')
     .toLowerCase()
     .split(/[\s,]+/)
-  if (given === '' || exempt.some((entry) => entry !== '' && isExempt(url, entry))) return null
+    .some((entry) => entry !== '' && isExempt(url, entry))
+
+/** Returns the system's choice for a URL, as a PAC script gives it. Only the desktop app has one. */
+let resolveBySystem: ((url: string) => Promise<string>) | null = null
+const PAC_SCHEMES: Readonly<Record<string, string>> = { PROXY: 'http', HTTPS: 'https', SOCKS5: 'socks5' }
+
+export function useSystemProxy(resolve: typeof resolveBySystem): void {
+  resolveBySystem = resolve
+}
+
+/** Null if the variables decide, or the system has no proxy. It learns only the origin, as a path may hold a secret. */
+export async function systemProxyFor(url: URL): Promise<URL | null> {
+  if (resolveBySystem === null || proxyFor(url) !== null || isInNoProxy(url, process.env)) return null
+  const [, kind = '', address = ''] = /^(PROXY|HTTPS|SOCKS5) ([^;]+)/.exec(await resolveBySystem(url.origin)) ?? []
+  return parseProxy(address, PAC_SCHEMES[kind])
+}
+
+/** Null for a direct connection. Throws if the variable is not usable, so that a typo bypasses no proxy. */
+export function proxyFor(url: URL, environment: NodeJS.ProcessEnv = process.env): URL | null {
+  const variable = url.protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY'
+  const given = read(environment, variable)
+  if (given === '' || isInNoProxy(url, environment)) return null
   const proxy = parseProxy(given)
   // A proxy on another machine cannot reach this one's loopback.
   if (isLoopback(url) && !(proxy && isLoopback(proxy))) return null

@@ -16,7 +16,7 @@ export interface DesktopRun {
   readonly page: Page
   readonly dataDirectory: string
   readonly pid: number
-  /** As a person does it: the window is closed, the app ends by itself. */
+  /** Quits as a signal does, without a question. */
   close(): Promise<void>
 }
 

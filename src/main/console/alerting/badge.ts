@@ -1,27 +1,21 @@
 import { isFiringUnsilenced, type AlertState } from '../../../contract/health'
-import { hasOutage } from '../../../contract/incidents'
-import type { ClusterDerivation } from '../../../core/observe'
-import type { Badge } from '../options'
+import type { Badge } from '../../../contract/host'
+import { diff } from '../../../core/base'
+import { conditionOf, CONDITIONS, type ClusterDerivation, type Status } from '../../../core/observe'
 
-const WORST_FIRST = ['no-quorum', 'unknown', 'at-risk', 'quorate'] as const
+interface BadgeCluster {
+  readonly id: string
+  readonly name: string
+  readonly status: Status | null
+}
 
-type BadgeStatus = Pick<ClusterDerivation, 'clusterId' | 'need' | 'state' | 'writes' | 'isReadOnly'>
-
-const stateOf = (derivation: BadgeStatus | null) =>
-  derivation === null ? 'unknown' : hasOutage(derivation) ? 'no-quorum' : derivation.state
-
-/**
- * Computes the tray badge for all clusters. A deliberately stopped cluster is ignored. A cluster that is starting
- * counts as unknown, as does any cluster while the console lags behind.
- */
-export function badgeOf(alerts: readonly AlertState[], clusters: readonly (BadgeStatus | null)[]): Badge {
+/** Computes the tray badge for the clusters that are monitored. */
+export function badgeOf(alerts: readonly AlertState[], clusters: readonly BadgeCluster[]): Badge {
   const alerting = new Set(alerts.filter(isFiringUnsilenced).map(({ clusterId }) => clusterId))
-  const firing = clusters.filter((each) => each?.need === 'needs-you' && alerting.has(each.clusterId)).length
-  const states = clusters.map(stateOf)
-  const worst = WORST_FIRST.find((each) =>
-    states.some((state) => state === each || (each === 'unknown' && (state === 'starting' || state === 'behind'))),
-  )
-  return { firing, worst: worst ?? 'unknown' }
+  const firing = clusters.filter(({ id, status }) => status?.need === 'needs-you' && alerting.has(id)).length
+  const conditions = clusters.map(({ status }) => conditionOf(status))
+  const worst = CONDITIONS.find((each) => conditions.includes(each)) ?? 'unknown'
+  return { firing, worst, names: clusters.flatMap(({ name }, at) => (conditions[at] === worst ? name : [])) }
 }
 
 /**
@@ -42,15 +36,16 @@ export class BadgePublisher {
   }
 
   onDerivation(derivation: ClusterDerivation): void {
-    const [{ clusterId, need }, state] = [derivation, stateOf(derivation)]
+    const [{ clusterId, need }, state] = [derivation, conditionOf(derivation)]
     if (this.lastStates.get(clusterId) === `${state} ${need}`) return
     this.lastStates.set(clusterId, `${state} ${need}`)
     this.refresh()
   }
 
-  /** Call when a cluster is added, removed or paused. The next cluster update refreshes the badge. */
+  /** Call when a cluster is added, removed or paused. */
   listChanged(): void {
     this.lastStates.clear()
+    this.refresh()
   }
 
   refresh(): void {
@@ -61,7 +56,6 @@ export class BadgePublisher {
   private publishIfChanged(): void {
     this.isDue = false
     const badge = this.compute()
-    if (this.lastPublished?.firing !== badge.firing || this.lastPublished.worst !== badge.worst)
-      this.publish((this.lastPublished = badge))
+    if (diff(this.lastPublished, badge) !== undefined) this.publish((this.lastPublished = badge))
   }
 }

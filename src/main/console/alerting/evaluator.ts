@@ -39,6 +39,7 @@ import {
   type IncidentSnapshot,
   type RunProgress,
 } from './incidents'
+import { Waking } from './waking'
 
 export interface EvaluatorPorts {
   readonly recorder: Recorder
@@ -72,6 +73,7 @@ const PLANNED_CHANGE_KINDS = ['operation-members-changed', 'operation-options-ch
 export class Evaluator {
   readonly health: Health
   readonly incidents: Incidents
+  readonly waking = new Waking()
   private readonly ports: EvaluatorPorts
   /** The latest summary, by cluster ID. */
   private readonly summaries = new Map<string, LocalizedMessage>()
@@ -139,6 +141,7 @@ export class Evaluator {
 
   private evaluate({ moment, observations, events, derivation }: ClusterUpdate): void {
     const { clusterId } = moment
+    if (this.waking.isReconnecting(clusterId, moment.observations, this.ports.nowMs())) return
     const switchovers = this.switchovers.get(clusterId) ?? new SwitchoverTracker()
     this.switchovers.set(clusterId, switchovers)
     const completed = derivation.state === 'behind' ? null : switchovers.step(moment, derivation)

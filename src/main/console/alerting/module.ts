@@ -65,7 +65,9 @@ export class AlertingModule implements Module {
         badgeOf(
           [...this.health.open(), ...modules.sites.sites.alerts()],
           [
-            ...registry.list().flatMap(({ id, paused }) => (paused ? [] : [live.lastPublished(id)])),
+            ...registry
+              .list()
+              .flatMap(({ id, name, paused }) => (paused ? [] : { id, name, status: live.lastPublished(id) })),
             ...modules.sites.sites.statuses(),
           ],
         ),
@@ -100,6 +102,7 @@ export class AlertingModule implements Module {
 
   start(): void {
     const { activeRecorder, registry } = this.#modules.clusters
+    this.badge.refresh()
     if (activeRecorder) this.evaluator.retainOnly([CONSOLE_ALERTS_ID, ...registry.list().map(({ id }) => id)])
   }
 
@@ -119,6 +122,10 @@ export class AlertingModule implements Module {
 
   stop(): void {
     for (const stop of this.#stops) stop()
+  }
+
+  onWake(fromMs: number, toMs: number): void {
+    this.evaluator.waking.onWake(fromMs, toMs)
   }
 
   onUpdate(update: ClusterUpdate): void {

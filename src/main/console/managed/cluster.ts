@@ -231,6 +231,10 @@ export class Cluster {
     )
   }
 
+  get hasLocalMembers(): boolean {
+    return [...this.nodes.values()].some(({ node }) => !node.outlivesConsole)
+  }
+
   async stop(): Promise<void> {
     this.setPhase('stopping')
     await Promise.all([...this.nodes.values()].map(({ node }) => node.stop()))

@@ -160,7 +160,7 @@ export class PlatformModule implements Module {
   }
 
   #applySettings(settings: Settings): void {
-    this.options.onTheme?.(settings.theme)
+    this.options.onAppearance?.(settings)
     void this.#updates?.applySettings(settings)
     this.metrics.applySettings(settings.metrics)
   }

@@ -161,9 +161,11 @@ export class Sites {
   }
 
   /** The status of every cluster that was not stopped on purpose. */
-  statuses(): (Status & { readonly clusterId: string })[] {
+  statuses(): { readonly id: string; readonly name: string; readonly status: Status }[] {
     return this.all().flatMap((site) =>
-      site.mirror.clusters.flatMap(({ id, paused }) => (paused ? [] : [{ ...this.statusOf(site, id), clusterId: id }])),
+      site.mirror.clusters.flatMap(({ id, name, paused }) =>
+        paused ? [] : { id, name, status: this.statusOf(site, id) },
+      ),
     )
   }
 

@@ -66,6 +66,7 @@ async function start(): Promise<void> {
   }
   if (desktop) desktop.onShowCluster(show)
   else notifyInBrowser(client, show)
+  desktop?.onOpenPage((path) => void router.push(path))
   desktop?.onOpenLink((link) => void router.push({ name: 'theory', query: { link } }))
 }
 
