@@ -11,13 +11,20 @@ const UNIT = [
   'src/{core,contract,wire,runtime,main,preload,sim,theory}/**/*.test.ts',
   'test/{scenarios,bed,scripts}/**/*.test.ts',
 ]
+const unitTestsWith = (pattern: RegExp): string[] =>
+  globSync(UNIT, { cwd: import.meta.dirname })
+    .filter((file) => pattern.test(readFileSync(`${import.meta.dirname}/${file}`, 'utf8')))
+    .map((file) => file.replaceAll('\\', '/'))
+/** Windows has no POSIX shell, FIFOs, socket files or modes, and links only for administrators. */
+const NEEDS_POSIX =
+  process.platform === 'win32'
+    ? unitTestsWith(/mkfifo|symlinkSync|chmodSync|'sh'|\/bin\/|\/dev\/|\/proc\/|\.sock'|socket\.path|toString\(8\)/)
+    : []
 /**
  * Unit tests share a process, so that each module is loaded once. A file that replaces a module needs a process of its
  * own.
  */
-const MOCKING = globSync(UNIT, { cwd: import.meta.dirname }).filter((file) =>
-  readFileSync(`${import.meta.dirname}/${file}`, 'utf8').includes('vi.mock('),
-)
+const MOCKING = unitTestsWith(/vi\.mock\(/)
 /**
  * They measure time, have fixed ports, or need a leader to stay in office under load. All other stories wait more than
  * they work, and run side by side.
@@ -82,7 +89,7 @@ export default defineConfig({
           name: 'unit',
           environment: 'node',
           include: UNIT,
-          exclude: MOCKING,
+          exclude: [...MOCKING, ...NEEDS_POSIX],
           isolate: false,
           unstubEnvs: true,
           setupFiles: './test/patience.ts',
@@ -90,7 +97,13 @@ export default defineConfig({
       },
       {
         extends: true,
-        test: { name: 'mocking', environment: 'node', include: MOCKING, setupFiles: './test/patience.ts' },
+        test: {
+          name: 'mocking',
+          environment: 'node',
+          include: MOCKING,
+          exclude: NEEDS_POSIX,
+          setupFiles: './test/patience.ts',
+        },
       },
       {
         extends: true,

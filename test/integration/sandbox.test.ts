@@ -85,7 +85,7 @@ describe('a local cluster', () => {
       undefined,
     ])
     await untilState(second.client, rests.id, 'stopped')
-    expect(statSync(path.join(folder, 'sandboxes', runs.id)).mode & 0o777).toBe(0o700)
+    if (process.platform !== 'win32') expect(statSync(path.join(folder, 'sandboxes', runs.id)).mode & 0o777).toBe(0o700)
   })
 
   it.each([1, ...variants(5, 7)] as const)('of %i nodes comes up', async (nodes) => {

@@ -27,7 +27,7 @@ describe('where the window was', () => {
       zoomLevel: 1.5,
       theme: 'dark',
     })
-    expect(statSync(path.join(folder, 'window.json')).mode & 0o777).toBe(0o600)
+    if (process.platform !== 'win32') expect(statSync(path.join(folder, 'window.json')).mode & 0o777).toBe(0o600)
   })
 
   it('is forgotten where the file is missing, damaged or absurd', () => {
@@ -64,7 +64,7 @@ describe('the error log', () => {
     log.write('what', new Error('why'))
     const file = path.join(folder, 'desktop.log')
     expect(readFileSync(file, 'utf8')).toMatch(/^now what: Error: why/)
-    expect(statSync(file).mode & 0o777).toBe(0o600)
+    if (process.platform !== 'win32') expect(statSync(file).mode & 0o777).toBe(0o600)
     writeFileSync(file, 'x'.repeat(1024 * 1024 + 1))
     log.write('next', 'y'.repeat(100_000))
     expect(statSync(file).size).toBeLessThan(10_000)

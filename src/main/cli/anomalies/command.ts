@@ -12,6 +12,7 @@ import { clusterOption } from '../flags'
 import { failed, printed, type Finish, type Outcome } from '../outcome'
 import { readAnomalies } from './recorded'
 import type { SeriesFile, SeriesFileOptions } from './series-file'
+import { standardInput } from '../../terminal/input'
 
 const FILE_BYTES_MAX = 128 * 1024 * 1024
 const NAMES_MAX = 12
@@ -49,7 +50,7 @@ async function showAnomalies(file: string, options: SeriesFileOptions): Promise<
       message: `${options.timeZone} is not a time zone.`,
       hint: 'For example: Europe/Berlin.',
     })
-  const reading = { bytesMax: FILE_BYTES_MAX, standardInput: () => process.stdin, isLenient: true, keepsLineEnds: true }
+  const reading = { bytesMax: FILE_BYTES_MAX, standardInput, isLenient: true, keepsLineEnds: true }
   const text = await readTextFile(file, reading)
   if (!text.ok) return failed({ ...text.error, code: 'invalid-input' })
   const parsed = (await import('./series-file')).parseSeriesFile(text.value, options)

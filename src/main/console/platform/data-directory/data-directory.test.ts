@@ -23,8 +23,8 @@ describe('a data directory', () => {
   it('is for its owner only', async () => {
     const opened = await open()
     expect(opened.ok).toBe(true)
-    expect(statSync(path.join(directory, 'data')).mode & 0o777).toBe(0o700)
-    expect(statSync(lockFile()).mode & 0o777).toBe(0o600)
+    if (process.platform !== 'win32') expect(statSync(path.join(directory, 'data')).mode & 0o777).toBe(0o700)
+    if (process.platform !== 'win32') expect(statSync(lockFile()).mode & 0o777).toBe(0o600)
   })
 
   it('lets one console in at a time and says who holds it', async () => {
@@ -111,7 +111,7 @@ describe('a document', () => {
     expect(read().get()).toEqual({ count: 0n })
     expect(read().set({ count: 2n ** 60n })).toMatchObject({ ok: true })
     expect(read().get()).toEqual({ count: 2n ** 60n })
-    expect(statSync(path.join(directory, 'count.json')).mode & 0o777).toBe(0o600)
+    if (process.platform !== 'win32') expect(statSync(path.join(directory, 'count.json')).mode & 0o777).toBe(0o600)
   })
 
   it('is read as an editor saved it, and left alone if its encoding is unknown', () => {

@@ -1,7 +1,7 @@
 /** Brings an older data directory to the current format. */
 import fs from 'node:fs'
 import path from 'node:path'
-import { flushDirectory, writeDurably } from './durable-files'
+import { flushDirectory, writeDurably, renameFile } from './durable-files'
 import {
   CLUSTERS_FILE,
   DOCUMENTS,
@@ -124,10 +124,10 @@ export function migrate(directory: string, from: number | null, nowMs: number): 
   try {
     if (from !== null) backUp(directory, file(INCOMPLETE_BACKUP))
     for (const [name, text] of replaced) writeDurably(file(`${name}.new`), text)
-    if (from !== null) fs.renameSync(file(INCOMPLETE_BACKUP), backup)
+    if (from !== null) renameFile(file(INCOMPLETE_BACKUP), backup)
     for (const [name] of replaced) {
       flushDirectory(directory)
-      fs.renameSync(file(`${name}.new`), file(name))
+      renameFile(file(`${name}.new`), file(name))
     }
   } finally {
     removeTemporaries()
