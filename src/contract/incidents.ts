@@ -65,6 +65,17 @@ export interface IncidentCost {
   } | null
 }
 
+export const NOTE_LIMITS = { charactersMax: 1_000, countMax: 100 } as const
+
+/** What a person wrote about an incident. Only those who see its cluster see it. */
+export const incidentNoteSchema = v.object({
+  atMs: v.number(),
+  clusterId: v.string(),
+  by: v.string(),
+  text: v.string(),
+})
+export type IncidentNote = Readonly<v.InferOutput<typeof incidentNoteSchema>>
+
 export interface Incident {
   readonly id: string
   readonly clusterId: string
@@ -101,6 +112,8 @@ export interface Incident {
   readonly isSilenced: boolean
   /** Earliest first. Omitted if no metric of its own cluster deviated. */
   readonly changedFirst?: readonly IncidentChange[]
+  /** Oldest first. */
+  readonly notes?: readonly IncidentNote[]
   /** One for each failover of a primary. */
   readonly lostWrites?: readonly LostWrites[]
   /** Clusters affected because they depend on this one. Their alerts and parts are included above. */
@@ -183,7 +196,14 @@ export function visibleIncident(incident: Incident, sees: Sees): Incident | unde
     Object.keys(own.counts).map((kind) => [kind, parts.filter((part) => part.kind === kind).length]),
   ) as Incident['counts']
   const alertIds = own.alertIds.filter((id) => sees(clusterOfAlertId(id)))
-  const shown = { ...own, what: visibleMessages(incident, sees), parts, counts, alertIds }
+  const shown = {
+    ...own,
+    what: visibleMessages(incident, sees),
+    parts,
+    counts,
+    alertIds,
+    ...(own.notes && { notes: own.notes.filter(({ clusterId }) => sees(clusterId)) }),
+  }
   if (sees(own.clusterId))
     return {
       ...shown,
@@ -224,6 +244,14 @@ export const incidentsContract = {
     [],
   ),
   'incidents.get': call<Incident>('read', { scope: visibleIncident })(v.object({ incidentId }), []),
+  /** Adds a note under the caller's name, also to a resolved incident. */
+  'incidents.note': call<IncidentNote>('operate', { scope: 'cluster' })(
+    v.object({
+      incidentId,
+      text: marked(v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(NOTE_LIMITS.charactersMax)), 'text'),
+    }),
+    ['unavailable'],
+  ),
   /** One self-contained file with summary, timeline, topology and charts. */
   'incidents.report': call<{ readonly html: string }>('read', { scope: 'cluster', returnsPage: true })(
     v.object({ incidentId, language: v.picklist(REPORT_LANGUAGES) }),

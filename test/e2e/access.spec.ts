@@ -4,6 +4,7 @@ import { expect, test } from './support'
 import { command } from './support/command'
 import { sharedBrowser } from './support/fixtures'
 import {
+  goToSection,
   accessibilityOf,
   applyPlan,
   chooseLanguage,
@@ -38,7 +39,8 @@ test('a viewer only looks, and an operator approves the plan of somebody else', 
   await command(quorate, 'cluster', 'critical', CLUSTER, 'on', '--approval')
   const leeToken = (await command(quorate, 'token', 'create', 'lee', '--role', 'operator')).trim()
 
-  await owner.getByRole('link', { name: 'Settings' }).click()
+  await goToSection(owner, 'Settings', 'Access')
+  await owner.getByRole('button', { name: 'Add token' }).click()
   await owner.getByRole('textbox', { name: 'Clusters', exact: true }).fill(CLUSTER)
   await owner.locator('form', { hasText: 'Create token' }).getByRole('textbox', { name: 'Name' }).fill('vera')
   await owner.keyboard.press('Enter')
@@ -49,10 +51,21 @@ test('a viewer only looks, and an operator approves the plan of somebody else', 
   const { page: viewer, refusals } = await signIn(owner, await secret.innerText())
   await expect(viewer.getByRole('link', { name: 'vera · Viewer' })).toBeVisible()
   await openCluster(viewer, CLUSTER)
-  for (const name of ['Replication', 'Health', 'Alerts', 'Lab', 'Operations', 'Topology'] as const)
+  for (const name of [
+    'Replication',
+    'Health',
+    'Alerts',
+    'Readiness',
+    'Settings',
+    'Permissions and logins',
+    'Lab',
+    'Operations',
+    'Topology',
+  ] as const)
     await goTo(viewer, name)
   await expect(viewer.getByRole('button', { name: 'Operate', exact: true })).toBeHidden()
   await inBothThemes(viewer, 'access-viewer')
+  for (const tab of ['Alerts', 'Events', 'Rules', 'Silences']) await goToSection(viewer, 'Incidents', tab)
   await viewer.getByRole('link', { name: 'Hosts' }).click()
   await viewer.getByRole('link', { name: 'vera · Viewer' }).click()
   await chooseLanguage(viewer, 'zh-CN')

@@ -11,17 +11,19 @@ import { command } from './support/command'
 import { accessibilityOf, openCluster, sentence } from './support/story'
 import { visit } from './support/visit'
 
-const PAGES = ['topology', 'groups', 'health', 'consensus', 'replication', 'alerts']
+const PAGES = ['topology', 'groups', 'health', 'consensus', 'replication', 'incidents']
 
 async function picturesOf(page: Page, name: string): Promise<void> {
   const links = await page
     .getByRole('navigation', { name: 'Cluster pages' })
     .getByRole('link')
     .evaluateAll((all) => all.map((each) => (each as HTMLAnchorElement).hash.slice(1)))
-  // Consensus is a view of the Replication tab.
-  links.push(
-    ...links.filter((each) => each.endsWith('/replication')).map((each) => each.replace(/replication$/, 'consensus')),
-  )
+  // Groups and the history of roles are views of the Replication tab.
+  await visit(page, links.find((each) => each.endsWith('/replication')) ?? '')
+  for (const view of (
+    await page.getByRole('navigation', { name: 'Views of Replication' }).getByRole('link').all()
+  ).slice(1))
+    links.push(await view.evaluate((each: HTMLAnchorElement) => each.hash.slice(1)))
   for (const link of links.filter((each) => PAGES.includes(path.basename(each)))) {
     await visit(page, link)
     await expect(page.locator('main [aria-busy="true"]')).toHaveCount(0)

@@ -8,6 +8,7 @@ test('the worst of thousands of queues stand first, and any other is found, open
   test.setTimeout(180_000)
   const errors = await inMadeUpConsole('?fake=queues#/clusters/events/topology', async (page) => {
     await expect(sentence(page)).toContainText('Writes go on. 2 of 4,180 queues cannot lose another member.')
+    await page.getByRole('link', { name: 'Replication' }).click()
     await page.getByRole('link', { name: /^Queues\s*4,180$/ }).click()
     const [grid, drawer] = [page.getByRole('grid'), page.getByRole('complementary', { name: /\.\d+$/ })]
     const names = grid.getByRole('rowheader')

@@ -43,7 +43,7 @@ test(
       await write()
       await expect(page.getByText(/^(Commits seen|No obstacle seen)/)).toBeVisible()
       await expect(sentence(page)).toContainText(`${standby} cannot take over`, PATIENT)
-      for (const tab of ['Topology', 'Consensus', 'Replication'] as const) {
+      for (const tab of ['Topology', 'Role history', 'Replication'] as const) {
         await goTo(page, tab)
         await expect(page.getByText('Not applying').first()).toBeVisible()
         await inBothThemes(page, `stalled-${tab.toLowerCase()}`)

@@ -12,7 +12,7 @@ const CLUSTER_PAGES = [
   'health',
   'consensus',
   'replication',
-  'alerts',
+  'incidents',
   'events',
   'lab',
   'operations',

@@ -6,7 +6,7 @@ import { visit } from './support/visit'
 test.describe('the first start', () => {
   test.use({ firstCluster: true })
 
-  test('invites to attach a cluster beside the sandbox, until it is dismissed; the rail stays expanded', async ({
+  test('invites to attach a cluster beside the sandbox, until it is dismissed; the sidebar has names', async ({
     quorate,
   }) => {
     let { page } = quorate
@@ -14,9 +14,9 @@ test.describe('the first start', () => {
     const rail = () => page.getByRole('navigation', { name: 'Clusters' })
     await expect(invitation()).toContainText('PostgreSQL')
     await expect(page.getByRole('row', { name: /Local cluster/ })).toBeVisible()
-    await expect(rail()).not.toContainText('Local cluster')
-    await page.keyboard.press('Control+B')
-    await expect(rail()).toContainText(/Overview.*Local cluster.*Learn.*Guide.*Settings/)
+    await expect(rail()).toContainText(
+      /Overview.*Incidents.*Hosts.*Services.*Functions.*Local cluster.*Learn.*Guide.*Settings/,
+    )
     expect((await accessibilityOf(page)).violations).toEqual([])
 
     await page.getByRole('main').focus()

@@ -45,7 +45,7 @@ async function acknowledgeAndSilence(page: Page, card: Locator): Promise<void> {
   }
   await page.screenshot({ path: screenshotPath('night-silenced-en') })
   await page.getByRole('button', { name: 'End: repair' }).click()
-  await expect(card.getByRole('img', { name: 'Needs attention' })).toBeVisible()
+  await expect(card.getByRole('img', { name: 'Critical' })).toBeVisible()
 }
 
 test('the leader is killed at night: one notification, one card, the moment and the report', async ({ quorate }) => {

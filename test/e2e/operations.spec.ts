@@ -17,8 +17,7 @@ test('a switchover is planned, allowed, applied and audited', async ({ quorate }
     const login = ['--user', MONITOR.user, '--password-file', password]
     await command(quorate, 'cluster', 'attach', `redis://${redis.sentinels.join()}`, 'shop', ...login)
     await openCluster(page, 'shop')
-    await goTo(page, 'Operations')
-    await page.getByRole('radio', { name: 'Settings' }).click()
+    await goTo(page, 'Permissions and logins')
     await page.getByRole('button', { name: 'Edit: Operator login' }).press('Enter')
     await page.getByLabel('User').fill('default')
     await page.getByLabel('Password').fill(ADMIN_PASSWORD)
@@ -49,9 +48,9 @@ test('a switchover is planned, allowed, applied and audited', async ({ quorate }
     expect(await redis.primary()).toBe(candidate)
     await page.keyboard.press('Escape')
 
-    await page.getByRole('radio', { name: 'History' }).click()
+    await goTo(page, 'Operations')
     await expect(page.getByRole('row', { name: /Done.*kernel update/ })).toBeVisible()
-    await page.getByRole('radio', { name: 'Audit log' }).click()
+    await goTo(page, 'Audit log')
     for (const entry of [/operations\.setMode/, /operations\.apply.*kernel update/, /operations\.ended.*done/])
       await expect(page.getByRole('row', { name: entry })).toBeVisible()
     await expect(page.getByRole('main')).not.toContainText(ADMIN_PASSWORD)

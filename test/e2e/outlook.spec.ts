@@ -1,4 +1,4 @@
-/** A real etcd fills its quota: the overview and the command line say when, and the chart shows the range. */
+/** A real etcd fills its quota: Readiness and the command line say when, and the chart shows the range. */
 import { EtcdTestCluster, etcdInstalled } from '../integration/support/etcd-cluster'
 import { expect, screenshotPath, test } from './support'
 import { command } from './support/command'
@@ -13,23 +13,22 @@ test('a database that fills is forecast with a range', { tag: '@variant' }, asyn
   const writer = setInterval(() => void put(), 250)
   try {
     await command(quorate, 'cluster', 'attach', `etcd://${etcd.endpoints[0]}`, 'orders')
-    await page.getByRole('link', { name: 'Overview' }).first().click()
+    await openCluster(page, 'orders')
+    await goTo(page, 'Readiness')
     const line = page
-      .getByRole('region', { name: 'Outlook' })
-      .getByRole('button', { name: /storage quota: in about .* \(between/ })
+      .getByRole('region', { name: 'Findings' })
+      .getByRole('button', { name: /storage quota:? in about .* \(between/ })
     await line.press('Enter', { timeout: 60_000 })
     await expect(line).toHaveAttribute('aria-expanded', 'true')
     await expect(page.getByText('Earliest', { exact: true })).toBeVisible()
-    await page.screenshot({ path: screenshotPath('outlook-overview') })
+    await page.screenshot({ path: screenshotPath('outlook-readiness') })
     expect((await accessibilityOf(page)).violations).toEqual([])
     expect(JSON.parse(await command(quorate, 'outlook', 'orders', '--json'))).toMatchObject({
       outlook: [{ cluster: 'orders', kind: 'quota', state: 'expected', limit: 32 * 1024 * 1024 }],
     })
 
-    await openCluster(page, 'orders')
     await goTo(page, 'Health')
     await expect(page.getByRole('row', { name: /^Database/ })).toContainText(/quota; full in .* to /)
-    await line.scrollIntoViewIfNeeded()
     await page.screenshot({ path: screenshotPath('outlook-health') })
   } finally {
     clearInterval(writer)

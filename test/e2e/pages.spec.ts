@@ -15,7 +15,7 @@ const CLUSTER_PAGES = [
   'health',
   'consensus',
   'replication',
-  'alerts',
+  'incidents',
   'events',
   'lab',
   'operations',
@@ -65,12 +65,7 @@ test('the keyboard reaches the commands, a cluster, its pages, and the keys', as
   const { page } = quorate
   await startLocalCluster(page)
   await page.keyboard.press('Control+Shift+P')
-  await page
-    .getByRole('dialog')
-    .getByRole('combobox')
-    .or(page.getByPlaceholder('Search for clusters, pages and actions'))
-    .first()
-    .fill('consensus')
+  await page.getByRole('dialog').getByRole('combobox').fill('consensus')
   await page.keyboard.press('Enter')
   await expect(page).toHaveURL(/\/consensus$/)
   await page.keyboard.press('Control+1')

@@ -30,8 +30,17 @@ const LOOKS = [
 ] as const satisfies readonly (readonly [Language, string])[]
 /** Pages that look the same in every state: each state takes them in one of the sizes. */
 const STATELESS = ['welcome', 'attach', 'adopt', 'hosts', 'settings', 'simulator']
-const CLUSTER_PAGES = ['topology', 'health', 'consensus', 'replication', 'alerts', 'events', 'lab']
-const INCIDENT_VIEWS = ['past', 'silences', 'rules']
+const CLUSTER_PAGES = [
+  'topology',
+  'health',
+  'consensus',
+  'replication',
+  'incidents',
+  'silences',
+  'events',
+  'readiness',
+  'lab',
+]
 const wanted = process.env['PAGES']?.split(',')
 
 async function picture(page: Page, name: string): Promise<void> {
@@ -59,14 +68,6 @@ async function picturesOf(page: Page, base: string, state: (typeof STATES)[numbe
       if (wanted?.includes(name) === false) continue
       await visit(page, path)
       await picture(page, `${name}-${look}`)
-      for (const [index, view] of name === 'alerts' && hasAll ? INCIDENT_VIEWS.entries() : []) {
-        await page
-          .getByRole('main')
-          .getByRole('radio')
-          .nth(index + 1)
-          .click()
-        await picture(page, `${name}-${view}-${look}`)
-      }
     }
   }
   await chooseLanguage(page, 'en')
@@ -105,7 +106,7 @@ const KINDS = [
   ['quorum', ['--nodes', '5'], ['kill', 'n2']],
   ['multi-primary', [], ['partition', 'n1,n2/n3']],
 ] as const
-const OF_KINDS = ['lab', 'topology', 'health', 'consensus', 'alerts', 'events', 'replication'].filter(
+const OF_KINDS = ['lab', 'topology', 'health', 'consensus', 'incidents', 'events', 'replication'].filter(
   (name) => wanted?.includes(name) !== false,
 )
 

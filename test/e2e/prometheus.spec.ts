@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { connectToConsole } from '../../src/main/console/command-socket'
 import { EtcdTestCluster, etcdInstalled } from '../integration/support/etcd-cluster'
 import { expect, screenshotPath, test } from './support'
-import { goTo } from './support/story'
+import { goToSection, goTo } from './support/story'
 
 test('charts reach back with a Prometheus and say so, and the settings tell of a port in use', async ({
   quorate: { page, dataDirectory, complaints },
@@ -49,21 +49,21 @@ test('charts reach back with a Prometheus and say so, and the settings tell of a
       .getByRole('link', { name: /orders/ })
       .first()
       .click()
-    await goTo(page, 'Health')
-    await page.getByRole('button', { name: 'Actions for orders' }).click()
-    await page.getByRole('menuitem', { name: 'History from Prometheus…' }).click()
+    await goTo(page, 'Settings')
+    await page.getByRole('button', { name: 'History from Prometheus…' }).click()
     await page.getByLabel('Prometheus URL').fill(`http://127.0.0.1:${port}`)
     await page.getByRole('button', { name: 'Check', exact: true }).click()
     await expect(page.getByText(/Found as db1:2379/)).toBeVisible()
     await page.screenshot({ path: screenshotPath('prometheus-check') })
     await page.getByRole('button', { name: 'Save' }).click()
-    await page.getByRole('radio', { name: '7 d' }).click()
+    await goTo(page, 'Health')
+    await page.getByLabel('Time range').selectOption({ label: '7 d' })
     await page.getByRole('button', { name: 'Memory', expanded: false }).click()
     await expect(page.locator('[data-label="Memory"][data-borrowed]')).toBeVisible()
     await expect(page.getByText(`Shaded: data from Prometheus at 127.0.0.1:${port}`)).toBeVisible()
     await page.screenshot({ path: screenshotPath('prometheus-charts') })
 
-    await page.getByRole('link', { name: 'Settings' }).click()
+    await goToSection(page, 'Settings', 'System')
     await expect(page.getByText(`targets: ['${new URL(page.url()).host}']`)).toBeVisible()
     await page.getByRole('switch', { name: 'Open a port for metrics' }).click()
     await page.getByLabel('Port', { exact: true }).fill(String(port))

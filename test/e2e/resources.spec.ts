@@ -1,12 +1,14 @@
 import { expect, test } from './support'
 import { command } from './support/command'
+import { goToSection } from './support/story'
 
 test('an entry is edited by keyboard, past a mistake and a newer version, and then disabled', async ({ quorate }) => {
   const { page } = quorate
   const press = (name: string) => page.getByRole('button', { name, exact: true }).press('Enter')
-  await page.getByRole('link', { name: 'Settings' }).click()
+  await goToSection(page, 'Settings', 'Access')
+  await press('Add token')
   const panel = page.getByRole('region', { name: 'Access tokens' })
-  await panel.getByLabel('Name').fill('ann')
+  await page.getByRole('dialog').getByLabel('Name').fill('ann')
   await press('Create token')
   await press('Edit: ann')
   const name = page.getByRole('dialog').getByLabel('Name')
@@ -24,6 +26,12 @@ test('an entry is edited by keyboard, past a mistake and a newer version, and th
   await press('Save')
   await expect(panel.getByRole('listitem')).toContainText(/anna.*operator/i)
   await expect(panel.getByRole('button', { name: 'Edit: anna' })).toBeFocused()
+
+  await press('Disable: anna')
+  await command(quorate, 'resource', 'set', 'token', 'anna', 'role=admin')
+  await press('Disable')
+  await expect(panel.getByRole('listitem')).toContainText('Admin')
+  await expect(panel.getByText('Disabled')).toBeHidden()
 
   await press('Disable: anna')
   await press('Disable')

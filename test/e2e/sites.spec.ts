@@ -27,6 +27,7 @@ test('a site is added by keyboard, operated, and shown as unknown once its serve
     terminal?.close()
     await page.getByRole('button', { name: 'Add a cluster' }).click()
     await page.getByRole('menuitem', { name: 'Connect to a server' }).click()
+    await page.getByRole('button', { name: 'Add site' }).press('Enter')
     await page.getByLabel('Site name').focus()
     for (const text of ['eu-1', new URL(server.url).origin, created?.ok ? created.value.token : '']) {
       await page.keyboard.insertText(text)

@@ -20,7 +20,7 @@ async function paste(page: Page, address: string): Promise<void> {
 }
 
 async function picturesOf(page: Page, when: string): Promise<void> {
-  for (const tab of ['Health', 'Consensus', 'Replication', 'Incidents', 'Events', 'Topology'] as const) {
+  for (const tab of ['Health', 'Role history', 'Replication', 'Incidents', 'Events', 'Topology'] as const) {
     await goTo(page, tab)
     await expect(page.locator('main [aria-busy="true"]')).toHaveCount(0)
     await inBothThemes(page, `stack-${when}-${tab.toLowerCase()}`)
@@ -56,8 +56,8 @@ test(
       await expect(sentence(page)).toContainText('Losing one member of dcs, which it depends on, stops writes.')
 
       await cluster.sql(leader, CREATE_CANARY.join('\n'))
-      await page.getByRole('button', { name: 'Actions for shop' }).click()
-      await page.getByRole('menuitem', { name: 'Canary…' }).click()
+      await goTo(page, 'Settings')
+      await page.getByRole('button', { name: 'Canary…' }).click()
       const dialog = page.getByRole('dialog')
       await dialog.getByLabel('User').fill(MONITOR.user)
       await dialog.getByLabel('Password').fill(MONITOR.password)

@@ -9,10 +9,10 @@ test('advice on the election timeout opens its plan', { tag: '@variant' }, async
   await command(quorate, 'cluster', 'create', 'shop', '--shards', '3')
   await command(quorate, 'cluster', 'fault', 'slow', 'n1', 'n2', '--latency', '30ms')
   await openCluster(page, 'shop')
-  await goTo(page, 'Health')
-  const panel = page.getByRole('region', { name: 'Tuning' })
+  await goTo(page, 'Readiness')
+  const panel = page.getByRole('main')
   await expect(async () => {
-    await panel.getByRole('button', { name: 'Get advice' }).press('Enter')
+    await panel.getByRole('button', { name: 'Check now' }).press('Enter')
     await expect(panel).toContainText('Replayed for 2 minutes', { timeout: 10_000 })
   }).toPass({ timeout: 80_000 })
   await panel.getByRole('switch', { name: 'Rebalance automatically' }).press('Space')

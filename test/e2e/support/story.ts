@@ -17,6 +17,14 @@ export type ClusterPage =
   | 'Events'
   | 'Lab'
   | 'Operations'
+  | 'Audit log'
+  | 'Alerts'
+  | 'Silences'
+  | 'Readiness'
+  | 'Role history'
+  | 'Settings'
+  | 'Member locations'
+  | 'Permissions and logins'
 
 /** The state of the open cluster, in words. */
 export const sentence = (page: Page): Locator => page.locator('header p[role="status"] > span').last()
@@ -125,10 +133,15 @@ export async function openCluster(page: Page, name: string): Promise<void> {
 /** The tab of each page that shares one with other pages. */
 const TAB_OF: Partial<Record<ClusterPage, string>> = {
   Transactions: 'Shards',
-  Consensus: 'Replication',
+  Groups: 'Replication',
+  'Role history': 'Replication',
   Conflicts: 'Replication',
-  Incidents: 'Alerts',
-  Events: 'Alerts',
+  Alerts: 'Incidents',
+  Events: 'Incidents',
+  Silences: 'Incidents',
+  'Audit log': 'Operations',
+  'Member locations': 'Settings',
+  'Permissions and logins': 'Settings',
 }
 
 export async function goTo(page: Page, name: ClusterPage): Promise<void> {
@@ -137,6 +150,16 @@ export async function goTo(page: Page, name: ClusterPage): Promise<void> {
     page.getByRole('navigation', { name: navigation }).getByRole('link', { name: new RegExp(`^${text}`) })
   await link('Cluster pages', tab).click()
   if (tab !== name) await link(`Views of ${tab}`, name).click()
+}
+
+/** Opens an entry of the sidebar, and one of its tabs. */
+export async function goToSection(
+  page: Page,
+  section: 'Incidents' | 'Functions' | 'Settings',
+  tab?: string,
+): Promise<void> {
+  await page.getByRole('navigation', { name: 'Clusters' }).getByRole('link', { name: section, exact: true }).click()
+  if (tab) await page.getByRole('navigation', { name: section, exact: true }).getByRole('link', { name: tab }).click()
 }
 
 export async function goToLearn(page: Page, name: 'Theory' | 'Simulator'): Promise<void> {

@@ -57,6 +57,8 @@ export interface SharedRule<Code extends string = string, Threshold extends stri
   /** Without a dot, which marks an engine's rule. */
   readonly code: Code
   readonly enabled?: false
+  /** What the list of rules says of its alerts. Default: warning. */
+  readonly severity?: Severity | 'varies'
   /** Long enough to outlast an election: under half a second on loopback, a few seconds in etcd. */
   readonly pendingForMs: number
   readonly resolveAfterMs: number

@@ -10,6 +10,7 @@ import { publicAlert, publicIncident } from '../../public-json/records'
 import { EXIT_CODES_HELP } from '../exit-codes'
 import type { Outcome, Finish } from '../outcome'
 import { acknowledgeCommand } from './acknowledge'
+import { noteCommand, reportCommand } from './handover'
 import { receiversCommand } from './receivers'
 import { localTime, withHistory, historyCommand, tableOutcome, type HistoryContext } from './history-access'
 import { incidentSummary, showIncidentCommand } from './show-incident'
@@ -191,6 +192,8 @@ export const incidentsCommand = (dataDirectory: string, finish: Finish): Command
   listCommand('incidents', 'list incidents, with their cause and impact', readIncidents, dataDirectory, finish)
     .addCommand(showIncidentCommand(dataDirectory, finish))
     .addCommand(acknowledgeCommand(dataDirectory, finish))
+    .addCommand(noteCommand(dataDirectory, finish))
+    .addCommand(reportCommand(dataDirectory, finish))
 
 export const eventsCommand = (dataDirectory: string, finish: Finish): Command =>
   listCommand('events', 'list elections, failures, faults and changes', readEvents, dataDirectory, finish)

@@ -19,7 +19,7 @@ interface Flags {
 
 export const incidentSummary = (incident: Incident): string => titledMessagesOf(incident).map(formatInEnglish).join(' ')
 
-function formatIncident(incident: Incident, nameOf: HistoryContext['nameOf']): string {
+export function formatIncident(incident: Incident, nameOf: HistoryContext['nameOf']): string {
   const { cluster, dependents, sinceMs, untilMs, likelyCause, advice, parts, changedFirst } = publicIncident(
     incident,
     nameOf,
@@ -39,6 +39,7 @@ function formatIncident(incident: Incident, nameOf: HistoryContext['nameOf']): s
       at === 0 ? 'Changed first' : 'Then',
       `${formatTimeOfDay(atMs)} ${sentence}`,
     ]),
+    ...(incident.notes ?? []).map(({ atMs, by, text }) => ['Note', `${localTime(atMs)} ${by}: ${text}`]),
   ]
   const timelineRows = parts.map(({ atMs, clusterId, sentence }) => [
     localTime(atMs),

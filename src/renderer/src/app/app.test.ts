@@ -115,12 +115,22 @@ describe('the window', () => {
   it('selects tabs by digit, and keeps the tab selected in each of its views', async () => {
     await open('one', '/clusters/local/events')
     const links = (selector: string): string[] => wrapper.findAll(selector).map((link) => link.text())
-    expect(links('nav.tabs a')).toEqual(['Topology', 'Health', 'Replication', 'Alerts', 'Lab', 'Operations'])
-    expect(links('main nav [aria-current]')).toEqual(['Alerts', 'Events'])
+    expect(links('nav.tabs a')).toEqual([
+      'Topology',
+      'Health',
+      'Replication',
+      'Consensus',
+      'Incidents',
+      'Readiness',
+      'Lab',
+      'Operations',
+      'Settings',
+    ])
+    expect(links('main nav [aria-current]')).toEqual(['Incidents', 'Events'])
     press('3')
     await pass(500)
     expect(router.currentRoute.value.name).toBe('replication')
-    expect(links('nav.views a')).toEqual(['Replication', 'Consensus'])
+    expect(links('nav.views a')).toEqual([])
   })
 
   it('holds the moment with Space, says so, and comes back live with L', async () => {

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest'
 import { createMemoryHistory, createRouter, type RouteLocationNormalizedLoaded, type RouteRecordRaw } from 'vue-router'
-import { CLUSTER_PAGES } from './pages'
 import { createAppRouter } from './router'
 
 const withoutPages = (routes: readonly RouteRecordRaw[]): RouteRecordRaw[] =>
@@ -32,7 +31,8 @@ const PAGES = [
   'consensus',
   'replication',
   'conflicts',
-  'alerts',
+  'incidents',
+  'readiness',
   'events',
   'lab',
 ]
@@ -43,7 +43,10 @@ describe('published addresses', () => {
     ['/take-up', 'adopt', '/adopt'],
     ['/learn', 'theory', '/theory'],
     ['/theory/cap', 'theory', '/theory/cap'],
-    ['/settings/receivers', 'settings', '/settings/receivers'],
+    ['/settings/receivers', 'receivers', '/incidents/receivers'],
+    ['/settings/functions', 'functions', '/functions'],
+    ['/settings/sites', 'sites', '/settings/sites'],
+    ['/clusters/c/alerts', 'incidents', '/clusters/c/incidents'],
     ['/clusters/c', 'topology', '/clusters/c/topology'],
     ...['welcome', 'attach', 'adopt', 'hosts', 'settings', 'simulator', 'theory'].map((name) => [
       `/${name}`,
@@ -60,16 +63,12 @@ describe('published addresses', () => {
   )
 
   it('an unknown one opens the overview', async () => expect((await open('/no/such/page')).name).toBe('overview'))
-})
 
-it('a cluster to which every page applies has seven tabs', () =>
-  expect([...new Set(CLUSTER_PAGES.map(({ name, tab = name }) => tab))]).toEqual([
-    'topology',
-    'shards',
-    'health',
-    'replication',
-    'alerts',
-    'readiness',
-    'lab',
-    'operations',
-  ]))
+  it.each([
+    ['audit', 'audit'],
+    ['settings', 'operation-settings'],
+    ['runs', 'operations'],
+  ])('the former view %s of operations opens %s', async (view, name) =>
+    expect((await open(`/clusters/c/operations?view=${view}`)).name).toBe(name),
+  )
+})

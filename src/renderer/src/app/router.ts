@@ -1,16 +1,46 @@
-import { createRouter, createWebHashHistory, type Router, type RouteRecordRaw } from 'vue-router'
-import { CLUSTER_PAGES, FEATURE_ROUTES } from './pages'
+import { createRouter, createWebHashHistory, type NavigationGuard, type Router, type RouteRecordRaw } from 'vue-router'
+import { SECTIONS } from '../composables/navigation/pages'
+import { CLUSTER_PAGES, FEATURE_ROUTES, SECTION_PAGES } from './pages'
+
+/** The operations page used to select these by `?view=`. */
+const FORMER_VIEWS = new Map<unknown, string>([
+  ['audit', 'audit'],
+  ['settings', 'operation-settings'],
+])
+
+const redirectFormerView: NavigationGuard = ({ name, params, query }) => {
+  const moved = name === 'operations' && FORMER_VIEWS.get(query['view'])
+  return moved ? { name: moved, params } : true
+}
 
 const routes: readonly RouteRecordRaw[] = [
   { path: '/', name: 'overview', component: () => import('./Home.vue') },
   ...FEATURE_ROUTES,
+  ...SECTIONS.map((section): RouteRecordRaw => ({
+    path: `/${section}`,
+    component: () => import('./shell/SectionLayout.vue'),
+    props: { section },
+    meta: { title: `${section}.title` },
+    children: SECTION_PAGES.filter((page) => page.section === section).map(({ name, path, component, audience }) => ({
+      name,
+      path,
+      component,
+      meta: audience ? { isForAdmins: true } : {},
+    })),
+  })),
   {
     path: '/clusters/:clusterId',
     component: () => import('./shell/ClusterLayout.vue'),
     props: true,
     children: [
       { path: '', redirect: (to) => ({ name: 'topology', params: to.params }) },
-      ...CLUSTER_PAGES.map(({ name, component }): RouteRecordRaw => ({ path: name, name, component, props: true })),
+      ...CLUSTER_PAGES.map(({ name, path = name, component }): RouteRecordRaw => ({
+        path,
+        name,
+        component,
+        props: true,
+        beforeEnter: redirectFormerView,
+      })),
     ],
   },
   { path: '/:rest(.*)*', redirect: '/' },

@@ -51,7 +51,10 @@ function choose(id: string): void {
             @select="choose(entry.id)"
           >
             <component :is="entry.icon" v-if="entry.icon" :size="14" aria-hidden="true" />
-            <span>{{ entry.text }}<small v-if="entry.note" class="q-menu-note">{{ entry.note }}</small></span>
+            <span
+              >{{ entry.text }}<small v-if="entry.note" class="q-menu-note">{{ entry.note }}</small
+              ><small v-if="entry.about" class="q-menu-about">{{ entry.about }}</small></span
+            >
             <span v-if="entry.hint" class="q-menu-hint">{{ entry.hint }}</span>
           </DropdownMenuItem>
         </template>

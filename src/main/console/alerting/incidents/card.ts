@@ -146,6 +146,7 @@ export function toIncidentCard(record: IncidentRecord): Incident {
   const impact = impactOf(record)
   const others = record.dependents?.map((each) => each.kept) ?? []
   const all = [record, ...others]
+  const notes = all.flatMap((each) => each.notes ?? []).sort((one, other) => one.atMs - other.atMs)
   const what = [
     head.sentence,
     times > 1
@@ -188,6 +189,7 @@ export function toIncidentCard(record: IncidentRecord): Incident {
       INCIDENT_PART_KINDS.map((kind) => [kind, all.reduce((sum, { counts }) => sum + counts[kind], 0)]),
     ) as Incident['counts'],
     ...(record.changedFirst && { changedFirst: record.changedFirst }),
+    ...(notes.length > 0 && { notes }),
     ...lostWritesOf(record),
     ...dependentsOf(record),
     ...(partOf !== undefined && { partOf }),

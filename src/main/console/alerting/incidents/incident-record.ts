@@ -1,6 +1,6 @@
 /** The record of an incident, in memory and in the history. */
 import * as v from 'valibot'
-import { INCIDENT_PART_KINDS, type IncidentPart } from '../../../../contract/incidents'
+import { incidentNoteSchema, INCIDENT_PART_KINDS, type IncidentPart } from '../../../../contract/incidents'
 import type { ConsoleMessageKey } from '../../../../contract/console-messages'
 import type { LocalizedMessage } from '../../../../core/observe'
 import { INCIDENT_LIMITS } from './limits'
@@ -123,6 +123,7 @@ const baseRecordSchema = v.object({
     v.object({ atMs: number, kind: v.picklist(INCIDENT_PART_KINDS), sentence, alertId: v.exactOptional(v.string()) }),
   ),
   counts: v.object(v.entriesFromList(INCIDENT_PART_KINDS, number)),
+  notes: v.exactOptional(v.array(incidentNoteSchema)),
   changedFirst: v.exactOptional(
     v.array(v.object({ atMs: number, kind: v.string(), metric: v.string(), nodeId: v.nullable(v.string()), sentence })),
   ),

@@ -1,7 +1,13 @@
 /** The incidents of all clusters: a tracker for each, the contract handlers, persistence and notifications. */
 import * as v from 'valibot'
 import type { InputOf } from '../../../../contract/define'
-import { affectedClusterIds, type Incident, type incidentsContract } from '../../../../contract/incidents'
+import {
+  affectedClusterIds,
+  NOTE_LIMITS,
+  type Incident,
+  type IncidentNote,
+  type incidentsContract,
+} from '../../../../contract/incidents'
 import { isFiringUnsilenced, type AlertState } from '../../../../contract/health'
 import type { LoadSample } from '../../../../contract/load'
 import { fail, ok, type Result } from '../../../../core/base'
@@ -41,6 +47,12 @@ export interface IncidentPorts {
   readonly notify: (incident: Incident, sentences: readonly LocalizedMessage[]) => void
 }
 
+const NO_INCIDENT = fail(
+  'not-found',
+  'There is no incident with this id.',
+  '`quorate incidents` lists them. Old ones expire with the history.',
+)
+
 /** Skips corrupt rows. */
 const parseRecords = (rows: readonly unknown[] = []): IncidentRecord[] =>
   rows.filter((row) => v.is(incidentRecordSchema, row))
@@ -55,7 +67,14 @@ function fitIntoMessage(newestFirst: readonly Incident[]): Incident[] {
     bytes += Buffer.byteLength(JSON.stringify(incident))
     return bytes <= INCIDENT_LIMITS.detailedBytesMax
       ? incident
-      : { ...incident, parts: [], changedFirst: [], alertIds: [], faultIds: incident.faultIds.slice(0, 1) }
+      : {
+          ...incident,
+          parts: [],
+          changedFirst: [],
+          ...(incident.notes && { notes: incident.notes.slice(-1) }),
+          alertIds: [],
+          faultIds: incident.faultIds.slice(0, 1),
+        }
   })
 }
 
@@ -98,6 +117,8 @@ export class Incidents {
   readonly handlers = {
     'incidents.list': (query) => ok(fitIntoMessage(this.list(query))),
     'incidents.get': ({ incidentId }) => this.find(incidentId),
+    'incidents.note': ({ incidentId, text }, { caller }) =>
+      this.addNote(incidentId, { atMs: Date.now(), by: caller.name, text }),
     'incidents.watch': (_input, sink) => ok(this.watch((incident) => sink.push(incident, incident.id))),
   } satisfies Partial<Handlers<typeof incidentsContract>>
 
@@ -133,16 +154,33 @@ export class Incidents {
   }
 
   find(id: string): Result<Incident, 'not-found'> {
-    const byId = (recordId?: string): IncidentRecord | undefined =>
-      this.recordsInMemory().findLast((each) => each.id === recordId) ?? this.loadRecord(recordId ?? '')
-    const record = byId(id)
-    if (record === undefined)
+    const record = this.recordOf(id)
+    return record ? ok(toIncidentCard(this.recordOf(record.partOf) ?? withoutParent(record))) : NO_INCIDENT
+  }
+
+  /** A note that the history cannot store is refused, so that its author knows. */
+  addNote(
+    id: string,
+    given: Omit<IncidentNote, 'clusterId'>,
+  ): Result<IncidentNote, 'not-found' | 'too-large' | 'unavailable'> {
+    const record = this.recordOf(id)
+    if (record === undefined) return NO_INCIDENT
+    const note = { ...given, clusterId: record.clusterId }
+    const notes = [...(record.notes ?? []), note]
+    if (notes.length > NOTE_LIMITS.countMax)
+      return fail('too-large', `An incident has at most ${NOTE_LIMITS.countMax} notes.`)
+    this.ports.store?.save({ ...record, notes })
+    if (this.loadRecord(id)?.notes?.length !== notes.length)
       return fail(
-        'not-found',
-        'There is no incident with this id.',
-        '`quorate incidents` lists them. Old ones expire with the history.',
+        'unavailable',
+        'The note was not saved: the history cannot be written.',
+        'Check the disk of the data directory.',
       )
-    return ok(toIncidentCard(byId(record.partOf) ?? withoutParent(record)))
+    record.notes = notes
+    const parent = this.recordOf(record.partOf)
+    for (const { kept } of parent?.dependents ?? []) if (kept.id === id) kept.notes = notes
+    this.saveAndPublish(parent ?? record)
+    return ok(note)
   }
 
   observe(snapshot: IncidentSnapshot): void {
@@ -235,6 +273,10 @@ export class Incidents {
   /** Of two records with the same id, the later in the list is the newer. */
   private recordsInMemory(): IncidentRecord[] {
     return [...this.ended, ...this.open().flatMap((record) => [record, this.parents.get(record) ?? record])]
+  }
+
+  private recordOf(id = ''): IncidentRecord | undefined {
+    return this.recordsInMemory().findLast((each) => each.id === id) ?? this.loadRecord(id)
   }
 
   private loadRecord(id: string): IncidentRecord | undefined {

@@ -103,6 +103,15 @@ function renderEventTable({
     ${omitted > 0 && html`<p class="note">${words.leftOut}${omitted}</p>`}`
 }
 
+function renderNotes({ incident: { notes = [] }, language }: ReportInput): Markup | null {
+  const rows = notes.map(
+    ({ atMs, by, text }) => html`<tr><td>${formatTimeOfDay(atMs)}</td><td>${by}: ${text}</td></tr>`,
+  )
+  return rows.length === 0
+    ? null
+    : html`<h2>${REPORT_MESSAGES[language].notes}</h2><table><tbody>${rows}</tbody></table>`
+}
+
 function renderChanges({ incident: { changedFirst = [] }, language, formatMessages }: ReportInput): Markup {
   const rows = changedFirst.map(
     ({ atMs, sentence }) => html`<tr><td>${formatTimeOfDay(atMs)}</td><td>${formatMessages([sentence])}</td></tr>`,
@@ -162,7 +171,7 @@ export function renderIncidentReport(input: ReportInput): string {
 <html lang="${language}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
 <title>${clusters[0]?.name ?? ''}: ${headline}</title><style>${STYLE}</style></head>
-<body><main><p class="note">${words.title} · ${incident.id}</p><h1>${headline}</h1><p class="summary">${formatMessages(titledMessagesOf(incident).slice(1))}</p>${renderFacts(input)}
+<body><main><p class="note">${words.title} · ${incident.id}</p><h1>${headline}</h1><p class="summary">${formatMessages(titledMessagesOf(incident).slice(1))}</p>${renderFacts(input)}${renderNotes(input)}
 <h2>${words.changedFirst}</h2>${renderChanges(input)}
 <h2>${words.timeline}</h2>${forEach((section) => renderTimeline(section, language))}${renderEventTable(input)}
 <h2>${words.topology}</h2><p class="note">${words.arrows}</p>${forEach((section) => renderTopologies(section, incident.untilMs !== null))}

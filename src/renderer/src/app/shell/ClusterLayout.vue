@@ -28,7 +28,6 @@ import SiteNotice from '../../components/sites/SiteNotice.vue'
 import { Badge, Button, EmptyState, Spinner, StaleBadge } from '../../ui'
 import { CLUSTER_PAGES } from '../pages'
 import ClusterLinks from './ClusterLinks.vue'
-import ClusterMenu from './ClusterMenu.vue'
 import ErrorBoundary from './ErrorBoundary.vue'
 import { useClusterTabs } from './useClusterTabs'
 
@@ -110,7 +109,6 @@ const group = computed({
             }}
           </Button>
           <OperateMenu :cluster-id="clusterId" />
-          <ClusterMenu v-if="!cluster.isDeclared" :cluster="cluster" />
         </div>
       </div>
       <p class="state" role="status" aria-live="polite" aria-atomic="true">

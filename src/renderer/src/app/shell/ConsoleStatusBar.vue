@@ -45,7 +45,7 @@ const database = computed(() => {
       :title="t('access.signedIn', { name: access.identity.name })"
       ><span>{{ access.identity.name }}</span> · {{ t(`access.roles.${access.identity.role}`) }}</RouterLink
     >
-    <RouterLink v-if="role" class="cell need" :class="{ watch: role === 'isolated' }" to="/settings">{{
+    <RouterLink v-if="role" class="cell need" :class="{ watch: role === 'isolated' }" to="/settings/about">{{
       t('shell.status.server', { role: t(`shell.status.roles.${role}`) })
     }}</RouterLink>
     <span v-if="connection.state !== 'connected'" class="cell firing" role="status">{{

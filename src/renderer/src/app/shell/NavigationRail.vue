@@ -1,11 +1,10 @@
 <script setup lang="ts">
-/**
- * Navigation rail with as many clusters as fit, worst first. Dragging or Alt+arrows reorders clusters of equal urgency.
- */
-import { computed, ref, shallowRef, useTemplateRef } from 'vue'
+/** The sidebar: the pages of the fleet, the clusters, then help and settings. */
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import {
+  Bell,
   BookOpen,
   GraduationCap,
   LayoutList,
@@ -15,157 +14,120 @@ import {
   Search,
   Server,
   Settings,
+  SquareFunction,
   Waypoints,
 } from 'lucide-vue-next'
-import { useAccess, useClusters, useHeight, useRanking } from '../../composables'
+import { useAccess, useIncidents, useTime } from '../../composables'
+import { isOpenAt } from '../../composables/incidents/model'
 import { DropdownMenu } from '../../ui'
 import SignOutEntry from '../sign-in/SignOutEntry.vue'
-import { initialsOf } from './initials'
-import RailCluster from './RailCluster.vue'
+import RailClusters from './RailClusters.vue'
 import RailEntry from './RailEntry.vue'
 import { useRail } from './useRail'
 
 defineEmits<{ palette: [] }>()
-const access = useAccess()
+/** By route. */
+const WAYS_TO_ADD = {
+  attach: 'shell.rail.attach',
+  welcome: 'shell.rail.startLocal',
+  adopt: 'hosts.takeUp.title',
+  sites: 'sites.connect',
+}
 const { t } = useI18n()
-const route = useRoute()
-const router = useRouter()
-const clusters = useClusters()
-const ranking = useRanking()
-const rail = useRail()
-const MARK_PX = 47
-const heightPx = useHeight(useTemplateRef<HTMLElement>('marks'))
-const initials = computed(() => initialsOf(clusters.list ?? []))
-/** The order, frozen while the pointer is over the list; otherwise null. */
-const frozenOrder = shallowRef<ReadonlyMap<string, number> | null>(null)
-const freezeOrder = (): void =>
-  void (frozenOrder.value = new Map(ranking.ranked.map(({ cluster }, at) => [cluster.id, at])))
-const indexOf = (id: string): number => frozenOrder.value?.get(id) ?? ranking.ranked.length
-/** Visible clusters, always including the open one. */
-const shown = computed(() => {
-  const all = ranking.ranked.toSorted((one, other) => indexOf(one.cluster.id) - indexOf(other.cluster.id))
-  const capacity = Math.max(2, Math.floor(heightPx.value / MARK_PX))
-  if (all.length <= capacity) return all
-  const current = all.slice(capacity - 1).filter(({ cluster }) => cluster.id === route.params['clusterId'])
-  return [...all.slice(0, capacity - 1 - current.length), ...current]
+const [access, route, router, rail, incidents, time] = [
+  useAccess(),
+  useRoute(),
+  useRouter(),
+  useRail(),
+  useIncidents(),
+  useTime(),
+]
+const openCount = computed(() => incidents.all.filter((each) => !each.isSilenced && isOpenAt(each, time.viewMs)).length)
+const waysToAdd = computed(() =>
+  Object.entries(WAYS_TO_ADD)
+    .filter(([id]) => id !== 'sites' || !access.identity?.isSignedIn)
+    .map(([id, key]) => ({ id, text: t(key), about: t(`navigation.adding.${id}`) })),
+)
+const linkTo = (...roots: [string, ...string[]]) => ({
+  to: `/${roots[0]}`,
+  isCurrent: roots.includes(route.path.split('/')[1] ?? ''),
 })
-const more = computed(() => ranking.ranked.length - shown.value.length)
-const dragged = ref<string | null>(null)
-const over = ref<string | null>(null)
-
-function drop(): void {
-  if (dragged.value !== null && over.value !== null)
-    void clusters.move(dragged.value, over.value === 'end' ? null : over.value)
-  dragged.value = over.value = frozenOrder.value = null
-}
-function moveBy(clusterId: string, by: 1 | -1): void {
-  const neighbour = ranking.ranked[ranking.ranked.findIndex(({ cluster }) => cluster.id === clusterId) + by]?.cluster.id
-  frozenOrder.value = null
-  if (neighbour !== undefined && access.canAll('admin'))
-    void (by < 0 ? clusters.move(clusterId, neighbour) : clusters.move(neighbour, clusterId))
-}
-const isAt = (...names: readonly string[]): boolean => names.includes(String(route.name))
-const add = (id: string): void => void router.push(id === 'site' ? '/settings/sites' : { name: id })
+const toggleText = computed(() => t(rail.isExpanded ? 'navigation.collapse' : 'navigation.expand'))
 </script>
 
 <template>
   <nav class="rail" :class="{ expanded: rail.isExpanded }" :aria-label="t('shell.rail.label')">
-    <RailEntry to="/" :icon="LayoutList" :text="t('shell.rail.overview')" :is-current="isAt('overview')" />
-    <RailEntry to="/hosts" :icon="Server" :text="t('shell.rail.hosts')" :is-current="isAt('hosts')" />
-    <RailEntry to="/services" :icon="Waypoints" :text="t('services.title')" :is-current="isAt('services')" />
-    <hr class="rule" />
-    <ol
-      ref="marks"
-      class="clusters"
-      @pointerenter="freezeOrder"
-      @pointerleave="frozenOrder = null"
-      @dragover.prevent
-      @drop="drop"
-    >
-      <li
-        v-for="{ cluster, ranked } in shown.map((each) => ({ cluster: each.cluster, ranked: each }))"
-        :key="cluster.id"
-        :draggable="access.canAll('admin')"
-        :class="{ over: over === cluster.id && dragged !== cluster.id }"
-        @dragstart="dragged = cluster.id"
-        @dragenter="over = cluster.id"
-        @dragend="dragged = over = null"
-        @keydown.alt.up.prevent="moveBy(cluster.id, -1)"
-        @keydown.alt.down.prevent="moveBy(cluster.id, 1)"
+    <div class="heading">
+      <b v-if="rail.isExpanded" class="product">{{ t('shell.product') }}</b>
+      <button
+        class="rail-entry"
+        type="button"
+        :aria-label="toggleText"
+        :title="toggleText"
+        :aria-expanded="rail.isExpanded"
+        @click="rail.toggle"
       >
-        <RailCluster
-          :ranked="ranked"
-          :initials="initials.get(cluster.id) ?? ''"
-          :current="route.params['clusterId'] === cluster.id"
-        />
-      </li>
-      <li v-if="more > 0">
-        <RouterLink
-          class="rail-entry more"
-          to="/"
-          :aria-label="t('overview.more', { n: more })"
-          :aria-current="undefined"
-          >{{ rail.isExpanded ? t('overview.more', { n: more }) : `+${more}` }}</RouterLink
-        >
-      </li>
-      <li v-else class="end" @dragenter="over = 'end'" />
-    </ol>
-    <DropdownMenu
-      v-if="access.canAll('admin')"
-      side="right"
-      align="start"
-      :entries="[
-        { id: 'attach', text: t('shell.rail.attach') },
-        { id: 'welcome', text: t('shell.rail.startLocal') },
-        { id: 'adopt', text: t('hosts.takeUp.title') },
-        ...(access.identity?.isSignedIn ? [] : [{ id: 'site', text: t('sites.connect') }]),
-      ]"
-      @choose="add"
-    >
-      <template #trigger>
-        <button
-          class="rail-entry"
-          type="button"
-          :aria-label="t('shell.rail.add')"
-          :title="rail.isExpanded ? undefined : t('shell.rail.add')"
-        >
-          <Plus :size="18" aria-hidden="true" />
-          <span v-if="rail.isExpanded" class="rail-name">{{ t('shell.rail.add') }}</span>
-        </button>
-      </template>
-    </DropdownMenu>
+        <component :is="rail.isExpanded ? PanelLeftClose : PanelLeftOpen" :size="16" aria-hidden="true" />
+      </button>
+    </div>
     <RailEntry
+      class="search"
       :icon="Search"
-      :text="t('shell.rail.palette')"
+      :text="t('navigation.search')"
       aria-keyshortcuts="Control+Shift+P"
       @click="$emit('palette')"
     />
+    <RailEntry v-bind="linkTo('')" :icon="LayoutList" :text="t('shell.rail.overview')" />
     <RailEntry
-      to="/theory"
-      :icon="GraduationCap"
-      :text="t('navigation.learn')"
-      :is-current="isAt('theory', 'simulator')"
+      v-bind="linkTo('incidents')"
+      :icon="Bell"
+      :text="t('incidents.title')"
+      :aria-description="openCount || undefined"
+    >
+      <span v-if="openCount > 0" class="count" :data-text="openCount" aria-hidden="true" />
+    </RailEntry>
+    <RailEntry v-bind="linkTo('hosts')" :icon="Server" :text="t('shell.rail.hosts')" />
+    <RailEntry v-bind="linkTo('services')" :icon="Waypoints" :text="t('services.title')" />
+    <RailEntry
+      v-if="access.canAll('admin')"
+      v-bind="linkTo('functions')"
+      :icon="SquareFunction"
+      :text="t('functions.title')"
     />
-    <RailEntry to="/guide" :icon="BookOpen" :text="t('navigation.guide')" :is-current="isAt('guide')" />
-    <RailEntry to="/settings" :icon="Settings" :text="t('shell.rail.settings')" :is-current="isAt('settings')" />
+    <hr />
+    <div class="heading">
+      <b v-if="rail.isExpanded">{{ t('shell.rail.label') }}</b>
+      <DropdownMenu
+        v-if="access.canAll('admin')"
+        side="right"
+        align="start"
+        :entries="waysToAdd"
+        @choose="router.push({ name: $event })"
+      >
+        <template #trigger>
+          <button class="rail-entry" type="button" :aria-label="t('shell.rail.add')" :title="t('shell.rail.add')">
+            <Plus :size="16" aria-hidden="true" />
+          </button>
+        </template>
+      </DropdownMenu>
+    </div>
+    <RailClusters />
+    <hr />
+    <RailEntry v-bind="linkTo('theory', 'simulator')" :icon="GraduationCap" :text="t('navigation.learn')" />
+    <RailEntry v-bind="linkTo('guide')" :icon="BookOpen" :text="t('navigation.guide')" />
+    <RailEntry v-bind="linkTo('settings')" :icon="Settings" :text="t('settings.title')" />
     <SignOutEntry v-if="access.identity?.isSignedIn" />
-    <RailEntry
-      :icon="rail.isExpanded ? PanelLeftClose : PanelLeftOpen"
-      :text="t(rail.isExpanded ? 'navigation.collapse' : 'navigation.expand')"
-      :aria-expanded="rail.isExpanded"
-      @click="rail.toggle"
-    />
   </nav>
 </template>
 
 <style scoped>
 .rail {
-  --rail-inset: calc((var(--rail-width) - 36px) / 2);
+  --entry-gap: var(--space-2);
+  --entry-padding: 10px;
   grid-area: rail;
   display: flex;
   flex-direction: column;
-  gap: 2px;
-  width: var(--rail-width);
+  width: 49px;
   padding: var(--space-2) 0;
   border-right: 1px solid var(--line);
   background: var(--surface-0);
@@ -173,72 +135,81 @@ const add = (id: string): void => void router.push(id === 'site' ? '/settings/si
   scrollbar-width: none;
 }
 .expanded {
-  width: min(208px, 40vw);
+  width: min(200px, 40vw);
 }
 .rail :deep(.rail-entry) {
+  position: relative;
   display: flex;
   flex: none;
   align-items: center;
-  gap: 17px;
-  height: 34px;
-  margin: 0 var(--rail-inset);
-  padding: 0 9px;
+  gap: var(--entry-gap);
+  min-height: 28px;
+  margin: 0 6px;
+  padding: 2px var(--entry-padding);
   border: 0;
-  border-radius: var(--radius-l);
+  border-radius: var(--radius-m);
   background: transparent;
   color: var(--text-2);
   text-align: start;
   text-decoration: none;
+  outline-offset: -2px;
 }
 .rail :deep(.rail-entry:hover) {
   background: var(--surface-hover);
   color: var(--text-1);
 }
 .rail :deep(.rail-entry[aria-current='page']) {
-  background: var(--surface-pressed);
+  background: var(--surface-2);
+  box-shadow: inset 0 0 0 1px var(--line);
   color: var(--text-1);
-}
-.rail :deep(.rail-entry > svg) {
-  flex: none;
+  font-weight: var(--weight-strong);
 }
 .rail :deep(.rail-name) {
+  flex: 1;
   min-width: 0;
-  overflow: hidden;
-  font-weight: var(--weight-medium);
-  text-overflow: ellipsis;
-  white-space: nowrap;
+  line-height: 1.25;
+  overflow-wrap: anywhere;
 }
-.rail .rail-entry.more {
-  justify-content: center;
-  padding: 0;
+.expanded :deep(.search) {
+  margin-block: var(--space-2);
+  box-shadow: inset 0 0 0 1px var(--line-strong);
+}
+.heading {
+  display: flex;
+  align-items: center;
+  justify-content: space-between;
+}
+b {
+  margin-left: var(--space-4);
+  color: var(--text-2);
   font-size: var(--text-s);
-  font-weight: var(--weight-medium);
+  font-weight: var(--weight-strong);
 }
-.rule {
-  margin: var(--space-1) calc(var(--rail-inset) + 6px);
+.product {
+  color: var(--text-1);
+  font-size: var(--text-l);
+}
+hr {
+  margin: 6px var(--space-4);
   border: 0;
   border-top: 1px solid var(--line);
 }
-.clusters {
-  display: flex;
-  flex: 1;
-  flex-direction: column;
-  gap: 11px;
-  min-height: 46px;
-  padding: 5px 0 4px;
-  overflow: auto;
-  scrollbar-width: none;
+.count {
+  min-width: 17px;
+  padding: 0 4px;
+  border-radius: var(--radius-round);
+  background: var(--state-lost);
+  color: var(--surface-2);
+  font-size: var(--text-s);
+  font-weight: var(--weight-strong);
+  text-align: center;
 }
-.over {
-  box-shadow: 0 -3px 0 -1px var(--accent);
+.count::before {
+  content: attr(data-text);
 }
-.end {
-  flex: 1;
-  min-height: 8px;
-}
-@media (max-width: 560px) {
-  .rail {
-    --rail-width: 48px;
-  }
+.rail:not(.expanded) .count {
+  position: absolute;
+  top: -2px;
+  right: -4px;
 }
 </style>

@@ -19,8 +19,9 @@ const rail = useRail()
       :aria-label="text"
       :aria-current="isCurrent ? 'page' : undefined"
     >
-      <component :is="icon" :size="18" aria-hidden="true" />
+      <component :is="icon" :size="16" aria-hidden="true" />
       <span v-if="rail.isExpanded" class="rail-name">{{ text }}</span>
+      <slot />
     </component>
   </Tooltip>
 </template>

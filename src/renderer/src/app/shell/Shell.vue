@@ -88,7 +88,7 @@ const skip = (): void => page.value?.focus()
   height: 100%;
   min-width: 0;
   background: var(--surface-1);
-  grid-template: 'rail bands bands' auto 'rail page drawer' minmax(0, 1fr) 'time time time' auto / auto minmax(
+  grid-template: 'rail bands bands' auto 'rail page drawer' minmax(0, 1fr) 'rail time time' auto / auto minmax(
       0,
       1fr
     ) auto;

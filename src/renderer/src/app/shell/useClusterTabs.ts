@@ -41,14 +41,16 @@ export function useClusterTabs(clusterId: () => string): ComputedRef<readonly Cl
       openIncidents: incidents.countOf(clusterId()),
     }
     const pages = CLUSTER_PAGES.filter((page) => page.name === route.name || page.appliesTo?.(cluster) !== false)
-    return [...Map.groupBy(pages, ({ name, tab = name }) => tab).values()].map((own) => {
+    return [
+      ...Map.groupBy(pages, ({ name, tab = name }) => (typeof tab === 'string' ? tab : tab(cluster))).values(),
+    ].map((own) => {
       const first = present(own[0], 'a tab has a page')
       const views = own.map((page) => linkTo(page, cluster))
       return {
         ...linkTo(first, cluster),
         ...(first.tabLabel && { text: t(first.tabLabel) }),
         isCurrent: views.some(({ isCurrent }) => isCurrent),
-        badge: views.find(({ badge }) => badge?.count)?.badge,
+        badge: views.find(({ badge }) => badge?.count && badge.tone !== 'plain')?.badge,
         views,
       }
     })

@@ -2,14 +2,16 @@ import { defineStore } from 'pinia'
 import { ref } from 'vue'
 
 const STORAGE_KEY = 'quorate.rail'
+const EXPANDED_FROM_PX = 900
 
 /** Whether the rail shows names beside its icons. Saved in the browser, so that the first paint has the right width. */
 export const useRail = defineStore('rail', () => {
-  const isExpanded = ref(false)
+  const isExpanded = ref(window.innerWidth >= EXPANDED_FROM_PX)
   try {
-    isExpanded.value = localStorage.getItem(STORAGE_KEY) === 'expanded'
+    const saved = localStorage.getItem(STORAGE_KEY)
+    if (saved !== null) isExpanded.value = saved === 'expanded'
   } catch {
-    // Local storage may be unavailable; the rail then starts collapsed.
+    // Local storage may be unavailable; the default then applies.
   }
   function toggle(): void {
     isExpanded.value = !isExpanded.value

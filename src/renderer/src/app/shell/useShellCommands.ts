@@ -14,16 +14,20 @@ import {
   type Command,
   type KeyBinding,
 } from '../../composables'
+import { clusterWords } from '../../composables/commands/search'
 import type { Settings } from '../../../../contract/system'
 import { useClusterTabs } from './useClusterTabs'
 import { useRail } from './useRail'
+import { useSectionTabs } from './useSectionTabs'
 
 /** Number of clusters that get a Mod+digit shortcut. */
 const NUMBERED_MAX = 9
+const SEARCHED_PAGES = ['readiness', 'cluster-settings', 'locations', 'operation-settings']
 
 export function useShellCommands(open: { readonly openPalette: () => void; readonly openKeys: () => void }): void {
   const access = useAccess()
-  const { t } = useI18n({ useScope: 'global' })
+  const i18n = useI18n({ useScope: 'global' })
+  const { t } = i18n
   const router = useRouter()
   const route = useRoute()
   const clusters = useClusters()
@@ -41,7 +45,9 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
     if (!result.ok) toasts.fail(t('shell.failed.settings'), result.error)
   }
   const tabs = useClusterTabs(() => clusterId.value)
+  const sectionTabs = useSectionTabs()
   const rail = useRail()
+  const wordsOf = (name: string): string => (i18n.te(`navigation.words.${name}`) ? t(`navigation.words.${name}`) : '')
 
   useKeys(
     () => t('shell.keys.window'),
@@ -50,7 +56,7 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
       { keys: 'Mod+K', text: '', everywhere: true, run: open.openPalette },
       { keys: '?', text: t('shell.keys.list'), run: open.openKeys },
       { keys: 'Mod+1', shown: 'Mod+1–9', text: t('shell.keys.cluster'), shownOnly: true, run: () => undefined },
-      { keys: '1', shown: '1–7', text: t('shell.keys.tabs'), shownOnly: true, run: () => undefined },
+      { keys: '1', shown: '1–9', text: t('shell.keys.tabs'), shownOnly: true, run: () => undefined },
       { keys: '/', text: t('shell.keys.filter'), run: focusFilter },
       { keys: 'Mod+,', text: t('shell.keys.settings'), run: () => go('settings') },
       { keys: 'G', text: t('shell.keys.overview'), run: () => go('overview') },
@@ -64,7 +70,7 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
     ...list.value
       .slice(0, NUMBERED_MAX)
       .map((cluster, at) => ({ keys: `Mod+${at + 1}`, text: '', run: () => go('topology', cluster.id) })),
-    ...tabs.value.map(({ to }, at) => ({ keys: `${at + 1}`, text: '', run: () => void router.push(to) })),
+    ...tabs.value.map(({ to }, at) => ({ keys: `${(at + 1) % 10}`, text: '', run: () => void router.push(to) })),
   ])
   useKeys(
     () => t('shell.keys.timeBar'),
@@ -106,9 +112,10 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
       ...tabs.value.flatMap((tab, at) =>
         tab.views.map(({ name, text, to }) => ({
           id: `page.${name}`,
-          text,
+          text: name === tab.name ? tab.text : text,
           group: clusters.byId(clusterId.value)?.name ?? goTo,
-          ...(name === tab.name && { keys: `${at + 1}`, words: tab.text }),
+          words: `${tab.text} ${wordsOf(name)}`,
+          ...(name === tab.name && { keys: `${(at + 1) % 10}` }),
           run: () => void router.push(to),
         })),
       ),
@@ -116,41 +123,21 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
         id: `cluster.${cluster.id}`,
         text: fullNameOf(cluster),
         group: goTo,
-        words: cluster.engine,
+        words: clusterWords(cluster),
         ...(at < NUMBERED_MAX ? { keys: `Mod+${at + 1}` } : {}),
         run: () => go('topology', cluster.id),
       })),
       { id: 'go.overview', text: t('shell.rail.overview'), group: goTo, keys: 'G', run: () => go('overview') },
       { id: 'go.hosts', text: t('shell.rail.hosts'), group: goTo, run: () => go('hosts') },
       { id: 'go.services', text: t('services.title'), group: goTo, run: () => go('services') },
-      { id: 'go.settings', text: t('shell.rail.settings'), group: goTo, keys: 'Mod+,', run: () => go('settings') },
-      ...(access.canAll('admin')
-        ? [
-            {
-              id: 'go.receivers',
-              text: t('navigation.receivers'),
-              group: t('shell.rail.settings'),
-              run: () => void router.push('/settings/receivers'),
-            },
-            {
-              id: 'go.functions',
-              text: t('functions.title'),
-              group: t('shell.rail.settings'),
-              run: () => void router.push('/settings/functions'),
-            },
-          ]
-        : []),
-      ...(access.identity?.isSignedIn
-        ? []
-        : [
-            {
-              id: 'go.sites',
-              text: t('sites.title'),
-              group: t('shell.rail.settings'),
-              words: t('sites.connect'),
-              run: () => void router.push('/settings/sites'),
-            },
-          ]),
+      ...sectionTabs.value.map(({ name, text, section }) => ({
+        id: `go.${name}`,
+        text,
+        group: t(`${section}.title`),
+        words: wordsOf(name),
+        ...(name === 'settings' && { text: t('settings.title'), group: goTo, keys: 'Mod+,' }),
+        run: () => go(name),
+      })),
       {
         id: 'go.guide',
         text: t('navigation.guide'),
@@ -203,6 +190,16 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
       })),
       { id: 'go.theory', text: t('shell.rail.theory'), group: learn, ranksLast: true, run: () => go('theory') },
       { id: 'go.simulator', text: t('simulator.title'), group: learn, ranksLast: true, run: () => go('simulator') },
+      // Outside a cluster, a search for "password" or "tuning" offers that page of each one.
+      ...(clusterId.value === '' ? list.value : []).flatMap((cluster) =>
+        SEARCHED_PAGES.map((name) => ({
+          id: `page.${name}.${cluster.id}`,
+          text: t(name === 'cluster-settings' ? 'settings.title' : `shell.tabs.${name}`),
+          group: fullNameOf(cluster),
+          words: wordsOf(name),
+          run: () => go(name, cluster.id),
+        })),
+      ),
       ...(router.hasRoute('gallery')
         ? [{ id: 'go.gallery', text: t('gallery.title'), group: goTo, run: () => go('gallery') }]
         : []),

@@ -12,6 +12,7 @@ export default {
     onlyAdmins: 'Only an admin can change this.',
   },
   tokens: {
+    add: 'Add token',
     title: 'Access tokens',
     note: 'People and programs sign in to a server with them',
     none: 'There are no tokens.',
@@ -32,9 +33,13 @@ export default {
     revokeText: 'Its open sessions end at once.',
   },
   approvals: {
-    title: 'Approvals',
+    nobody: 'Nobody else could approve. First give another person an admin token, under Settings › Access.',
+    confirm:
+      'Operations, detaching, and turning this off will then wait for another person, who signs in to a Quorate server.',
+    turnOn: 'Require approval',
+    title: 'Requests for approval',
     require: 'Require approval by a second person',
-    requireHint: 'This also marks the cluster as critical. Turning it off needs approval too.',
+    requireHint: 'This also protects the cluster. Turning it off needs approval too.',
     requested: 'Requested by {author}, valid until {when}',
     pending: 'Awaits approval',
     approvedBy: 'Approved by {name}',

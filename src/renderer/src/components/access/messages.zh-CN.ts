@@ -12,6 +12,7 @@ export default {
     onlyAdmins: '只有管理员可以更改。',
   },
   tokens: {
+    add: '添加令牌',
     title: '访问令牌',
     note: '用户和程序凭令牌登录服务器',
     none: '还没有令牌。',
@@ -32,6 +33,9 @@ export default {
     revokeText: '使用它的会话将立即结束。',
   },
   approvals: {
+    nobody: '目前没有其他人可以审批。请先在“设置 › 访问控制”中为另一个人创建管理员令牌。',
+    confirm: '此后，运维操作、移除集群以及关闭此选项，都需要另一个人登录 Quorate 服务器进行审批。',
+    turnOn: '要求审批',
     title: '审批',
     require: '变更需要另一人批准',
     requireHint: '同时会将此集群标记为关键集群。关闭此项也需要批准。',

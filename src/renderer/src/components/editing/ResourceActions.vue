@@ -1,11 +1,15 @@
 <script setup lang="ts">
-/** Edit, and Disable or Enable, for an entry that the user may change. */
+/** Edit, Disable or Enable, and Remove. Each is refused if the entry has changed since the user saw it. */
 import { computed, defineAsyncComponent, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useToasts } from '../../composables'
-import { Button, ConfirmDialog } from '../../ui'
+import { Trash2 } from 'lucide-vue-next'
+import { CHANGE_TIMEOUT_MS } from '../../../../contract/resources'
+import { useConsole, useRequest, useToasts } from '../../composables'
+import { Button, ConfirmDialog, IconButton } from '../../ui'
 import { LAYOUTS } from './layout'
-import { useResource } from './useResource'
+import { useRevision } from './useRevision'
+
+type Action = 'enable' | 'disable' | 'remove'
 
 const ResourceDialog = defineAsyncComponent(() => import('./ResourceDialog.vue'))
 const props = defineProps<{
@@ -13,54 +17,83 @@ const props = defineProps<{
   entry: { readonly id?: string; readonly name: string; readonly enabled?: boolean }
   /** The list has an editor of its own. */
   hasEditor?: boolean
+  /** What removing it does. Without it, the list has a button of its own. */
+  removal?: string
   variant?: 'quiet'
 }>()
 const emit = defineEmits<{ changed: [] }>()
-const [{ t }, toasts] = [useI18n(), useToasts()]
+const [{ t }, toasts, client] = [useI18n(), useToasts(), useConsole()]
 const id = computed(() => props.entry.id ?? props.entry.name)
-const { busy, setEnabled } = useResource(props.kind, () => id.value)
-const [isEditing, isAsking] = [ref(false), ref(false)]
-const isEnabled = computed(() => props.entry.enabled !== false)
-const verb = computed(() => t(isEnabled.value ? 'resources.disable' : 'resources.enable'))
+const { revision, refresh } = useRevision(
+  props.kind,
+  () => id.value,
+  () => props.entry,
+)
+const [isEditing, asked] = [ref(false), ref<Action | null>(null)]
+const toggle = computed(() => (props.entry.enabled === false ? 'enable' : 'disable'))
+const labelOf = (action: Action | 'edit'): string => `${t(`resources.${action}`)}: ${props.entry.name}`
 
-async function apply(enabled: boolean): Promise<void> {
-  isAsking.value = false
-  const result = await setEnabled(enabled)
-  if (result?.ok === false) toasts.fail(`${verb.value}: ${props.entry.name}`, result.error)
+/** As of the click, since the entry may change behind a confirmation. */
+let seen: ReturnType<typeof revision>
+const { run, busy } = useRequest(async (_signal, action: Action) => {
+  const read = await seen
+  if (!read.ok) return read
+  const [target, options] = [
+    { kind: props.kind, name: id.value, revision: read.value },
+    { timeoutMs: CHANGE_TIMEOUT_MS },
+  ]
+  return action === 'remove'
+    ? client.call('resources.remove', target, options)
+    : client.call('resources.change', { ...target, spec: { enabled: action === 'enable' } }, options)
+})
+function onChanged(): void {
+  refresh()
   emit('changed')
 }
-function toggle(): void {
-  if (isEnabled.value && LAYOUTS[props.kind]?.confirmsDisable) isAsking.value = true
-  else void apply(!isEnabled.value)
+async function apply(action: Action): Promise<void> {
+  asked.value = null
+  const result = await run(action)
+  if (result?.ok === false) toasts.fail(labelOf(action), result.error)
+  onChanged()
+}
+function start(action: Action): void {
+  seen = revision()
+  if (action === 'remove' || (action === 'disable' && LAYOUTS[props.kind]?.confirmsDisable)) asked.value = action
+  else void apply(action)
 }
 </script>
 
 <template>
+  <Button v-if="!hasEditor" size="s" :variant="variant" :aria-label="labelOf('edit')" @press="isEditing = true">{{
+    t('resources.edit')
+  }}</Button>
   <Button
-    v-if="!hasEditor"
+    v-if="!LAYOUTS[kind]?.isAlwaysEnabled"
     size="s"
     :variant="variant"
-    :aria-label="`${t('resources.edit')}: ${entry.name}`"
-    @press="isEditing = true"
-    >{{ t('resources.edit') }}</Button
+    :busy="busy"
+    :aria-label="labelOf(toggle)"
+    @press="start(toggle)"
+    >{{ t(`resources.${toggle}`) }}</Button
   >
-  <Button size="s" :variant="variant" :busy="busy" :aria-label="`${verb}: ${entry.name}`" @press="toggle">{{
-    verb
-  }}</Button>
+  <IconButton v-if="removal" size="s" :label="labelOf('remove')" @press="start('remove')"
+    ><Trash2 :size="14" aria-hidden="true"
+  /></IconButton>
   <ResourceDialog
     v-if="isEditing"
     :id="id"
     :kind="kind"
     :name="entry.name"
-    @changed="emit('changed')"
+    @changed="onChanged"
     @close="isEditing = false"
   />
   <ConfirmDialog
-    v-if="isAsking"
-    v-model:open="isAsking"
-    :title="t('resources.disableTitle', { name: entry.name })"
-    :description="t(`resources.disableText.${kind}`)"
-    :confirm="t('resources.disable')"
-    @confirm="apply(false)"
+    v-if="asked"
+    open
+    :title="t(`resources.${asked}Title`, { name: entry.name })"
+    :description="(asked === 'remove' && removal) || t(`resources.disableText.${kind}`)"
+    :confirm="t(`resources.${asked}`)"
+    @confirm="apply(asked)"
+    @update:open="asked = null"
   />
 </template>

@@ -13,12 +13,13 @@ interface Layout {
   readonly elsewhere?: readonly string[]
   /** Whether users notice at once that it is disabled, so that this needs confirmation. */
   readonly confirmsDisable?: true
+  readonly isAlwaysEnabled?: true
 }
 
 export const LAYOUTS: Readonly<Record<string, Layout>> = {
   cluster: {
-    main: ['group', 'critical', 'zone'],
-    elsewhere: ['rules', 'ruleSet', 'sameCluster', 'allowCommands'],
+    main: ['group', 'critical', 'zone', 'user', 'password', 'token'],
+    elsewhere: ['rules', 'ruleSet', 'sameCluster', 'allowCommands', 'approval'],
     consoleWide: [
       'name',
       'user',
@@ -36,6 +37,7 @@ export const LAYOUTS: Readonly<Record<string, Layout>> = {
   route: { main: ['to'], fixed: ['name'], confirmsDisable: true },
   service: { main: ['tags', 'check'], fixed: ['name'], confirmsDisable: true },
   function: { main: ['on', 'clusters', 'timeout'], fixed: ['name'] },
+  'mesh-rule': { fixed: ['from', 'to'], isAlwaysEnabled: true },
   site: { fixed: ['name'] },
   token: { main: ['clusters', 'expires'], confirmsDisable: true },
 }

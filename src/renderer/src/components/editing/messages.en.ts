@@ -1,5 +1,8 @@
 export default {
   resources: {
+    erase: { title: 'Delete the stored secret?', text: 'Quorate cannot restore it. You would have to enter it again.' },
+    removeTitle: 'Remove {name}?',
+    browse: 'Browse…',
     edit: 'Edit',
     title: 'Edit {name}',
     save: 'Save',
@@ -90,7 +93,7 @@ export default {
         verify: 'Certificate check',
         kubeconfig: 'Kubeconfig file',
         group: 'Group',
-        critical: 'Critical: dangerous operations require typing its name',
+        critical: 'Protected: dangerous operations require typing its name',
         approval: 'Changes need a second person’s approval',
         mode: 'Mode',
         manager: 'Failover manager',
@@ -101,6 +104,7 @@ export default {
         canary: 'Canary writes',
         prometheus: 'Prometheus server',
         selector: 'Label matchers',
+        tenant: 'Tenant (Mimir, Cortex)',
         throughHost: 'Connect through the cluster’s SSH host',
         secret: 'Password or bearer token',
         stop: 'Stop command',
@@ -134,6 +138,7 @@ export default {
         serveAs: 'Serves in the mesh as',
         callAs: 'Calls through the mesh as',
       },
+      'mesh-rule': { from: 'Caller', to: 'Callee', action: 'Action', audit: 'Only record what it would deny' },
       split: { name: 'Tag', value: 'Percent' },
       service: {
         instances: 'Instances',
@@ -170,6 +175,7 @@ export default {
     },
     values: {
       languages: { en: 'English', 'zh-CN': '简体中文' },
+      action: { allow: 'Allow', deny: 'Deny' },
       onFailure: { stop: 'Stop the operation', continue: 'Continue the operation' },
       verify: { full: 'Issuer and name', ca: 'Issuer only', none: 'None' },
     },

@@ -3,6 +3,9 @@ import type en from './messages.en'
 
 export default {
   resources: {
+    erase: { title: '删除已保存的密钥？', text: 'Quorate 无法恢复它，之后只能重新输入。' },
+    removeTitle: '移除 {name}？',
+    browse: '浏览…',
     edit: '编辑',
     title: '编辑 {name}',
     save: '保存',
@@ -90,7 +93,7 @@ export default {
         verify: '证书校验',
         kubeconfig: 'Kubeconfig 文件',
         group: '分组',
-        critical: '关键集群：危险操作需要输入其名称',
+        critical: '受保护：危险操作需要输入其名称',
         approval: '变更需要另一人批准',
         mode: '模式',
         manager: '故障转移管理程序',
@@ -101,6 +104,7 @@ export default {
         canary: '金丝雀写入',
         prometheus: 'Prometheus 服务器',
         selector: '标签匹配条件',
+        tenant: '租户（Mimir、Cortex）',
         throughHost: '通过集群的 SSH 主机连接',
         secret: '密码或 Bearer 令牌',
         stop: '停止命令',
@@ -134,6 +138,7 @@ export default {
         serveAs: '在网格中的服务身份',
         callAs: '在网格中的调用身份',
       },
+      'mesh-rule': { from: '调用方', to: '被调用方', action: '动作', audit: '仅记录会被拒绝的调用' },
       split: { name: '标签', value: '百分比' },
       service: {
         instances: '实例',
@@ -167,6 +172,7 @@ export default {
     },
     values: {
       languages: { en: 'English', 'zh-CN': '简体中文' },
+      action: { allow: '允许', deny: '拒绝' },
       onFailure: { stop: '中止操作', continue: '继续操作' },
       verify: { full: '签发者和名称', ca: '仅签发者', none: '不校验' },
     },

@@ -107,6 +107,5 @@ export function useResource(kind: string, id: () => string, applies: (key: strin
   }
 
   const busy = computed(() => reading.busy.value || writing.busy.value)
-  const setEnabled = (enabled: boolean) => writing.run({ spec: { enabled } })
-  return { item, form, failure, mistakes, overridden, busy, maySet, load, save, askForSecrets, setEnabled }
+  return { item, form, failure, mistakes, overridden, busy, maySet, load, save, askForSecrets }
 }

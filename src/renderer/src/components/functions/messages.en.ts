@@ -26,7 +26,7 @@ export default {
       forget: 'Forget',
       confirm: 'Operations then run on this server without its check.',
     },
-    views: { runs: 'Runs', failed: 'Failed', usage: 'Usage', add: 'Add' },
+    views: { runs: 'Runs', failed: 'Failed', usage: 'Usage' },
     triggered: 'Functions that it triggered',
     runs: {
       none: 'No runs.',

@@ -28,7 +28,7 @@ export default {
       forget: '清除',
       confirm: '此后，操作将在此服务器上运行，不再经过它的检查。',
     },
-    views: { runs: '运行记录', failed: '失败', usage: '用量', add: '添加' },
+    views: { runs: '运行记录', failed: '失败', usage: '用量' },
     triggered: '触发的函数',
     runs: {
       none: '没有运行记录。',

@@ -24,6 +24,7 @@ import { adviceByCluster } from '../../composables/operations/advice'
 import AdviceButtons from '../operations/AdviceButtons.vue'
 import TriggeredRuns from '../functions/TriggeredRuns.vue'
 import IncidentMark from './IncidentMark.vue'
+import IncidentNotes from './IncidentNotes.vue'
 import IncidentEntries from './IncidentEntries.vue'
 import { isNewPrimary, omittedPartCount, incidentStatusAt, visibleAtMs } from '../../composables/incidents/model'
 import { useIncidentText } from '../../composables/incidents/useIncidentText'
@@ -299,6 +300,7 @@ async function acknowledge(): Promise<void> {
         </p>
       </template>
     </div>
+    <IncidentNotes v-if="isRecorded && !brief" :incident="incident" />
     <TriggeredRuns
       v-if="isRecorded && !brief && access.canAll('admin') && clusters.byId(incident.clusterId)?.site === undefined"
       :incident-id="incident.id"

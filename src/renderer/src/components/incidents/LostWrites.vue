@@ -50,7 +50,9 @@ async function acknowledge(alertId: string): Promise<void> {
       <li v-for="{ alert, incident } of losses" :key="alert.id">
         <IncidentMark class="mark" standing="needs-you" />
         <div>
-          <RouterLink :to="incident ? cardRoute(incident) : { name: 'alerts', params: { clusterId: alert.clusterId } }">
+          <RouterLink
+            :to="incident ? cardRoute(incident) : { name: 'incidents', params: { clusterId: alert.clusterId } }"
+          >
             <time class="tabular">{{ incidentText.short(incident?.sinceMs ?? alert.sinceMs) }}</time>
             {{
               [clusters.nameOf(alert.clusterId), incident && incidentText.head(incident)].filter(Boolean).join(' · ')

@@ -1,9 +1,11 @@
 export default {
   incidents: {
+    newNote: 'What others should know',
+    notes: 'Notes',
+    addNote: 'Add note',
     title: 'Incidents',
     unavailable: 'Could not load incidents',
-    views: { open: 'Open', past: 'Past', silences: 'Silences', rules: 'Rules' },
-    standing: { 'needs-you': 'Needs attention', watch: 'Warning', silenced: 'Silenced', over: 'Resolved' },
+    standing: { 'needs-you': 'Critical', watch: 'Warning', silenced: 'Silenced', over: 'Resolved' },
     openFor: 'open for {span}',
     openThen: 'open at the selected time',
     overAt: 'resolved at {when} · lasted {span}',
@@ -55,7 +57,6 @@ export default {
     gone: 'The requested incident was not found at the selected time.',
     lone: 'Alerts without an incident',
     byRule: 'Alerts by rule',
-    drawing: 'At the selected time',
     all: 'All incidents',
     alsoOpen: 'Also open',
     openCard: 'Open the incident',

@@ -3,10 +3,12 @@ import type en from './messages.en'
 
 export default {
   incidents: {
+    newNote: '需要告知他人的内容',
+    notes: '备注',
+    addNote: '添加备注',
     title: '事故',
     unavailable: '无法读取事故',
-    views: { open: '进行中', past: '已结束', silences: '静默', rules: '规则' },
-    standing: { 'needs-you': '需要处理', watch: '需要关注', silenced: '已静默', over: '已恢复' },
+    standing: { 'needs-you': '严重', watch: '警告', silenced: '已静默', over: '已恢复' },
     openFor: '已持续 {span}',
     openThen: '在所示时刻尚未结束',
     overAt: '{when} 恢复 · 持续 {span}',
@@ -53,7 +55,6 @@ export default {
     gone: '所找的事故不在此时的记录中。',
     lone: '不属于任何事故的告警',
     byRule: '各规则的告警',
-    drawing: '此刻的集群',
     all: '全部事故',
     alsoOpen: '同时进行中',
     openCard: '查看事故',

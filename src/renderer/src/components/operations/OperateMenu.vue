@@ -23,8 +23,7 @@ const entries = computed<readonly MenuEntry[]>(() => [
 ])
 
 function choose(id: string): void {
-  if (id === SETTINGS)
-    void router.push({ name: 'operations', params: { clusterId: props.clusterId }, query: { view: 'settings' } })
+  if (id === SETTINGS) void router.push({ name: 'operation-settings', params: { clusterId: props.clusterId } })
   else verbs.choose(id)
 }
 useCommands(() =>

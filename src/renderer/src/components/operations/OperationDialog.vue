@@ -71,7 +71,7 @@ const title = computed(() => {
 })
 function openSettings(): void {
   emit('close')
-  void router.push({ name: 'operations', params: { clusterId }, query: { view: 'settings' } })
+  void router.push({ name: 'operation-settings', params: { clusterId } })
 }
 </script>
 

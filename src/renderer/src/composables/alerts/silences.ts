@@ -11,19 +11,23 @@ export const useSilences = defineStore('silences', () => {
   /** Null until first received. */
   const all = shallowRef<readonly Silence[] | null>(null)
   useStream('silences.watch', {}, (silences) => (all.value = silences))
-  /** Returns the silences of a cluster, including those that apply to all clusters of its site. */
-  const of = (clusterId: string, { withDisabled = false } = {}): readonly Silence[] =>
+  /** Returns the silences of a cluster, including those for all clusters of its site. Without one: all. */
+  const of = (clusterId: string | undefined, { withDisabled = false } = {}): readonly Silence[] =>
     (all.value ?? []).filter(
       (each) =>
         (withDisabled || each.enabled !== false) &&
-        (each.clusterId ?? clusterId) === clusterId &&
-        siteOf(each.id) === siteOf(clusterId),
+        (clusterId === undefined ||
+          ((each.clusterId ?? clusterId) === clusterId && siteOf(each.id) === siteOf(clusterId))),
     )
   return {
     all,
     of,
     /** Returns the silences that are active or pending at `atMs`, earliest start first. */
-    unexpiredAt: (clusterId: string, atMs: number, options: { withDisabled?: boolean } = {}): readonly Silence[] =>
+    unexpiredAt: (
+      clusterId: string | undefined,
+      atMs: number,
+      options: { withDisabled?: boolean } = {},
+    ): readonly Silence[] =>
       of(clusterId, options)
         .filter(({ untilMs }) => untilMs > atMs)
         .toReversed(),

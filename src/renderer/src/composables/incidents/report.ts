@@ -24,7 +24,7 @@ export function incidentReportOf(
   cluster: { readonly name: string; readonly engine: string },
   { t, formatMessage, span, clock, dated }: ReportFormatters,
 ): string {
-  const { sinceMs, untilMs, cost, parts, changedFirst = [] } = incident
+  const { sinceMs, untilMs, cost, parts, changedFirst = [], notes = [] } = incident
   const label = (key: string, values = {}): string => t(`incidents.${key}`, values)
   const [head = '', ...rest] = titledMessagesOf(incident).map(formatMessage)
   const facts = [
@@ -51,6 +51,8 @@ export function incidentReportOf(
         text === null ? [] : [`- ${label('report.fact', { name: `**${label(key)}**`, text: escapeMarkdown(text) })}`],
       )
       .join('\n'),
+    notes.length > 0 ? `## ${label('notes')}` : '',
+    notes.map(({ atMs, by, text }) => `- ${dated(atMs)} ${escapeMarkdown(`${by}: ${text}`)}`).join('\n'),
     ...section('changedFirst', changedFirst),
     ...section('course', parts),
     omitted > 0 ? label('leftOut', { count: omitted }) : '',

@@ -17,6 +17,7 @@ export function useIncidentText() {
   const joinMessages = (messages: Incident['what']): string =>
     messages.map(formatMessage).join(' ').replaceAll('。 ', '。')
   return {
+    dated,
     head: (incident: Incident): string => joinMessages(titledMessagesOf(incident).slice(0, 1)),
     rest: (incident: Incident): string => joinMessages(titledMessagesOf(incident).slice(1)),
     whole: (incident: Incident): string => joinMessages(titledMessagesOf(incident)),
@@ -46,7 +47,7 @@ export function useIncidentText() {
 
 /** Returns the route to an incident's card. */
 export const cardRoute = ({ id, clusterId }: Incident) => ({
-  name: 'alerts',
+  name: 'incidents',
   params: { clusterId },
   query: { incident: id },
 })

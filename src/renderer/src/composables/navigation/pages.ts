@@ -29,11 +29,13 @@ export interface PageBadge {
   readonly tone: 'lost' | 'risk' | 'plain'
 }
 
-/** A page at `/clusters/:clusterId/NAME`. */
+/** A page below `/clusters/:clusterId/`. Search also finds it by the message `navigation.words.NAME`. */
 export interface ClusterPage {
   readonly name: string
+  /** Defaults to `name`. */
+  readonly path?: string
   /** Pages with the same `tab` share one tab, as its views. Defaults to `name`. */
-  readonly tab?: string
+  readonly tab?: string | ((cluster: ClusterContext) => string)
   /** Message key of the tab's label, when this is its first view. Defaults to the page's label. */
   readonly tabLabel?: string
   /** Position among the pages of a cluster. A tab takes the position of its first view, and opens that view. */
@@ -48,7 +50,19 @@ export interface ClusterPage {
   readonly badge?: (cluster: ClusterContext) => PageBadge | undefined
 }
 
+export const SECTIONS = ['incidents', 'functions', 'settings'] as const
+
+/** A tab of an entry of the sidebar. Its label is `navigation.pages.NAME`, and its keywords `navigation.words.NAME`. */
+export interface SectionPage extends Pick<ClusterPage, 'name' | 'order' | 'component'> {
+  readonly section: (typeof SECTIONS)[number]
+  /** Below `/SECTION/`. Empty for the first tab. */
+  readonly path: string
+  /** `owner`: the user that runs the console. Defaults to everybody. */
+  readonly audience?: 'admins' | 'owner'
+}
+
 export interface FeaturePages {
+  readonly sectionPages?: readonly SectionPage[]
   readonly routes?: readonly RouteRecordRaw[]
   readonly clusterPages?: readonly ClusterPage[]
 }

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /**
- * Lists the open incidents followed by the latest resolved ones, or all resolved ones. A resolved incident is one row
+ * Lists the open incidents followed by the latest resolved ones. A resolved incident is one row
  * until it is selected.
  */
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
@@ -19,7 +19,6 @@ const selected = defineModel<{ readonly id: string } | null>('chosen', { require
 const props = defineProps<{
   clusterId: string
   isRead: boolean
-  onlyPast: boolean
   open: readonly Incident[]
   lone: readonly Incident[]
   past: readonly Incident[]
@@ -31,7 +30,7 @@ const LINES = { earlier: 5, page: 50 } as const
 const { t } = useI18n()
 const format = useFormat()
 const select = ({ id }: Incident): void => void (selected.value = { id })
-const linesMax = ref<number>(props.onlyPast ? LINES.page : LINES.earlier)
+const linesMax = ref<number>(LINES.earlier)
 const lines = computed(() => props.past.filter(({ id }, at) => at < linesMax.value || id === selected.value?.id))
 const cards = computed(() => [...props.open, ...props.lone])
 const emptyTitle = computed(() =>
@@ -63,22 +62,20 @@ watch(cards, async () => {
 
 <template>
   <div ref="root" class="cards">
-    <p v-if="selected && !isListed && !onlyPast" class="faint" role="status">{{ t('incidents.gone') }}</p>
-    <template v-if="!onlyPast">
-      <template v-for="(incident, at) of cards" :key="incident.id">
-        <h2 v-if="at === open.length" class="faint">{{ t('incidents.lone') }}</h2>
-        <IncidentCard
-          :incident="incident"
-          :alerts="alerts"
-          :name-of="nameOf"
-          :leading="at === 0"
-          @silence="emit('silence', incident)"
-        />
-      </template>
-      <Panel v-if="cards.length === 0" flush
-        ><EmptyState :icon="CheckCheck" :title="emptyTitle" :text="t('incidents.nothingHint')"
-      /></Panel>
+    <p v-if="selected && !isListed" class="faint" role="status">{{ t('incidents.gone') }}</p>
+    <template v-for="(incident, at) of cards" :key="incident.id">
+      <h2 v-if="at === open.length" class="faint">{{ t('incidents.lone') }}</h2>
+      <IncidentCard
+        :incident="incident"
+        :alerts="alerts"
+        :name-of="nameOf"
+        :leading="at === 0"
+        @silence="emit('silence', incident)"
+      />
     </template>
+    <Panel v-if="cards.length === 0" flush
+      ><EmptyState :icon="CheckCheck" :title="emptyTitle" :text="t('incidents.nothingHint')"
+    /></Panel>
     <Panel class="past" flush :heading="t('incidents.earlier')">
       <IncidentWeek :cluster-id="clusterId" :incidents="past" @choose="select" />
       <ul>

@@ -70,7 +70,7 @@ const lanes = computed(() =>
         ? barOf(props.draft, t('incidents.band.draft'), 'draft')
         : []
     return {
-      name: t(isPlanned ? 'incidents.band.maintenance' : 'incidents.views.silences'),
+      name: t(isPlanned ? 'incidents.band.maintenance' : 'shell.tabs.silences'),
       bars: [...set.slice(0, LIMITS.barsMax), ...draft],
       more: set.length - LIMITS.barsMax,
     }

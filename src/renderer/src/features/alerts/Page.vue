@@ -1,82 +1,43 @@
 <script setup lang="ts">
 /**
- * The incidents of one cluster at the selected time, with its silences and rules. `?incident=ID` selects that card;
+ * The incidents of one cluster at the selected time, with its silences. `?incident=ID` selects that card;
  * `&silence` also opens the silence form for it.
  */
-import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue'
+import { computed, onScopeDispose, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter, type LocationQuery } from 'vue-router'
-import { BellOff, CalendarClock } from 'lucide-vue-next'
 import type { Incident } from '../../../../contract/incidents'
-import {
-  useAccess,
-  useClusters,
-  useDerivation,
-  useFailureFormatter,
-  useIncidents,
-  useSilences,
-  useTime,
-} from '../../composables'
+import { useDerivation, useFailureFormatter, useIncidents, useSilences, useTime } from '../../composables'
 import LostWrites from '../../components/incidents/LostWrites.vue'
-import ClusterPreview from '../../components/drawing/ClusterPreview.vue'
 import { useClusterIncidents } from '../../composables/incidents/useClusterIncidents'
-import { Button, FailureNotice, LoadingState, Segmented } from '../../ui'
+import { FailureNotice, LoadingState } from '../../ui'
 import ActiveAlerts from './ActiveAlerts.vue'
 import IncidentTimeline from './IncidentTimeline.vue'
 import IncidentList from './IncidentList.vue'
-import RuleTable from './RuleTable.vue'
 import SilenceForm from './SilenceForm.vue'
 import SilenceList from './SilenceList.vue'
 
 const props = defineProps<{ clusterId: string }>()
-const VIEWS = ['open', 'past', 'silences', 'rules'] as const
-const SPARSE_LINES_MAX = 3
-const access = useAccess()
 const { t } = useI18n()
 const describeFailure = useFailureFormatter()
 const router = useRouter()
 const time = useTime()
-const clusters = useClusters()
 const incidents = useIncidents()
 const allSilences = useSilences()
 const derivation = useDerivation(() => props.clusterId)
 const { open, past, lone, alerts, hasAlerts, isRead, failure } = useClusterIncidents(props.clusterId)
-const info = computed(() => clusters.byId(props.clusterId))
 const nameOf = (id: string): string => derivation.value?.topology.nodes.find((node) => node.id === id)?.name ?? id
 const silences = computed(() =>
   allSilences.of(props.clusterId).filter(({ createdAtMs }) => createdAtMs <= (time.viewMs ?? Infinity)),
 )
 
-const view = ref<(typeof VIEWS)[number]>('open')
-const views = computed(() => {
-  const counts = {
-    open: incidents.countOf(props.clusterId),
-    past: 0,
-    silences: silences.value.filter(({ untilMs }) => untilMs > time.atMs).length,
-    rules: 0,
-  }
-  return VIEWS.map((value) => ({ value, text: `${t(`incidents.views.${value}`)} ${counts[value] || ''}`.trim() }))
-})
-/** When the lists are short, the cluster diagram goes below them instead of beside them. */
-const isSparse = computed(
-  () =>
-    view.value === 'silences' ||
-    (view.value !== 'rules' &&
-      past.value.length <= SPARSE_LINES_MAX &&
-      (view.value === 'past' || open.value.length + lone.value.length === 0)),
-)
 const selected = shallowRef<{ readonly id: string } | null>(null)
 function select(id: string): void {
-  view.value = 'open'
   selected.value = { id }
 }
 
 /** Initial values of the silence form; null while it is closed. */
-const form = shallowRef<{
-  readonly members?: readonly string[]
-  readonly rule?: string | null
-  readonly planned?: boolean
-} | null>(null)
+const form = shallowRef<{ readonly members?: readonly string[]; readonly rule?: string | null } | null>(null)
 const draft = shallowRef<{ fromMs: number; untilMs: number } | null>(null)
 let opener: HTMLElement | null = null
 function openSilenceForm(wanted: typeof form.value): void {
@@ -115,41 +76,16 @@ onScopeDispose(router.afterEach(({ query }) => applyRouteQuery(query)))
 </script>
 
 <template>
-  <div class="incidents">
-    <div class="bar">
-      <Segmented v-model="view" :label="t('incidents.title')" :options="views" @update:model-value="selected = null" />
-      <RouterLink v-if="access.canAll('admin') && !info?.site" class="receivers" to="/settings/receivers">{{
-        t('navigation.receivers')
-      }}</RouterLink>
-      <template v-if="time.isLive && access.can('operate', clusterId)">
-        <Button size="s" @press="openSilenceForm({})"
-          ><template #icon><BellOff :size="13" aria-hidden="true" /></template>{{ t('incidents.newSilence') }}</Button
-        >
-        <Button size="s" @press="openSilenceForm({ planned: true })"
-          ><template #icon><CalendarClock :size="13" aria-hidden="true" /></template>{{ t('incidents.plan') }}</Button
-        >
-      </template>
-    </div>
+  <div class="q-page">
     <FailureNotice v-if="failure" :words="describeFailure(failure)" :title="t('incidents.unavailable')" />
-    <LostWrites v-if="view === 'open'" :cluster-id="clusterId" />
-    <IncidentTimeline
-      v-if="view !== 'rules'"
-      :incidents="[...open, ...past]"
-      :silences="silences"
-      :draft="form && draft"
-      @choose="select($event.id)"
-    />
-    <div class="columns" :class="[view, { sparse: isSparse }]">
+    <LostWrites :cluster-id="clusterId" />
+    <div class="columns">
       <div class="column wide">
-        <RuleTable v-if="view === 'rules'" :cluster-id="clusterId" />
-        <SilenceList v-else-if="view === 'silences'" :cluster-id="clusterId" with-past />
         <IncidentList
-          v-else-if="isRead || open.length + lone.length > 0"
-          :key="view"
+          v-if="isRead || open.length + lone.length > 0"
           v-model:chosen="selected"
           :cluster-id="clusterId"
           :is-read="isRead"
-          :only-past="view === 'past'"
           :open="open"
           :lone="lone"
           :past="past"
@@ -159,7 +95,7 @@ onScopeDispose(router.afterEach(({ query }) => applyRouteQuery(query)))
         />
         <LoadingState v-else-if="!failure" />
       </div>
-      <div v-if="form || view !== 'rules'" class="column">
+      <div class="column">
         <SilenceForm
           v-if="form"
           :key="JSON.stringify(form)"
@@ -168,82 +104,33 @@ onScopeDispose(router.afterEach(({ query }) => applyRouteQuery(query)))
           @draft="draft = $event"
           @close="closeSilenceForm"
         />
-        <template v-if="view !== 'rules'">
-          <SilenceList v-if="view !== 'silences'" :cluster-id="clusterId" />
-          <ActiveAlerts v-if="!form && isRead" :cluster-id="clusterId" :alerts="alerts" :is-loading="!hasAlerts" />
-          <ClusterPreview
-            v-if="info && !form && !isSparse"
-            class="glance"
-            :cluster="info"
-            :heading="t('incidents.drawing')"
-            @open="router.push({ name: 'topology', params: { clusterId } })"
-          />
-        </template>
+        <SilenceList :cluster-id="clusterId" />
+        <ActiveAlerts v-if="!form && isRead" :cluster-id="clusterId" :alerts="alerts" :is-loading="!hasAlerts" />
       </div>
     </div>
-    <ClusterPreview
-      v-if="info && isSparse"
-      class="glance"
-      :cluster="info"
-      :heading="t('incidents.drawing')"
-      @open="router.push({ name: 'topology', params: { clusterId } })"
+    <IncidentTimeline
+      :incidents="[...open, ...past]"
+      :silences="silences"
+      :draft="form && draft"
+      @choose="select($event.id)"
     />
   </div>
 </template>
 
 <style scoped>
-.incidents {
-  position: relative;
-  display: flex;
-  flex-direction: column;
-  gap: var(--space-3);
-  min-height: 100%;
-  padding: var(--space-2) var(--space-4) var(--space-3);
-}
-.bar {
-  display: flex;
-  flex-wrap: wrap;
-  align-items: center;
-  gap: var(--space-2);
-}
-.bar > :deep(:first-child) {
-  margin-right: auto;
-}
-.receivers {
-  margin-right: var(--space-2);
-  font-size: var(--text-s);
-  font-weight: var(--weight-medium);
-}
 .columns {
   display: flex;
-  flex: 1;
   flex-wrap: wrap;
   gap: var(--space-3);
 }
 .column {
   display: flex;
-  flex: 1 1 330px;
+  flex: 1 1 300px;
   flex-direction: column;
   gap: var(--space-3);
   min-width: 0;
 }
-.column > :last-child {
-  flex-grow: 1;
-}
-.sparse {
-  flex: none;
-}
-.incidents .glance {
-  display: grid;
-  flex: 1 0 240px;
-  grid-template: auto minmax(0, 1fr) / minmax(0, 1fr);
-  max-height: 60vh;
-  contain: size;
-}
 .wide {
   flex: 6 1 520px;
-}
-.rules .wide {
-  flex-basis: 860px;
 }
 </style>

@@ -4,16 +4,30 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Undo2 } from 'lucide-vue-next'
 import { RULE_SET_NAMES, type AlertRule } from '../../../../contract/health'
-import { allClustersBeside } from '../../../../contract/sites'
-import { useAccess, useClusters, useFailureFormatter, useTime } from '../../composables'
+import { allClustersBeside, siteOf } from '../../../../contract/sites'
+import { sharedRule } from '../../../../core/observe'
+import { useAccess, useClusters, useEngines, useFailureFormatter, useTime } from '../../composables'
 import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
 import { useDeclaredNote } from '../../components/config/useDeclaredNote'
-import { FailureNotice, IconButton, LoadingState, NumberInput, Panel, Segmented, Switch } from '../../ui'
+import {
+  Badge,
+  Checkbox,
+  EmptyState,
+  FailureNotice,
+  IconButton,
+  LoadingState,
+  NumberInput,
+  Panel,
+  Select,
+  Switch,
+  TextInput,
+} from '../../ui'
 import LimitInput from './LimitInput.vue'
+import { hasWords } from './search'
 import { useRules } from './useRules'
 import { useRuleLabels } from './useRuleLabels'
 
-const props = defineProps<{ clusterId: string }>()
+const props = withDefaults(defineProps<{ clusterId?: string }>(), { clusterId: '' })
 const access = useAccess()
 const { t } = useI18n()
 const ruleLabels = useRuleLabels()
@@ -21,23 +35,36 @@ const [time, describeFailure] = [useTime(), useFailureFormatter()]
 const DURATION_SECONDS_MAX = 24 * 3600
 const DURATIONS = ['pendingForMs', 'resolveAfterMs'] as const
 
-const scope = ref<'cluster' | 'all'>('cluster')
+/** The defaults of a site have no page of their own, so its clusters offer them. */
+const isForAll = ref(props.clusterId === '')
 const { rules, set, failure, change, reset, useSet } = useRules(() =>
-  scope.value === 'all' ? allClustersBeside(props.clusterId) : props.clusterId,
+  isForAll.value ? allClustersBeside(props.clusterId) : props.clusterId,
 )
-const scopes = computed(() =>
-  (['cluster', 'all'] as const).map((value) => ({ value, text: t(`rules.scopes.${value}`) })),
+const search = ref('')
+const engines = useEngines()
+const severityOf = (code: string): string =>
+  (sharedRule(code) ?? engines.value.flatMap((each) => each.rules).find((each) => each.code === code))?.severity ??
+  'warning'
+const shown = computed(() =>
+  rules.value?.filter(({ code }) =>
+    hasWords(search.value, [
+      code,
+      ruleLabels.title(code),
+      ruleLabels.hint(code),
+      t(`rules.severities.${severityOf(code)}`),
+    ]),
+  ),
 )
 const sets = computed(() =>
   (['none', ...RULE_SET_NAMES] as const).map((value) => ({ value, text: t(`rules.sets.${value}`) })),
 )
 const isAllowed = computed(() =>
-  scope.value === 'all' ? access.canAllBeside('admin', props.clusterId) : access.can('admin', props.clusterId),
+  isForAll.value ? access.canAllBeside('admin', props.clusterId) : access.can('admin', props.clusterId),
 )
 const disabled = computed(() => !time.isLive || !isAllowed.value)
 
 const clusters = useClusters()
-const isDeclared = computed(() => scope.value === 'cluster' && clusters.isDeclared(props.clusterId))
+const isDeclared = computed(() => !isForAll.value && clusters.isDeclared(props.clusterId))
 const declaredNote = useDeclaredNote()
 const isLocked = (rule: AlertRule): boolean => disabled.value || rule.isDeclared === true
 
@@ -46,96 +73,106 @@ const labelOf = ({ code }: AlertRule, column: string): string =>
 </script>
 
 <template>
-  <Panel :heading="t('rules.title')">
-    <template #tools><Segmented v-model="scope" :label="t('rules.scope')" :options="scopes" /></template>
-    <div class="sets">
-      <Segmented
-        v-if="scope === 'cluster'"
-        :model-value="set ?? 'none'"
-        :label="t('rules.set')"
-        :options="sets"
-        :disabled="disabled || isDeclared"
-        @update:model-value="useSet(clusterId, $event === 'none' ? null : $event)"
-      />
-      <DeclaredBadge v-if="isDeclared" />
-      <small v-if="!isAllowed">{{ t('access.onlyAdmins') }}</small>
-      <small v-else-if="isDeclared">{{ declaredNote }}</small>
-      <small v-else>{{ t(`rules.hints.${disabled ? 'past' : scope === 'all' ? 'all' : (set ?? 'none')}`) }}</small>
-    </div>
-    <FailureNotice v-if="failure" :words="describeFailure(failure)" :title="t('rules.unavailable')" />
-    <LoadingState v-else-if="rules === null" />
-    <div v-else class="scroll">
-      <table :aria-label="t('rules.title')">
-        <thead>
-          <tr>
-            <th v-for="column of ['condition', 'enabled', 'limit', ...DURATIONS, 'notify']" :key="column" scope="col">
-              {{ t(`rules.columns.${column}`) }}
-            </th>
-            <th scope="col"><span class="visually-hidden">{{ t('rules.columns.reset') }}</span></th>
-          </tr>
-        </thead>
-        <tbody>
-          <tr v-for="rule of rules" :key="rule.code" :class="{ off: !rule.enabled }">
-            <th scope="row">
-              {{ ruleLabels.title(rule.code)
-              }}<small
-                >{{ ruleLabels.hint(rule.code) }}
-                <template v-if="rule.source">{{ t('rules.source', { source: rule.source }) }}</template></small
-              >
-            </th>
-            <td>
-              <Switch
-                :model-value="rule.enabled"
-                :label="labelOf(rule, 'enabled')"
-                :disabled="isLocked(rule)"
-                @update:model-value="change(rule.code, { enabled: $event })"
-              />
-            </td>
-            <td class="limit">
-              <LimitInput
-                v-if="rule.limit"
-                :limit="rule.limit"
-                :label="labelOf(rule, 'limit')"
-                :disabled="isLocked(rule)"
-                @set="change(rule.code, { limit: $event })"
-              />
-            </td>
-            <td v-for="field of DURATIONS" :key="field" class="duration">
-              <NumberInput
-                :model-value="rule[field] / 1000"
-                :label="labelOf(rule, field)"
-                :min="0"
-                :max="DURATION_SECONDS_MAX"
-                :unit="t('ui.units.s')"
-                time-unit="s"
-                :disabled="isLocked(rule)"
-                @update:model-value="change(rule.code, { [field]: Math.round($event * 1000) })"
-              />
-            </td>
-            <td>
-              <Switch
-                :model-value="rule.notify"
-                :label="labelOf(rule, 'notify')"
-                :disabled="isLocked(rule)"
-                @update:model-value="change(rule.code, { notify: $event })"
-              />
-            </td>
-            <td class="reset">
-              <DeclaredBadge v-if="rule.isDeclared && !isDeclared" />
-              <IconButton
-                v-else-if="rule.isChanged && !isDeclared"
-                size="s"
-                :label="labelOf(rule, 'reset')"
-                :disabled="isLocked(rule)"
-                @press="reset(rule.code)"
-                ><Undo2 :size="14" aria-hidden="true"
-              /></IconButton>
-            </td>
-          </tr>
-        </tbody>
-      </table>
-    </div>
-  </Panel>
+  <div class="q-page">
+    <Panel :heading="t('rules.title')">
+      <template #tools
+        ><div class="q-toolbar">
+          <Checkbox v-if="siteOf(clusterId)" v-model="isForAll" :label="t('rules.scopes.all')" />
+          <RouterLink v-else-if="clusterId" :to="{ name: 'all-rules' }">{{ t('rules.defaults') }}</RouterLink>
+          <TextInput v-model="search" type="search" :label="t('rules.search')" :placeholder="t('rules.search')" /></div
+      ></template>
+      <div class="sets">
+        <Select
+          v-if="!isForAll"
+          :model-value="set ?? 'none'"
+          :label="t('rules.set')"
+          :options="sets"
+          :disabled="disabled || isDeclared"
+          @update:model-value="useSet(clusterId, $event === 'none' ? null : $event)"
+        />
+        <DeclaredBadge v-if="isDeclared" />
+        <small v-if="!isAllowed">{{ t('access.onlyAdmins') }}</small>
+        <small v-else-if="isDeclared">{{ declaredNote }}</small>
+        <small v-else>{{ t(`rules.hints.${disabled ? 'past' : isForAll ? 'all' : (set ?? 'none')}`) }}</small>
+      </div>
+      <FailureNotice v-if="failure" :words="describeFailure(failure)" :title="t('rules.unavailable')" />
+      <LoadingState v-else-if="rules === null" />
+      <EmptyState v-else-if="shown?.length === 0" :title="t('fleet.noMatch')" />
+      <div v-else class="scroll">
+        <table :aria-label="t('rules.title')">
+          <thead>
+            <tr>
+              <th v-for="column of ['condition', 'enabled', 'limit', ...DURATIONS, 'notify']" :key="column" scope="col">
+                {{ t(`rules.columns.${column}`) }}
+              </th>
+              <th scope="col"><span class="visually-hidden">{{ t('rules.columns.reset') }}</span></th>
+            </tr>
+          </thead>
+          <tbody>
+            <tr v-for="rule of shown" :key="rule.code" :class="{ off: !rule.enabled }">
+              <th scope="row">
+                {{ ruleLabels.title(rule.code) }} <Badge>{{ t(`rules.severities.${severityOf(rule.code)}`) }}</Badge
+                ><small
+                  >{{ ruleLabels.hint(rule.code) }}
+                  <template v-if="rule.source && rule.source !== 'Quorate'">{{
+                    t('rules.source', { source: rule.source })
+                  }}</template></small
+                >
+              </th>
+              <td>
+                <Switch
+                  :model-value="rule.enabled"
+                  :label="labelOf(rule, 'enabled')"
+                  :disabled="isLocked(rule)"
+                  @update:model-value="change(rule.code, { enabled: $event })"
+                />
+              </td>
+              <td class="limit">
+                <LimitInput
+                  v-if="rule.limit"
+                  :limit="rule.limit"
+                  :label="labelOf(rule, 'limit')"
+                  :disabled="isLocked(rule)"
+                  @set="change(rule.code, { limit: $event })"
+                />
+              </td>
+              <td v-for="field of DURATIONS" :key="field" class="duration">
+                <NumberInput
+                  :model-value="rule[field] / 1000"
+                  :label="labelOf(rule, field)"
+                  :min="0"
+                  :max="DURATION_SECONDS_MAX"
+                  :unit="t('ui.units.s')"
+                  time-unit="s"
+                  :disabled="isLocked(rule)"
+                  @update:model-value="change(rule.code, { [field]: Math.round($event * 1000) })"
+                />
+              </td>
+              <td>
+                <Switch
+                  :model-value="rule.notify"
+                  :label="labelOf(rule, 'notify')"
+                  :disabled="isLocked(rule)"
+                  @update:model-value="change(rule.code, { notify: $event })"
+                />
+              </td>
+              <td class="reset">
+                <DeclaredBadge v-if="rule.isDeclared && !isDeclared" />
+                <IconButton
+                  v-else-if="rule.isChanged && !isDeclared"
+                  size="s"
+                  :label="labelOf(rule, 'reset')"
+                  :disabled="isLocked(rule)"
+                  @press="reset(rule.code)"
+                  ><Undo2 :size="14" aria-hidden="true"
+                /></IconButton>
+              </td>
+            </tr>
+          </tbody>
+        </table>
+      </div>
+    </Panel>
+  </div>
 </template>
 
 <style scoped>
@@ -168,7 +205,7 @@ thead th {
 }
 tbody th {
   width: 100%;
-  min-width: 180px;
+  min-width: 150px;
   font-weight: var(--weight-medium);
 }
 th small {
@@ -178,7 +215,7 @@ th small {
   width: 168px;
 }
 .duration > * {
-  width: 120px;
+  width: 108px;
 }
 .reset {
   min-width: 28px;

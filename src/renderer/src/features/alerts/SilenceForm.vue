@@ -7,7 +7,7 @@ import { computed, onMounted, ref, shallowRef, useTemplateRef, watch } from 'vue
 import { useI18n } from 'vue-i18n'
 import { BellOff, X } from 'lucide-vue-next'
 import { allClustersBeside, siteOf } from '../../../../contract/sites'
-import { parseTime } from '../../../../core/base'
+import { parseTime, type Result } from '../../../../core/base'
 import {
   isSilenceActive,
   silenceEndMs,
@@ -18,6 +18,8 @@ import {
 } from '../../../../contract/silences'
 import {
   useAlerts,
+  useClusters,
+  useConsole,
   useFailureFormatter,
   useFormat,
   useRequest,
@@ -118,9 +120,26 @@ onMounted(() => {
   reasonInput.value?.focus()
 })
 const wasSubmitted = ref(false)
-const { run, busy, failure } = useRequest((_signal, wanted: NewSilence) =>
-  silences.add({ ...wanted, clusterId: wanted.clusterId ?? allClustersBeside(props.clusterId) }),
-)
+const [client, clusters] = [useConsole(), useClusters()]
+/** The silence as the form opened it. A site does not serve revisions. */
+const edited =
+  props.replaces &&
+  !siteOf(props.replaces.id) &&
+  client.call('resources.get', { kind: 'silence', name: props.replaces.id })
+const { run, busy, failure } = useRequest(async (_signal, wanted: NewSilence): Promise<Result<unknown>> => {
+  if (!edited) return silences.add({ ...wanted, clusterId: wanted.clusterId ?? allClustersBeside(props.clusterId) })
+  const item = await edited
+  if (!item.ok) return item
+  const spec = {
+    reason: wanted.reason,
+    cluster: wanted.clusterId && clusters.nameOf(wanted.clusterId),
+    members: wanted.members.length > 0 ? wanted.members : null,
+    rule: wanted.rule,
+    ...(wanted.fromMs !== null && { from: new Date(wanted.fromMs).toISOString() }),
+    until: new Date(wanted.untilMs).toISOString(),
+  }
+  return client.call('resources.change', { kind: 'silence', name: item.value.id, revision: item.value.revision, spec })
+})
 async function set(): Promise<void> {
   wasSubmitted.value = true
   if (reason.value.trim() === '') return reasonInput.value?.focus()

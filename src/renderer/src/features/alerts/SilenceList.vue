@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /**
- * Lists a cluster's active and scheduled silences at the selected time. `withPast` adds the expired ones, and the
+ * Lists the active and scheduled silences of a cluster, or of all, at the selected time. `withPast` adds the expired ones, and the
  * alerts that each silence currently mutes.
  */
 import { computed, nextTick, shallowRef, useTemplateRef } from 'vue'
@@ -11,7 +11,8 @@ import { siteOf } from '../../../../contract/sites'
 import {
   useAccess,
   useAlerts,
-  useDerivation,
+  useClusters,
+  useMoments,
   useMessageFormatter,
   useSilences,
   useTime,
@@ -24,7 +25,7 @@ import { shortTime } from './silence-draft'
 import SilenceForm from './SilenceForm.vue'
 import { useRuleLabels } from './useRuleLabels'
 
-const props = defineProps<{ clusterId: string; withPast?: boolean }>()
+const props = defineProps<{ clusterId?: string; withPast?: boolean }>()
 const access = useAccess()
 const { t, locale } = useI18n()
 const ruleLabels = useRuleLabels()
@@ -35,12 +36,15 @@ const [time, silences, toasts, alerts, formatMessage] = [
   useAlerts(),
   useMessageFormatter(),
 ]
-const derivation = useDerivation(() => props.clusterId)
+const [clusters, moments] = [useClusters(), useMoments()]
 const edited = shallowRef<string | null>(null)
 const list = useTemplateRef<HTMLElement>('list')
 
-const nameOf = (member: string): string =>
-  derivation.value?.topology.nodes.find(({ id }) => id === member)?.name ?? member
+/** The cluster whose members and rules the silence is shown with. */
+const homeOf = ({ id, clusterId }: Silence): string =>
+  clusterId ?? props.clusterId ?? clusters.list?.find((each) => siteOf(each.id) === siteOf(id))?.id ?? ''
+const nameOf = (silence: Silence, member: string): string =>
+  moments.derivationOf(homeOf(silence)).value?.topology.nodes.find(({ id }) => id === member)?.name ?? member
 function rowOf(silence: Silence, isOver: boolean) {
   const { clusterId, members, rule, fromMs, untilMs } = silence
   const isPlanned = isMaintenance(silence) && fromMs > time.atMs
@@ -51,18 +55,21 @@ function rowOf(silence: Silence, isOver: boolean) {
   const isDisabled = silence.enabled === false
   const facts = [
     t(`silences.times.${isOver ? 'over' : isMaintenance(silence) ? 'maintenance' : 'inForce'}`, times),
-    clusterId === null && t('silences.allClusters'),
-    members.map(nameOf).join(', ') || t('silences.allMembers'),
+    clusterId === null ? t('silences.allClusters') : !props.clusterId && clusters.nameOf(clusterId),
+    members.map((member) => nameOf(silence, member)).join(', ') || t('silences.allMembers'),
     rule === null ? t('silences.allRules') : ruleLabels.title(rule),
     ...new Set([silence.createdBy, silence.changedBy]),
   ]
   const open = props.withPast && time.isLive && !isOver && !isPlanned && !isDisabled ? (alerts.active ?? []) : []
   const quiet = open.filter(
     (alert) =>
-      alert.phase === 'firing' && alert.clusterId === props.clusterId && silenceEndMs([silence], alert) !== null,
+      alert.phase === 'firing' &&
+      alert.clusterId === (props.clusterId ?? alert.clusterId) &&
+      siteOf(alert.clusterId) === siteOf(silence.id) &&
+      silenceEndMs([silence], alert) !== null,
   )
   const isAllowed =
-    clusterId === null ? access.canAllBeside('operate', props.clusterId) : access.can('operate', clusterId)
+    clusterId === null ? access.canAllBeside('operate', homeOf(silence)) : access.can('operate', clusterId)
   return { silence, isPlanned, isOver, isAllowed, quiet, facts: facts.filter(Boolean).join(' · ') }
 }
 const rows = computed(() => {
@@ -95,6 +102,7 @@ async function end(silenceId: string): Promise<void> {
 
 <template>
   <Panel v-if="isShown" :heading="t(withPast ? 'silences.all' : 'silences.standing')">
+    <template #tools><slot /></template>
     <div ref="list" tabindex="-1">
       <LoadingState v-if="silences.all === null" />
       <EmptyState
@@ -109,7 +117,7 @@ async function end(silenceId: string): Promise<void> {
           <SilenceForm
             v-if="edited === silence.id"
             class="form"
-            :cluster-id="clusterId"
+            :cluster-id="homeOf(silence)"
             :replaces="silence"
             :planned="isPlanned"
             @close="backToList"

@@ -3,6 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { SilenceScope } from '../../../../contract/silences'
+import { siteOf } from '../../../../contract/sites'
 import { useAccess, useClusters, useDerivation } from '../../composables'
 import { Select } from '../../ui'
 import { useRules } from './useRules'
@@ -14,11 +15,13 @@ const access = useAccess()
 const { t } = useI18n()
 const ruleLabels = useRuleLabels()
 const clusters = useClusters()
-const derivation = useDerivation(() => props.clusterId)
-const { rules } = useRules(() => props.clusterId)
+const derivation = useDerivation(() => scope.value.clusterId ?? props.clusterId)
+const { rules } = useRules(() => scope.value.clusterId ?? (props.clusterId || null))
 
 const clusterOptions = computed(() => [
-  { value: props.clusterId, text: clusters.byId(props.clusterId)?.name ?? props.clusterId },
+  ...(clusters.list ?? [])
+    .filter(({ id }) => siteOf(id) === siteOf(props.clusterId) && access.can('operate', id))
+    .map(({ id }) => ({ value: id, text: clusters.nameOf(id) })),
   ...(access.canAllBeside('operate', props.clusterId) ? [{ value: '', text: t('silences.allClusters') }] : []),
 ])
 const ruleOptions = computed(() => [
@@ -46,7 +49,7 @@ const change = (part: Partial<SilenceScope>): void => {
       :model-value="scope.clusterId ?? ''"
       :label="t('silences.cluster')"
       :options="clusterOptions"
-      @update:model-value="change({ clusterId: $event || null })"
+      @update:model-value="change({ clusterId: $event || null, ...($event && { members: [] }) })"
     />
     <Select
       :model-value="scope.rule ?? ''"

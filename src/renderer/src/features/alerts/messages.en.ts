@@ -48,8 +48,7 @@ export default {
   },
   rules: {
     title: 'Rules',
-    scope: 'Rules for',
-    scopes: { cluster: 'This cluster', all: 'All clusters' },
+    scopes: { all: 'All clusters' },
     set: 'Preset',
     sets: { none: 'Defaults', local: 'Local', 'same-site': 'Same site', wan: 'WAN' },
     hints: {
@@ -87,6 +86,8 @@ export default {
     notChanged: 'Could not change the rule',
   },
   receivers: {
+    new: 'Add receiver',
+    removal: 'It gets no more alerts, and its stored address and secrets are deleted. To pause it, disable it instead.',
     title: 'Alert receivers',
     none: 'No receiver is configured.',
     kind: 'Receiver type',
@@ -150,12 +151,11 @@ export default {
     copy: 'Copy the command',
     add: 'Add',
     test: 'Test',
-    remove: 'Remove',
     deliveredAt: 'delivered {when}',
     failedAt: 'failed {when}',
     waiting: '{n} queued',
     retry: 'next retry {when}',
     givenUp: '{n} dropped',
-    failed: { test: 'Could not send the test', remove: 'Could not remove the receiver' },
+    failed: { test: 'Could not send the test' },
   },
 }

@@ -50,8 +50,7 @@ export default {
   },
   rules: {
     title: '规则',
-    scope: '规则的适用范围',
-    scopes: { cluster: '此集群', all: '所有集群' },
+    scopes: { all: '所有集群' },
     set: '预设',
     sets: { none: '默认', local: '本机', 'same-site': '同一站点', wan: '跨广域网' },
     hints: {
@@ -89,6 +88,8 @@ export default {
     notChanged: '规则未能更改',
   },
   receivers: {
+    new: '添加接收器',
+    removal: '它将不再收到告警，保存的地址和密钥会被删除。如果只想暂停，请改用停用。',
     title: '告警接收器',
     none: '还没有配置接收器。',
     kind: '接收器类型',
@@ -147,12 +148,11 @@ export default {
     copy: '复制命令',
     add: '添加',
     test: '测试',
-    remove: '移除',
     deliveredAt: '{when} 已送达',
     failedAt: '{when} 失败',
     waiting: '{n} 条待发',
     retry: '{when} 重试',
     givenUp: '已丢弃 {n} 条',
-    failed: { test: '测试未能发送', remove: '接收器未能移除' },
+    failed: { test: '测试未能发送' },
   },
 } satisfies Translated<typeof en>

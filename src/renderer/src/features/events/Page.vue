@@ -1,11 +1,12 @@
 <script setup lang="ts">
-/** All events of the cluster up to the selected time, newest first. */
+/** All events of a cluster, or of all, up to the selected time, newest first. */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useVirtualizer } from '@tanstack/vue-virtual'
 import { ArrowUp, History, SearchX } from 'lucide-vue-next'
 import { saveFile } from '../../bridge/desktop'
 import {
+  useClusters,
   useDerivation,
   useFailureFormatter,
   useFormat,
@@ -22,13 +23,14 @@ import { groupByIncident } from './incident-grouping'
 import { isFiltering, NO_FILTERS, ROWS_MAX, toggled, type Filters } from './model'
 import { useEvents } from './useEvents'
 
-const props = defineProps<{ clusterId: string }>()
+const props = defineProps<{ clusterId?: string }>()
 const { t } = useI18n()
 const describeFailure = useFailureFormatter()
 const time = useTime()
 const format = useFormat()
 const toasts = useToasts()
-const derivation = useDerivation(() => props.clusterId)
+const derivation = useDerivation(() => props.clusterId ?? '')
+const clusters = useClusters()
 const members = computed(() => derivation.value?.topology.nodes ?? [])
 const nameOf = (id: string | null): string | null =>
   id === null ? null : (members.value.find((node) => node.id === id)?.name ?? id)
@@ -45,12 +47,12 @@ const paused = ref(false)
  */
 const pinnedUntilMs = ref<number | null>(null)
 const untilMs = (): number | null => (time.viewMs === null ? null : Math.max(time.viewMs, pinnedUntilMs.value ?? 0))
-const events = useEvents(props.clusterId, filters, untilMs, () => atTop.value && !paused.value)
+const events = useEvents(props.clusterId ?? null, filters, untilMs, () => atTop.value && !paused.value)
 const rows = computed(() => events.list.value.rows)
 const incidents = useIncidents()
-void incidents.read(props.clusterId, 0, null)
+if (props.clusterId) void incidents.read(props.clusterId, 0, null)
 const collapsedIds = shallowRef<readonly string[]>([])
-const lines = computed(() => groupByIncident(rows.value, incidents.of(props.clusterId), collapsedIds.value))
+const lines = computed(() => groupByIncident(rows.value, incidents.of(props.clusterId ?? ''), collapsedIds.value))
 
 const virtual = useVirtualizer(
   computed(() => ({
@@ -93,7 +95,7 @@ function toTop(): void {
 async function exportAs(kind: string): Promise<void> {
   const result = await events.exportAs(kind === 'csv' ? 'csv' : 'ndjson')
   if (!result.ok) return toasts.fail(t('events.exportFailed'), result.error)
-  const saved = await saveFile(`events-${props.clusterId}.${kind}`, result.value.text)
+  const saved = await saveFile(`events-${props.clusterId ?? 'all'}.${kind}`, result.value.text)
   if (!saved.ok) return toasts.fail(t('page.saveFailed'), saved.error)
   if (saved.value.path !== null)
     toasts.show(
@@ -201,7 +203,7 @@ useKeys(
           <EventRow
             v-if="line?.event"
             :event="line.event"
-            :name="nameOf(line.event.nodeId)"
+            :name="clusterId ? nameOf(line.event.nodeId) : (clusters.byId(line.event.clusterId ?? '')?.name ?? null)"
             :day="line.day"
             :current="line.event.id === currentId"
             @open="open"

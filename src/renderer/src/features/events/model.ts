@@ -14,7 +14,7 @@ export const NO_FILTERS: Filters = { kinds: [], severities: [], nodeIds: [], tex
 const TEXT_LENGTH_MAX = 200
 
 /** Builds the event filter. `untilMs` is the selected time; null while live. */
-export function filterOf(clusterId: string, filters: Filters, untilMs: number | null): EventFilter {
+export function filterOf(clusterId: string | null, filters: Filters, untilMs: number | null): EventFilter {
   return {
     clusterId,
     nodeIds: [...filters.nodeIds],

@@ -1,5 +1,8 @@
 import type { FeaturePages } from '../../composables'
 
 export default {
-  clusterPages: [{ name: 'events', tab: 'alerts', order: 51, component: () => import('./Page.vue') }],
+  sectionPages: [
+    { section: 'incidents', name: 'all-events', path: 'events', order: 30, component: () => import('./Page.vue') },
+  ],
+  clusterPages: [{ name: 'events', tab: 'incidents', order: 52, component: () => import('./Page.vue') }],
 } satisfies FeaturePages

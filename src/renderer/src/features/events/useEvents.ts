@@ -18,7 +18,7 @@ const LIMITS = { pageRows: 1_000, settleMs: 200 } as const
 
 /** `untilMs` is null while live; `atTop` returns whether new events may be shown immediately. */
 export function useEvents(
-  clusterId: string,
+  clusterId: string | null,
   filters: Readonly<Ref<Filters>>,
   untilMs: () => number | null,
   atTop: () => boolean,

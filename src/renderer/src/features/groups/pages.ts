@@ -5,8 +5,8 @@ export default {
   clusterPages: [
     {
       name: 'groups',
-      tab: 'shards',
-      order: 22,
+      tab: 'replication',
+      order: 41,
       component: () => import('./Page.vue'),
       appliesTo: ({ derivation }) => (derivation?.totals?.total ?? 0) > 1,
       label: ({ derivation }) =>

@@ -79,10 +79,12 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
       />
       <Button
         v-if="rows.length && access.canAll('admin')"
-        variant="primary"
         @press="router.push({ name: 'welcome', query: { on: 'hosts' } })"
         ><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('hosts.page.create') }}</Button
       >
+      <Button v-if="rows.length && access.canAll('admin')" variant="primary" @press="router.push('/attach')">{{
+        t('attach.found.look')
+      }}</Button>
     </header>
     <p v-if="!time.isLive && (rows.length || domains.length)"><strong>{{ t('hosts.page.present') }}</strong></p>
     <LoadingState v-if="used === null" />
@@ -125,10 +127,8 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
     <DomainImpact v-if="domains.length" v-show="shownDomains.length" :rows="shownDomains" />
     <EmptyState v-if="used?.length === 0" :title="t('hosts.page.none')" :text="t('hosts.page.noneHint')">
       <template v-if="access.canAll('admin')">
-        <Button variant="primary" @press="router.push({ name: 'welcome', query: { on: 'hosts' } })">{{
-          t('hosts.page.create')
-        }}</Button>
-        <Button @press="router.push('/attach')">{{ t('attach.found.look') }}</Button>
+        <Button variant="primary" @press="router.push('/attach')">{{ t('attach.found.look') }}</Button>
+        <Button @press="router.push({ name: 'welcome', query: { on: 'hosts' } })">{{ t('hosts.page.create') }}</Button>
         <Button @press="router.push('/adopt')">{{ t('hosts.takeUp.title') }}</Button>
       </template>
     </EmptyState>

@@ -2,11 +2,11 @@
 /** What operations may do on a cluster. A managed cluster needs neither logins nor host commands. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { needsApproval } from '../../../../contract/approvals'
-import { useAccess, useClusters, useConsole, useFailureFormatter, useRequest } from '../../composables'
+import { useAccess, useClusters, useFailureFormatter } from '../../composables'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import DeclaredNote from '../../components/config/DeclaredNote.vue'
 import { Button, FailureNotice, Field, LoadingState, Notice, Panel, Switch } from '../../ui'
+import ApprovalSwitch from './ApprovalSwitch.vue'
 import HostCommands from './HostCommands.vue'
 import LoginDialog from './LoginDialog.vue'
 import ManagerPanel from './ManagerPanel.vue'
@@ -24,35 +24,27 @@ const isDeclared = computed(() => clusters.isDeclared(props.clusterId))
 const edited = ref<(typeof LOGINS)[number] | null>(null)
 const isLocked = computed(() => isDeclared.value || !access.can('admin', props.clusterId))
 const cluster = computed(() => clusters.byId(props.clusterId))
-const client = useConsole()
-const { run: setApproval, failure: approvalFailure } = useRequest((_signal, approval: boolean) =>
-  client.call('clusters.mark', { clusterId: props.clusterId, critical: true, approval }),
-)
 </script>
 
 <template>
-  <div class="settings">
+  <div class="q-page narrow">
     <DeclaredNote v-if="isDeclared" />
     <FailureNotice v-if="failure" :words="formatFailure(failure)" />
     <LoadingState v-else-if="!settings" />
     <Panel v-if="settings" :heading="t('operations.mode.heading')">
-      <Field inline :label="t('operate.readOnly.allow')" :hint="t('operations.mode.hint')">
-        <Switch
-          :model-value="settings.mode === 'operate'"
-          :disabled="isLocked"
-          @update:model-value="setMode($event ? 'operate' : 'read-only')"
-        />
-      </Field>
-    </Panel>
-    <Panel v-if="settings && cluster" :heading="t('approvals.title')">
-      <Field inline :label="t('approvals.require')" :hint="t('approvals.requireHint')">
-        <Switch :model-value="needsApproval(cluster)" :disabled="isLocked" @update:model-value="setApproval($event)" />
-      </Field>
-      <FailureNotice v-if="approvalFailure" :words="formatFailure(approvalFailure)" />
-    </Panel>
+      <div class="q-fields">
+        <Field inline :label="t('operate.readOnly.allow')" :hint="t('operations.mode.hint')">
+          <Switch
+            :model-value="settings.mode === 'operate'"
+            :disabled="isLocked"
+            @update:model-value="setMode($event ? 'operate' : 'read-only')"
+          />
+        </Field>
+        <ApprovalSwitch v-if="cluster" :cluster="cluster" :disabled="isLocked" /></div
+    ></Panel>
     <template v-if="settings && isAttached">
       <Panel :heading="t('operations.logins.heading')">
-        <div class="logins">
+        <div class="q-fields">
           <Notice v-if="settings.lacksSecret" severity="warning">{{ t('operations.logins.lacksSecret') }}</Notice>
           <Notice v-else-if="settings.isInMemory">{{ t('operations.logins.inMemory') }}</Notice>
           <div v-for="login of LOGINS" :key="login" class="login">
@@ -86,13 +78,6 @@ const { run: setApproval, failure: approvalFailure } = useRequest((_signal, appr
 </template>
 
 <style scoped>
-.settings,
-.logins {
-  display: grid;
-  grid-template-columns: minmax(0, 1fr);
-  gap: var(--space-3);
-  max-width: 960px;
-}
 .login {
   display: grid;
   grid-template-columns: minmax(0, 1fr) auto max-content;

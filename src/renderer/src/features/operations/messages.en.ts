@@ -1,7 +1,6 @@
 export default {
   operations: {
-    view: 'View',
-    views: { runs: 'History', audit: 'Audit log', settings: 'Settings' },
+    views: { runs: 'History', audit: 'Audit log' },
     modes: { 'read-only': 'Read-only', operate: 'Operations allowed' },
     who: 'By',
     outcome: 'Outcome',

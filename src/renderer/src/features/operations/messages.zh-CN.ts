@@ -3,8 +3,7 @@ import type en from './messages.en'
 
 export default {
   operations: {
-    view: '视图',
-    views: { runs: '历史', audit: '审计日志', settings: '设置' },
+    views: { runs: '历史', audit: '审计日志' },
     modes: { 'read-only': '只读', operate: '已允许操作' },
     who: '操作者',
     outcome: '结果',

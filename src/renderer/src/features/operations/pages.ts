@@ -1,5 +1,27 @@
 import type { FeaturePages } from '../../composables'
 
 export default {
-  clusterPages: [{ name: 'operations', order: 70, component: () => import('./Page.vue') }],
+  clusterPages: [
+    {
+      name: 'operations',
+      tabLabel: 'shell.tabs.operations',
+      label: () => 'operations.views.runs',
+      order: 70,
+      component: () => import('./Page.vue'),
+    },
+    {
+      name: 'audit',
+      tab: 'operations',
+      label: () => 'operations.views.audit',
+      order: 71,
+      component: () => import('./Page.vue'),
+    },
+    {
+      name: 'operation-settings',
+      path: 'settings/operations',
+      tab: 'cluster-settings',
+      order: 83,
+      component: () => import('./SettingsView.vue'),
+    },
+  ],
 } satisfies FeaturePages

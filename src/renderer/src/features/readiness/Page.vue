@@ -37,7 +37,7 @@ const forecasting = useRequest((signal) =>
 )
 watch([() => Math.floor(time.atMs / READ_EVERY_MS), () => time.isLive], () => forecasting.run(), { immediate: true })
 const forecasts = computed(() =>
-  Object.groupBy(forecasting.value.value ?? [], (item) => {
+  Map.groupBy(forecasting.value.value ?? [], (item) => {
     const { forecast } = item
     if (isFinding(item, time.atMs)) return 'open'
     return forecast.kind === 'too-early' || (forecast.kind === 'expected' && forecast.latestMs === null)
@@ -52,7 +52,7 @@ const advising = useRequest((signal) => client.call('tuning.advise', params, { s
 void advising.run()
 const tuning = computed(() => (time.isLive ? advising.value.value : null))
 const advice = computed(() =>
-  Object.groupBy(tuning.value?.advice ?? [], ({ verdict, guidance }) =>
+  Map.groupBy(tuning.value?.advice ?? [], ({ verdict, guidance }) =>
     verdict === 'change'
       ? 'open'
       : verdict === 'fine'
@@ -63,7 +63,7 @@ const advice = computed(() =>
   ),
 )
 const countOf = (outcome: 'open' | 'passed' | 'unchecked'): number =>
-  (forecasts.value[outcome]?.length ?? 0) + (advice.value[outcome]?.length ?? 0)
+  (forecasts.value.get(outcome)?.length ?? 0) + (advice.value.get(outcome)?.length ?? 0)
 const isLoaded = computed(() => forecasting.value.value !== null && advising.value.value !== null)
 const check = (): void => void Promise.all([forecasting.run(), advising.run()])
 
@@ -105,7 +105,7 @@ function openPlan(action: TuningAction): void {
       </template>
       <ul v-if="countOf('open') > 0">
         <Finding
-          v-for="item of forecasts.open"
+          v-for="item of forecasts.get('open')"
           :key="item.key"
           :tone="item.forecast.kind === 'reached' ? 'lost' : 'risk'"
           :text="formatMessage(item.sentence)"
@@ -122,7 +122,7 @@ function openPlan(action: TuningAction): void {
           <OutlookChart v-if="item.trend" :item="item" :trend="item.trend" :label="formatMessage(item.sentence)" />
         </Finding>
         <Finding
-          v-for="{ topic, text, settings, guidance, action } of advice.open"
+          v-for="{ topic, text, settings, guidance, action } of advice.get('open')"
           :key="topic"
           starts-open
           tone="neutral"
@@ -140,13 +140,15 @@ function openPlan(action: TuningAction): void {
         v-else-if="isLoaded && !failure"
         :icon="ShieldCheck"
         :title="t('readiness.none')"
-        :text="forecasts.passed && t('readiness.noLimit')"
+        :text="forecasts.get('passed') && t('readiness.noLimit')"
       />
       <LoadingState v-else-if="!failure" />
       <details v-if="countOf('unchecked') > 0">
         <summary>{{ t('readiness.unchecked') }}</summary>
-        <p v-if="forecasts.unchecked">{{ t('readiness.needsHistory', forecasts.unchecked.length) }}</p>
-        <p v-for="{ topic, text } of advice.unchecked" :key="topic">
+        <p v-if="forecasts.get('unchecked')">
+          {{ t('readiness.needsHistory', forecasts.get('unchecked')?.length ?? 0) }}
+        </p>
+        <p v-for="{ topic, text } of advice.get('unchecked')" :key="topic">
           <b>{{ t(`readiness.areas.${topic}`) }}</b> · {{ translate(text) }}
         </p>
       </details>

@@ -88,11 +88,12 @@ async function deregister(instance: { readonly name: string; readonly address: s
       />
       <template v-if="canChange">
         <Button :disabled="status === null" @press="dialog = 'publishing'">{{ t('services.publishing.open') }}</Button>
-        <Button variant="primary" @press="dialog = 'register'">
+        <Button @press="dialog = 'register'">
           <template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('services.register.title') }}
         </Button>
       </template>
     </header>
+    <RoutesPanel :at-ms="time.viewMs" />
     <dl v-if="status" class="publishers">
       <div v-for="each of PUBLISHERS" :key="each">
         <dt class="faint">{{ t(`services.publishers.${each}`) }}</dt>
@@ -129,7 +130,6 @@ async function deregister(instance: { readonly name: string; readonly address: s
         {{ t('services.showMore', { n: matching.length - shownMax }) }}
       </Button>
     </Panel>
-    <RoutesPanel :at-ms="time.viewMs" />
     <MeshPanel :at-ms="time.viewMs" />
     <MovesPanel :text="text" />
     <RegisterDialog v-if="dialog === 'register'" @close="closeDialog" />

@@ -32,8 +32,6 @@ const { run, busy, failure } = useRequest((signal) => {
 async function submit(): Promise<void> {
   wasSubmitted.value = true
   if (busy.value || Object.values(problems.value).some(Boolean) || !(await run())?.ok) return
-  for (const field of [name, url, token, via, ca]) field.value = ''
-  wasSubmitted.value = false
   emit('close')
 }
 </script>
@@ -58,8 +56,8 @@ async function submit(): Promise<void> {
     </details>
     <FailureNotice v-if="failure" :words="describe(failure)" />
     <div class="buttons">
-      <Button type="submit" :busy="busy">{{ t(site ? 'sites.replaceToken' : 'sites.add') }}</Button>
-      <Button v-if="site" variant="quiet" @press="emit('close')">{{ t('sites.cancel') }}</Button>
+      <Button variant="primary" type="submit" :busy="busy">{{ t(site ? 'sites.replaceToken' : 'sites.add') }}</Button>
+      <Button variant="quiet" @press="emit('close')">{{ t('sites.cancel') }}</Button>
     </div>
   </form>
 </template>

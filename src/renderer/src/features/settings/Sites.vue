@@ -2,19 +2,19 @@
 /** Lists the servers whose clusters this console shows, with the state of each connection. */
 import { computed, reactive, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { Trash2 } from 'lucide-vue-next'
 import type { Site } from '../../../../contract/sites'
 import { failureText, useConsole, useFormat, useRequest, useSites, useToasts } from '../../composables'
 import { useSiteFailure } from '../../composables/sites/useSiteFailure'
-import { Badge, Button, ConfirmDialog, Dialog, IconButton, Panel } from '../../ui'
+import { Badge, Button, Dialog, Panel } from '../../ui'
 import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
+import AddButton from '../../components/editing/AddButton.vue'
 import DisabledBadge from '../../components/editing/DisabledBadge.vue'
 import ResourceActions from '../../components/editing/ResourceActions.vue'
 import SiteForm from './SiteForm.vue'
 
 const { t } = useI18n()
 const [client, sites, format, toasts, describe] = [useConsole(), useSites(), useFormat(), useToasts(), useSiteFailure()]
-const [renewed, removed] = [shallowRef<Site | null>(null), shallowRef<Site | null>(null)]
+const renewed = shallowRef<Site | null>(null)
 
 const { run: load, value: entries } = useRequest(() => client.call('resources.list', { kind: 'site' }))
 watch(
@@ -46,64 +46,59 @@ const detailsOf = ({ url, via, clusters, server, lastSeenAtMs, isTokenSaved }: S
     .join(' · ')
 
 const busy = reactive(new Set<string>())
-async function act(action: 'retry' | 'remove', name: string): Promise<void> {
-  removed.value = null
+async function retry(name: string): Promise<void> {
   busy.add(name)
-  const result = await client.call(`sites.${action}`, { name })
+  const result = await client.call('sites.retry', { name })
   busy.delete(name)
-  if (!result.ok) toasts.fail(`${t(`sites.${action}`)}: ${name}`, result.error)
+  if (!result.ok) toasts.fail(`${t('sites.retry')}: ${name}`, result.error)
 }
 </script>
 
 <template>
-  <Panel :heading="t('sites.title')">
-    <p v-if="sites.list.length === 0" class="faint none">{{ t('sites.about') }}</p>
-    <ul v-else>
-      <li v-for="site of sites.list" :key="site.name">
-        <div class="head">
-          <b>{{ site.name }}</b>
-          <DisabledBadge v-if="site.state === 'disabled'" role="status" />
-          <Badge v-else role="status" :tone="site.server ? 'ok' : site.failure ? 'risk' : 'unknown'">{{
-            t(`sites.states.${site.state}`)
-          }}</Badge>
-          <span class="gap" />
-          <Button
-            v-if="site.failure"
-            size="s"
-            :busy="busy.has(site.name)"
-            :aria-label="`${t('sites.retry')}: ${site.name}`"
-            @press="act('retry', site.name)"
-            >{{ t('sites.retry') }}</Button
-          >
-          <DeclaredBadge v-if="declared.includes(site.name)" />
-          <template v-else>
-            <ResourceActions kind="site" :entry="{ name: site.name, enabled: site.state !== 'disabled' }" />
-            <Button size="s" :aria-label="`${t('sites.replaceToken')}: ${site.name}`" @press="renewed = site">{{
-              t('sites.replaceToken')
-            }}</Button>
-            <IconButton size="s" :label="`${t('sites.remove')}: ${site.name}`" @press="removed = site"
-              ><Trash2 :size="14" aria-hidden="true"
-            /></IconButton>
-          </template>
-        </div>
-        <p v-if="site.failure">{{ failureText(describe(site.failure)) }}</p>
-        <small>{{ detailsOf(site) }}</small>
-      </li>
-    </ul>
-    <SiteForm />
-    <Dialog v-if="renewed" open :title="`${t('sites.replaceToken')}: ${renewed.name}`" @update:open="renewed = null">
-      <SiteForm :site="renewed" @close="renewed = null" />
-    </Dialog>
-    <ConfirmDialog
-      v-if="removed"
-      open
-      :title="t('sites.removeTitle', { name: removed.name })"
-      :description="t('sites.removeText')"
-      :confirm="t('sites.remove')"
-      @confirm="act('remove', removed.name)"
-      @update:open="removed = null"
-    />
-  </Panel>
+  <div class="q-page narrow">
+    <Panel :heading="t('sites.title')">
+      <template #tools
+        ><AddButton v-slot="{ close }" :text="t('sites.add')"><SiteForm @close="close" /></AddButton
+      ></template>
+      <p v-if="sites.list.length === 0" class="faint">{{ t('sites.about') }}</p>
+      <ul v-else>
+        <li v-for="site of sites.list" :key="site.name">
+          <div class="head">
+            <b>{{ site.name }}</b>
+            <DisabledBadge v-if="site.state === 'disabled'" role="status" />
+            <Badge v-else role="status" :tone="site.server ? 'ok' : site.failure ? 'risk' : 'unknown'">{{
+              t(`sites.states.${site.state}`)
+            }}</Badge>
+            <span class="gap" />
+            <Button
+              v-if="site.failure"
+              size="s"
+              :busy="busy.has(site.name)"
+              :aria-label="`${t('sites.retry')}: ${site.name}`"
+              @press="retry(site.name)"
+              >{{ t('sites.retry') }}</Button
+            >
+            <DeclaredBadge v-if="declared.includes(site.name)" />
+            <template v-else>
+              <Button size="s" :aria-label="`${t('sites.replaceToken')}: ${site.name}`" @press="renewed = site">{{
+                t('sites.replaceToken')
+              }}</Button>
+              <ResourceActions
+                kind="site"
+                :entry="{ name: site.name, enabled: site.state !== 'disabled' }"
+                :removal="t('sites.removeText')"
+              />
+            </template>
+          </div>
+          <p v-if="site.failure">{{ failureText(describe(site.failure)) }}</p>
+          <small>{{ detailsOf(site) }}</small>
+        </li>
+      </ul>
+      <Dialog v-if="renewed" open :title="`${t('sites.replaceToken')}: ${renewed.name}`" @update:open="renewed = null">
+        <SiteForm :site="renewed" @close="renewed = null" />
+      </Dialog>
+    </Panel>
+  </div>
 </template>
 
 <style scoped>
@@ -112,8 +107,7 @@ ul {
   padding: 0;
   list-style: none;
 }
-li,
-.none {
+li:not(:last-child) {
   margin-bottom: var(--space-3);
   padding-bottom: var(--space-3);
   border-bottom: 1px solid var(--line);

@@ -18,6 +18,7 @@ import {
   Select,
   TextInput,
 } from '../../ui'
+import AddButton from '../../components/editing/AddButton.vue'
 import DisabledBadge from '../../components/editing/DisabledBadge.vue'
 import ResourceActions from '../../components/editing/ResourceActions.vue'
 
@@ -53,7 +54,7 @@ const scopeError = computed(() => {
 })
 const creation = useRequest((_signal, wanted: NewToken) => client.call('tokens.create', wanted))
 const created = creation.value
-async function create(): Promise<void> {
+async function create(close: () => void): Promise<void> {
   wasSubmitted.value = true
   if (nameError.value !== null || scopeError.value !== null || creation.busy.value) return
   const result = await creation.run({
@@ -63,12 +64,13 @@ async function create(): Promise<void> {
     expiresAtMs: days.value === '0' ? null : Date.now() + Number(days.value) * DAY_MS,
   })
   if (!result?.ok) return
+  close()
   name.value = ''
   wasSubmitted.value = false
   await load()
 }
 
-const nameInput = useTemplateRef<{ focus(): void }>('nameInput')
+const list = useTemplateRef<HTMLElement>('list')
 const revoked = shallowRef<TokenInfo | null>(null)
 const revocation = useRequest((_signal, id: string) => client.call('tokens.revoke', { name: id }))
 async function revoke(id: string): Promise<void> {
@@ -77,13 +79,43 @@ async function revoke(id: string): Promise<void> {
   revoked.value = null
   await load()
   // The button that had the focus is gone.
-  nameInput.value?.focus()
+  list.value?.focus()
 }
 </script>
 
 <template>
   <Panel :heading="t('tokens.title')" :note="t('tokens.note')">
-    <div class="tokens">
+    <template #tools
+      ><AddButton v-slot="{ close }" :text="t('tokens.add')">
+        <form @submit.prevent="create(close)">
+          <Field :label="t('access.name')" :error="wasSubmitted ? nameError : null"><TextInput v-model="name" /></Field>
+          <Field :label="t('access.role')"
+            ><Select v-model="role" :options="ROLES.map((value) => ({ value, text: t(`access.roles.${value}`) }))"
+          /></Field>
+          <Field
+            :label="t('access.clusters')"
+            :hint="t('tokens.clustersHint')"
+            :error="wasSubmitted ? scopeError : null"
+            ><TextInput v-model="scope"
+          /></Field>
+          <Field :label="t('tokens.validity')">
+            <Select
+              v-model="days"
+              :options="
+                VALIDITIES.map((value) => ({
+                  value,
+                  text: value === '0' ? t('tokens.untilRevoked') : t('tokens.days', { n: value }, Number(value)),
+                }))
+              "
+            />
+          </Field>
+          <div>
+            <Button variant="primary" type="submit" :busy="creation.busy.value">{{ t('tokens.create') }}</Button>
+          </div>
+        </form>
+        <FailureNotice v-if="creation.failure.value" :words="formatFailure(creation.failure.value)" /> </AddButton
+    ></template>
+    <div ref="list" class="tokens" tabindex="-1">
       <FailureNotice v-if="listFailure" :words="formatFailure(listFailure)" />
       <LoadingState v-else-if="all === null" />
       <p v-else-if="all.length === 0" class="faint">{{ t('tokens.none') }}</p>
@@ -107,30 +139,6 @@ async function revoke(id: string): Promise<void> {
         <template #detail><code>{{ created.token }}</code></template>
         <template #actions><CopyButton :text="created.token" :label="t('tokens.copy')" /></template>
       </Notice>
-      <form @submit.prevent="create">
-        <Field :label="t('access.name')" :error="wasSubmitted ? nameError : null"
-          ><TextInput ref="nameInput" v-model="name"
-        /></Field>
-        <Field :label="t('access.role')"
-          ><Select v-model="role" :options="ROLES.map((value) => ({ value, text: t(`access.roles.${value}`) }))"
-        /></Field>
-        <Field :label="t('access.clusters')" :hint="t('tokens.clustersHint')" :error="wasSubmitted ? scopeError : null"
-          ><TextInput v-model="scope"
-        /></Field>
-        <Field :label="t('tokens.validity')">
-          <Select
-            v-model="days"
-            :options="
-              VALIDITIES.map((value) => ({
-                value,
-                text: value === '0' ? t('tokens.untilRevoked') : t('tokens.days', { n: value }, Number(value)),
-              }))
-            "
-          />
-        </Field>
-        <div><Button type="submit" :busy="creation.busy.value">{{ t('tokens.create') }}</Button></div>
-      </form>
-      <FailureNotice v-if="creation.failure.value" :words="formatFailure(creation.failure.value)" />
     </div>
     <ConfirmDialog
       v-if="revoked"

@@ -1,13 +1,41 @@
 import type { FeaturePages } from '../../composables'
 
 export default {
-  routes: [
+  routes: [{ path: '/settings/general', redirect: '/settings' }],
+  sectionPages: [
+    { section: 'settings', name: 'settings', path: '', order: 10, component: () => import('./General.vue') },
     {
-      path: '/settings/:section(receivers|functions|sites)?',
-      name: 'settings',
-      component: () => import('./Page.vue'),
-      props: true,
-      meta: { title: 'shell.rail.settings' },
+      section: 'settings',
+      name: 'recording',
+      path: 'recording',
+      order: 20,
+      component: () => import('./Recording.vue'),
+      audience: 'admins',
     },
+    {
+      section: 'settings',
+      name: 'access',
+      path: 'access',
+      order: 30,
+      component: () => import('./Access.vue'),
+      audience: 'admins',
+    },
+    {
+      section: 'settings',
+      name: 'sites',
+      path: 'sites',
+      order: 40,
+      component: () => import('./Sites.vue'),
+      audience: 'owner',
+    },
+    {
+      section: 'settings',
+      name: 'system',
+      path: 'system',
+      order: 50,
+      component: () => import('./System.vue'),
+      audience: 'admins',
+    },
+    { section: 'settings', name: 'about', path: 'about', order: 60, component: () => import('./About.vue') },
   ],
 } satisfies FeaturePages

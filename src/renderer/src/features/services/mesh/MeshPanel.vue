@@ -8,6 +8,7 @@ import { ROUTE_LIMITS } from '../../../../../contract/routes'
 import type { Failure } from '../../../../../core/base'
 import type { MeshRule } from '../../../../../core/mesh'
 import DeclaredBadge from '../../../components/config/DeclaredBadge.vue'
+import ResourceActions from '../../../components/editing/ResourceActions.vue'
 import { useAccess, useConsole, useFailureFormatter, useFormat, useToasts } from '../../../composables'
 import { Badge, Button, ConfirmDialog, DataTable, Dialog, FailureNotice, IconButton, Panel } from '../../../ui'
 import RuleForm from './RuleForm.vue'
@@ -56,7 +57,7 @@ const columns = computed(() => ({
     column('from', '20%'),
     column('to', '20%'),
     column('action'),
-    ...(canChange.value ? [{ ...column('tools', '10%'), align: 'end' as const }] : []),
+    ...(canChange.value ? [{ ...column('tools', '20%'), align: 'end' as const }] : []),
   ],
   identities: [column('name', '20%'), column('routes'), { ...column('expiry', '25%'), align: 'end' as const }],
 }))
@@ -119,6 +120,12 @@ async function remove({ from, to, audit }: MeshRule): Promise<void> {
             <DeclaredBadge v-if="row.isDeclared" />
           </template>
           <template #cell-tools="{ row }">
+            <ResourceActions
+              v-if="!row.isDeclared"
+              kind="mesh-rule"
+              :entry="{ name: `${row.from}:${row.to}${row.audit ? ':audit' : ''}` }"
+              @changed="refresh"
+            />
             <IconButton
               v-if="!row.isDeclared"
               size="s"

@@ -6,19 +6,21 @@ import { parseLagLimit, type DiscoveryName } from '../../../../../contract/disco
 import { isIdentity } from '../../../../../contract/mesh'
 import { isRouteName, parseListen, parseSplit, ROUTE_LIMITS, type Route } from '../../../../../contract/routes'
 import { SERVICE_ROLES } from '../../../../../core/observe'
-import { useConsole, useFailureFormatter, useRequest } from '../../../composables'
+import { useClusters, useConsole, useFailureFormatter, useRequest } from '../../../composables'
 import { Button, Checkbox, FailureNotice, Field, Select, TextInput } from '../../../ui'
 
 const MESH_ROLES = ['none', 'serve', 'call'] as const
 
 const emit = defineEmits<{ added: []; cancel: [] }>()
 const { t } = useI18n()
-const [client, describe] = [useConsole(), useFailureFormatter()]
+const [client, clusters, describe] = [useConsole(), useClusters(), useFailureFormatter()]
 
 const [names, label] = [shallowRef<readonly DiscoveryName[]>([]), ref('')]
 void client.call('discovery.names', {}).then((listed) => {
   names.value = listed.ok ? listed.value : []
-  label.value = names.value[0]?.label ?? ''
+  const running = names.value.filter(({ clusterId }) => !clusters.byId(clusterId ?? '')?.paused)
+  const attached = running.find(({ clusterId }) => clusters.byId(clusterId ?? '')?.isManaged === false)
+  label.value = (attached ?? running[0])?.label ?? ''
 })
 const subject = computed(() => names.value.find((each) => each.label === label.value))
 const to = ref<Route['to']>('primary')

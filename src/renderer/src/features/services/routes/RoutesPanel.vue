@@ -4,7 +4,8 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ROUTE_LIMITS } from '../../../../../contract/routes'
 import { useAccess, useConsole, useFailureFormatter, useToasts } from '../../../composables'
-import { Button, ConfirmDialog, Dialog, FailureNotice, Panel } from '../../../ui'
+import AddButton from '../../../components/editing/AddButton.vue'
+import { ConfirmDialog, FailureNotice, Panel } from '../../../ui'
 import { useTimedQuery } from '../useTimedQuery'
 import RouteCard from './RouteCard.vue'
 import RouteForm from './RouteForm.vue'
@@ -14,10 +15,10 @@ const { t } = useI18n()
 const [client, access, toasts, describe] = [useConsole(), useAccess(), useToasts(), useFailureFormatter()]
 const { result: listed, refresh } = useTimedQuery((_at, signal) => client.call('routes.list', {}, { signal }))
 const routes = computed(() => (listed.value?.ok ? listed.value.value : null))
-const [isAdding, removed] = [ref(false), ref<string | null>(null)]
+const removed = ref<string | null>(null)
 
-function onAdded(): void {
-  isAdding.value = false
+function onAdded(close: () => void): void {
+  close()
   void refresh()
 }
 
@@ -34,7 +35,9 @@ async function remove(name: string): Promise<void> {
 <template>
   <Panel :heading="t('routes.title')" data-testid="routes">
     <template v-if="access.canAll('admin') && atMs === null" #tools>
-      <Button size="s" @press="isAdding = true">{{ t('routes.add') }}</Button>
+      <AddButton v-slot="{ close }" :text="t('routes.add')"
+        ><RouteForm @added="onAdded(close)" @cancel="close"
+      /></AddButton>
     </template>
     <FailureNotice v-if="listed?.ok === false" :words="describe(listed.error)" />
     <p v-if="routes?.length === 0" class="faint">{{ t('routes.about') }}</p>
@@ -48,9 +51,6 @@ async function remove(name: string): Promise<void> {
         @remove="removed = route.name"
       />
     </ul>
-    <Dialog v-if="isAdding" open :title="t('routes.add')" @update:open="isAdding = false">
-      <RouteForm @added="onAdded" @cancel="isAdding = false" />
-    </Dialog>
     <ConfirmDialog
       v-if="removed !== null"
       open

@@ -27,6 +27,7 @@ import {
   toNewReceiver,
 } from './receiver-draft'
 
+const emit = defineEmits<{ added: [] }>()
 const { t, locale } = useI18n()
 const [client, system, describeFailure] = [useConsole(), useSystem(), useFailureFormatter()]
 const clusters = useClusters()
@@ -99,7 +100,7 @@ async function add(): Promise<void> {
   if (busy.value || headersError.value !== null || badFields.value.length > 0) return
   submittedKind.value = kind.value
   const added = await run(toNewReceiver(kind.value, language.value, draft))
-  if (added?.ok) Object.assign(draft, emptyDraft(), { clusterId: draft.clusterId })
+  if (added?.ok) emit('added')
 }
 </script>
 
@@ -173,7 +174,7 @@ async function add(): Promise<void> {
       </div>
       <FailureNotice v-else :words="describeFailure(failure)" />
     </template>
-    <div><Button type="submit" :busy="busy">{{ t('receivers.add') }}</Button></div>
+    <div><Button variant="primary" type="submit" :busy="busy">{{ t('receivers.add') }}</Button></div>
   </form>
 </template>
 

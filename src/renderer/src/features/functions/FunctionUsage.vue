@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { FUNCTION_LIMITS, type FunctionsState } from '../../../../contract/functions'
 import { useConsole, useFailureFormatter, useFormat, useRequest, useToasts } from '../../composables'
 import { Button, FailureNotice, Field, NumberInput, TextInput } from '../../ui'
-import DeclaredNote from '../config/DeclaredNote.vue'
+import DeclaredNote from '../../components/config/DeclaredNote.vue'
 
 const props = defineProps<{ state: FunctionsState }>()
 const DAYS = 31

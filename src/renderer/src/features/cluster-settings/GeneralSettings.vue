@@ -1,12 +1,8 @@
 <script setup lang="ts">
-/**
- * Menu of cluster-wide actions. Destructive actions need confirmation; for a critical cluster the user must type its
- * name.
- */
-import { computed, defineAsyncComponent, ref } from 'vue'
+/** A row for each setting and action of a cluster. Destructive ones need confirmation: if it is protected, its name. */
+import { computed, defineAsyncComponent, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useRouter } from 'vue-router'
-import { EllipsisVertical } from 'lucide-vue-next'
+import { useRoute, useRouter } from 'vue-router'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import type { Result } from '../../../../core/base'
 import {
@@ -16,15 +12,33 @@ import {
   useConsole,
   useEngines,
   useFailureFormatter,
+  useRequest,
   useToasts,
 } from '../../composables'
 import { usePrometheusSources } from '../../composables/charts/prometheus-sources'
+import DeclaredNote from '../../components/config/DeclaredNote.vue'
 import AddEndpointDialog from '../../components/engines/AddEndpointDialog.vue'
-import { Button, Checkbox, ConfirmDialog, Dialog, DropdownMenu, Field, TextInput, type MenuEntry } from '../../ui'
+import { Button, Checkbox, ConfirmDialog, Dialog, Field, Panel, TextInput } from '../../ui'
 import CanaryDialog from './CanaryDialog.vue'
 import DependencyDialog from './DependencyDialog.vue'
 import PrometheusDialog from './PrometheusDialog.vue'
 
+interface Row {
+  readonly id: string
+  /** Of its button. */
+  readonly text: string
+  readonly value?: string | null | undefined
+  readonly isDangerous?: true
+}
+
+const KEYS_BY_ROW: Readonly<Record<string, readonly string[]>> = {
+  rename: ['name'],
+  group: ['group'],
+  credentials:
+    'address user password token secondPassword dbUser dbPassword ca cert key serverName verify via sshConfig kubeconfig'.split(
+      ' ',
+    ),
+}
 const ResourceDialog = defineAsyncComponent(() => import('../../components/editing/ResourceDialog.vue'))
 const props = defineProps<{ cluster: ClusterInfo }>()
 const NAME_MAX = 60
@@ -35,7 +49,18 @@ const client = useConsole()
 const toasts = useToasts()
 const formatFailure = useFailureFormatter()
 const activeDialog = ref<
-  'edit' | 'rename' | 'group' | 'address' | 'delete' | 'detach' | 'stop' | 'prometheus' | 'canary' | 'depends' | null
+  | 'edit'
+  | 'credentials'
+  | 'rename'
+  | 'group'
+  | 'address'
+  | 'delete'
+  | 'detach'
+  | 'stop'
+  | 'prometheus'
+  | 'canary'
+  | 'depends'
+  | null
 >(null)
 const engines = useEngines()
 const engine = computed(() => engines.value.find(({ id }) => id === props.cluster.kind))
@@ -47,33 +72,66 @@ const error = ref<string | null>(null)
 const isManaged = computed(() => props.cluster.isManaged)
 /** These change the cluster's name or addresses, which the limits of other users rest on. */
 const CONSOLE_WIDE = ['rename', 'prometheus', 'credentials', 'address']
-const isAllowed = ({ id }: MenuEntry): boolean =>
+const isAllowed = ({ id }: Row): boolean =>
+  !props.cluster.isDeclared &&
   access.can(id === 'start' || id === 'stop' ? 'operate' : 'admin', props.cluster.id) &&
   (!CONSOLE_WIDE.includes(id) || access.canAll('admin'))
-const allEntries = computed<MenuEntry[]>(() => [
-  ...(props.cluster.site === undefined ? [{ id: 'edit', text: `${t('resources.edit')}…` }] : []),
-  { id: 'rename', text: t('shell.menu.rename') },
-  { id: 'group', text: t('overview.group.menu') },
-  { id: 'mark', text: props.cluster.critical ? t('shell.menu.unmarkCritical') : t('shell.menu.markCritical') },
-  ...(sources.engines.includes(props.cluster.kind) ? [{ id: 'prometheus', text: t('prometheus.menu') }] : []),
-  ...(isManaged.value
-    ? [
-        {
-          id: props.cluster.paused ? 'start' : 'stop',
-          text: props.cluster.paused ? t('shell.menu.start') : t('shell.menu.stop'),
-          separatorBefore: true,
-        },
-        { id: 'delete', text: t('shell.menu.delete'), danger: true },
-      ]
-    : [
-        ...(engine.value?.canaryTarget === undefined ? [] : [{ id: 'canary', text: t('canary.menu') }]),
-        { id: 'depends', text: t('depends.menu') },
-        { id: 'credentials', text: t('shell.menu.credentials'), separatorBefore: true },
-        { id: 'address', text: t('attach.member.add') },
-        { id: 'detach', text: t('shell.menu.detach'), danger: true },
-      ]),
-])
-const entries = computed(() => allEntries.value.filter(isAllowed))
+/** A site does not serve its resources, so its clusters have forms of their own. */
+const isOwn = computed(() => props.cluster.site === undefined)
+const editedKeys = computed(() => KEYS_BY_ROW[activeDialog.value ?? ''])
+
+const { run: readConnection, value: connection } = useRequest(() =>
+  client.call('engines.target', { clusterId: props.cluster.id }),
+)
+watch(activeDialog, (open) => open ?? (isManaged.value || readConnection()), { immediate: true })
+const connectionText = computed(() => {
+  if (connection.value === null) return null
+  const {
+    target: { endpoints, via, auth },
+    secretsHeld,
+  } = connection.value
+  return [
+    endpoints.join(', '),
+    via && t('sites.through', { via }),
+    auth?.user,
+    t(`clusterSettings.secrets.${secretsHeld}`),
+  ]
+    .filter(Boolean)
+    .join(' · ')
+})
+
+const sections = computed(() => {
+  const { id, name, group, critical, kind, paused } = props.cluster
+  const [isAttached, power] = [!isManaged.value, paused ? 'start' : 'stop']
+  const all: Record<string, readonly (Row | false)[]> = {
+    general: [
+      { id: 'rename', text: t('shell.menu.rename'), value: name },
+      { id: 'group', text: t('overview.group.menu'), value: group },
+      { id: 'mark', text: t(critical ? 'clusterSettings.mark.off' : 'clusterSettings.mark.on') },
+    ],
+    connection: [
+      isAttached && { id: 'credentials', text: t('clusterSettings.credentials.edit'), value: connectionText.value },
+      isAttached && { id: 'address', text: t('attach.member.add') },
+      isAttached && { id: 'depends', text: t('depends.menu') },
+      engine.value?.canaryTarget !== undefined && { id: 'canary', text: t('canary.menu') },
+      sources.engines.includes(kind) && { id: 'prometheus', text: t('prometheus.menu'), value: sources.of(id)?.url },
+    ],
+    cluster: [
+      isAttached && isOwn.value && { id: 'edit', text: `${t('resources.edit')}…` },
+      !isAttached && { id: power, text: t(`shell.menu.${power}`) },
+      isAttached
+        ? { id: 'detach', text: t('shell.menu.detach'), isDangerous: true }
+        : { id: 'delete', text: t('shell.menu.delete'), isDangerous: true },
+    ],
+  }
+  return Object.entries(all)
+    .map(([section, rows]) => [section, rows.filter((row) => row !== false)] as const)
+    .filter(([, rows]) => rows.length > 0)
+})
+const entries = computed(() => sections.value.flatMap(([, rows]) => rows).filter(isAllowed))
+// A link can open the form: `?edit=credentials`.
+if (useRoute().query['edit'] === 'credentials' && entries.value.some(({ id }) => id === 'credentials'))
+  choose('credentials')
 useCommands(() =>
   entries.value.map((entry) => ({
     id: `cluster.${entry.id}`,
@@ -85,6 +143,7 @@ useCommands(() =>
 
 /** Whether a key of the spec means anything for this cluster. */
 function applies(path: string): boolean {
+  if (editedKeys.value?.includes(path) === false) return false
   const key = path.replace(/^(operator|canary)\./, '')
   if (isManaged.value) return ['name', 'group', 'critical', 'approval'].includes(key)
   if (engine.value === undefined) return true
@@ -113,7 +172,7 @@ function choose(id: string): void {
       t('shell.failed.mark'),
     )
   else if (id === 'start') void callOrToast(client.call('sandbox.start', { clusterId }), t('shell.failed.start'))
-  else if (id === 'credentials') void router.push({ name: 'credentials', params: { clusterId } })
+  else if (id === 'credentials' && !isOwn.value) void router.push({ name: 'credentials', params: { clusterId } })
   else activeDialog.value = id as typeof activeDialog.value
 }
 async function callOrToast(call: Promise<Result<unknown>>, failed: string): Promise<void> {
@@ -161,20 +220,24 @@ const setOpen = (open: boolean): void => {
 </script>
 
 <template>
-  <DropdownMenu v-if="entries.length > 0" :entries="entries" @choose="choose">
-    <template #trigger>
-      <button
-        class="trigger"
-        type="button"
-        :aria-label="t('shell.menu.label', { name: cluster.name })"
-        :title="t('shell.menu.label', { name: cluster.name })"
-      >
-        <EllipsisVertical :size="16" aria-hidden="true" />
-      </button>
-    </template>
-  </DropdownMenu>
+  <DeclaredNote v-if="cluster.isDeclared" />
+  <Panel v-for="[name, rows] of sections" :key="name" flush :heading="t(`clusterSettings.sections.${name}`)">
+    <ul>
+      <li v-for="row of rows" :key="row.id">
+        <b>{{ t(`clusterSettings.${row.id}.label`) }}</b>
+        <span :class="{ faint: !row.value }">{{ row.value || t(`clusterSettings.${row.id}.hint`) }}</span>
+        <Button
+          v-if="isAllowed(row)"
+          size="s"
+          :variant="row.isDangerous ? 'danger' : 'default'"
+          @press="choose(row.id)"
+          >{{ row.text }}</Button
+        >
+      </li>
+    </ul>
+  </Panel>
   <Dialog
-    :open="activeDialog === 'rename'"
+    :open="activeDialog === 'rename' && !isOwn"
     :title="t('shell.rename.title', { name: cluster.name })"
     @update:open="setOpen"
   >
@@ -187,7 +250,7 @@ const setOpen = (open: boolean): void => {
     </template>
   </Dialog>
   <Dialog
-    :open="activeDialog === 'group'"
+    :open="activeDialog === 'group' && !isOwn"
     :title="t('overview.group.title', { name: cluster.name })"
     @update:open="setOpen"
   >
@@ -200,7 +263,7 @@ const setOpen = (open: boolean): void => {
     </template>
   </Dialog>
   <ResourceDialog
-    v-if="activeDialog === 'edit'"
+    v-if="isOwn && (activeDialog === 'edit' || editedKeys)"
     :id="cluster.id"
     :key="cluster.id"
     kind="cluster"
@@ -245,20 +308,25 @@ const setOpen = (open: boolean): void => {
 </template>
 
 <style scoped>
-.trigger {
+li {
   display: grid;
-  place-items: center;
-  width: var(--control-m);
-  height: var(--control-m);
-  padding: 0;
-  border: 0;
-  border-radius: var(--radius-m);
-  background: transparent;
-  color: var(--text-2);
+  grid-template-columns: 150px minmax(0, 1fr) auto;
+  align-items: center;
+  gap: var(--space-3);
+  min-height: 42px;
+  padding: var(--space-2) var(--space-3);
+  overflow-wrap: anywhere;
 }
-.trigger:hover,
-.trigger[data-state='open'] {
-  background: var(--surface-hover);
-  color: var(--text-1);
+li + li {
+  border-top: 1px solid var(--line);
+}
+b {
+  font-weight: var(--weight-medium);
+}
+@media (max-width: 700px) {
+  li {
+    grid-template-columns: minmax(0, 1fr);
+    justify-items: start;
+  }
 }
 </style>

@@ -123,7 +123,7 @@ async function add(): Promise<void> {
       <CopyButton :text="terminalLine" :label="t('functions.form.copy')" />
     </div>
     <FailureNotice v-else-if="failure" :words="describeFailure(failure)" />
-    <div><Button type="submit" :busy="busy">{{ t('functions.form.add') }}</Button></div>
+    <div><Button variant="primary" type="submit" :busy="busy">{{ t('functions.form.add') }}</Button></div>
   </form>
 </template>
 

@@ -2,11 +2,12 @@
 /** Lists the receivers, with the result of the last delivery to each. */
 import { reactive, shallowRef, type Component } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { BellRing, HeartPulse, Mail, MessageSquare, SquareTerminal, Trash2, Webhook } from 'lucide-vue-next'
+import { BellRing, HeartPulse, Mail, MessageSquare, SquareTerminal, Webhook } from 'lucide-vue-next'
 import type { Receiver, ReceiverKind } from '../../../../contract/receivers'
 import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
 import { useClusters, useConsole, useFormat, useStream, useToasts } from '../../composables'
-import { Badge, Button, IconButton, LoadingState, Panel } from '../../ui'
+import { Badge, Button, LoadingState, Panel } from '../../ui'
+import AddButton from '../../components/editing/AddButton.vue'
 import DisabledBadge from '../../components/editing/DisabledBadge.vue'
 import ResourceActions from '../../components/editing/ResourceActions.vue'
 import { kindKey } from './receiver-draft'
@@ -56,58 +57,60 @@ const detailsOf = (
     .join(' · ')
 
 const busy = reactive(new Set<string>())
-async function act(action: 'test' | 'remove', receiverId: string): Promise<void> {
+async function test(receiverId: string): Promise<void> {
   busy.add(receiverId)
-  const result = await client.call(`receivers.${action}`, { receiverId })
+  const result = await client.call('receivers.test', { receiverId })
   busy.delete(receiverId)
   // A failed delivery is already shown in its row.
-  if (!result.ok && result.error.code !== 'not-delivered') toasts.fail(t(`receivers.failed.${action}`), result.error)
+  if (!result.ok && result.error.code !== 'not-delivered') toasts.fail(t('receivers.failed.test'), result.error)
 }
 </script>
 
 <template>
-  <Panel :heading="t('receivers.title')">
-    <LoadingState v-if="all === null" />
-    <p v-else-if="all.length === 0" class="faint none">{{ t('receivers.none') }}</p>
-    <ul v-else>
-      <li v-for="receiver of all" :key="receiver.id">
-        <component :is="ICONS[receiver.kind]" :size="15" aria-hidden="true" />
-        <span><code>{{ receiver.name }}</code> <DisabledBadge v-if="receiver.enabled === false" /></span>
-        <div class="tools">
-          <Button
-            size="s"
-            :busy="busy.has(receiver.id)"
-            :aria-label="`${t('receivers.test')}: ${receiver.name}`"
-            @press="act('test', receiver.id)"
-            >{{ t('receivers.test') }}</Button
-          >
-          <ResourceActions v-if="!receiver.isDeclared" kind="receiver" :entry="receiver" />
-          <DeclaredBadge v-if="receiver.isDeclared" />
-          <IconButton
-            v-else
-            size="s"
-            :label="`${t('receivers.remove')}: ${receiver.name}`"
-            @press="act('remove', receiver.id)"
-            ><Trash2 :size="14" aria-hidden="true"
-          /></IconButton>
-        </div>
-        <div class="state">
-          <p role="status">
-            <template v-if="receiver.failure"
-              ><Badge tone="lost">{{
-                t('receivers.failedAt', { when: format.when(receiver.failure.atMs) })
-              }}</Badge> <span lang="en">{{ receiver.failure.reason }} {{ receiver.failure.hint }}</span></template
+  <div class="q-page narrow">
+    <Panel :heading="t('receivers.title')">
+      <template #tools
+        ><AddButton v-slot="{ close }" :text="t('receivers.new')"><ReceiverForm @added="close" /></AddButton
+      ></template>
+      <LoadingState v-if="all === null" />
+      <p v-else-if="all.length === 0" class="faint">{{ t('receivers.none') }}</p>
+      <ul v-else>
+        <li v-for="receiver of all" :key="receiver.id">
+          <component :is="ICONS[receiver.kind]" :size="15" aria-hidden="true" />
+          <span><code>{{ receiver.name }}</code> <DisabledBadge v-if="receiver.enabled === false" /></span>
+          <div class="tools">
+            <Button
+              size="s"
+              :busy="busy.has(receiver.id)"
+              :aria-label="`${t('receivers.test')}: ${receiver.name}`"
+              @press="test(receiver.id)"
+              >{{ t('receivers.test') }}</Button
             >
-            <Badge v-else-if="receiver.deliveredAtMs !== null" tone="ok">{{
-              t('receivers.deliveredAt', { when: format.when(receiver.deliveredAtMs) })
-            }}</Badge>
-          </p>
-          <small>{{ detailsOf(receiver) }}</small>
-        </div>
-      </li>
-    </ul>
-    <ReceiverForm />
-  </Panel>
+            <ResourceActions
+              v-if="!receiver.isDeclared"
+              kind="receiver"
+              :entry="receiver"
+              :removal="t('receivers.removal')"
+            />
+            <DeclaredBadge v-if="receiver.isDeclared" />
+          </div>
+          <div class="state">
+            <p role="status">
+              <template v-if="receiver.failure"
+                ><Badge tone="lost">{{
+                  t('receivers.failedAt', { when: format.when(receiver.failure.atMs) })
+                }}</Badge> <span lang="en">{{ receiver.failure.reason }} {{ receiver.failure.hint }}</span></template
+              >
+              <Badge v-else-if="receiver.deliveredAtMs !== null" tone="ok">{{
+                t('receivers.deliveredAt', { when: format.when(receiver.deliveredAtMs) })
+              }}</Badge>
+            </p>
+            <small>{{ detailsOf(receiver) }}</small>
+          </div>
+        </li>
+      </ul>
+    </Panel>
+  </div>
 </template>
 
 <style scoped>
@@ -116,8 +119,7 @@ ul {
   padding: 0;
   list-style: none;
 }
-li,
-.none {
+li:not(:last-child) {
   margin-bottom: var(--space-3);
   padding-bottom: var(--space-3);
   border-bottom: 1px solid var(--line);

@@ -1,0 +1,45 @@
+<script setup lang="ts">
+/** The title and tabs of an entry of the sidebar, above the selected page. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import PageLinks from '../../components/navigation/PageLinks.vue'
+import ErrorBoundary from './ErrorBoundary.vue'
+import { useSectionTabs } from './useSectionTabs'
+
+const props = defineProps<{ section: string }>()
+const { t } = useI18n()
+const all = useSectionTabs()
+const tabs = computed(() => all.value.filter(({ section }) => section === props.section))
+</script>
+
+<template>
+  <div class="frame">
+    <header>
+      <h1>{{ t(`${section}.title`) }}</h1>
+      <PageLinks v-if="tabs.length > 1" variant="tabs" :label="t(`${section}.title`)" :links="tabs" />
+    </header>
+    <div class="content">
+      <ErrorBoundary><RouterView /></ErrorBoundary>
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.frame {
+  display: grid;
+  grid-template: auto minmax(0, 1fr) / minmax(0, 1fr);
+  height: 100%;
+}
+header {
+  padding: 0 var(--space-2);
+  border-bottom: 1px solid var(--line);
+  background: var(--surface-2);
+}
+h1 {
+  padding: var(--space-3) var(--space-2) var(--space-2);
+}
+.content {
+  position: relative;
+  overflow: auto;
+}
+</style>

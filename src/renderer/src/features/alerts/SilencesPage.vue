@@ -1,0 +1,43 @@
+<script setup lang="ts">
+/** The silences and maintenance windows of a cluster, or of all. */
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useAccess, useClusters, useTime } from '../../composables'
+import { Button } from '../../ui'
+import SilenceForm from './SilenceForm.vue'
+import SilenceList from './SilenceList.vue'
+
+const props = defineProps<{ clusterId?: string }>()
+const [{ t }, access, clusters, time] = [useI18n(), useAccess(), useClusters(), useTime()]
+const preselected = computed(
+  () => clusters.list?.find(({ id }) => id === (props.clusterId ?? id) && access.can('operate', id))?.id,
+)
+const form = ref<'now' | 'planned' | null>(null)
+let opener: HTMLElement | null = null
+function open(kind: typeof form.value, { currentTarget }: Event): void {
+  opener = currentTarget as HTMLElement
+  form.value = kind
+}
+function close(): void {
+  form.value = null
+  opener?.focus()
+}
+</script>
+
+<template>
+  <div class="q-page narrow">
+    <SilenceForm
+      v-if="form && preselected && time.isLive"
+      :key="form"
+      :cluster-id="preselected"
+      :planned="form === 'planned'"
+      @close="close"
+    />
+    <SilenceList :cluster-id="clusterId" with-past>
+      <template v-if="preselected && time.isLive">
+        <Button size="s" @press="open('planned', $event)">{{ t('incidents.plan') }}</Button>
+        <Button size="s" variant="primary" @press="open('now', $event)">{{ t('incidents.newSilence') }}</Button>
+      </template>
+    </SilenceList>
+  </div>
+</template>

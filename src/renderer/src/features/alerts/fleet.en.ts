@@ -1,0 +1,37 @@
+export default {
+  rules: {
+    search: 'Search rules',
+    defaults: 'Rules for all clusters',
+    severities: { info: 'Info', warning: 'Warning', critical: 'Critical', varies: 'Warning or critical' },
+  },
+  fleet: {
+    search: 'Search',
+    noMatch: 'Nothing matches the filters',
+    state: 'State',
+    severity: 'Severity',
+    since: 'Since',
+    alert: 'Alert',
+    cluster: 'Cluster',
+    states: {
+      all: 'All states',
+      open: 'Open',
+      unacknowledged: 'Not acknowledged',
+      acknowledged: 'Acknowledged',
+      silenced: 'Silenced',
+      resolved: 'Resolved',
+    },
+    older: 'Show older incidents',
+    notes: '{n} note | {n} notes',
+    onlyLive: 'These are the current alerts. A cluster’s own page shows those of the selected time.',
+    report: {
+      open: 'Report…',
+      title: 'Incident report',
+      text: 'Every incident that was open in the period, with its notes, as Markdown.',
+      period: '{from} to {until}',
+      count: 'Incidents: {n}. Still open: {open}.',
+      cut: 'Only the newest are included. Choose a shorter period.',
+      badPeriod: 'Enter a complete start, and an end after it.',
+      save: 'Save…',
+    },
+  },
+}

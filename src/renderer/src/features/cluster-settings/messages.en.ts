@@ -1,0 +1,30 @@
+export default {
+  clusterSettings: {
+    sections: { general: 'General', connection: 'Monitoring', cluster: 'Cluster' },
+    rename: { label: 'Name' },
+    group: { label: 'Group', hint: 'Clusters of one group are listed together.' },
+    mark: {
+      label: 'Protection',
+      hint: 'Dangerous operations on a protected cluster require typing its name.',
+      on: 'Protect',
+      off: 'Remove protection',
+    },
+    credentials: { label: 'Connection', hint: 'Addresses, login and certificates.', edit: 'Edit connection' },
+    address: { label: 'Members', hint: 'For a member that the others do not report.' },
+    depends: { label: 'Dependency', hint: 'The cluster that holds its leader lock.' },
+    canary: { label: 'Canary', hint: 'A periodic test write confirms that writes succeed.' },
+    prometheus: { label: 'Older history', hint: 'Fills the gaps in the charts.' },
+    edit: { label: 'All settings', hint: 'Change several settings at once.' },
+    start: { label: 'Processes', hint: 'The cluster is stopped.' },
+    stop: { label: 'Processes', hint: 'Stopping them keeps their data.' },
+    detach: { label: 'Removal', hint: 'Stops monitoring. The cluster itself is not changed.' },
+    delete: { label: 'Removal', hint: 'Deletes its data and history.' },
+    secrets: {
+      none: 'no password',
+      kept: 'password stored',
+      memory: 'password held until Quorate exits',
+      missing: 'password missing',
+    },
+    locations: 'Members that share a location can fail together. An empty field shows what was detected.',
+  },
+}

@@ -1,0 +1,15 @@
+import type { FeaturePages } from '../../composables'
+
+export default {
+  routes: [{ path: '/settings/functions', redirect: '/functions' }],
+  sectionPages: [
+    {
+      section: 'functions',
+      name: 'functions',
+      path: '',
+      order: 10,
+      component: () => import('./Page.vue'),
+      audience: 'admins',
+    },
+  ],
+} satisfies FeaturePages

@@ -1,0 +1,15 @@
+import type { FeaturePages } from '../../composables'
+
+export default {
+  routes: [{ path: '/settings/receivers', redirect: '/incidents/receivers' }],
+  sectionPages: [
+    {
+      section: 'incidents',
+      name: 'receivers',
+      path: 'receivers',
+      order: 60,
+      component: () => import('./Page.vue'),
+      audience: 'admins',
+    },
+  ],
+} satisfies FeaturePages

@@ -1,0 +1,49 @@
+<script setup lang="ts">
+/** How often members are polled, and how much history is kept. */
+import { useI18n } from 'vue-i18n'
+import { Field, NumberInput, Panel } from '../../ui'
+import DeclaredNote from '../../components/config/DeclaredNote.vue'
+import { useSettings } from './useSettings'
+
+const { t } = useI18n()
+const { setting, isDeclared } = useSettings()
+const retention = setting('retentionDays')
+const poll = setting('pollIntervalMs')
+</script>
+
+<template>
+  <div class="q-page narrow">
+    <Panel :heading="t('settings.recording')">
+      <div class="q-fields">
+        <Field inline :label="t('settings.retention')" :hint="t('settings.retentionHint')"
+          ><NumberInput
+            v-model="retention"
+            :disabled="isDeclared('retentionDays')"
+            class="number"
+            :min="1"
+            :max="730"
+            :unit="t('settings.days')"
+            time-unit="d"
+        /></Field>
+        <Field inline :label="t('settings.poll')" :hint="t('settings.pollHint')"
+          ><NumberInput
+            v-model="poll"
+            :disabled="isDeclared('pollIntervalMs')"
+            class="number"
+            :min="200"
+            :max="60000"
+            :step="100"
+            :unit="t('ui.units.ms')"
+            time-unit="ms"
+        /></Field>
+        <DeclaredNote v-if="isDeclared('retentionDays') || isDeclared('pollIntervalMs')" />
+      </div>
+    </Panel>
+  </div>
+</template>
+
+<style scoped>
+.number {
+  width: 150px;
+}
+</style>
