@@ -161,6 +161,8 @@ export const LAYERS = [
   ),
   // A cluster's spec spans the settings of several modules.
   moduleRow('clusters/resource', [], [CONSOLE, 'src/main/config']),
+  // It examines all modules.
+  moduleRow('doctor', [], [CONSOLE, 'src/main/config'], ['better-sqlite3']),
   moduleRow('sites', [], ['src/main/remote', 'src/main/ssh']),
   // It makes the keys of its clusters, and is their client.
   moduleRow(

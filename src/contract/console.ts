@@ -22,6 +22,7 @@ import { metricsContract } from './metrics'
 import { operationSettingsContract } from './operation-settings'
 import { operationsContract } from './operations'
 import { consistencyTestContract } from './consistency-test'
+import { doctorContract } from './doctor'
 import { outlookContract } from './outlook'
 import { tuningContract } from './tuning'
 import { placementContract } from './placement'
@@ -62,6 +63,7 @@ export const consoleContract = {
   ...discoveryContract,
   ...drainGuardContract,
   ...outlookContract,
+  ...doctorContract,
   ...tuningContract,
   ...operationSettingsContract,
   ...accessContract,

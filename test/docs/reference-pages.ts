@@ -4,6 +4,8 @@ import type { AlertRule } from '../../src/contract/health'
 import { ENGINES } from '../../src/main/console/engines/driver-table'
 import { sharedRule } from '../../src/core/observe'
 import { asAlertRule, DEFAULT_RULES } from '../../src/main/console/alerting/health/rules'
+import { receiverFamilies } from '../../src/main/console/alerting/health/receivers/metrics'
+import { consoleFamilies } from '../../src/main/console/platform/metrics/console-families'
 import { metricFamilies } from '../../src/main/console/platform/metrics/families'
 
 const page = (title: string, ...blocks: string[]): string =>
@@ -130,15 +132,21 @@ export function alertRulesPage(): string {
 export const metricsPage = (): string =>
   page(
     'Metrics',
-    'What [Prometheus scrapes](prometheus.md). All metrics here are gauges; [functions](functions.md#usage) have their own. Log positions have all their digits; Prometheus rounds those beyond 2^53.',
+    'What [Prometheus scrapes](prometheus.md). Names that end in `_total` are counters, and the others gauges; [functions](functions.md#usage) have their own. Log positions have all their digits; Prometheus rounds those beyond 2^53.',
     table(
       ['Metric', 'Meaning'],
-      metricFamilies([], '', 0).map(({ name, help }) => [code(name), help]),
+      [
+        ...metricFamilies([], '', 0),
+        ...consoleFamilies({ faults: [], isRecording: true, configuredAtMs: null, certificateEndsAtMs: null }),
+        ...receiverFamilies([]),
+      ].map(({ name, help }) => [code(name), help]),
     ),
     '## Labels',
     table(
       ['Label', 'On', 'Values'],
       [
+        ['`receiver`, `kind`', '`quorate_receiver_*`', 'The name and kind of the receiver'],
+        ['`code`, `severity`', '`quorate_console_fault`', 'Those of the [fault](self-monitoring.md)'],
         ['`cluster`', 'All but `build_info`', 'The name that you gave it, so renaming a cluster starts new series'],
         ['`member`, `member_id`', '`member_*`', 'Its name and ID'],
         ['`group`', 'Metrics of one group', 'Its name; absent in a cluster of one group'],

@@ -146,7 +146,7 @@ afterAll(async () => {
 })
 
 /** These belong to the console, not to a cluster. */
-const OF_CONSOLE = ROUTES.filter(({ path: pattern }) => /^\/(function|mesh)/.test(pattern))
+const OF_CONSOLE = ROUTES.filter(({ path: pattern }) => /^\/(function|mesh|doctor)/.test(pattern))
 /** Traffic, services and resources have tests of their own. `setManager` is below. */
 const WALKED = ROUTES.filter(
   (route) =>
@@ -192,7 +192,7 @@ describe.each(WALKED.map((route) => [route.method, route.path, route] as const))
   })
 })
 
-describe('functions and the mesh', () => {
+describe('functions, the mesh and the doctor', () => {
   const RULE = { from: 'shop', to: 'store' }
   let runId: string
   beforeAll(async () => {

@@ -50,6 +50,28 @@ async function startMailServer(options: ConstructorParameters<typeof SMTPServer>
   return { mails, logins, port: await listen(server.server) }
 }
 
+async function startAlertmanager() {
+  const [folder, [port]] = [temporaryFolder(), await freePorts(1)]
+  writeFileSync(path.join(folder, 'alertmanager.yml'), 'route: { receiver: none }\nreceivers: [{ name: none }]\n')
+  const alertmanager = spawn(
+    'prometheus-alertmanager',
+    [
+      `--config.file=${folder}/alertmanager.yml`,
+      `--storage.path=${folder}/alertmanager`,
+      `--web.listen-address=127.0.0.1:${port}`,
+      '--cluster.listen-address=',
+    ],
+    { stdio: 'ignore' },
+  )
+  onTestFinished(() => void alertmanager.kill('SIGKILL'))
+  const active = (): Promise<{ labels: Record<string, string>; generatorURL: string }[]> =>
+    fetch(`http://127.0.0.1:${port}/api/v2/alerts`).then(
+      (response) => response.json() as Promise<never>,
+      () => [],
+    )
+  return { port, active }
+}
+
 async function startServe(args: readonly string[]) {
   const child = spawn(process.execPath, [built.cliEntry, 'serve', ...args], { stdio: ['ignore', 'pipe', 'pipe'] })
   const exit = once(child, 'close')
@@ -128,30 +150,46 @@ test('HTTPS passes a proxy in a tunnel, and needs the private authority', async 
   expect(tunnels).toEqual([`localhost:${port}`, `127.0.0.1:${port}`])
 })
 
+test('a recipient that is deferred or refused is reported, with the reason of the mail server', async () => {
+  const refusal = (text: string, responseCode: number): Error => Object.assign(new Error(text), { responseCode })
+  const tryOut = await startTester()
+  const { port } = await startMailServer({
+    authOptional: true,
+    onAuth: (_login, _session, done) => done(refusal('5.7.30 Basic authentication is not supported', 550)),
+    onRcptTo: ({ address }, _session, done) => done(/^\d/.test(address) ? refusal('Not now', parseInt(address)) : null),
+  })
+  const target = { kind: 'email', ...MAIL, url: `smtp://localhost:${port}`, ca: TLS.cert } as const
+  expect(await tryOut({ ...target, to: ['ok@example.com', '450@example.com', '550@example.com'] })).toMatch(
+    /deferred .* for 450@example.com, and refused .* for 550@example.com.*Not now/,
+  )
+  expect(await tryOut({ ...target, user: 'me', secret: 's3cret' })).toContain('5.7.30 Basic authentication')
+})
+
+test.skipIf(!installed('prometheus-alertmanager', 'prometheus-alertmanager'))(
+  'Alertmanager begins and ends an alert, whatever the clock of the console',
+  async () => {
+    const { port, active } = await startAlertmanager()
+    for (const minutes of [-10, 2, 40 * 24 * 60]) {
+      const { client, service } = await startConsole(undefined, { nowMs: () => Date.now() + minutes * 60_000 })
+      const target = { kind: 'alertmanager', url: `http://127.0.0.1:${port}` } as const
+      value(await client.call('receivers.add', { clusterId: null, target }))
+      service.notices.raise('disk', 'critical', 'notice.history.disk-full', {}, false)
+      await until('the alert', TIMEOUT_MS, async () => (await active()).length === 1)
+      service.notices.withdraw('disk')
+      await until('its end', TIMEOUT_MS, async () => (await active()).length === 0)
+      await service.stop()
+    }
+  },
+)
+
 test.skipIf(!etcdInstalled() || !installed('prometheus-alertmanager', 'prometheus-alertmanager'))(
   'a member fails: Alertmanager has its alert, and people get two mails although the server is killed',
   async () => {
-    const [folder, [port]] = [temporaryFolder(), await freePorts(1)]
+    const [folder, { port, active }] = [temporaryFolder(), await startAlertmanager()]
     const file = (name: string, content: string): string => {
       writeFileSync(path.join(folder, name), content)
       return path.join(folder, name)
     }
-    const alertmanager = spawn(
-      'prometheus-alertmanager',
-      [
-        `--config.file=${file('alertmanager.yml', 'route: { receiver: none }\nreceivers: [{ name: none }]\n')}`,
-        `--storage.path=${folder}/alertmanager`,
-        `--web.listen-address=127.0.0.1:${port}`,
-        '--cluster.listen-address=',
-      ],
-      { stdio: 'ignore' },
-    )
-    onTestFinished(() => void alertmanager.kill('SIGKILL'))
-    const active = (): Promise<{ labels: Record<string, string>; generatorURL: string }[]> =>
-      fetch(`http://127.0.0.1:${port}/api/v2/alerts`).then(
-        (response) => response.json() as Promise<never>,
-        () => [],
-      )
     const [etcd, { mails, port: mailPort }] = [
       await EtcdTestCluster.start({ isCalm: true }),
       await startMailServer({ authOptional: true }),

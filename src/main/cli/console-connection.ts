@@ -13,7 +13,7 @@ import { checkFormat } from '../console/platform/data-directory/format'
 import { childProcesses } from '../console/hosts'
 import { headlessSecretStore } from '../console/platform/stored-secret/key-file'
 import { readClusterFiles } from '../console/managed/cluster-file'
-import type { ConsoleMode, Notification } from '../console/options'
+import type { ConsoleMode, ConsoleOptions, Notification } from '../console/options'
 import { nativeBinding } from '../installed'
 import { findBuildPaths } from '../serve/build-paths'
 import { readVersion } from '../serve/version'
@@ -34,10 +34,9 @@ export const connectionOf = (client: ConsoleClient): ConsoleConnection => ({
   release: () => Promise.resolve(client.close()),
 })
 
-export interface EmbeddedConsoleOptions {
+export interface EmbeddedConsoleOptions extends Pick<ConsoleOptions, 'onlyReads' | 'config'> {
   readonly dataDirectory: string
   readonly mode: ConsoleMode
-  readonly onlyReads?: boolean
   readonly startsNoMember?: boolean
   readonly log: Log
   readonly notify: (notification: Notification) => void
@@ -96,7 +95,7 @@ const SLOW_MEMBER_GRACE_MS = 2_000
 /** The hosts of a stopped cluster may be powered off. They delay a command by at most this long. */
 const STOPPED_TIMEOUT_MS = 4_000
 const POLL_INTERVAL_MS = 100
-const NO_LOG: Log = { info: () => undefined, warn: () => undefined, error: () => undefined }
+export const NO_LOG: Log = { info: () => undefined, warn: () => undefined, error: () => undefined }
 
 export const noConsoleFailure = (dataDirectory: string): Failure => ({
   code: 'no-console',

@@ -59,6 +59,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       resource: async () => (await import('./resources/command')).resourceCommand(dataDirectory, finish),
       config: async () => (await import('./config-command')).configCommand(dataDirectory, environment, finish),
       k8s: async () => (await import('./k8s/command')).k8sCommand(dataDirectory, finish),
+      doctor: async () => (await import('./doctor-command')).doctorCommand(dataDirectory, finish),
       audit: async () => (await import('./audit-command')).auditCommand(dataDirectory, finish),
       backup: async () => (await import('./archive-commands')).backupCommand(options, simulator.stop, finish),
       restore: async () => (await import('./archive-commands')).restoreCommand(dataDirectory, finish),

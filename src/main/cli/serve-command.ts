@@ -41,7 +41,7 @@ export function serveCommand({ dataDirectory, serve }: ServeCommandOptions, fini
     .option('--config <file>', 'declare clusters, rules, receivers and users in this YAML file; SIGHUP reloads it')
     .option('--port <port>', 'port to listen on; 0, the default, picks a free one')
     .option('--listen <address>', 'IP:PORT to listen on (default: 127.0.0.1); beyond loopback it needs TLS or a proxy')
-    .option('--tls-cert <file>', 'serve HTTPS with this certificate chain; SIGHUP reloads it')
+    .option('--tls-cert <file>', 'serve HTTPS with this certificate chain; a renewed file is picked up')
     .option('--tls-key <file>', 'the private key of the certificate')
     .option('--url <url>', 'the address that people open, with its sub-path')
     .option('--behind-proxy', 'a reverse proxy terminates TLS; needs --url')

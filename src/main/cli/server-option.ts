@@ -24,6 +24,7 @@ const REMOTE_COMMANDS = [
   'cluster',
   'route',
   'function',
+  'doctor',
   'audit',
   'token',
   'config',

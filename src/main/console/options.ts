@@ -50,9 +50,9 @@ export interface ConsoleOptions {
   readonly mode?: ConsoleMode
   /**
    * The command has no change to save, so an older data directory is not migrated and stays as it is. Requires the mode
-   * `read-only` or `history`.
+   * `read-only` or `history`. `strictly`: a current directory is neither locked nor repaired either.
    */
-  readonly onlyReads?: boolean
+  readonly onlyReads?: boolean | 'strictly'
   /** Observes clusters on remote hosts without starting members that are down. */
   readonly startsNoMember?: boolean
   /**

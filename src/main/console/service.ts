@@ -12,6 +12,7 @@ import { AlertingModule } from './alerting/module'
 import { ClustersModule } from './clusters/module'
 import { openCommandSocket, type CommandSocket } from './command-socket'
 import { dutiesOf } from './duties'
+import { doctorHandlers } from './doctor/handlers'
 import { EnginesModule } from './engines/module'
 import { ForesightModule } from './foresight/module'
 import { FunctionsModule } from './functions/module'
@@ -123,6 +124,7 @@ const handlersOf = (modules: Modules): Handlers<ConsoleContract> => ({
   ...modules.functions.handlers(),
   ...modules.operations.handlers(),
   ...modules.foresight.handlers(),
+  ...doctorHandlers(modules),
 })
 
 /** Creates the service. It is usable immediately; nodes start and endpoints are polled in the background. */
@@ -140,7 +142,7 @@ export async function createConsole(
   const directory = await openDataDirectory(options.dataDirectory, {
     holder,
     nowMs: options.nowMs,
-    onlyReads: options.onlyReads === true,
+    onlyReads: options.onlyReads ?? false,
     isOptional: options.config !== undefined && !runsForCommand(options.mode),
     report: (text) => options.log.warn(text),
   })

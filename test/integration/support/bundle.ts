@@ -48,6 +48,7 @@ export default async function setup(project: TestProject): Promise<() => void> {
     {
       input: {
         cli: path.join(root, 'src/main/cli/main.ts'),
+        'integrity-worker': path.join(root, 'src/main/console/doctor/integrity-worker.ts'),
         'check-worker': path.join(root, 'src/main/cli/check/worker.ts'),
         'sim-worker': path.join(root, 'src/main/cli/sim/worker.ts'),
       },

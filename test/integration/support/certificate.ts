@@ -1,11 +1,14 @@
 import { issueCertificate, newKeyPair } from '../../../src/runtime/trust/certificate'
 
 /** A self-signed certificate for the name localhost, and its key, in PEM format. */
-export function localhostCertificate(): { readonly cert: string; readonly key: string } {
+export function localhostCertificate(validity: { expiresAtMs?: number } = {}): {
+  readonly cert: string
+  readonly key: string
+} {
   const { publicKey, privateKey } = newKeyPair()
   const names = { subject: 'localhost', issuer: 'localhost' }
   return {
-    cert: issueCertificate({ ...names, publicKey, issuerKey: privateKey, isAuthority: true }),
+    cert: issueCertificate({ ...names, ...validity, publicKey, issuerKey: privateKey, isAuthority: true }),
     key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
   }
 }

@@ -4,6 +4,7 @@ import { consoleContract } from '../../../contract/console'
 import { ALERT_ROUTES } from './alerts'
 import { CLUSTER_ROUTES } from './clusters'
 import { DISCOVERY_ROUTES } from './discovery'
+import { DOCTOR_ROUTE } from './doctor'
 import { FUNCTION_ROUTES } from './functions'
 import { OPERATION_ROUTES } from './operations'
 import { RESOURCE_ROUTES } from './resources'
@@ -19,6 +20,7 @@ export const ROUTES: readonly Route[] = [
   ...TRAFFIC_ROUTES,
   ...MESH_ROUTES,
   ...FUNCTION_ROUTES,
+  DOCTOR_ROUTE,
   ...RESOURCE_ROUTES,
 ]
 

@@ -40,5 +40,5 @@ export function openTheory(
     opened.value.connect(serverEnd)
     return ok({ client: clientOver(clientEnd), release: () => opened.value.stop() })
   }
-  return new TheoryRuns(dataDirectory, open, onlyReads)
+  return new TheoryRuns(dataDirectory, open, Boolean(onlyReads))
 }

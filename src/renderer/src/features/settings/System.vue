@@ -5,6 +5,7 @@ import { NODE_FILE, UPDATES_URL } from '../../../../contract/system'
 import { useAccess } from '../../composables'
 import { Panel } from '../../ui'
 import ConfigPanel from './ConfigPanel.vue'
+import DoctorPanel from './DoctorPanel.vue'
 import MetricsPanel from './MetricsPanel.vue'
 import TextSetting from './TextSetting.vue'
 import { useSettings } from './useSettings'
@@ -18,6 +19,7 @@ const access = useAccess()
 
 <template>
   <div class="q-page narrow">
+    <DoctorPanel />
     <MetricsPanel />
     <ConfigPanel />
     <Panel :heading="t('settings.sources')">

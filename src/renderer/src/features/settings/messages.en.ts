@@ -1,4 +1,13 @@
 export default {
+  checkup: {
+    title: 'Installation check',
+    hint: 'Checks the disk, database, clock, certificates, secrets, receivers and logins. It changes and sends nothing.',
+    run: 'Check now',
+    failed: 'Could not check the installation',
+    none: 'No fault was found.',
+    found: 'Faults found: {n}',
+    passed: 'Checks passed: {n}',
+  },
   settings: {
     title: 'Settings',
     appearance: 'Appearance',

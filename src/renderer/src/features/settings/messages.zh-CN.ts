@@ -2,6 +2,15 @@ import type { Translated } from '../../ui'
 import type en from './messages.en'
 
 export default {
+  checkup: {
+    title: '安装检查',
+    hint: '检查磁盘、数据库、时钟、证书、密钥、接收器和登录。不会更改或发送任何内容。',
+    run: '立即检查',
+    failed: '无法检查安装',
+    none: '未发现故障。',
+    found: '发现故障：{n}',
+    passed: '通过的检查：{n}',
+  },
   settings: {
     title: '设置',
     appearance: '外观',
