@@ -2,7 +2,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { ensureCurrentEngines, requirePreviousEngines } from '../setup/engines.mjs'
 import { NEEDS, requireNeeds } from '../setup/packages.mjs'
-import { NEEDS, requireNeeds } from '../setup/packages.mjs'
 import { inRoot } from '../setup/places.mjs'
 import { areRootTestsWanted, ensureContainerRuntimes } from '../setup/unpacked.mjs'
 import { AGREEMENT_REPORT } from './agreement.mjs'
