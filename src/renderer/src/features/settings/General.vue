@@ -6,6 +6,7 @@ import { useAccess } from '../../composables'
 import { Field, Panel, Segmented, Select, Switch } from '../../ui'
 import BrowserPermission from '../../components/incidents/BrowserPermission.vue'
 import DeclaredNote from '../../components/config/DeclaredNote.vue'
+import StartAtLogin from './StartAtLogin.vue'
 import { useSettings } from './useSettings'
 
 const { t } = useI18n()
@@ -58,6 +59,7 @@ const isLanguageLocked = computed(() => isDeclared('language') && !access.identi
           ><Switch v-model="notifications" :disabled="!isAdmin"
         /></Field>
         <BrowserPermission />
+        <StartAtLogin />
         <Field v-if="isAdmin" inline :label="t('settings.resume')" :hint="t('settings.resumeHint')"
           ><Switch v-model="resume"
         /></Field>

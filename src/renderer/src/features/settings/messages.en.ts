@@ -30,6 +30,8 @@ export default {
     notifications: 'Desktop notifications',
     notificationsHint: 'When an incident needs attention, and when it is resolved.',
     resume: 'Restart local clusters on launch',
+    startAtLogin: 'Start at login',
+    startAtLoginHint: 'Quorate starts in the tray, and monitors without a window.',
     resumeHint: 'Clusters that were running when Quorate was closed start with it.',
     postQuantum: 'Require post-quantum key exchange',
     postQuantumHint:

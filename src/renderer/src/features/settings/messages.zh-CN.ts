@@ -33,6 +33,8 @@ export default {
     notifications: '桌面通知',
     notificationsHint: '事故需要处理时，以及恢复时。',
     resume: '启动时恢复本地集群',
+    startAtLogin: '登录时启动',
+    startAtLoginHint: 'Quorate 在托盘中启动，无需打开窗口即可监控。',
     resumeHint: '关闭 Quorate 时正在运行的集群会随之启动。',
     postQuantum: '要求后量子密钥交换',
     postQuantumHint:
