@@ -2,7 +2,7 @@
 import path from 'node:path'
 import { Command, InvalidArgumentError } from 'commander'
 import { createBackup, restoreBackup, type Restored } from '../console/platform/archive'
-import { snapshotHistory } from '../console/clusters/history/snapshot'
+import { checkSnapshot, snapshotHistory } from '../console/clusters/history/snapshot'
 import { readClusterFiles } from '../console/managed/cluster-file'
 import { nativeBinding } from '../installed'
 import { EXIT } from './exit-codes'
@@ -23,6 +23,8 @@ Exit codes:
   0  done
   2  usage error
   6  refused or failed; nothing was changed`
+
+const checkDatabase = (file: string): string | null => checkSnapshot(file, nativeBinding())
 
 function parseFile(text: string): string {
   if (text === '-' || text.trim() === '') throw new InvalidArgumentError('Name a regular file.')
@@ -45,6 +47,7 @@ export const backupCommand = (options: BackupCommandOptions, stop: () => AbortSi
         version: options.version,
         nowMs: Date.now(),
         copyHistory: (from, copy) => snapshotHistory(from, copy, nativeBinding()),
+        checkDatabase,
         signal: stop(),
       })
       if (!backup.ok) return finish(failed(backup.error))
@@ -80,6 +83,6 @@ export const restoreCommand = (dataDirectory: string, finish: Finish): Command =
     'restore a backup while the console is stopped; the replaced files are retained',
     dataDirectory,
   ).action(async (from: string, { data }: { data: string }) => {
-    const restored = await restoreBackup(data, from, Date.now())
+    const restored = await restoreBackup(data, from, Date.now(), checkDatabase)
     finish(restored.ok ? await restoredOutcome(restored.value) : failed(restored.error))
   })

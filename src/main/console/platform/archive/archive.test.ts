@@ -12,7 +12,8 @@ import { createBackup, restoreBackup } from '.'
 const OWN = {
   'format.json': '{"format":3}',
   'clusters.json': '{"version":2,"clusters":[]}',
-  'silences.json': '',
+  'silences.json': '[]',
+  'operations/00000000.journal': '',
   'audit.log': 'é'.repeat(40_000),
   'history.db': 'x'.repeat(512),
   'operations/0123abcd.journal': 'plan',
@@ -37,9 +38,10 @@ const filesIn = (folder: string): Record<string, string> =>
       .filter((name) => fs.statSync(path.resolve(root, folder, name)).isFile())
       .map((name) => [name, fs.readFileSync(path.resolve(root, folder, name), 'utf8')]),
   )
+const checkDatabase = (file: string) => (fs.readFileSync(file, 'utf8') === 'damaged' ? 'page 1' : null)
 const backUp = (to = 'b.tgz', copyHistory = fs.promises.copyFile) =>
-  createBackup(at('data'), at(to), { version: '1.0.0', nowMs: 5, copyHistory })
-const restore = (into: string) => restoreBackup(at(into), at('b.tgz'), 9)
+  createBackup(at('data'), at(to), { version: '1.0.0', nowMs: 5, copyHistory, checkDatabase })
+const restore = (into: string) => restoreBackup(at(into), at('b.tgz'), 9, checkDatabase)
 
 beforeEach(() => {
   root = fs.mkdtempSync(path.join(tmpdir(), 'quorate-backup-test-'))
@@ -83,6 +85,15 @@ it('replaces an earlier backup only with a complete one, and never another file'
     expect(await backUp(other)).toMatchObject({ error: { code: 'exists' } })
   expect(filesIn('.')).toEqual(before)
   expect(await backUp()).toMatchObject({ ok: true })
+})
+
+it.each(['history.db', 'clusters.json'])('keeps the earlier backup if %s is damaged', async (name) => {
+  await backUp()
+  fill('data', { [name]: 'damaged' })
+  const before = filesIn('.')
+  const backup = await backUp()
+  expect(backup.ok || backup.error.message).toContain(`${name} is damaged`)
+  expect(filesIn('.')).toEqual(before)
 })
 
 it('moves the replaced files aside, and leaves existing managed clusters and foreign files alone', async () => {
@@ -137,6 +148,8 @@ it.each<[string, () => unknown, string]>([
   ['leads out of the directory', () => craft({ '../escaped.json': '{}' }), 'invalid-backup'],
   ['leads out of a subdirectory', () => craft({ 'sandboxes/../a.json': '{}' }), 'invalid-backup'],
   ['lacks a file', () => craft({ 'clusters.json': '{}' }, { files: ['clusters.json', 'audit.log'] }), 'invalid-backup'],
+  ['has a damaged history', () => craft({ 'history.db': 'damaged' }), 'invalid-backup'],
+  ['has a damaged list', () => craft({ 'clusters.json': '{' }), 'invalid-backup'],
   ['has no files', () => craft({}), 'invalid-backup'],
   ['has a newer format', () => craft({ 'future.json': '{}' }, { format: 4 }), 'newer-format'],
   ['has a newer file', () => craft({ 'clusters.json': '{"version":9}' }), 'newer-format'],

@@ -7,6 +7,8 @@ import { checkFormat } from '../data-directory/format'
 import { InvalidArchive, readArchive, writeArchive } from './tar'
 import { DATABASES, MANIFEST_FILE, readManifest, stampFiles, type Manifest } from './contents'
 import { diskFailure } from './disk-failure'
+import { readBackup } from './restore'
+import { findDamage, type CheckDatabase } from './verify'
 
 const PASSES_MAX = 200
 
@@ -15,6 +17,7 @@ export interface BackupOptions {
   readonly nowMs: number
   /** Copies a database that may be in use. Throws on failure. */
   readonly copyHistory: (from: string, to: string) => Promise<void>
+  readonly checkDatabase: CheckDatabase
   readonly signal?: AbortSignal
 }
 
@@ -60,9 +63,17 @@ async function isReplaceable(file: string): Promise<boolean> {
   return false
 }
 
-/** The file appears complete or not at all. */
+const damaged = (damage: string): Result<never> =>
+  fail(
+    'not-usable',
+    `No backup was made, and none was replaced: ${damage}.`,
+    'Restore an earlier backup, or restart the console, which sets aside the damaged files that it finds.',
+  )
+
+/** The file appears complete and verified, or not at all. */
 export async function createBackup(dataDirectory: string, to: string, options: BackupOptions): Promise<Result<Backup>> {
   const directory = path.resolve(dataDirectory)
+  let copying = ''
   let staging: string | undefined
   try {
     const exists = fs.existsSync(to)
@@ -81,18 +92,26 @@ export async function createBackup(dataDirectory: string, to: string, options: B
     const archive = path.join(staging, 'archive')
     const databases = DATABASES.filter((name) => fs.existsSync(path.join(directory, name)))
     // The history comes first, so that the lists know every cluster in it.
-    for (const name of databases) await options.copyHistory(path.join(directory, name), path.join(staging, name))
+    for (const name of databases) {
+      copying = name
+      await options.copyHistory(path.join(directory, name), path.join(staging, name))
+    }
     const copied = copyFiles(directory, staging)
     if (copied === null) return fail('busy', `The files in ${directory} keep changing.`, 'Try again.')
     const files = [...copied, ...databases]
+    const damage = findDamage(staging, files, options.checkDatabase)
+    if (damage !== null) return damaged(damage)
     const manifest: Manifest = { format: format.value, version: options.version, createdAtMs: options.nowMs, files }
     fs.writeFileSync(path.join(staging, MANIFEST_FILE), JSON.stringify(manifest))
     await writeArchive(archive, staging, [MANIFEST_FILE, ...files], options.signal)
     writeDurably(archive, '', 'a')
+    if (!(await readBackup(archive)).ok)
+      return fail('write-failed', 'No backup was made: the archive cannot be read back.', `Check the disk of ${file}.`)
     fs.renameSync(archive, file)
     flushDirectory(path.dirname(file))
     return ok({ ...manifest, file, bytes: fs.statSync(file).size })
   } catch (error) {
+    if (/^SQLITE_(CORRUPT|NOTADB)/.test(errorCode(error))) return damaged(`${copying} is damaged`)
     return diskFailure('No backup was made', error)
   } finally {
     if (staging !== undefined) fs.rmSync(staging, { recursive: true, force: true })

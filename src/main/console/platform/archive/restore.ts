@@ -9,6 +9,7 @@ import { acquireLock } from '../data-directory/lock'
 import { InvalidArchive, readArchive, type ArchiveEntry } from './tar'
 import { DATABASES, isBackedUp, MANAGED, OPERATIONS, readManifest, TOP_FILES, type Manifest } from './contents'
 import { diskFailure } from './disk-failure'
+import { findDamage, type CheckDatabase } from './verify'
 
 const STAGING = 'restore.new'
 const UNCHANGED = 'Nothing was changed.'
@@ -27,7 +28,10 @@ const newer = (file: string): Result<never> =>
   fail('newer-format', `${file} was made by a newer Quorate. ${UNCHANGED}`, 'Upgrade Quorate, then restore it.')
 
 /** Reads a backup to its end, and passes each permitted file to `take`. */
-async function readBackup(file: string, take?: (entry: ArchiveEntry) => Promise<void>): Promise<Result<Manifest>> {
+export async function readBackup(
+  file: string,
+  take?: (entry: ArchiveEntry) => Promise<void>,
+): Promise<Result<Manifest>> {
   const invalid = (what: string): Result<never> =>
     fail('invalid-backup', `${file} ${what}. ${UNCHANGED}`, 'Give a complete file that `quorate backup` wrote.')
   let manifest: Manifest | null = null
@@ -98,7 +102,12 @@ function swapIn(directory: string, staging: string, nowMs: number): Pick<Restore
   return { previous, managedClusterIds }
 }
 
-async function restoreLocked(directory: string, file: string, nowMs: number): Promise<Result<Restored>> {
+async function restoreLocked(
+  directory: string,
+  file: string,
+  nowMs: number,
+  checkDatabase: CheckDatabase,
+): Promise<Result<Restored>> {
   const staging = path.join(directory, STAGING)
   const removeStaging = (): void => fs.rmSync(staging, { recursive: true, force: true })
   removeStaging()
@@ -116,6 +125,13 @@ async function restoreLocked(directory: string, file: string, nowMs: number): Pr
     if (!format.ok && format.error.code === 'newer-format') return newer(file)
     if (!format.ok || format.value === null)
       return fail('invalid-backup', `${file} holds no usable data directory. ${UNCHANGED}`)
+    const damage = findDamage(staging, manifest.value.files, checkDatabase)
+    if (damage !== null)
+      return fail(
+        'invalid-backup',
+        `In ${file}, ${damage}. ${UNCHANGED}`,
+        'Restore another backup, or extract the other files with tar.',
+      )
     for (const name of fs.readdirSync(staging, { recursive: true, encoding: 'utf8' }))
       inheritOwner(path.join(staging, name), directory)
     return ok({ ...manifest.value, directory, ...swapIn(directory, staging, nowMs) })
@@ -124,7 +140,12 @@ async function restoreLocked(directory: string, file: string, nowMs: number): Pr
   }
 }
 
-export async function restoreBackup(dataDirectory: string, from: string, nowMs: number): Promise<Result<Restored>> {
+export async function restoreBackup(
+  dataDirectory: string,
+  from: string,
+  nowMs: number,
+  checkDatabase: CheckDatabase,
+): Promise<Result<Restored>> {
   const [directory, file] = [path.resolve(dataDirectory), path.resolve(from)]
   try {
     if (fs.statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
@@ -134,7 +155,7 @@ export async function restoreBackup(dataDirectory: string, from: string, nowMs: 
     fs.mkdirSync(directory, { recursive: true, mode: 0o700 })
     const lock = await acquireLock(directory, 'quorate restore', () => nowMs)
     if (!lock.ok) return fail('in-use', `${lock.error.message} ${UNCHANGED}`, 'Stop it, then restore.')
-    return await restoreLocked(directory, file, nowMs).finally(() => lock.value.release())
+    return await restoreLocked(directory, file, nowMs, checkDatabase).finally(() => lock.value.release())
   } catch (error) {
     return diskFailure('Nothing was restored', error)
   }
