@@ -2,7 +2,7 @@
  * The metrics history: size and speed of the codec, the whole path into the file, and a cold query. Rates and times are
  * of processor seconds.
  * Data: what this machine's kernel counts (/proc, read now, as node_exporter reads it), and a cluster under a varying
- * load. Options: --seconds 8 (how long /proc is read)
+ * load. Options: --seconds 8 (how long /proc is read), --poll-ms 500 (of the cluster whose month is measured)
  */
 import fs from 'node:fs'
 import os from 'node:os'
@@ -12,8 +12,11 @@ import { seededRandom } from '../src/core/base'
 import type { MetricName, Sample } from '../src/core/observe'
 import { decodeTimes, decodeValues, encodeTimes, encodeValues } from '../src/core/series'
 import { openHistory, type History } from '../src/main/console/clusters/history'
+import { month } from './observe/history-month'
 
-const { values: options } = parseArgs({ options: { seconds: { type: 'string', default: '8' } } })
+const { values: options } = parseArgs({
+  options: { seconds: { type: 'string', default: '8' }, 'poll-ms': { type: 'string', default: '500' } },
+})
 const CHUNK = 512
 const SCRAPE_MS = 15_000
 const START_MS = 1_700_000_000_000
@@ -149,6 +152,7 @@ function open(file: string, clock: { nowMs: number }): History {
   const opened = openHistory({
     file,
     now: () => clock.nowMs,
+    runningMs: () => clock.nowMs,
     log: { info: say, warn: say, error: say },
     flushEveryMs: null,
   })
@@ -226,10 +230,14 @@ async function main(): Promise<void> {
       kernelMoving: { series: moving.length, ...codec(moving) },
       clusterMetrics: codec(cluster),
       history: wholePath(folder, cluster),
+      month: await month(path.join(folder, 'month.db'), Number(options['poll-ms']), open),
     }
     console.log(
       JSON.stringify(
-        { ...result, budget: { samplesPerSecondIn: 500_000, bytesPerSample: 2, query24hours20seriesMs: 50 } },
+        {
+          ...result,
+          budget: { samplesPerSecondIn: 500_000, bytesPerSample: 2, query24hours20seriesMs: 50, monthMegabytes: 100 },
+        },
         null,
         2,
       ),

@@ -136,10 +136,10 @@ export function triggerMistake({
 
 /** Parses a size in binary units, such as 64M or 1GiB. Null if it is none. */
 export function parseSize(text: string): number | null {
-  const [, count, unit = ''] = /^(\d+(?:\.\d+)?) ?(?:([kmg])i?)?b?$/i.exec(text.trim()) ?? []
+  const [, count, unit = ''] = /^(\d+(?:\.\d+)?) ?(?:([kmgt])i?)?b?$/i.exec(text.trim()) ?? []
   return count === undefined
     ? null
-    : Math.round(Number(count) * 1024 ** (unit ? 'kmg'.indexOf(unit.toLowerCase()) + 1 : 0))
+    : Math.round(Number(count) * 1024 ** (unit ? 'kmgt'.indexOf(unit.toLowerCase()) + 1 : 0))
 }
 export const formatSize = (bytes: number): string =>
   bytes % MIB === 0 ? `${bytes / MIB}M` : bytes % 1024 === 0 ? `${bytes / 1024}K` : String(bytes)

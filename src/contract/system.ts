@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import { call, notForwarded, stream } from './define'
 import { memberPort } from './fields'
+import { parseSize } from './functions'
 import type { HaStatus } from './ha'
 import { marked } from './marks'
 import { METRICS_HOSTS } from './metrics'
@@ -49,11 +50,20 @@ export const UPDATES_URL = /^(https:\/\/[!-~]{1,2000})?$/
 /** An absolute path, because the console has its own working directory. */
 export const NODE_FILE = /^((\/|[A-Za-z]:\\)\P{Cc}{1,4000})?$/u
 
+/** A smaller size is a forgotten unit. */
+export const isHistorySize = (text: string): boolean => text === '' || (parseSize(text) ?? 0) >= 1024 ** 2
+export const HISTORY_SIZE_RULE = 'Give a size of at least 1M, such as 500M or 20G.'
+
 export const settingsSchema = v.object({
   theme: marked(v.picklist(['system', 'light', 'dark']), 'audited'),
   language: marked(v.picklist(['system', 'en', 'zh-CN']), 'audited'),
   /** Samples older than this are dropped. */
   retentionDays: marked(v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(730)), 'audited'),
+  /** Above this size, the oldest metrics are dropped. Empty: no limit. */
+  historySize: v.optional(
+    marked(v.pipe(v.string(), v.maxLength(32), v.check(isHistorySize, HISTORY_SIZE_RULE)), 'audited'),
+    '',
+  ),
   pollIntervalMs: marked(v.pipe(v.number(), v.integer(), v.minValue(200), v.maxValue(60_000)), 'audited'),
   notifications: marked(v.boolean(), 'audited'),
   /** Restarts the local clusters that were running when the window closed. */
@@ -88,6 +98,7 @@ export const SETTINGS_DEFAULTS: Settings = {
   theme: 'system',
   language: 'system',
   retentionDays: 30,
+  historySize: '',
   pollIntervalMs: 500,
   notifications: true,
   resumeSandboxes: true,

@@ -254,10 +254,15 @@ export default {
   'event.two-leaders': '同一纪元中有两个领导者。',
   'event.agreement': '成员重新达成一致。',
 
-  'notice.history.set-aside-corrupt': '历史记录无法读取，已另存为 {file}，并新建了一份。',
+  'notice.history.set-aside-corrupt': '历史记录无法读取，已另存为 {file}，并用尚可恢复的内容新建了一份。',
   'notice.history.set-aside-newer':
     '历史记录由更新版本的 Quorate 写入（格式 {version}），已另存为 {file}，并新建了一份。',
   'notice.history.removed': '历史文件 {file} 在使用中被移除，已新建了一份。',
+  'notice.history.capped':
+    '历史已达到大小上限 {size}：保留期为 {days} 天，但指标只保留 {keptMs}。请调大 historySize，或缩短保留期。',
+  'notice.history.low-space': '历史即将占满磁盘：保留期为 {days} 天，但指标只保留 {keptMs}。请增加空间，或缩短保留期。',
+  'notice.history.over-size':
+    '事件、告警、事故和最新指标所需的空间已超过历史的大小上限 {size}。更早的指标未到保留期即被删除。请调大 historySize。',
   'notice.history.disk-full': '磁盘已满：历史未在记录。有空间后会继续记录。',
   'notice.history.not-writable': '历史文件 {file} 无法写入：历史未在记录。',
   'notice.history.no-database': '此处无法加载数据库模块：历史未在记录。',

@@ -256,10 +256,17 @@ export const ENGLISH_MESSAGES = {
   'event.two-leaders': 'Two leaders in the same epoch.',
   'event.agreement': 'The members agree again.',
 
-  'notice.history.set-aside-corrupt': 'The history could not be read and was moved to {file}. A new one was started.',
+  'notice.history.set-aside-corrupt':
+    'The history could not be read and was moved to {file}. A new one was started, with what could be salvaged.',
   'notice.history.set-aside-newer':
     'The history was written by a newer version of Quorate (format {version}) and was moved to {file}. A new one was started.',
   'notice.history.removed': 'The history file {file} was removed while it was in use. A new one was started.',
+  'notice.history.capped':
+    'The history has reached its size limit of {size}: metrics are kept for {keptMs}, although retention is {days} d. Raise historySize, or lower retention.',
+  'notice.history.low-space':
+    'The history is about to fill its disk: metrics are kept for {keptMs}, although retention is {days} d. Add space, or lower retention.',
+  'notice.history.over-size':
+    'Events, alerts, incidents and the latest metrics need more than the size limit of the history, {size}. Older metrics are deleted, despite retention. Raise historySize.',
   'notice.history.disk-full': 'The disk is full: history is not being recorded. Recording resumes once there is space.',
   'notice.history.not-writable': 'The history file {file} cannot be written: history is not being recorded.',
   'notice.history.no-database': 'The database module cannot be loaded here: history is not being recorded.',

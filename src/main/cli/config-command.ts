@@ -1,6 +1,7 @@
 /** `quorate config`: checks and writes the configuration file of `quorate serve`. */
 import path from 'node:path'
-import { Command } from 'commander'
+import { Command, InvalidArgumentError } from 'commander'
+import { HISTORY_SIZE_RULE, isHistorySize } from '../../contract/system'
 import { ok } from '../../core/base'
 import { historyCommand, withHistory } from './alerts/history-access'
 import { EXIT } from './exit-codes'
@@ -27,6 +28,27 @@ async function check(file: string, environment: NodeJS.ProcessEnv): Promise<Outc
     document,
   }
 }
+
+function parseHistorySize(text: string): string {
+  if (text === 'none') return ''
+  if (text === '' || !isHistorySize(text)) throw new InvalidArgumentError(HISTORY_SIZE_RULE)
+  return text
+}
+
+const historySize = (size: string | undefined, command: Command): Promise<Outcome> =>
+  withHistory(
+    command,
+    async ({ client }) => {
+      const settings = await (size === undefined
+        ? client.call('system.settings', {})
+        : client.call('system.setSettings', { historySize: size }))
+      if (!settings.ok) return settings
+      const limit = settings.value.historySize || null
+      const text = limit === null ? 'The history has no size limit.' : `The history is limited to ${limit}.`
+      return ok(printed(text, EXIT.ok, { historySize: limit }))
+    },
+    { adds: size !== undefined },
+  )
 
 export function configCommand(dataDirectory: string, environment: NodeJS.ProcessEnv, finish: Finish): Command {
   return new Command('config')
@@ -56,6 +78,13 @@ export function configCommand(dataDirectory: string, environment: NodeJS.Process
           }),
         ),
       ),
+    )
+    .addCommand(
+      historyCommand('history-size', 'show or set the size above which the oldest metrics are deleted', dataDirectory)
+        .argument('[size]', 'such as 500M or 20G, or none', parseHistorySize)
+        .action(async (size: string | undefined, _flags: unknown, command: Command) =>
+          finish(await historySize(size, command)),
+        ),
     )
     .addCommand(
       new Command('schema').description("print the file's JSON Schema, for editors").action(async () => {

@@ -1,6 +1,7 @@
 /** The key `settings`. */
 import * as v from 'valibot'
-import { settingsSchema } from '../../contract/system'
+import { HISTORY_SIZE_RULE, isHistorySize, settingsSchema } from '../../contract/system'
+import { marked } from '../../contract/marks'
 import { UNIT_MS } from '../../core/base'
 import { postQuantumFailure } from '../../runtime/trust'
 import { converting, duration, optional } from './fields'
@@ -14,6 +15,15 @@ export const settingsSection = v.pipe(
     retention: optional(
       duration({ stepMs: UNIT_MS.d, maxMs: 730 * UNIT_MS.d }),
       'How long the history is kept, in whole days. Default: 30d.',
+    ),
+    historySize: optional(
+      v.pipe(
+        marked(v.union([v.string(), v.number()], HISTORY_SIZE_RULE), 'audited'),
+        converting((size: string | number) =>
+          isHistorySize(String(size)) ? String(size) : new Error(HISTORY_SIZE_RULE),
+        ),
+      ),
+      'The size of the history, such as 20G, above which its oldest metrics are deleted. Default: no limit.',
     ),
     language: optional(settingsSchema.entries.language, 'The language of the window and of notifications.'),
     requirePostQuantum: optional(

@@ -1,5 +1,6 @@
 /** Records observations, events and samples in the history, and reads them back. */
 import path from 'node:path'
+import { parseSize } from '../../../contract/functions'
 import type { EventFilter, historyContract, RecordedEvent, SeriesPoints, SeriesQuery } from '../../../contract/history'
 import { HOSTS_HISTORY_ID } from '../../../contract/hosts'
 import type { LoadSample } from '../../../contract/load'
@@ -10,7 +11,7 @@ import { isUnknown, type ClusterMoment, type Measured } from '../../../core/obse
 import { samplesOfLag, type LocalizedMessage, type Sample } from '../../../core/observe'
 import type { Handlers } from '../../../wire/handlers'
 import { createTopic } from '../../../wire/topic'
-import type { ConsoleOptions } from '../options'
+import { runsForCommand, type ConsoleOptions } from '../options'
 import { HISTORY_FILE, type DataDirectory } from '../platform/data-directory'
 import { formatInEnglish } from '../platform/messages'
 import type { Notices } from '../platform/system'
@@ -50,7 +51,7 @@ export class Recorder {
         log: dependencies.options.log,
       })
     this.handlers = historyHandlers(this.history)
-    this.history?.setRetention(dependencies.settings().retentionDays)
+    this.retain(dependencies.settings())
     this.history?.onStatus(() => this.syncHistoryNotices())
     this.syncHistoryNotices()
   }
@@ -111,8 +112,10 @@ export class Recorder {
     return found?.ok === true ? found.value : []
   }
 
-  setRetentionDays(days: number): void {
-    this.history?.setRetention(days)
+  /** A command deletes nothing: the server's configuration file, which it does not read, may retain more. */
+  retain({ retentionDays, historySize }: Settings): void {
+    if (!runsForCommand(this.dependencies.options.mode))
+      this.history?.setRetention(retentionDays, parseSize(historySize))
   }
 
   /** Returns null if history is unavailable. */
@@ -155,13 +158,15 @@ export class Recorder {
     )
     for (const id of this.noticeIds) if (!messages.some(({ key }) => key === id)) notices.withdraw(id)
     for (const { key, parameters } of messages) {
-      if (this.noticeIds.includes(key)) continue
       const isOver = key.startsWith('notice.history.set-aside') || key === 'notice.history.removed'
-      notices.raise(key, isOver ? 'warning' : 'critical', key, parameters, isOver)
+      if (isOver && this.noticeIds.includes(key)) continue
+      notices.raise(key, isOver || SHORTENED.includes(key) ? 'warning' : 'critical', key, parameters, isOver)
     }
     this.noticeIds = messages.map(({ key }) => key)
   }
 }
+
+const SHORTENED = ['notice.history.capped', 'notice.history.low-space', 'notice.history.over-size']
 
 const LOAD_NODE_ID = 'load'
 

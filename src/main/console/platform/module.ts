@@ -79,7 +79,7 @@ export class PlatformModule implements Module {
     this.settings = createSettings(this.document('settings.json', settingsSchema, SETTINGS_DEFAULTS), (settings) => {
       modules.engines.poll()
       modules.clusters.placements.refresh()
-      modules.clusters.recorder.setRetentionDays(settings.retentionDays)
+      modules.clusters.recorder.retain(settings)
       this.#applySettings(settings)
     })
     this.metrics = new MetricsEndpoint({

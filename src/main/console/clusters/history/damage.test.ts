@@ -3,6 +3,7 @@ import Database from 'better-sqlite3'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { seededRandom, type Random } from '../../../../core/base'
 import { ALL_EVENTS, observed, createTempHistory, START, type TempHistory } from './recorded.fixture'
+import { checkSnapshot } from './snapshot'
 
 let place: TempHistory
 beforeEach(() => {
@@ -112,4 +113,32 @@ test('a damaged alert costs neither the others nor the file', () => {
     .close()
   const history = place.open()
   expect([history.alerts.resolved(null, 0, 10), history.status().notices]).toEqual([[sound], []])
+})
+
+test('a damaged page is found in a copy, and costs only its own rows', () => {
+  const history = place.open()
+  history.record(observed('n1', START))
+  history.incidents.save({ id: 'i', clusterId: 'c1', sinceMs: START, untilMs: null })
+  history.recordEvents(
+    Array.from({ length: 900 }, (_, i) => ({
+      atMs: START + i,
+      clusterId: 'c1',
+      nodeId: null,
+      kind: 'node-up',
+      severity: 'info' as const,
+      sentence: { key: 'event.node-up', parameters: { name: `member-${i}` } },
+    })),
+  )
+  history.close()
+  expect(checkSnapshot(place.file, null)).toBeNull()
+  const bytes = readFileSync(place.file)
+  const page = Math.floor(bytes.indexOf('member-450') / 4_096) * 4_096
+  writeFileSync(place.file, bytes.fill(7, page, page + 4_096))
+  expect(checkSnapshot(place.file, null)).not.toBeNull()
+  const salvaged = place.open()
+  const found = salvaged.events(ALL_EVENTS, null, 1_000)
+  expect(salvaged.status().notices).toMatchObject([{ key: 'notice.history.set-aside-corrupt' }])
+  expect(found.ok && found.value.events.length).toBeGreaterThan(860)
+  expect(salvaged.incidents.open()).toHaveLength(1)
+  expect(salvaged.moment('c1', START)).toMatchObject({ value: { observations: [{ atMs: START }] } })
 })

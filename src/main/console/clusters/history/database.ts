@@ -2,11 +2,12 @@
  * Opens the history database: loads the native module, checks and migrates the file, and moves a corrupt file aside.
  */
 import { chmodSync, closeSync, existsSync, mkdirSync, openSync, renameSync, statSync } from 'node:fs'
-import { basename, dirname } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import Database from 'better-sqlite3'
 import { fail, ok, type Result } from '../../../../core/base'
 import type { LocalizedMessage } from '../../../../core/observe'
 import { HISTORY_LIMITS } from './limits'
+import { salvage } from './salvage'
 import { APPLICATION_ID, MIGRATIONS } from './schema'
 
 export type Sqlite = Database.Database
@@ -157,19 +158,28 @@ export interface OpenedDatabase {
 const isCorruption = (error: unknown): boolean =>
   error instanceof ForeignDatabaseError || classifyDiskError(error) === 'corrupt'
 
-/** Opens the file, or a new one if it is corrupt. A newer file and disk errors are returned as failures. */
+/**
+ * Opens the file or, if it is corrupt or was just `quarantined`, a new one with what can be salvaged. A newer file and
+ * disk errors are returned as failures.
+ */
 export function openDatabase(
   file: string,
   nativeBinding: string | null,
   nowMs: number,
+  quarantined?: string,
 ): Result<OpenedDatabase, DiskError> {
+  const open = (damaged: string | undefined): Sqlite => {
+    const db = openChecked(file, nativeBinding)
+    if (damaged !== undefined) salvage(join(dirname(file), damaged), db, nativeBinding)
+    return db
+  }
   try {
     try {
-      return ok({ db: openChecked(file, nativeBinding), notice: null })
+      return ok({ db: open(quarantined), notice: null })
     } catch (error) {
       if (!isCorruption(error)) throw error
       const notice = { key: 'notice.history.set-aside-corrupt', parameters: { file: quarantineFile(file, nowMs) } }
-      return ok({ db: openChecked(file, nativeBinding), notice })
+      return ok({ db: open(notice.parameters.file), notice })
     }
   } catch (error) {
     return fail(

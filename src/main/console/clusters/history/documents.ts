@@ -55,6 +55,14 @@ export class DocumentCache {
   }
 }
 
+/** Reads past the cache. Returns null if the document is missing or damaged. */
+export function readDocument(db: Sqlite, scope: string, key: string): unknown {
+  const select = db.prepare<string[], string>(
+    'SELECT json(value) FROM document WHERE scope = ? AND key = ? AND json_valid(value)',
+  )
+  return JSON.parse(select.pluck().get(scope, key) ?? 'null')
+}
+
 export function saveDocument(db: Sqlite, scope: string, key: string, value: string | null): void {
   if (value === null) db.prepare('DELETE FROM document WHERE scope = ? AND key = ?').run(scope, key)
   else db.prepare('INSERT OR REPLACE INTO document (scope, key, value) VALUES (?, ?, ?)').run(scope, key, value)

@@ -113,6 +113,16 @@ export class EventStore {
     return { events: rows.slice(0, limit).flatMap(eventFrom), more: rows.length > limit }
   }
 
+  /** Returns the times of a cluster's warnings and critical events in a range. */
+  times(clusterId: string, fromMs: number, toMs: number): number[] {
+    return this.db
+      .prepare<[string, number, number], number>(
+        `SELECT at_ms FROM event INDEXED BY event_by_time WHERE cluster_id = ? AND at_ms BETWEEN ? AND ? AND severity <> 'info'`,
+      )
+      .pluck()
+      .all(clusterId, fromMs, toMs)
+  }
+
   dropBefore(cutoffMs: number, rowsMax: number): boolean {
     return (
       this.db

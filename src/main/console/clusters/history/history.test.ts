@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, readFileSync as readFile, rmSync as rmFile, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import Database from 'better-sqlite3'
 import fc from 'fast-check'
-import { afterEach, beforeEach, describe, expect, test } from 'vitest'
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import type { AlertState } from '../../../../contract/health'
 import type { NodeObservation } from '../../../../core/observation'
 import { applyChange, type MetricName } from '../../../../core/observe'
@@ -374,9 +375,11 @@ describe('the file', () => {
   })
 
   test('that is full stops recording, says so, loses no event, and goes on when there is space', () => {
+    const pragma = vi.spyOn(Database.prototype, 'pragma')
     const history = place.open()
-    history.tick()
-    history.limitBytes((history.bytes() ?? 0) + 64 * 1024)
+    const db = pragma.mock.contexts.at(-1) as Database.Database
+    pragma.mockRestore()
+    db.pragma('max_page_count = 64')
     for (let i = 0; i < 3_000 && history.status().recording; i += 1) {
       history.recordEvents([
         event(START + i, { sentence: { key: 'event.node-up', parameters: { name: 'x'.repeat(500) } } }),
@@ -389,7 +392,7 @@ describe('the file', () => {
     expect(history.bytes()).toBeNull()
     const last = history.recordEvents([event(START + 9_999)])
     expect(value(history.events(ALL_EVENTS, null, 1)).events[0]?.id).not.toBe(last[0]?.id)
-    history.limitBytes(null)
+    db.pragma('max_page_count = 100000')
     place.clock.nowMs += 6_000
     history.tick()
     expect(history.status()).toEqual({ recording: true, notices: [] })

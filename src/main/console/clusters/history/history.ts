@@ -6,7 +6,7 @@ import { CONSOLE_MESSAGES } from '../../../../contract/console-messages'
 import { statSync } from 'node:fs'
 import type { AlertState } from '../../../../contract/health'
 import type { EventFilter, HistoryExtent, RecordedEvent, SeriesPoints } from '../../../../contract/history'
-import { diff, ok, type Result } from '../../../../core/base'
+import { diff, ok, UNIT_MS, type Result } from '../../../../core/base'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../../core/observation'
 import { renderMessage, samplesOf, type Sample, type LocalizedMessage } from '../../../../core/observe'
 import { GroupCompactor, narrowToGroup, expandAllGroups } from './group-compaction'
@@ -21,6 +21,8 @@ import { momentAt, recordingOf, type Recording } from './observation-reader'
 import type { SeriesQuery } from './sample-store'
 import { Scheduler } from './scheduler'
 import type { Stores } from './stores'
+import { Upkeep, type Retention } from './upkeep'
+import { volumeOf, type Volume } from './volume'
 
 export interface HistoryOptions {
   readonly file: string
@@ -28,6 +30,10 @@ export interface HistoryOptions {
   readonly nativeBinding?: string | null
   /** Returns milliseconds since the Unix epoch. */
   readonly now: () => number
+  /** A monotonic clock. */
+  readonly runningMs?: () => number
+  /** Default: the volume of `file`. */
+  readonly volume?: () => Volume | null
   readonly log: HistoryLog
   /** Renders a message as text. The default has no messages for engine rules. */
   readonly formatMessage?: MessageFormatter
@@ -37,7 +43,7 @@ export interface HistoryOptions {
 
 export interface HistoryStatus {
   readonly recording: boolean
-  /** Notices for the user: why nothing is being recorded, and that a file was moved aside. */
+  /** Notices for the user: why less or nothing is being recorded, and that a file was moved aside. */
   readonly notices: readonly LocalizedMessage[]
 }
 
@@ -52,7 +58,6 @@ export interface AlertHistory {
   at(clusterId: string | null, atMs: number): readonly AlertState[]
 }
 
-const DAY_MS = 24 * 3_600_000
 const EVENT_IDS_PER_MS = 8
 
 export class History {
@@ -65,24 +70,33 @@ export class History {
   private readonly compactors = new Map<string, GroupCompactor>()
   private readonly scheduler: Scheduler
   private lastEventId = 0
-  private retentionDays: number | null = null
-  private nextRetentionAtMs = Number.NEGATIVE_INFINITY
+  private retention: Retention | null = null
+  private upkeep: Upkeep | null = null
 
   constructor(options: HistoryOptions) {
     this.formatMessage = options.formatMessage ?? ((sentence) => renderMessage(sentence, CONSOLE_MESSAGES))
     this.options = options
-    const { file, now, log } = options
+    const { file, now, log, runningMs = () => performance.now(), volume = () => volumeOf(file) } = options
     this.writer = new HistoryWriter({
       file,
       now,
       log,
       nativeBinding: options.nativeBinding ?? null,
-      onChange: () => this.statusListeners.forEach((each) => each()),
-      onNewFile: () => this.expected.clear(),
+      onChange: () => this.publishStatus(),
+      onNewFile: (stores) => {
+        this.expected.clear()
+        this.upkeep = new Upkeep(stores, {
+          now,
+          runningMs,
+          volume,
+          log: (text) => log.info(text),
+          onNotice: () => this.publishStatus(),
+        })
+      },
     })
     this.scheduler = new Scheduler(
       this.writer,
-      [(stores) => this.seal(stores), (stores) => this.retain(stores)],
+      [(stores) => this.seal(stores), () => this.drop('expire'), () => this.downsample(), () => this.drop('trim')],
       options.flushEveryMs === undefined ? HISTORY_LIMITS.turnMs : options.flushEveryMs,
     )
   }
@@ -104,7 +118,9 @@ export class History {
 
   status(): HistoryStatus {
     const { diskError, replacedFileNotice } = this.writer
-    const notices = replacedFileNotice === null ? [] : [replacedFileNotice]
+    const notices = [replacedFileNotice, this.retention && this.upkeep?.notice(this.retention)].flatMap(
+      (each) => each ?? [],
+    )
     if (diskError === 'full') notices.push({ key: 'notice.history.disk-full', parameters: {} })
     else if (diskError !== null)
       notices.push({ key: 'notice.history.not-writable', parameters: { file: this.options.file } })
@@ -173,7 +189,8 @@ export class History {
   }
 
   extent(clusterId: string | null): Result<HistoryExtent, 'unavailable'> {
-    return this.writer.read((stores) => stores.observations.extent(clusterId))
+    // A clock that was ahead for a while has left records in the future.
+    return this.writer.read((stores) => stores.observations.extent(clusterId, this.options.now() + UNIT_MS.h))
   }
 
   series(query: SeriesQuery): Result<readonly SeriesPoints[], 'unavailable'> {
@@ -247,15 +264,15 @@ export class History {
     }
   }
 
-  /** Sets the number of days after which samples, observations, events and resolved alerts are deleted. */
-  setRetention(days: number): void {
-    this.retentionDays = days
-    this.nextRetentionAtMs = Number.NEGATIVE_INFINITY
-  }
-
-  /** Sets the maximum file size, or null for no limit. */
-  limitBytes(bytesMax: number | null): void {
-    this.writer.limitBytes(bytesMax)
+  /**
+   * Sets the age at which everything is deleted, and the size above which the oldest metrics are. Until this is called,
+   * nothing is deleted or downsampled.
+   */
+  setRetention(days: number, bytesMax: number | null = null): void {
+    if (days === this.retention?.days && bytesMax === this.retention.bytesMax) return
+    this.retention = { days, bytesMax }
+    this.scheduler.restartJobs()
+    this.publishStatus()
   }
 
   /** Deletes all data of a cluster. */
@@ -275,7 +292,7 @@ export class History {
     )
   }
 
-  /** Does at once all the work that is otherwise scheduled: flushing, sealing and retention. */
+  /** Does at once all the work that is otherwise scheduled: flushing, sealing and upkeep. */
   tick(): void {
     this.scheduler.runAll()
   }
@@ -302,11 +319,18 @@ export class History {
     if (this.writer.diskError === null) yield* stores.seal(this.options.now())
   }
 
-  private *retain(stores: Stores): Generator<void> {
-    const nowMs = this.options.now()
-    if (this.retentionDays === null || nowMs < this.nextRetentionAtMs) return
-    this.nextRetentionAtMs = nowMs + HISTORY_LIMITS.retainEveryMs
-    while (stores.dropBefore(nowMs - this.retentionDays * DAY_MS)) yield
+  /** Deletion is also tried on a full disk, where it may be the cure. */
+  private *drop(job: 'expire' | 'trim'): Generator<void> {
+    if (this.upkeep === null || this.retention === null) return
+    if (this.writer.diskError === null || this.writer.diskError === 'full') yield* this.upkeep[job](this.retention)
+  }
+
+  private *downsample(): Generator<void> {
+    if (this.upkeep !== null && this.writer.diskError === null) yield* this.upkeep.downsample()
+  }
+
+  private publishStatus(): void {
+    this.statusListeners.forEach((each) => each())
   }
 
   /**

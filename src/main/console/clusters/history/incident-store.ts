@@ -27,6 +27,15 @@ export class IncidentStore {
     )
   }
 
+  /** Returns the times of a cluster's incidents that overlap a range. */
+  spans(clusterId: string, fromMs: number, toMs: number): Pick<StoredIncident, 'sinceMs' | 'untilMs'>[] {
+    return this.db
+      .prepare<[string, number, number], StoredIncident>(
+        'SELECT since_ms AS sinceMs, until_ms AS untilMs FROM incident WHERE cluster_id = ? AND (until_ms IS NULL OR until_ms >= ?) AND since_ms <= ?',
+      )
+      .all(clusterId, fromMs, toMs)
+  }
+
   get(id: string): unknown {
     return this.select('id = @id', { id })[0]
   }

@@ -46,6 +46,15 @@ export const HISTORY_LIMITS = {
   exportRowsMax: 20_000,
   /** Interval of the retention job, and rows deleted per batch. */
   retainEveryMs: 60_000,
-  deletedRowsMax: 2_000,
-  vacuumPagesMax: 512,
+  deletedRowsMax: 200,
+  /** A wall clock that is further ahead than this ages the history only after so much running time. */
+  clockLeadMsMax: 60_000,
+  clockTrustedAfterMs: 6 * 3_600_000,
+  /** Older metrics are downsampled to one interval, a block at a time. */
+  fullResolutionMs: 24 * 3_600_000,
+  downsampledMs: 60_000,
+  blockMs: 3_600_000,
+  /** An incident keeps full resolution for this long, and with this margin around its start, warnings and end. */
+  incidentMsMax: 3_600_000,
+  incidentMarginMs: 10 * 60_000,
 } as const

@@ -2,12 +2,44 @@
 import { deflateSync, inflateSync } from 'node:zlib'
 import { applyPatch, fromJson, type Patch } from '../../../../core/base'
 import type { GroupObservation, NodeObservation } from '../../../../core/observation'
+import { CONFIRMED_FOR_MS } from '../../../../core/observe/writes'
 import { compress, addChecksum, decompress, verifyChecksum } from './blob-codec'
 
 /** One record: its timestamp, and its delta from the previous record ('' if unchanged). */
 export interface StoredRecord {
   readonly atMs: number
   readonly patch: string
+  readonly repeats?: Repeats | undefined
+}
+
+/** The polls after a record that downsampling has dropped. They found the same state. */
+type Repeats = readonly [count: number, forMs: number]
+
+export interface Retained {
+  readonly observation: NodeObservation
+  repeats?: Repeats
+}
+
+/** Often enough that a member never looks stale. */
+const REPEAT_EVERY_MS = 2_000
+
+export const hasFreshCommit = ({ atMs, progress }: NodeObservation): boolean =>
+  atMs - (progress?.committedAtMs ?? -Infinity) <= CONFIRMED_FOR_MS
+export const hasFreshCanary = ({ atMs, canary }: NodeObservation): boolean =>
+  canary?.outcome === 'confirmed' && atMs - canary.atMs <= CONFIRMED_FOR_MS
+
+/** Stands in for a dropped poll. Evidence of writes keeps its age: the poll in which it expired is never dropped. */
+export function repeatAt(observation: NodeObservation, atMs: number): NodeObservation {
+  const { canary, progress } = observation
+  const laterMs = atMs - observation.atMs
+  return {
+    ...observation,
+    atMs,
+    ...(canary && hasFreshCanary(observation) && { canary: { ...canary, atMs: canary.atMs + laterMs } }),
+    ...(hasFreshCommit(observation) && {
+      progress: { ...progress, committedAtMs: (progress?.committedAtMs ?? 0) + laterMs },
+    }),
+  }
 }
 
 export const isKeyframe = ({ patch }: StoredRecord): boolean => patch.startsWith('[')
@@ -24,8 +56,9 @@ const SEGMENT_BYTES_MAX = 64 * 1024 * 1024
 /** Encodes a segment. zlib's checksum protects it. */
 export function encodeSegment(records: readonly StoredRecord[]): Buffer {
   let before = 0
-  const items = records.map(({ atMs, patch }) => {
-    const item = patch === '' ? `[${atMs - before}]` : `[${atMs - before},${patch}]`
+  const items = records.map(({ atMs, patch, repeats }) => {
+    const rest = repeats === undefined ? patch : `${patch || 'null'},${repeats.join()}`
+    const item = rest === '' ? `[${atMs - before}]` : `[${atMs - before},${rest}]`
     before = atMs
     return item
   })
@@ -134,7 +167,14 @@ export function decodeSegment(clusterId: string, nodeId: string, data: unknown):
   return (items as unknown[]).flatMap((item) => {
     if (!Array.isArray(item) || typeof item[0] !== 'number') return []
     atMs += item[0]
-    return replay.next(atMs, item.length > 1 ? (item[1] as Patch) : null) ?? []
+    const [, patch = null, polls = 0, forMs = 0] = item as [number, Patch?, number?, number?]
+    const observation = replay.next(atMs, patch)
+    if (observation === null || polls === 0) return observation ?? []
+    const length = Math.min(polls, Math.ceil(forMs / REPEAT_EVERY_MS))
+    return [
+      observation,
+      ...Array.from({ length }, (_, i) => repeatAt(observation, atMs + Math.round(((i + 1) * forMs) / length))),
+    ]
   })
 }
 

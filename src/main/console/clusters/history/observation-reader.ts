@@ -1,6 +1,7 @@
 /** Rebuilds past moments and recordings from the observation store. */
 import { diff, fromJson, toJson } from '../../../../core/base'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../../core/observation'
+import { DEFAULT_THRESHOLDS } from '../../../../core/observe'
 import { narrowToGroup, type RecordedObservation } from './group-compaction'
 import { HISTORY_LIMITS } from './limits'
 import type { ObservationStore, Stream } from './observation-store'
@@ -23,15 +24,14 @@ function latestUntil(observations: readonly NodeObservation[], atMs: number): No
 }
 
 function observationAt(store: ObservationStore, stream: Stream, atMs: number): NodeObservation | null {
-  if (stream.headFromMs <= atMs) {
-    const latest = latestUntil(store.readHead(stream), atMs)
-    if (latest !== null) return latest
+  let latest = stream.headFromMs <= atMs ? latestUntil(store.readHead(stream), atMs) : null
+  // Segments overlap where the clock was set back.
+  for (const { id, to_ms } of store.segmentsBefore(stream, atMs, SEGMENTS_TRIED)) {
+    if (latest !== null && (to_ms <= latest.atMs || atMs - latest.atMs <= DEFAULT_THRESHOLDS.staleAfterMs)) continue
+    const found = latestUntil(store.readSegment(stream, id), atMs)
+    if (found !== null && found.atMs > (latest?.atMs ?? -Infinity)) latest = found
   }
-  for (const { id } of store.segmentsBefore(stream, atMs, SEGMENTS_TRIED)) {
-    const latest = latestUntil(store.readSegment(stream, id), atMs)
-    if (latest !== null) return latest
-  }
-  return null
+  return latest
 }
 
 function expectedAt(store: ObservationStore, clusterId: string, atMs: number): readonly ExpectedMember[] {

@@ -15,8 +15,10 @@ import {
   decodeRecords,
   isKeyframe,
   type ObservationBody,
+  type Retained,
   type StoredRecord,
 } from './observation-codec'
+import type { Block } from './resolution'
 import { changesState } from './state-change'
 
 export interface Stream {
@@ -62,12 +64,20 @@ export interface SegmentRow {
  */
 const LATE_MS_MAX = 2_000
 
+/** What a cached observation counts at least, since repeats take no room in the file. */
+const CACHED_BYTES_MIN = 64
+
+const isFull = (records: number, characters: number): boolean =>
+  records >= HISTORY_LIMITS.segmentRecords || characters >= HISTORY_LIMITS.segmentCharactersMax
+
 const textOf = (patch: Patch | undefined): string => (patch === undefined ? '' : toJson(patch))
 
 export class ObservationStore {
   private readonly db: Sqlite
   private readonly insertHead: Statement
   private readonly selectHead: Statement
+  private readonly selectSegment: Statement
+  private readonly dropSegments: Statement
   private readonly streams = new Map<string, Map<string, Stream>>()
   private nextId = 1
   /** LRU cache of decoded segments and heads, most recently used last. */
@@ -77,6 +87,11 @@ export class ObservationStore {
     this.db = db
     this.insertHead = db.prepare('INSERT INTO observation_head (stream_id, at_ms, data) VALUES (?, ?, ?)')
     this.selectHead = db.prepare('SELECT at_ms, data FROM observation_head WHERE stream_id = ? ORDER BY id DESC')
+    this.selectSegment = db.prepare('SELECT data FROM segment WHERE id = ?').pluck()
+    this.dropSegments = db.prepare(
+      `DELETE FROM segment WHERE id IN (SELECT segment.id FROM stream CROSS JOIN segment ON stream_id = stream.id
+       WHERE cluster_id = @clusterId AND from_ms < @cutoffMs AND to_ms < @cutoffMs LIMIT @rowsMax)`,
+    )
     this.load()
   }
 
@@ -129,7 +144,7 @@ export class ObservationStore {
       const bodies = own.map(bodyOf)
       this.insertSegment(
         stream,
-        own.map(({ atMs }, i) => ({ atMs, patch: textOf(diff(bodies[i - 1], bodies[i])) })),
+        encoded(own.map(({ atMs }, i) => ({ atMs, patch: textOf(diff(bodies[i - 1], bodies[i])) }))),
       )
     }
   }
@@ -149,8 +164,7 @@ export class ObservationStore {
   *seal(nowMs: number): Generator<void> {
     for (const stream of this.allStreams()) {
       if (
-        stream.headRecords < HISTORY_LIMITS.segmentRecords &&
-        stream.headCharacters < HISTORY_LIMITS.segmentCharactersMax &&
+        !isFull(stream.headRecords, stream.headCharacters) &&
         nowMs - stream.headFromMs < HISTORY_LIMITS.segmentAgeMsMax
       )
         continue
@@ -185,13 +199,60 @@ export class ObservationStore {
       .all(stream.id, atMs, rowsMax)
   }
 
+  /** Like `segmentsIn`, without visiting the older segments. */
+  segmentsOf(stream: Stream, { fromMs, toMs }: Block): SegmentRow[] {
+    return this.db
+      .prepare<number[], SegmentRow>(
+        'SELECT id, stream_id, from_ms, to_ms FROM segment WHERE stream_id = ? AND from_ms >= ? AND from_ms < ? AND to_ms >= ? ORDER BY from_ms',
+      )
+      .all(stream.id, fromMs - HISTORY_LIMITS.blockMs, toMs, fromMs)
+  }
+
+  /** Returns the first start of a segment from `fromMs` on, or Infinity. */
+  firstStartMs(clusterId: string, fromMs: number): number {
+    const first = this.db.prepare<[number, string], number | null>(
+      'SELECT min((SELECT min(from_ms) FROM segment WHERE stream_id = stream.id AND from_ms >= ?)) FROM stream WHERE cluster_id = ?',
+    )
+    return first.pluck().get(fromMs, clusterId) ?? Infinity
+  }
+
+  /** Replaces the segments of a block, unless they have changed since `rows` were read. */
+  *replace(stream: Stream, block: Block, rows: readonly SegmentRow[], retained: readonly Retained[]): Generator<void> {
+    const segments: EncodedSegment[] = []
+    let [records, characters]: [StoredRecord[], number] = [[], 0]
+    let before: ObservationBody | null = null
+    for (const [i, { observation, repeats }] of retained.entries()) {
+      const [{ atMs }, body] = [observation, bodyOf(observation)]
+      const patch = textOf(diff(records.length === 0 ? null : before, body))
+      characters = records.length === 0 ? 0 : characters + patch.length
+      records.push({ atMs, patch, repeats })
+      before = body
+      const nextMs = retained[i + 1]?.observation.atMs
+      const isLast = nextMs === undefined || (atMs < block.toMs && nextMs >= block.toMs)
+      if (!isLast && !isFull(records.length, characters)) continue
+      segments.push(encoded(records))
+      records = []
+      yield
+    }
+    if (diff(rows, this.segmentsOf(stream, block)) !== undefined) return
+    const remove = this.db.prepare('DELETE FROM segment WHERE id = ?')
+    this.db.transaction(() => {
+      for (const { id } of rows) remove.run(id)
+      for (const segment of segments) this.insertSegment(stream, segment)
+    })()
+  }
+
+  /** Reads a segment past the cache. */
+  decode(stream: Stream, id: number): NodeObservation[] {
+    return decodeSegment(stream.clusterId, stream.nodeId, this.selectSegment.get(id))
+  }
+
   readSegment(stream: Stream, id: number): readonly NodeObservation[] {
     return this.cached(id, () => {
-      const data = this.db.prepare('SELECT data FROM segment WHERE id = ?').pluck().get(id)
-      return {
-        observations: decodeSegment(stream.clusterId, stream.nodeId, data),
-        bytes: data instanceof Uint8Array ? data.length : 0,
-      }
+      const data = this.selectSegment.get(id)
+      const observations = decodeSegment(stream.clusterId, stream.nodeId, data)
+      const bytes = data instanceof Uint8Array ? data.length : 0
+      return { observations, bytes: Math.max(bytes, observations.length * CACHED_BYTES_MIN) }
     })
   }
 
@@ -209,14 +270,17 @@ export class ObservationStore {
       .get(clusterId, atMs)
   }
 
-  extent(clusterId: string | null): { fromMs: number | null; toMs: number | null } {
+  /** Ignores what is dated after `untilMs`. */
+  extent(clusterId: string | null, untilMs: number): { fromMs: number | null; toMs: number | null } {
     let [fromMs, toMs]: [number | null, number | null] = [null, null]
     const first = this.db.prepare('SELECT from_ms FROM segment WHERE stream_id = ? ORDER BY from_ms LIMIT 1').pluck()
-    const last = this.db.prepare('SELECT to_ms FROM segment WHERE stream_id = ? ORDER BY from_ms DESC LIMIT 1').pluck()
+    const last = this.db
+      .prepare('SELECT to_ms FROM segment WHERE stream_id = ? AND to_ms <= ? ORDER BY from_ms DESC LIMIT 1')
+      .pluck()
     for (const stream of (clusterId === null ? this.clusterIds() : [clusterId]).flatMap((id) => this.streamsOf(id))) {
       const head = stream.headFromMs === Infinity ? [] : [stream.headFromMs, this.lastAtMsOf(stream)]
-      for (const time of [first.get(stream.id), last.get(stream.id), ...head]) {
-        if (typeof time !== 'number') continue
+      for (const time of [first.get(stream.id), last.get(stream.id, untilMs), ...head]) {
+        if (typeof time !== 'number' || time > untilMs) continue
         fromMs = Math.min(fromMs ?? time, time)
         toMs = Math.max(toMs ?? time, time)
       }
@@ -224,15 +288,9 @@ export class ObservationStore {
     return { fromMs, toMs }
   }
 
-  dropBefore(cutoffMs: number, rowsMax: number): boolean {
-    const drop = this.db.prepare(
-      'DELETE FROM segment WHERE id IN (SELECT id FROM segment WHERE stream_id = ? AND from_ms < ? AND to_ms < ? LIMIT ?)',
-    )
-    let left = rowsMax
-    for (const stream of this.allStreams()) {
-      if (left > 0) left -= drop.run(stream.id, cutoffMs, cutoffMs, left).changes
-    }
-    return left === 0
+  /** Deletes segments that ended before the cutoff. Returns true if there may be more. */
+  dropBefore(clusterId: string, cutoffMs: number, rowsMax: number): boolean {
+    return this.dropSegments.run({ clusterId, cutoffMs, rowsMax }).changes === rowsMax
   }
 
   forget(clusterId: string): void {
@@ -241,8 +299,6 @@ export class ObservationStore {
         .prepare(`DELETE FROM ${table} WHERE stream_id IN (SELECT id FROM stream WHERE cluster_id = ?)`)
         .run(clusterId)
     }
-    // A pass of `seal` may be under way.
-    this.streams.get(clusterId)?.clear()
     this.streams.delete(clusterId)
     this.decoded.clear()
   }
@@ -299,7 +355,7 @@ export class ObservationStore {
   private sealStream(stream: Stream): void {
     this.db.transaction(() => {
       if (!stream.stored) this.insertStream(stream)
-      for (const records of this.headRuns(stream)) this.insertSegment(stream, records)
+      for (const records of this.headRuns(stream)) this.insertSegment(stream, encoded(records))
       this.db.prepare('DELETE FROM observation_head WHERE stream_id = ?').run(stream.id)
     })()
     Object.assign(stream, emptyHead())
@@ -326,13 +382,23 @@ export class ObservationStore {
       .run(stream.id, stream.clusterId, stream.nodeId)
   }
 
-  private insertSegment(stream: Stream, records: readonly StoredRecord[]): void {
-    const times = records.map(({ atMs }) => atMs)
-    // Not Math.min(...times): a head that grew during disk errors can be too long to spread.
-    const fromMs = times.reduce((least, time) => Math.min(least, time), times[0] ?? 0)
-    const toMs = times.reduce((most, time) => Math.max(most, time), times[0] ?? 0)
-    this.db
+  private insertSegment(stream: Stream, { fromMs, toMs, data }: EncodedSegment): void {
+    const { lastInsertRowid } = this.db
       .prepare('INSERT INTO segment (stream_id, from_ms, to_ms, data) VALUES (?, ?, ?, ?)')
-      .run(stream.id, fromMs, toMs, encodeSegment(records))
+      .run(stream.id, fromMs, toMs, data)
+    // The ID may have been that of a deleted segment.
+    this.decoded.delete(Number(lastInsertRowid))
   }
 }
+
+interface EncodedSegment {
+  readonly fromMs: number
+  readonly toMs: number
+  readonly data: Buffer
+}
+
+const encoded = (records: readonly StoredRecord[]): EncodedSegment => ({
+  fromMs: records.reduce((least, { atMs }) => Math.min(least, atMs), Infinity),
+  toMs: records.reduce((most, { atMs, repeats }) => Math.max(most, atMs + (repeats?.[1] ?? 0)), -Infinity),
+  data: encodeSegment(records),
+})

@@ -17,6 +17,8 @@ import {
 import type { Sqlite, Statement } from './database'
 import { HISTORY_LIMITS } from './limits'
 import { compress, addChecksum, decompress, verifyChecksum } from './blob-codec'
+import { GAP_INTERVALS, type Block } from './resolution'
+import { addRollups, rollUp, type Columns } from './rollups'
 
 interface Series {
   readonly id: number
@@ -53,8 +55,10 @@ export interface SeriesQuery {
 }
 
 interface ChunkRow {
+  id: number
   from_ms: number
   to_ms: number
+  /** Of samples. Negated if the chunk holds their rollups. */
   count: number
   minimum: number | null
   maximum: number | null
@@ -66,9 +70,6 @@ interface ChunkRow {
 
 const SELECT_HEAD = 'SELECT data FROM sample_head WHERE cluster_id = ? ORDER BY id'
 
-/** More than this many sampling intervals without a sample count as a gap. */
-const GAP_INTERVALS = 2.5
-
 const median = (values: readonly number[]): number =>
   [...values].sort((left, right) => left - right)[Math.floor(values.length / 2)] ?? 0
 
@@ -76,6 +77,9 @@ export class SampleStore {
   private readonly db: Sqlite
   private readonly insertHead: Statement
   private readonly selectChunks: Statement
+  private readonly insertTimes: Statement
+  private readonly insertChunk: Statement
+  private readonly dropChunks: Statement
   private readonly clusters = new Map<string, Cluster>()
   private nextSeriesId = 1
   /** The head rows that were read last, since a page asks for several charts of one cluster. */
@@ -86,6 +90,14 @@ export class SampleStore {
     this.insertHead = db.prepare('INSERT INTO sample_head (cluster_id, data) VALUES (?, ?)')
     this.selectChunks = db.prepare(
       'SELECT * FROM chunk WHERE series_id = ? AND to_ms >= ? AND from_ms <= ? ORDER BY to_ms',
+    )
+    this.insertTimes = db.prepare('INSERT INTO times (to_ms, data) VALUES (?, ?)')
+    this.insertChunk = db.prepare(
+      'INSERT INTO chunk (series_id, from_ms, to_ms, count, minimum, maximum, last, sum, times_id, data) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
+    )
+    // CROSS JOIN makes SQLite scan the series and find the old chunks of each through the index.
+    this.dropChunks = db.prepare(
+      'DELETE FROM chunk WHERE id IN (SELECT chunk.id FROM series CROSS JOIN chunk ON series_id = series.id WHERE cluster_id = ? AND to_ms < ? LIMIT ?)',
     )
     this.load()
   }
@@ -156,7 +168,7 @@ export class SampleStore {
     for (const series of wanted) {
       const stepMs = stepFor(fromMs, toMs, pointsMax)
       const buckets = new Buckets(Math.floor(fromMs / stepMs) * stepMs, stepMs)
-      this.readChunks(series.id, fromMs, toMs, buckets, times)
+      this.readChunks(series, fromMs, toMs, buckets, times)
       const head = heads.get(series.id)?.columns()
       if (head !== undefined) addInRange(buckets, head.times, head.values, fromMs, toMs)
       const { atMs, minimum, maximum, last } = buckets.finish()
@@ -180,17 +192,53 @@ export class SampleStore {
   }
 
   /** Deletes chunks that ended before the cutoff. Returns true if there may be more. */
-  dropBefore(cutoffMs: number, rowsMax: number): boolean {
-    // CROSS JOIN makes SQLite scan the series and find the old chunks of each through the index.
-    const drop = this.db.prepare(
-      'DELETE FROM chunk WHERE id IN (SELECT chunk.id FROM series CROSS JOIN chunk ON chunk.series_id = series.id AND to_ms < ? LIMIT ?)',
+  dropBefore(clusterId: string, cutoffMs: number, rowsMax: number): boolean {
+    return this.dropChunks.run(clusterId, cutoffMs, rowsMax).changes === rowsMax
+  }
+
+  /** Call it once the chunks of all clusters are deleted. */
+  dropTimesBefore(cutoffMs: number, rowsMax: number): boolean {
+    const drop = this.db.prepare('DELETE FROM times WHERE id IN (SELECT id FROM times WHERE to_ms < ? LIMIT ?)')
+    return drop.run(cutoffMs, rowsMax).changes === rowsMax
+  }
+
+  /** Returns the first end of a chunk from `fromMs` on, or Infinity. */
+  firstEndMs(clusterId: string, fromMs: number): number {
+    const first = this.db.prepare<[number, string], number | null>(
+      'SELECT min((SELECT min(to_ms) FROM chunk WHERE series_id = series.id AND to_ms >= ?)) FROM series WHERE cluster_id = ?',
     )
-    let left = rowsMax - drop.run(cutoffMs, rowsMax).changes
-    if (left > 0)
-      left -= this.db
-        .prepare('DELETE FROM times WHERE id IN (SELECT id FROM times WHERE to_ms < ? LIMIT ?)')
-        .run(cutoffMs, left).changes
-    return left === 0
+    return first.pluck().get(fromMs, clusterId) ?? Infinity
+  }
+
+  /** Replaces the chunks that end in a block by rollups, one member in each step. */
+  *downsample({ clusterId, fromMs, toMs, isExempt }: Block): Generator<void> {
+    const select = this.db.prepare<number[], ChunkRow>(
+      'SELECT * FROM chunk WHERE series_id = ? AND to_ms >= ? AND to_ms < ? AND count > 0 ORDER BY to_ms',
+    )
+    const remove = this.db.prepare('DELETE FROM chunk WHERE id = ?')
+    const replacedTimes = new Set<number>()
+    for (const ofMember of this.clusters.get(clusterId)?.index.values() ?? []) {
+      const [times, shared] = [new Map<number, Float64Array | null>(), new Map<string, number>()]
+      this.db.transaction(() => {
+        for (const { id, metric } of ofMember.values()) {
+          const all = new ChunkWriter()
+          for (const row of select.all(id, fromMs, toMs)) {
+            const columns = this.decodeChunk(row, times)
+            columns?.times.forEach((atMs, i) => all.append(atMs, columns.values[i] ?? 0))
+            replacedTimes.add(row.times_id)
+            remove.run(row.id)
+          }
+          const { rollups, raw } = rollUp(metric, all.columns(), isExempt)
+          this.writeChunk(id, raw, raw.times.length, shared)
+          this.writeChunk(id, rollups, raw.times.length - all.count, shared)
+        }
+      })()
+      for (const id of shared.values()) replacedTimes.delete(id)
+      yield
+    }
+    // Members may share these. After a crash they are left to retention.
+    const removeTimes = this.db.prepare('DELETE FROM times WHERE id = ? AND to_ms < ?')
+    this.db.transaction(() => replacedTimes.forEach((id) => removeTimes.run(id, toMs)))()
   }
 
   /** Deletes the chunks of a cluster; the caller deletes its other rows. */
@@ -264,45 +312,47 @@ export class SampleStore {
 
   private sealCluster(clusterId: string, cluster: Cluster): void {
     this.insertSeries(clusterId, cluster)
-    const insertTimes = this.db.prepare('INSERT INTO times (to_ms, data) VALUES (?, ?)')
-    const insertChunk = this.db.prepare(
-      'INSERT INTO chunk (series_id, from_ms, to_ms, count, minimum, maximum, last, sum, times_id, data) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
-    )
     const shared = new Map<string, number>()
     for (const [seriesId, head] of this.readHead(clusterId, cluster, cluster.series)) {
-      if (head.count === 0) continue
       const { times, values } = head.columns()
-      const bytes = Buffer.from(encodeTimes(times))
-      const [fromMs, toMs] = [times[0] ?? 0, times[times.length - 1] ?? 0]
-      const name = bytes.toString('latin1')
-      const timesId = shared.get(name) ?? Number(insertTimes.run(toMs, addChecksum(bytes)).lastInsertRowid)
-      shared.set(name, timesId)
-      const sum = aggregateOf(times, values)
-      insertChunk.run(
-        seriesId,
-        fromMs,
-        toMs,
-        times.length,
-        sum?.minimum ?? null,
-        sum?.maximum ?? null,
-        sum?.last ?? null,
-        sum?.sum ?? null,
-        timesId,
-        addChecksum(encodeValues(values)),
-      )
+      // No chunk spans a long pause or a jump of the clock, or its older part would not age.
+      for (let from = 0, to = 1; from < times.length; to += 1) {
+        if ((times[to] ?? Infinity) - (times[to - 1] ?? 0) <= HISTORY_LIMITS.headAgeMsMax) continue
+        this.writeChunk(
+          seriesId,
+          { times: times.subarray(from, to), values: values.subarray(from, to) },
+          to - from,
+          shared,
+        )
+        from = to
+      }
     }
     this.db.prepare('DELETE FROM sample_head WHERE cluster_id = ?').run(clusterId)
   }
 
+  /** `shared` has the IDs of the time columns that this transaction has written. */
+  private writeChunk(seriesId: number, { times, values }: Columns, count: number, shared: Map<string, number>): void {
+    const aggregate = aggregateOf(times, values)
+    if (aggregate === null) return
+    const { fromMs, toMs, minimum, maximum, last, sum } = aggregate
+    const name = Buffer.from(times.buffer, times.byteOffset, times.byteLength).toString('latin1')
+    const timesId =
+      shared.get(name) ?? Number(this.insertTimes.run(toMs, addChecksum(encodeTimes(times))).lastInsertRowid)
+    shared.set(name, timesId)
+    const data = addChecksum(encodeValues(values))
+    this.insertChunk.run(seriesId, fromMs, toMs, count, minimum, maximum, last, count < 0 ? null : sum, timesId, data)
+  }
+
   private readChunks(
-    seriesId: number,
+    series: Series,
     fromMs: number,
     toMs: number,
     buckets: Buckets,
     times: Map<number, Float64Array | null>,
   ): void {
-    for (const row of this.selectChunks.iterate(seriesId, fromMs, toMs) as Iterable<ChunkRow>) {
-      const { minimum, maximum, last, sum, count } = row
+    for (const row of this.selectChunks.iterate(series.id, fromMs, toMs) as Iterable<ChunkRow>) {
+      const { minimum, maximum, last, sum } = row
+      const count = Math.abs(row.count)
       const whole = row.from_ms >= fromMs && row.to_ms <= toMs
       if (whole && minimum !== null && maximum !== null && last !== null) {
         if (
@@ -310,13 +360,20 @@ export class SampleStore {
         )
           continue
       }
-      const at = times.has(row.times_id) ? times.get(row.times_id) : this.readTimes(row.times_id)
-      times.set(row.times_id, at ?? null)
-      const bytes = verifyChecksum(row.data)
-      const values = bytes === null ? null : decodeValues(bytes)
-      if (at !== null && at !== undefined && values !== null && at.length === values.length)
-        addInRange(buckets, at, values, fromMs, toMs)
+      const columns = this.decodeChunk(row, times)
+      if (columns === null) continue
+      if (row.count < 0) addRollups(buckets, series.metric, columns, count, { fromMs, toMs })
+      else addInRange(buckets, columns.times, columns.values, fromMs, toMs)
     }
+  }
+
+  /** Returns null if the chunk is corrupt. `known` caches the time columns. */
+  private decodeChunk({ times_id, data }: ChunkRow, known: Map<number, Float64Array | null>): Columns | null {
+    const times = known.get(times_id) ?? this.readTimes(times_id)
+    known.set(times_id, times)
+    const bytes = verifyChecksum(data)
+    const values = bytes === null ? null : decodeValues(bytes)
+    return times !== null && values?.length === times.length ? { times, values } : null
   }
 
   private readTimes(id: number): Float64Array | null {

@@ -40,6 +40,12 @@ export class Scheduler {
 
   forget(clusterId: string): void {
     this.turns.delete(clusterId)
+    this.restartJobs()
+  }
+
+  /** Abandons the passes under way, whose premises have changed. */
+  restartJobs(): void {
+    this.passes.clear()
   }
 
   /** Flushes every cluster and completes every job, however long that takes. */

@@ -1,12 +1,17 @@
 /** The stores of one open database, and the operations that span all of them. */
 import { AlertStore } from './alert-store'
 import type { Sqlite } from './database'
+import { readDocument, saveDocument } from './documents'
 import { EventStore } from './event-store'
 import { IncidentStore } from './incident-store'
 import { HISTORY_LIMITS } from './limits'
 import { ObservationStore } from './observation-store'
 import { SampleStore } from './sample-store'
-import { CLUSTER_TABLES } from './schema'
+import { APPLICATION_ID, CLUSTER_TABLES } from './schema'
+
+const { deletedRowsMax } = HISTORY_LIMITS
+/** The scope of the documents that say how far each cluster is downsampled. */
+const DOWNSAMPLED = 'downsampled'
 
 export class Stores {
   readonly db: Sqlite
@@ -15,9 +20,12 @@ export class Stores {
   readonly events: EventStore
   readonly alerts: AlertStore
   readonly incidents: IncidentStore
+  private readonly pageBytes: number
+  private walBytes: number = HISTORY_LIMITS.walBytesMax
 
   constructor(db: Sqlite) {
     this.db = db
+    this.pageBytes = Number(db.pragma('page_size', { simple: true }))
     this.samples = new SampleStore(db)
     this.observations = new ObservationStore(db)
     this.events = new EventStore(db)
@@ -56,27 +64,102 @@ export class Stores {
     }
   }
 
-  /** Deletes a batch of data older than the cutoff and reclaims its space. Returns true if there is more to delete. */
-  dropBefore(cutoffMs: number): boolean {
-    const rows = HISTORY_LIMITS.deletedRowsMax
-    const more = this.db.transaction(() =>
-      [this.samples, this.observations, this.events, this.alerts, this.incidents].map((store) =>
-        store.dropBefore(cutoffMs, rows),
-      ),
-    )()
-    this.db.pragma(`incremental_vacuum(${HISTORY_LIMITS.vacuumPagesMax})`)
-    return more.includes(true)
+  clusterIds(): Set<string> {
+    return new Set([...this.samples.clusterIds(), ...this.observations.clusterIds()])
+  }
+
+  /** Returns the time of the newest observation or, without one, of the newest event or chunk. */
+  newestMs(): number | null {
+    return (
+      this.observations.extent(null, Infinity).toMs ??
+      this.number('SELECT max(at) FROM (SELECT max(at_ms) AS at FROM event UNION ALL SELECT max(to_ms) FROM times)')
+    )
+  }
+
+  /** Returns the first end of a segment or chunk. */
+  oldestMetricMs(): number | null {
+    return this.number(
+      `SELECT min(at) FROM (SELECT min(to_ms) AS at FROM times
+       UNION ALL SELECT (SELECT to_ms FROM segment WHERE stream_id = stream.id ORDER BY from_ms LIMIT 1) FROM stream)`,
+    )
+  }
+
+  downsampledUntilMs(clusterId: string): number {
+    return Number(readDocument(this.db, DOWNSAMPLED, clusterId)) || 0
+  }
+
+  markDownsampled(clusterId: string, untilMs: number): void {
+    saveDocument(this.db, DOWNSAMPLED, clusterId, String(untilMs))
+  }
+
+  *dropRecordsBefore(cutoffMs: number): Generator<void> {
+    for (const store of [this.events, this.alerts, this.incidents])
+      while (this.db.transaction(() => store.dropBefore(cutoffMs, deletedRowsMax))()) yield
+  }
+
+  *dropMetricsBefore(cutoffMs: number): Generator<void> {
+    if ((this.oldestMetricMs() ?? Infinity) >= cutoffMs) return
+    for (const clusterId of this.clusterIds()) {
+      for (const store of [this.observations, this.samples])
+        while (store.dropBefore(clusterId, cutoffMs, deletedRowsMax)) yield
+      yield
+    }
+    while (this.samples.dropTimesBefore(cutoffMs, deletedRowsMax)) yield
+  }
+
+  /** Returns free pages to the file system. */
+  *vacuum(): Generator<void> {
+    // Moving a page also changes those that point to it.
+    const pages = Math.ceil(this.walBytes / this.pageBytes / 8)
+    const free = this.number('PRAGMA freelist_count') ?? 0
+    for (let left = free; left > 0; left -= pages) {
+      this.db.pragma(`incremental_vacuum(${pages})`)
+      yield
+    }
+    if (free > 0) this.checkpoint()
+  }
+
+  /** Only a checkpoint shrinks the file. It does not wait for a backup that is reading. */
+  checkpoint(): void {
+    this.db.pragma('wal_checkpoint(PASSIVE)')
+  }
+
+  limitWal(bytes: number): void {
+    if (bytes === this.walBytes) return
+    this.walBytes = bytes
+    this.db.pragma(`journal_size_limit = ${Math.ceil(bytes)}`)
+    this.db.pragma(`wal_autocheckpoint = ${Math.min(1_000, Math.ceil(bytes / this.pageBytes / 2))}`)
+  }
+
+  /** The size of the file after a checkpoint. */
+  fileBytes(): number {
+    return this.pageBytes * (this.number('PRAGMA page_count') ?? 0)
+  }
+
+  usedBytes(): number {
+    return this.fileBytes() - this.pageBytes * (this.number('PRAGMA freelist_count') ?? 0)
+  }
+
+  /** Writes a page without changing it. Throws if the disk takes no writes. */
+  probe(): void {
+    this.db.pragma(`application_id = ${APPLICATION_ID}`)
   }
 
   forget(clusterId: string): void {
     this.samples.forget(clusterId)
     this.observations.forget(clusterId)
     this.alerts.forget(clusterId)
+    saveDocument(this.db, DOWNSAMPLED, clusterId, null)
     for (const table of CLUSTER_TABLES) this.db.prepare(`DELETE FROM ${table} WHERE cluster_id = ?`).run(clusterId)
   }
 
   close(): void {
     this.db.pragma('wal_checkpoint(TRUNCATE)')
     this.db.close()
+  }
+
+  private number(sql: string): number | null {
+    const value = this.db.prepare(sql).pluck().get()
+    return typeof value === 'number' ? value : null
   }
 }

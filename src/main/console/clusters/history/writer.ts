@@ -23,8 +23,8 @@ export interface HistoryWriterOptions {
   readonly log: HistoryLog
   /** Called when recording stops or resumes, or a file is moved aside. */
   readonly onChange: () => void
-  /** Called when a different file is opened, which holds none of the earlier data. */
-  readonly onNewFile: () => void
+  /** Called when a file is opened, before anything is recorded in it. */
+  readonly onNewFile: (stores: Stores) => void
 }
 
 type Write = (stores: Stores) => void
@@ -47,7 +47,6 @@ export class HistoryWriter {
   private closed = false
   private replacing = false
   private isBatching = false
-  private bytesMax: number | null = null
   private identity: string | null = null
   private appendsSinceFlush = 0
   diskError: DiskError | null = null
@@ -115,16 +114,11 @@ export class HistoryWriter {
     this.recreateIfDeleted()
     return this.attempt(() => {
       this.drain()
+      if (this.diskError !== null) this.stores?.probe()
       if (due.size === 0) return
       this.stores?.flush(due, hasTime)
       this.appendsSinceFlush = 0
     })
-  }
-
-  /** Sets the maximum file size, or null for no limit. */
-  limitBytes(bytesMax: number | null): void {
-    this.bytesMax = bytesMax
-    this.attempt(() => this.applyLimit())
   }
 
   close(): void {
@@ -176,24 +170,23 @@ export class HistoryWriter {
     }
   }
 
-  private open(): void {
+  private open(quarantined?: string): void {
     const { file, nativeBinding, now, log } = this.options
-    const opened = openDatabase(file, nativeBinding, now())
+    const opened = openDatabase(file, nativeBinding, now(), quarantined)
     if (!opened.ok) {
-      log.warn(`history: ${opened.error.message}`)
+      if (this.diskError === null) log.warn(`history: ${opened.error.message}`)
       this.setDiskError(opened.error.code)
       return
     }
     const { db, notice } = opened.value
     this.identity = fileIdentity(file)
-    this.options.onNewFile()
     try {
       this.stores = new Stores(db)
+      this.options.onNewFile(this.stores)
       this.documents.load(db)
       if (notice !== null) this.replacedFileNotice = notice
       for (const { clusterId, observation, samples } of this.pendingObservations.splice(0))
         this.append(clusterId, observation, samples)
-      this.applyLimit()
       this.setDiskError(null)
       if (notice !== null) this.options.onChange()
     } catch (error) {
@@ -202,13 +195,6 @@ export class HistoryWriter {
       this.handleError(error)
       if (classifyDiskError(error) === null) this.setDiskError('unwritable')
     }
-  }
-
-  private applyLimit(): void {
-    if (this.stores === null) return
-    const pageBytes = Number(this.stores.db.pragma('page_size', { simple: true }))
-    const pages = this.bytesMax === null ? 0xfffffffe : Math.max(1, Math.floor(this.bytesMax / pageBytes))
-    this.stores.db.pragma(`max_page_count = ${pages}`)
   }
 
   private handleError(error: unknown): void {
@@ -247,11 +233,10 @@ export class HistoryWriter {
       // Closing a corrupt file may fail too; the rename below proceeds regardless.
     }
     this.stores = null
+    let quarantined: string
     try {
-      this.replacedFileNotice = {
-        key: 'notice.history.set-aside-corrupt',
-        parameters: { file: quarantineFile(file, now()) },
-      }
+      quarantined = quarantineFile(file, now())
+      this.replacedFileNotice = { key: 'notice.history.set-aside-corrupt', parameters: { file: quarantined } }
     } catch (renameError) {
       log.error(`history: it could not be set aside: ${errorMessage(renameError)}`)
       this.replacing = false
@@ -261,13 +246,13 @@ export class HistoryWriter {
     this.pendingWrites.unshift((stores) => this.documents.saveAll(stores.db))
     // If the new file is corrupt too, wait for the next retry.
     if (isRepeated) this.setDiskError('corrupt')
-    else this.open()
+    else this.open(quarantined)
     this.replacing = false
     this.options.onChange()
   }
 
   private setDiskError(diskError: DiskError | null): void {
-    if (diskError !== null) this.failedAtMs = this.options.now()
+    if (diskError !== null && !this.isBackingOff()) this.failedAtMs = this.options.now()
     if (diskError === this.diskError) return
     this.diskError = diskError
     this.options.onChange()

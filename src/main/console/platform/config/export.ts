@@ -23,6 +23,7 @@ function exportSettings(settings: Settings): Mapping {
   return compact({
     pollInterval: isSet('pollIntervalMs') ? formatExactly(settings.pollIntervalMs) : null,
     retention: isSet('retentionDays') ? formatExactly(settings.retentionDays * UNIT_MS.d) : null,
+    historySize: isSet('historySize') ? settings.historySize : null,
     language: isSet('language') ? settings.language : null,
     requirePostQuantum: isSet('requirePostQuantum') ? settings.requirePostQuantum : null,
   })
