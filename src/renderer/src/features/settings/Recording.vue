@@ -1,13 +1,16 @@
 <script setup lang="ts">
 /** How often members are polled, and how much history is kept. */
 import { useI18n } from 'vue-i18n'
+import { isHistorySize } from '../../../../contract/system'
 import { Field, NumberInput, Panel } from '../../ui'
 import DeclaredNote from '../../components/config/DeclaredNote.vue'
+import TextSetting from './TextSetting.vue'
 import { useSettings } from './useSettings'
 
 const { t } = useI18n()
 const { setting, isDeclared } = useSettings()
 const retention = setting('retentionDays')
+const historySize = setting('historySize')
 const poll = setting('pollIntervalMs')
 </script>
 
@@ -36,7 +39,15 @@ const poll = setting('pollIntervalMs')
             :unit="t('ui.units.ms')"
             time-unit="ms"
         /></Field>
-        <DeclaredNote v-if="isDeclared('retentionDays') || isDeclared('pollIntervalMs')" />
+        <TextSetting
+          v-model="historySize"
+          :label="t('settings.historySize')"
+          :hint="t('settings.historySizeHint')"
+          :rule="t('settings.historySizeRule')"
+          :pattern="{ test: isHistorySize }"
+          :disabled="isDeclared('historySize')"
+        />
+        <DeclaredNote v-if="isDeclared('historySize') || isDeclared('retentionDays') || isDeclared('pollIntervalMs')" />
       </div>
     </Panel>
   </div>

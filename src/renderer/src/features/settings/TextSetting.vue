@@ -3,7 +3,13 @@
 import { ref, watch } from 'vue'
 import { Field, TextInput } from '../../ui'
 
-const props = defineProps<{ label: string; hint: string; rule: string; pattern: RegExp }>()
+const props = defineProps<{
+  label: string
+  hint: string
+  rule: string
+  pattern: Pick<RegExp, 'test'>
+  disabled?: boolean
+}>()
 const saved = defineModel<string>({ required: true })
 const text = ref(saved.value)
 const isInvalid = ref(false)
@@ -16,6 +22,6 @@ function save(): void {
 
 <template>
   <Field :label="label" :hint="hint" :error="isInvalid ? rule : ''"
-    ><TextInput v-model="text" mono @change="save"
+    ><TextInput v-model="text" mono :disabled="disabled" @change="save"
   /></Field>
 </template>

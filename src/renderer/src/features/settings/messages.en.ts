@@ -17,7 +17,12 @@ export default {
     languages: { system: 'System', en: 'English', 'zh-CN': '简体中文' },
     recording: 'Recording',
     retention: 'History retention',
-    retentionHint: 'Older samples, events and changes are deleted.',
+    retentionHint:
+      'Older samples, events and changes are deleted. After a day, metrics have a resolution of one minute.',
+    historySize: 'History size limit',
+    historySizeHint:
+      'Such as 20G. Above it the oldest metrics are deleted, never events, alerts or incidents. Empty: no limit.',
+    historySizeRule: 'Give a size of at least 1M, such as 500M or 20G.',
     days: 'days',
     poll: 'Poll interval',
     pollHint: 'Each member is polled at its own endpoint at this interval.',
