@@ -11,6 +11,11 @@ const NAPI_MIN = 10
 const FAILED = 6
 const cli = new URL('../out/main/cli.js', import.meta.url)
 
+const HUNG_UP = 129
+const words = process.argv.slice(2)
+/** As in src/main/cli/main.ts: SIGHUP asks this command to read its files, which it has yet to do. */
+const reloads = words[0] === 'serve' && words.some((word) => /^--(config|tls-cert)(=|$)/.test(word))
+
 /** Returns the Node that came as an optional dependency, or null if there is none that runs on this system. */
 function findBundledNode() {
   try {
@@ -22,6 +27,7 @@ function findBundledNode() {
 }
 
 async function runInstalled() {
+  if (reloads) process.on('SIGHUP', () => {})
   if (!existsSync(cli)) {
     console.error('✗ This copy of Quorate was never built: npm packed it with ignore-scripts on.')
     console.error('  What to do: install it from git, or run npm pack, again with --ignore-scripts=false.')
@@ -31,8 +37,16 @@ async function runInstalled() {
   const node = Number(process.versions.napi) < NAPI_MIN ? findBundledNode() : null
   if (node === null) return import(cli.href)
   const { runInForeground } = await import('../scripts/setup/launch.mjs')
-  const args = [fileURLToPath(cli), ...process.argv.slice(2)]
-  process.exit(await runInForeground(node, args, { isCommand: true, isPatient: true }))
+  const options = {
+    env: { ...process.env, QUORATE_LAUNCHER_PID: String(process.pid) },
+    isCommand: true,
+    isPatient: true,
+  }
+  for (;;) {
+    const code = await runInForeground(node, [fileURLToPath(cli), ...words], options)
+    // Node catches no signal while it boots.
+    if (!reloads || code !== HUNG_UP) process.exit(code)
+  }
 }
 
 // npm never packs the lockfile. A checkout builds what has changed first.

@@ -10,6 +10,17 @@ import type { ProgramOptions } from './program'
 // grpc-js passes an IP address as the TLS server name. Node warns about that, and the user cannot fix it.
 process.noDeprecation = true
 
+// Until the command has loaded, a reload has nothing to do: the files have yet to be read.
+if (process.argv[2] === 'serve' && process.argv.some((word) => /^--(config|tls-cert)(=|$)/.test(word)))
+  process.on('SIGHUP', () => undefined)
+
+const LAUNCHER_POLL_MS = 100
+const launcherPid = Number(process.env['QUORATE_LAUNCHER_PID'])
+delete process.env['QUORATE_LAUNCHER_PID']
+// The launcher passes on the signals that it can catch. A SIGKILL was meant for this process too.
+if (launcherPid > 0)
+  setInterval(() => process.ppid === launcherPid || process.kill(process.pid, 'SIGKILL'), LAUNCHER_POLL_MS).unref()
+
 /** One Ctrl-C may arrive twice, from the terminal and from a launcher. A signal after this time ends the process. */
 const REPEATED_SIGNAL_MS = 500
 
