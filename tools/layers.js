@@ -105,7 +105,7 @@ export const LAYERS = [
   // The only writer of standard output and standard error.
   row('src/main/terminal', ['src/core/base'], true),
   // The one reader of users' files.
-  row('src/main/text-file', ['src/core/base'], true),
+  row('src/main/text-file', ['src/core/base'], true, ['yaml']),
   // The configuration file. A section may use the parsers and types of the domain that it configures.
   row(
     'src/main/config',
@@ -216,7 +216,7 @@ export const LAYERS = [
       'src/runtime/trust',
     ],
     true,
-    ['valibot', 'ws', 'yaml'],
+    ['valibot', 'ws'],
   ),
   row(
     'src/main/console',
@@ -280,7 +280,7 @@ export const LAYERS = [
       'src/main/text-file',
     ],
     true,
-    ['commander', 'csv-parse', 'ws', 'valibot', 'yaml'],
+    ['commander', 'ws', 'valibot', 'yaml'],
   ),
   row('src/preload', ['src/contract'], false, ['electron']),
   row(`${R}/ui`, ['src/core/base'], false, ['vue', 'reka-ui', 'lucide-vue-next']),

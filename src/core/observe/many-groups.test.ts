@@ -75,7 +75,7 @@ describe('4,180 queues on three brokers', () => {
     expect(told(after, [calm, killed])).toEqual([
       'at-risk',
       'needs-you',
-      'Writes go on. 4,180 of 4,180 queues cannot lose another member. mq3 refuses connections for 1.9 s.',
+      'Writes go on. 4,180 of 4,180 queues cannot lose another member. mq3 refuses connections for 1 s.',
       'node-failed:mq3',
     ])
     expect(told(calm, [calm, killed, after])).toEqual(told(calm))

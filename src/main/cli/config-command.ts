@@ -10,9 +10,16 @@ import { printed, type Finish, type Outcome } from './outcome'
 
 const counted = (count: number, noun: string): string => `${String(count)} ${noun}${count === 1 ? '' : 's'}`
 
+/** What a failed template leaves. */
+const EMPTY = {
+  ok: false,
+  mistakes: [{ line: 1, column: 1, key: '', message: 'The file is empty. If that is meant, write: clusters: []' }],
+} as const
+
 async function check(file: string, environment: NodeJS.ProcessEnv): Promise<Outcome> {
   const { loadConfig, formatMistake } = await import('../config')
-  const loaded = await loadConfig(file, environment)
+  const read = await loadConfig(file, environment)
+  const loaded = read.ok && Object.keys(read.value.written).length === 0 ? EMPTY : read
   const document = { file: path.resolve(file), valid: loaded.ok, mistakes: loaded.ok ? [] : loaded.mistakes }
   if (loaded.ok) {
     const { written } = loaded.value

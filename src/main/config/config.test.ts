@@ -61,7 +61,7 @@ describe('a valid file', () => {
     }))
 
   it('keeps anchors under x- keys, and variables in host commands', () => {
-    const members = 'members: { a: { service: { stop: "stop ${UNIT}", start: start } } }'
+    const members = 'members: { a: { service: { host: a, stop: "stop ${UNIT}", start: start } } }'
     const config = valid(`x-usual: &usual { mode: operate, name: b }\n${cluster(`<<: *usual, ${members}`)}`)
     expect(declaredClusters(config)).toMatchObject([{ name: 'a', mode: 'operate' }])
   })

@@ -1,6 +1,6 @@
 /** Checks the keys of every mapping. A strict object would report only its first unknown key. */
 import { closestName } from '../../core/base'
-import type { Finding, KeyPath } from './mistakes'
+import { MISTAKES_MAX, type Finding, type KeyPath } from './mistakes'
 
 /** The parts of a Valibot schema that hold other schemas. */
 interface Shape {
@@ -50,24 +50,21 @@ function optionFor({ type, key, options: given = [] }: Shape, value: object): Sh
 const lengthMaxOf = ({ pipe = [] }: Shape): number =>
   Math.min(...pipe.map((each) => (each.type === 'max_length' ? Number(each.requirement) : lengthMaxOf(each as Shape))))
 
-/** Returns a copy of the value without the keys that it reports. */
-export function withKnownKeys(
-  shape: Shape,
-  value: unknown,
-  report: (finding: Finding) => void,
-  path: KeyPath = [],
-): unknown {
+/** Returns a copy of the value without the keys that it adds to `findings`. */
+export function withKnownKeys(shape: Shape, value: unknown, findings: Finding[], path: KeyPath = []): unknown {
   if (typeof value !== 'object' || value === null) return value
   const { type, wrapped, item, entries } = shape
   const inner = wrapped ?? (type === 'union' || type === 'variant' ? optionFor(shape, value) : undefined)
-  if (inner) return withKnownKeys(inner, value, report, path)
+  if (inner) return withKnownKeys(inner, value, findings, path)
   if (Array.isArray(value) && (entries ?? shape.value)) {
     // Valibot would take a list for an object. It reports `false` as the wrong type.
     return false
   }
   if (Array.isArray(value))
     return item
-      ? value.slice(0, lengthMaxOf(shape) + 1).map((each, index) => withKnownKeys(item, each, report, [...path, index]))
+      ? value
+          .slice(0, lengthMaxOf(shape) + 1)
+          .map((each, index) => withKnownKeys(item, each, findings, [...path, index]))
       : value
   if (!isMapping(value) || (entries === undefined && type !== 'record')) return value
   const kept: [string, unknown][] = []
@@ -81,16 +78,14 @@ export function withKnownKeys(
       [name, `${name}File`].find((other) => other !== key && other in value && other in entries)
     // A word without a value may be the rest of a secret that has a comma.
     if (!child)
-      report({
+      findings.push({
         path: at,
         // A suggestion is costly, and only the first findings are shown.
-        get message() {
-          return unknownKey(key, Object.keys(entries ?? {}))
-        },
+        message: findings.length < MISTAKES_MAX ? unknownKey(key, Object.keys(entries ?? {})) : 'Unknown key.',
         hidesKey: each === null,
       })
-    else if (rival) report({ path: at, message: `Give ${rival} or ${key}, not both.` })
-    else kept.push([key, withKnownKeys(child, each, report, at)])
+    else if (rival) findings.push({ path: at, message: `Give ${rival} or ${key}, not both.` })
+    else kept.push([key, withKnownKeys(child, each, findings, at)])
   }
   return Object.fromEntries(kept)
 }

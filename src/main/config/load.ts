@@ -5,7 +5,7 @@ import { readTextFile } from '../text-file'
 import { readYaml, type Yaml } from '../text-file/yaml'
 import type { Source } from './fields'
 import { isMapping } from './keys'
-import type { Finding, Mistake } from './mistakes'
+import { MISTAKES_MAX, type Finding, type Mistake } from './mistakes'
 import { parseKeys } from './parse'
 import { placeholdersIn } from './placeholders'
 import { configSchema, type Config } from './schema'
@@ -13,7 +13,6 @@ import { asUnavailable, markUnavailable, STAND_INS, withoutUnavailable, type Una
 import { parseYaml } from './yaml'
 
 const FILE_BYTES_MAX = 8 * 1024 * 1024
-const MISTAKES_MAX = 200
 
 export type Loaded =
   | { readonly ok: true; readonly value: Config }

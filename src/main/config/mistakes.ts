@@ -1,6 +1,9 @@
 /** A mistake in the configuration file, and its text. */
 import { fail, type Result } from '../../core/base'
 
+/** The most that are listed. */
+export const MISTAKES_MAX = 200
+
 /** Keys and list indexes, from the top of the file. */
 export type KeyPath = readonly (string | number)[]
 

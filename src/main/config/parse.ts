@@ -19,7 +19,7 @@ export function parseKeys<Output>(
   value: unknown,
 ): { readonly output?: Output; readonly findings: readonly Finding[] } {
   const findings: Finding[] = []
-  const known = withKnownKeys(schema, value, (finding) => findings.push(finding))
+  const known = withKnownKeys(schema, value, findings)
   const parsed = v.safeParse(schema, known, { message: issueMessage })
   for (const finding of findingsOf(parsed.issues ?? [])) findings.push(finding)
   return parsed.success && findings.length === 0 ? { output: parsed.output, findings } : { findings }
