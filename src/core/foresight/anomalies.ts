@@ -5,7 +5,7 @@
  * the same hour on earlier days (seasonal subseries: Cleveland, 1993).
  */
 import { DailyEnvelope, Envelope, type Range } from './envelope'
-import { median, type Point } from './statistics'
+import type { Point } from './statistics'
 
 export type AnomalyKind = 'spike' | 'level-shift' | 'broken-rhythm'
 
@@ -53,7 +53,9 @@ export class AnomalyDetector {
   private readonly steps = new Envelope()
   private readonly intervals = new Envelope()
   private readonly hours = new DailyEnvelope()
-  private recent: Point[] = []
+  private readonly recent: Point[] = []
+  /** The values of `recent`, ascending. */
+  private readonly sorted: number[] = []
   /** Running medians join `levels` late, so that a shift is compared with the time before it. */
   private readonly recentLevels: number[] = []
   private episode: { readonly start: number; readonly kind: AnomalyKind; strength: number } | null = null
@@ -68,9 +70,9 @@ export class AnomalyDetector {
     const previous = this.recent.at(-1)
     const intervalMs = atMs - (previous?.atMs ?? atMs)
     const isGap = this.intervals.count > 0 && intervalMs > GAP_INTERVALS * this.intervals.mean
-    this.recent = isGap ? [point] : [...this.recent.slice(1 - LEVEL_SAMPLES), point]
+    if (isGap) this.recent.length = this.sorted.length = 0
     this.hours.add(atMs, value)
-    const level = median(this.recent.map((each) => each.value))
+    const level = this.slide(point)
     const isSettled = this.recent.length === LEVEL_SAMPLES
     const found = isSettled && this.samples.count >= LEARNING_SAMPLES ? this.report(this.test(point, level)) : null
 
@@ -82,6 +84,18 @@ export class AnomalyDetector {
       for (const each of this.recentLevels.splice(0, isSettled ? 1 : Infinity))
         if (isSettled || this.samples.count > LEVEL_SAMPLES) this.levels.add(each)
     return found
+  }
+
+  /** Adds a sample to `recent`, and returns their median. */
+  private slide(point: Point): number {
+    const { recent, sorted } = this
+    const oldest = recent.push(point) > LEVEL_SAMPLES ? recent.shift() : undefined
+    // The free place moves to where the new value belongs.
+    let at = oldest === undefined ? sorted.length : sorted.indexOf(oldest.value)
+    for (; at > 0 && (sorted[at - 1] ?? 0) > point.value; at--) sorted[at] = sorted[at - 1] ?? 0
+    for (; at + 1 < sorted.length && (sorted[at + 1] ?? 0) < point.value; at++) sorted[at] = sorted[at + 1] ?? 0
+    sorted[at] = point.value
+    return sorted[(sorted.length - 1) >> 1] ?? NaN
   }
 
   /** Returns the deviations of this sample, strongest first. */

@@ -86,6 +86,7 @@ function parseTimeCell(written: string, order: DateOrder, timeZone: string): Res
 export function timeParser(order: DateOrder, timeZone: string): (cell: string) => Result<number, 'usage'> {
   const hours = new Map<string, Result<number, 'usage'>>()
   return (cell) => {
+    if (/^1\d{9}(\d{3})?$/.test(cell)) return ok(Number(cell) * (cell.length === 10 ? UNIT_MS.s : 1))
     const match = /(?<=[T ]\d\d?):([0-5]\d)(?::([0-5]\d(?:\.\d+)?))?(?![\d:.,])/.exec(cell)
     if (match === null) return parseTimeCell(cell, order, timeZone)
     const key = `${cell.slice(0, match.index)}:00${cell.slice(match.index + match[0].length)}`
