@@ -76,14 +76,16 @@ const readAlerts: ListReader = async ({ client, clusterId, nameOf }, fromMs) => 
   const entries = listed.value
     .map((alert) => publicAlert(alert, nameOf(alert.clusterId)))
     .sort((one, other) => other.sinceMs - one.sinceMs)
-  const rows = entries.map(({ sinceMs, cluster, phase, silencedUntilMs, severity, code, sentence, acknowledged }) => [
-    localTime(sinceMs),
-    cluster ?? '',
-    phase !== 'resolved' && silencedUntilMs !== null ? 'silenced' : phase,
-    severity,
-    code,
-    acknowledged?.by === undefined ? sentence : `${sentence} Acknowledged by ${acknowledged.by}.`,
-  ])
+  const rows = entries.map(
+    ({ sinceMs, cluster, phase, silencedUntilMs, severity, code, sentence, acknowledged, isNoLongerObserved }) => [
+      localTime(sinceMs),
+      cluster ?? '',
+      isNoLongerObserved ? 'no longer observed' : phase !== 'resolved' && silencedUntilMs !== null ? 'silenced' : phase,
+      severity,
+      code,
+      acknowledged?.by === undefined ? sentence : `${sentence} Acknowledged by ${acknowledged.by}.`,
+    ],
+  )
   return ok({
     headings: ['SINCE', 'CLUSTER', 'STATE', 'SEVERITY', 'RULE', 'SUMMARY'],
     rows,
@@ -95,6 +97,7 @@ const readAlerts: ListReader = async ({ client, clusterId, nameOf }, fromMs) => 
 /** These events repeat the message of their alert, so a prefix distinguishes them. */
 const ALERT_EVENT_PREFIXES = new Map([
   ['alert-resolved', 'Resolved: '],
+  ['alert-closed', 'No longer observed: '],
   ['alert-acknowledged', 'Acknowledged: '],
   ['alert-silenced', 'Silenced: '],
   ['alert-unsilenced', 'No longer silenced: '],

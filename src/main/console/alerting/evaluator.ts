@@ -5,7 +5,6 @@ import type { Incident } from '../../../contract/incidents'
 import { isOperationInProgress } from '../../../contract/managed-change'
 import { isRunning, type Run } from '../../../contract/plans'
 import {
-  derive,
   withHostIssues,
   type HealthIssue,
   type HostStatus,
@@ -28,6 +27,7 @@ import type { Recorder } from '../clusters/recorder'
 import { ENGINES } from '../engines/driver-table'
 import type { Anomalies } from '../foresight/anomalies'
 import type { Resources } from '../platform/resources'
+import type { ExpiryClock } from '../platform/time/clock'
 import { Health, type AlertPersistence, type AlertTransition, type Sharing } from './health'
 import {
   explainsIssues,
@@ -43,7 +43,7 @@ import { Waking } from './waking'
 
 export interface EvaluatorPorts {
   readonly recorder: Recorder
-  readonly nowMs: () => number
+  readonly nowMs: ExpiryClock
   readonly thresholds: (clusterId: string) => Thresholds
   readonly anomalies: () => Anomalies
   readonly notify: (incident: Incident, messages: readonly LocalizedMessage[]) => void
@@ -70,6 +70,10 @@ const NO_ALERT_PERSISTENCE: AlertPersistence = { open: () => [], save: () => tru
 /** Event kinds of changes that may cause an election. */
 const PLANNED_CHANGE_KINDS = ['operation-members-changed', 'operation-options-changed', 'operation-shards-changed']
 
+/** After this much observation, whatever is wrong with a cluster has at least a pending alert. */
+const JUDGED_AFTER_MS = 10_000
+const ABANDONED_MAX = 1_000
+
 export class Evaluator {
   readonly health: Health
   readonly incidents: Incidents
@@ -80,6 +84,10 @@ export class Evaluator {
   private readonly switchovers = new Map<string, SwitchoverTracker>()
   private readonly runs = new Map<string, RunProgress>()
   private readonly happenings = createTopic<Happening>()
+  /** Since when each cluster's state has been known, by the monotonic clock. */
+  private readonly knownSinceMs = new Map<string, number>()
+  /** The ids of the latest alerts that ended without a recovery. */
+  private abandoned: readonly string[] = []
   /** When observations were last evaluated for alerts. */
   private polledAtMs = 0
 
@@ -100,6 +108,7 @@ export class Evaluator {
       nowMs: ports.nowMs,
       isPaused: (clusterId) => ports.cluster(clusterId)?.paused ?? true,
       onTransition: (alert, transition) => {
+        if (alert.isNoLongerObserved) this.abandoned = [...this.abandoned.slice(1 - ABANDONED_MAX), alert.id]
         this.ports.recorder.event(alertEvent(alert, transition, ports.nowMs()))
         this.happenings.publish({ alert, transition })
       },
@@ -139,6 +148,25 @@ export class Evaluator {
     return this.polledAtMs > atMs || [...this.summaries.keys()].every((id) => this.ports.cluster(id)?.paused !== false)
   }
 
+  isJudged(clusterId: string): boolean {
+    const forMs = performance.now() - (this.knownSinceMs.get(clusterId) ?? Infinity)
+    return forMs >= JUDGED_AFTER_MS + this.ports.pollIntervalMs(clusterId)
+  }
+
+  wasAbandoned(alertId: string): boolean {
+    return this.abandoned.includes(alertId)
+  }
+
+  runOf(clusterId: string): Run | undefined {
+    return this.runs.get(clusterId)?.run
+  }
+
+  /** A planned change holds back alerts for some time, which must not depend on how the clock is set. */
+  onClockJump(byMs: number): void {
+    this.switchovers.clear()
+    for (const [id, each] of this.runs) this.runs.set(id, { ...each, changedAtMs: each.changedAtMs + byMs })
+  }
+
   private evaluate({ moment, observations, events, derivation }: ClusterUpdate): void {
     const { clusterId } = moment
     if (this.waking.isReconnecting(clusterId, moment.observations, this.ports.nowMs())) return
@@ -162,6 +190,8 @@ export class Evaluator {
     if (completed !== null && !isOperating) this.ports.recorder.event(switchoverEvent(completed, derivation))
     // While the console lags behind it has no new information, so no alert fires or resolves.
     if (derivation.state === 'behind') return
+    if (derivation.state === 'unknown') this.knownSinceMs.delete(clusterId)
+    else if (!this.knownSinceMs.has(clusterId)) this.knownSinceMs.set(clusterId, performance.now())
     const isChanging = isOperating || (lab !== null && isOperationInProgress(lab.operation))
     const isSuspended = isChanging || switchovers.phase === 'on-time' || this.ports.cluster(clusterId)?.paused !== false
     // They trigger nothing, so they bypass `event`.
@@ -236,15 +266,14 @@ export class Evaluator {
       this.health.forget(clusterId)
       this.incidents.forget(clusterId, this.ports.nowMs())
     }
-    for (const each of [this.summaries, this.switchovers, this.runs]) each.delete(clusterId)
+    for (const each of [this.summaries, this.switchovers, this.runs, this.knownSinceMs]) each.delete(clusterId)
   }
 
   /** Closes the open alerts and incidents of a cluster that was removed from the registry. Its history is retained. */
   private detach(clusterId: string): void {
     const atMs = this.ports.nowMs()
     this.batch(() => {
-      // An unregistered cluster counts as paused, which resolves its alerts.
-      this.health.observe(derive({ clusterId, atMs, expected: [], observations: [] }, atMs))
+      this.health.closeAll(clusterId)
       this.incidents.detach(clusterId, atMs)
       this.ports.recorder.event(
         consoleEvent(
@@ -299,7 +328,7 @@ export class Evaluator {
 
 /** Returns the event for an alert transition. It carries the alert's message, and its kind is the transition. */
 function alertEvent(
-  { clusterId, nodeId, severity, sentence }: AlertState,
+  { clusterId, nodeId, severity, sentence, isNoLongerObserved }: AlertState,
   transition: AlertTransition,
   atMs: number,
 ): NewEvent {
@@ -307,7 +336,7 @@ function alertEvent(
     atMs,
     clusterId,
     nodeId,
-    kind: transition,
+    kind: isNoLongerObserved ? 'alert-closed' : transition,
     severity: transition === 'alert-fired' ? severity : 'info',
     sentence,
   }

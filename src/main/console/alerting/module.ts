@@ -29,15 +29,18 @@ export class AlertingModule implements Module {
   readonly receivers: Receivers
   readonly badge: BadgePublisher
   readonly #modules: Modules
+  /** Before the start, and for a command, the clusters of the configuration file are missing but not removed. */
+  #knowsAllClusters = false
   #stops: readonly (() => void)[] = []
 
   constructor(modules: Modules) {
-    const { options, settings, ha, resources } = modules.platform
+    const { options, settings, ha, resources, clock } = modules.platform
     const { registry, live, recorder, describe, thresholds, pollIntervalMs } = modules.clusters
     this.#modules = modules
     this.notifier = new Notifier(options, settings.get)
+    const silences = resources.of(silenceResource)
     this.evaluator = new Evaluator({
-      nowMs: options.nowMs,
+      nowMs: clock.expiry(() => silences.all().map(({ untilMs }) => untilMs)),
       recorder,
       describe,
       thresholds,
@@ -53,6 +56,7 @@ export class AlertingModule implements Module {
       onPlanned: (clusterId) => live.markPlannedChange(clusterId),
       notify: (incident, messages) => this.notifier.notify(incident, messages, registry.get(incident.clusterId)?.name),
     })
+    clock.onJump(({ byMs }) => this.evaluator.onClockJump(byMs))
     this.health = this.evaluator.health
     const isOwn = (clusterId: string): boolean => describe(clusterId) !== undefined
     resources.control(ruleResource, ruleController(this.health.rules, resources.clusters, isOwn))
@@ -86,6 +90,13 @@ export class AlertingModule implements Module {
         ? ok(rules.value.filter(({ code }) => canFire(code, engines.attached(clusterId))))
         : rules
     }
+    const addSilence: Health['handlers']['silences.add'] = (...request) => {
+      const added = this.health.handlers['silences.add'](...request)
+      const warning = 'The silence cannot be saved. It is in force, but a restart ends it until the disk works again.'
+      return added.ok && this.#modules.platform.disk?.isUnsaved('silences.json')
+        ? ok({ ...added.value, warning })
+        : added
+    }
     return {
       ...this.health.handlers,
       ...this.incidents.handlers,
@@ -93,6 +104,7 @@ export class AlertingModule implements Module {
       ...this.receivers.handlers,
       ...reportHandlers({ options, recorder, incidents: this.incidents, describe, thresholds, engineMetrics }),
       'health.rules': applicableRules,
+      'silences.add': addSilence,
     }
   }
 
@@ -103,7 +115,9 @@ export class AlertingModule implements Module {
   start(): void {
     const { activeRecorder, registry } = this.#modules.clusters
     this.badge.refresh()
-    if (activeRecorder) this.evaluator.retainOnly([CONSOLE_ALERTS_ID, ...registry.list().map(({ id }) => id)])
+    this.#knowsAllClusters = !runsForCommand(this.#modules.platform.options.mode)
+    const clusters = [...registry.list(), ...(this.#knowsAllClusters ? [] : registry.known().declared)]
+    if (activeRecorder) this.evaluator.retainOnly([CONSOLE_ALERTS_ID, ...clusters.map(({ id }) => id)])
   }
 
   resume(): void {
@@ -152,6 +166,14 @@ export class AlertingModule implements Module {
       nowMs,
       mayRun,
       cluster: this.#modules.clusters.registry.get,
+      evidence: {
+        isJudged: (clusterId) => {
+          const cluster = this.#modules.clusters.registry.get(clusterId)
+          return cluster ? cluster.paused || this.evaluator.isJudged(clusterId) : this.#knowsAllClusters
+        },
+        wasAbandoned: (alertId) => this.evaluator.wasAbandoned(alertId),
+        unseenMembers: () => [],
+      },
       summaryOf: (clusterId) => this.evaluator.summaryOf(clusterId),
       incident: (id) => {
         const found = this.incidents.find(id)

@@ -134,5 +134,7 @@ export function checkFormat(directory: string): Result<number | null, 'newer-for
   // The content overrides the marker: a migration may have been interrupted, and releases of format 1 ignore it.
   if (has(LEGACY_RECORDS_FILE) || readObject(path.join(directory, CLUSTERS_FILE))?.['version'] === 1) return ok(1)
   if (marked === FORMAT) return ok(FORMAT)
-  return ok([...DOCUMENTS, HISTORY_FILE, 'sandboxes'].some(has) ? 2 : null)
+  // A first start on a full disk leaves an empty history, and no marker.
+  const hasHistory = has(HISTORY_FILE) && statSync(path.join(directory, HISTORY_FILE)).size > 0
+  return ok(hasHistory || [...DOCUMENTS, 'sandboxes'].some(has) ? 2 : null)
 }

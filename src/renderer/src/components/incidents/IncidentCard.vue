@@ -105,6 +105,8 @@ const counted = computed(() =>
 function noteOf({ alertId, atMs }: IncidentPart): string {
   if (alertId === undefined || atMs > (time.viewMs ?? Infinity)) return ''
   const alert = candidateAlerts.value.find(({ id }) => id === alertId)
+  if (!alert && props.incident.what.some(({ key }) => key === 'incident.detached'))
+    return t('incidents.alert.unobserved')
   if (!alert) return props.incident.dependents && !time.isLive ? '' : t('incidents.alert.resolved')
   const names = (props.alerts.some(({ id }) => id === alertId) ? alert.by : [])
     .map((id) => (id === CONSOLE ? t('incidents.console') : props.nameOf(id)))

@@ -42,6 +42,7 @@ export default {
       firing: 'firing',
       silenced: 'silenced',
       resolved: 'resolved',
+      unobserved: 'no longer observed',
       pending: 'pending',
       none: 'No rule has an active alert.',
       off: 'Disabled rules: {names}',

@@ -40,6 +40,7 @@ export default {
       firing: '触发中',
       silenced: '已静默',
       resolved: '已恢复',
+      unobserved: '不再观测',
       pending: '待触发',
       none: '没有规则产生告警。',
       off: '已禁用的规则：{names}',

@@ -110,6 +110,7 @@ export const KIND_GROUPS = {
     'alarm-cleared',
     'alert-fired',
     'alert-resolved',
+    'alert-closed',
     'alert-acknowledged',
     'alert-silenced',
     'alert-unsilenced',
@@ -135,6 +136,7 @@ export const KIND_GROUPS = {
     'console-started',
     'console-stopped',
     'console-gap',
+    'console-clock',
   ],
 } as const
 export type KindGroup = keyof typeof KIND_GROUPS

@@ -11,6 +11,7 @@ import { notificationText } from '../../../platform/messages'
 import { isEnabled } from '../../../platform/resources'
 import { deliver } from './deliver'
 import type { Delivery } from './delivery'
+import { mayContinue, type Evidence } from './endings'
 import type { Outgoing } from './entry'
 import {
   alertLetter,
@@ -22,6 +23,7 @@ import {
   type Wording,
 } from './message'
 import type { OutboxPolicy, OutboxPorts, Subject } from './outbox'
+import { asUnobserved } from './page'
 import { ALERTMANAGER, PACES } from './services'
 import { isDeclared, show, type Settings } from './settings'
 import { sentPageSchema, SharedRecord, type SentPage } from './shared-record'
@@ -51,6 +53,8 @@ export interface DispatcherPorts {
   readonly summaryOf: (clusterId: string) => LocalizedMessage | undefined
   /** Returns an incident, open or ended, or the one into which it was merged. */
   readonly incident: (id: string) => Incident | null
+  readonly clusters: { idOf(name: string): string | null }
+  readonly evidence: Evidence
   /** Whether a poll has been evaluated since this time, or there is nothing to poll. */
   readonly hasPolledSince: (atMs: number) => boolean
 }
@@ -111,6 +115,7 @@ export class Dispatcher {
       nowMs,
       policy: () => this.policyOf(current()),
       shared: () => (shared ??= this.sharedRecordOf(current())),
+      mayContinue: (letter) => this.mayContinue(letter),
       mergedInto: (id) => {
         const found = KIND_TRAITS[current().target.kind].gets === 'incidents' ? incident(id) : null
         return found?.untilMs === null && found.id !== id ? found.id : null
@@ -171,9 +176,31 @@ export class Dispatcher {
     })
   }
 
-  private mayBeOpen({ labels, keys = [] }: Letter): boolean {
+  /** Another server, which may have sent the page, may have another id for the cluster. */
+  private clusterIdOf({ labels: { cluster_id: id = '', cluster = '' }, keys }: Letter): string {
+    return keys === undefined || this.ports.cluster(id) ? id : (this.ports.clusters.idOf(cluster) ?? id)
+  }
+
+  private mayContinue(letter: Letter): boolean {
+    const clusterId = this.clusterIdOf(letter)
+    if (!this.ports.evidence.isJudged(clusterId)) return true
+    return [...this.alerts.values()].some((alert) => alert.clusterId === clusterId && mayContinue(letter, alert))
+  }
+
+  /** Its cluster was removed, its rule disabled, or it is no longer routed to this receiver. */
+  private endsUnobserved({ id, letter, resolvedAtMs }: Outgoing): boolean {
+    const [{ cluster, incident, evidence }, clusterId] = [this.ports, this.clusterIdOf(letter)]
+    if (resolvedAtMs === null || clusterId === CONSOLE_ALERTS_ID) return false
+    if (cluster(clusterId) === null || this.alerts.has(id) || this.incidents.has(id)) return true
+    return (incident(id)?.alertIds ?? [id]).some((each) => evidence.wasAbandoned(each))
+  }
+
+  private mayBeOpen(letter: Letter): boolean {
+    const [{ labels, keys = [] }, { evidence }, clusterId] = [letter, this.ports, this.clusterIdOf(letter)]
     return (
       !this.ports.hasPolledSince(0) ||
+      !evidence.isJudged(clusterId) ||
+      evidence.unseenMembers(clusterId).some((id) => keys.some((key) => key.includes(id))) ||
       [...this.alerts.values()].some((alert) => {
         const cluster = this.nameOf(alert.clusterId)
         return (
@@ -197,13 +224,18 @@ export class Dispatcher {
     outgoing: readonly Outgoing[],
     stop: AbortSignal,
   ): Promise<Delivery> {
-    const notifications = outgoing.map(({ id, letter, heard, resolvedAtMs }): Notification => {
+    const isTitled = KIND_TRAITS[target.kind].gets === 'incidents'
+    const describe = ({ id, letter, heard, resolvedAtMs }: Outgoing): Notification => {
       const incident = KIND_TRAITS[target.kind].gets === 'incidents' ? this.ports.incident(id) : null
       const link = this.linkTo(incident?.clusterId ?? letter.labels['cluster_id'] ?? '', incident?.id)
       if (incident === null) {
         // An escalation or a repetition has the current texts.
         const alert = heard === null ? undefined : this.alerts.get(id)
-        const { annotations } = alert ? alertLetter(alert, this.wordingOf(alert.clusterId, language)) : letter
+        const annotations = {
+          ...(alert ? alertLetter(alert, this.wordingOf(alert.clusterId, language)) : letter).annotations,
+        }
+        // The state of the cluster when the page was sent would contradict its end.
+        if (resolvedAtMs !== null && isTitled) delete annotations['situation']
         return { letter: { ...letter, annotations }, heard, resolvedAtMs, link }
       }
       // An incident is described as it stands now, so its end tells the outcome.
@@ -214,7 +246,10 @@ export class Dispatcher {
         resolvedAtMs: resolvedAtMs === null ? null : (incident.untilMs ?? resolvedAtMs),
         link,
       }
-    })
+    }
+    const notifications = outgoing.map((each) =>
+      this.endsUnobserved(each) ? asUnobserved(describe(each), language, isTitled) : describe(each),
+    )
     const to = outgoing[0]?.to
     return deliver({ ...this.ports, target: { ...target, ...(to && { to }) }, language, notifications }, stop)
   }

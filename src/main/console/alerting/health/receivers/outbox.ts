@@ -63,6 +63,8 @@ export interface OutboxPorts {
   readonly shared: () => SharedRecord | null
   /** Returns the open incident into which this one was merged, if there is one. */
   readonly mergedInto: (id: string) => string | null
+  /** Whether the cause of a page from before the start may last, although its alert or incident is unknown. */
+  readonly mayContinue?: (letter: Letter) => boolean
   readonly send: (outgoing: readonly Outgoing[], stop: AbortSignal) => Promise<Delivery>
   /** Returns a message that pages nobody, to see whether a failure is over. Null if the repeats show that. */
   readonly probe?: (failure: { readonly atMs: number }) => readonly Outgoing[] | null
@@ -78,6 +80,8 @@ export class Outbox {
   private readonly remainders = new Remainders()
   private readonly ports: OutboxPorts
   private readonly entries: Map<string, Entry>
+  /** The open pages from before the start whose alert or incident has not turned up, as after a loss of history. */
+  private readonly orphans: Set<Entry>
   private readonly stop = new AbortController()
   private retry: NodeJS.Timeout | undefined
   private isSending = false
@@ -100,6 +104,7 @@ export class Outbox {
     this.isDown = failure !== null
     this.ports = ports
     this.entries = new Map(stored.map((each) => [each.id, toEntry(structuredClone(each))]))
+    this.orphans = new Set([...this.entries.values()].filter(({ resolvedAtMs }) => resolvedAtMs === null))
   }
 
   toStored(): StoredEntry[] {
@@ -131,8 +136,10 @@ export class Outbox {
     const ids = new Set(open.map(({ id }) => id))
     /** The incidents for which the entry of one of their parts stands. */
     const covered = new Set<string>()
+    for (const entry of this.orphans)
+      if (ids.has(entry.id) || this.ports.mergedInto(entry.id)) this.orphans.delete(entry)
     for (const entry of this.entries.values()) {
-      if (ids.has(entry.id) || entry.resolvedAtMs !== null) continue
+      if (ids.has(entry.id) || entry.resolvedAtMs !== null || this.orphans.has(entry)) continue
       const parentId = this.ports.mergedInto(entry.id)
       if (parentId === null) entry.resolvedAtMs = this.ports.nowMs()
       else if (entry.heard !== null || !entry.isQuiet) covered.add(parentId)
@@ -140,7 +147,7 @@ export class Outbox {
     const { isDisabled } = this.ports.policy()
     this.isFull = false
     for (const subject of open) {
-      const entry = this.entries.get(subject.id)
+      const entry = this.entries.get(subject.id) ?? this.adoptOrphan(subject)
       if (entry !== undefined) update(entry, subject)
       else if (!isDisabled && subject.state === 'firing' && !covered.has(subject.id) && this.makeRoom())
         this.add(subject)
@@ -150,6 +157,9 @@ export class Outbox {
 
   /** Sends what is due, unless a retry is awaited. Call it each second, and when another server's state changes. */
   advance(): void {
+    for (const entry of this.orphans)
+      if (this.ports.mayContinue?.(entry.letter) !== true && this.orphans.delete(entry))
+        entry.resolvedAtMs = this.ports.nowMs()
     if (!this.isSending) this.ports.shared()?.reconcile(this.entries)
     if (this.ports.policy().isDisabled) return this.dropBacklog()
     if (this.retry !== undefined) return
@@ -216,6 +226,18 @@ export class Outbox {
   close(): void {
     clearTimeout(this.retry)
     this.stop.abort()
+  }
+
+  /** The same cause under a new id continues its page. */
+  private adoptOrphan({ id, state, letter }: Subject): Entry | undefined {
+    if (this.orphans.size === 0 || state === 'idle') return undefined
+    const { fingerprint } = letter()
+    const entry = [...this.orphans].find((each) => each.letter.fingerprint === fingerprint)
+    if (entry === undefined) return undefined
+    this.orphans.delete(entry)
+    this.entries.delete(entry.id)
+    this.entries.set(id, Object.assign(entry, { id }))
+    return entry
   }
 
   private add({ id, letter: write, keys }: Subject): void {

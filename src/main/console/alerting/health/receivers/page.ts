@@ -20,6 +20,7 @@ const WORDS = {
     warning: 'Warning',
     info: 'Info',
     resolved: 'Resolved',
+    unobserved: 'No longer observed',
     since: 'Seen by Quorate at {start}.',
     until: 'Seen by Quorate from {start} to {end}.',
     open: 'Open in Quorate',
@@ -29,6 +30,7 @@ const WORDS = {
     warning: '警告',
     info: '提示',
     resolved: '已恢复',
+    unobserved: '不再观测',
     since: 'Quorate 发现于 {start}。',
     until: 'Quorate 发现于 {start}，结束于 {end}。',
     open: '在 Quorate 中打开',
@@ -45,9 +47,17 @@ function clip(text: string, bytesMax: number): string {
 
 const utc = (atMs: number): string => `${new Date(atMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`
 
+/** Marks the end of a page as no recovery. `isTitled`: the message gets a title of its own, which then says so. */
+export function asUnobserved(notification: Notification, language: ReportLanguage, isTitled: boolean): Notification {
+  const { summary = '', situation: _situation, ...others } = notification.letter.annotations
+  const prefix = isTitled ? '' : `[${WORDS[language].unobserved}] `
+  const annotations = { ...others, summary: prefix + summary, outcome: 'no-longer-observed' }
+  return { ...notification, letter: { ...notification.letter, annotations } }
+}
+
 export function toPage({ letter, resolvedAtMs, link }: Notification, language: ReportLanguage): Page {
   const words = WORDS[language]
-  const { summary = '', details, situation, description } = letter.annotations
+  const { summary = '', details, situation, description, outcome } = letter.annotations
   const status = resolvedAtMs === null ? severityOf(letter) : 'resolved'
   const span = (resolvedAtMs === null ? words.since : words.until.replace('{end}', utc(resolvedAtMs))).replace(
     '{start}',
@@ -57,7 +67,12 @@ export function toPage({ letter, resolvedAtMs, link }: Notification, language: R
     key: `quorate-${letter.fingerprint}`,
     startsAtMs: letter.startsAtMs,
     status,
-    title: clip(oneLine(`[${words[status]}] ${letter.labels['cluster'] ?? ''}: ${summary}`), BYTES_MAX.title),
+    title: clip(
+      oneLine(
+        `[${words[outcome === undefined ? status : 'unobserved']}] ${letter.labels['cluster'] ?? ''}: ${summary}`,
+      ),
+      BYTES_MAX.title,
+    ),
     lines: [details, situation, resolvedAtMs === null ? description : '', span].flatMap((line) =>
       line ? [clip(oneLine(line), BYTES_MAX.line)] : [],
     ),

@@ -74,6 +74,7 @@ export function receiversOf(change: Partial<ReceiversPorts> = {}, files = new Ma
     nowMs: () => 9_000,
     cluster: (id) => (CLUSTER_NAMES[id] === undefined ? null : { name: CLUSTER_NAMES[id], isDeclared: true }),
     incident: (id) => incidents.get(incidents.get(id)?.partOf ?? id) ?? null,
+    evidence: { isJudged: () => true, wasAbandoned: () => false, unseenMembers: () => [] },
     hasPolledSince: () => true,
     mayRun: () => Promise.resolve(false),
     onFailure: (_receiver, reason) => failures.push(reason),

@@ -34,7 +34,7 @@ interface ActiveReceiver {
   reported: readonly [reason: string, severity: FaultSeverity] | null
 }
 
-export interface ReceiversPorts extends DispatcherPorts, Omit<ControllerPorts, 'cluster'> {
+export interface ReceiversPorts extends DispatcherPorts, Omit<ControllerPorts, 'cluster' | 'clusters'> {
   readonly collections: Pick<Resources, 'of'>
   /** Called when a receiver starts to fail or fails for a different reason, and with null when it recovers. */
   readonly onFailure: (receiver: Pick<Receiver, 'id' | 'name'>, reason: string | null, severity?: FaultSeverity) => void
