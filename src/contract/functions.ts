@@ -67,6 +67,7 @@ const newFunctionSchema = v.object({
   operations: v.exactOptional(v.pipe(v.array(codeSchema), v.minLength(1), v.maxLength(32))),
   /** Whether the failure of a step stops or fails its operation. Default: `stop`. */
   onFailure: v.exactOptional(v.picklist(FAILURE_POLICIES)),
+  skipSandbox: v.exactOptional(v.boolean()),
   newestOnly: v.exactOptional(v.boolean()),
   command: commandSchema,
   host: v.exactOptional(hostName),
@@ -185,6 +186,7 @@ export interface FunctionInfo extends FunctionLimits {
   readonly operations: readonly string[] | null
   readonly onFailure: (typeof FAILURE_POLICIES)[number]
   readonly newestOnly: boolean
+  readonly skipSandbox?: true
   readonly command: readonly string[]
   readonly host: string | null
   /** The names of its variables and secrets. */

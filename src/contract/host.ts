@@ -41,7 +41,7 @@ export type ToHost =
       readonly id: number
       readonly line: string
       readonly host?: string | undefined
-      readonly purpose?: 'function' | undefined
+      readonly purpose?: 'function' | 'secret' | undefined
     }
   | ({ readonly kind: 'badge' } & Badge)
   | ({ readonly kind: 'appearance' } & Appearance)

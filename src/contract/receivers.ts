@@ -156,6 +156,8 @@ export type Service = v.InferOutput<typeof serviceSchema>
 export const commandTargetSchema = v.object({ kind: marked(v.literal('command'), 'audited'), command: commandSchema })
 
 export const routeFields = {
+  /** Leaves out the sandboxes, unless it names its clusters. */
+  skipSandbox: v.exactOptional(marked(v.boolean(), 'audited')),
   /** The lowest severity that is sent. Default: all. */
   severity: v.exactOptional(marked(v.picklist(SEVERITIES), 'audited')),
   /** Default: English. */
@@ -193,6 +195,7 @@ export interface Receiver {
   readonly destination: string
   readonly target: TargetOutline
   readonly severity: Severity
+  readonly skipSandbox?: true
   readonly language: ReportLanguage
   readonly isDeclared: boolean
   /** False: it is sent nothing. */

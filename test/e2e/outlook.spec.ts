@@ -17,7 +17,7 @@ test('a database that fills is forecast with a range', { tag: '@variant' }, asyn
     await goTo(page, 'Readiness')
     const line = page
       .getByRole('region', { name: 'Findings' })
-      .getByRole('button', { name: /storage quota:? in about .* \(between/ })
+      .getByRole('button', { name: /storage quota in about .* \(between/ })
     await line.press('Enter', { timeout: 60_000 })
     await expect(line).toHaveAttribute('aria-expanded', 'true')
     await expect(page.getByText('Earliest', { exact: true })).toBeVisible()

@@ -199,7 +199,7 @@ export function desktopProxy(desktop: Desktop): (url: string) => Promise<string>
 /** Returns a function that prompts in a native dialog, which no page can control. A timeout counts as refusal. */
 export function desktopConsent(
   desktop: Desktop,
-): (line: string, host?: string, purpose?: 'function') => Promise<boolean> {
+): (line: string, host?: string, purpose?: 'function' | 'secret') => Promise<boolean> {
   const request = createRequester(desktop, ['consent'], RECEIVER_LIMITS.consentTimeoutMs)
   return (line, host, purpose) =>
     request((id) => ({ kind: 'may-run', id, line, host, purpose })).then(

@@ -265,12 +265,16 @@ export class Desktop {
     else app.quit()
   }
 
-  async #confirmCommand(line: string, host?: string, purpose?: 'function'): Promise<boolean> {
+  async #confirmCommand(line: string, host?: string, purpose?: 'function' | 'secret'): Promise<boolean> {
     const { mayRun, mayRunDetail, mayRunOnHost, mayRunOnHostDetail, refuse, allow } = this.#messages
     const response = await this.#ask({
       type: 'warning',
       message: purpose === 'function' ? this.#messages.mayAddFunction : host === undefined ? mayRun : mayRunOnHost,
       detail: `${line}\n\n${host === undefined ? mayRunDetail : mayRunOnHostDetail}`,
+      ...(purpose === 'secret' && {
+        message: this.#messages.mayReadSecret,
+        detail: `${line}\n\n${this.#messages.mayReadSecretDetail}`,
+      }),
       buttons: [refuse, allow],
       cancelId: 0,
     })

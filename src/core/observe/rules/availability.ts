@@ -4,6 +4,7 @@ import { pendingTimes, type SharedRule } from './rule'
 export const AVAILABILITY_RULES = [
   {
     code: 'quorum-lost',
+    severity: 'critical',
     pendingForMs: 1_000,
     resolveAfterMs: 2_000,
     notify: true,
@@ -54,6 +55,7 @@ export const AVAILABILITY_RULES = [
   },
   {
     code: 'no-leader',
+    severity: 'critical',
     pendingForMs: 2_000,
     resolveAfterMs: 2_000,
     notify: true,
@@ -104,6 +106,7 @@ export const AVAILABILITY_RULES = [
   },
   {
     code: 'members-disagree',
+    severity: 'varies',
     pendingForMs: 3_000,
     resolveAfterMs: 3_000,
     notify: true,
@@ -143,6 +146,7 @@ export const AVAILABILITY_RULES = [
   },
   {
     code: 'two-primaries',
+    severity: 'critical',
     pendingForMs: 3_000,
     resolveAfterMs: 3_000,
     notify: true,
@@ -180,6 +184,7 @@ export const AVAILABILITY_RULES = [
   },
   {
     code: 'primary-unconfirmed',
+    severity: 'critical',
     pendingForMs: 3_000,
     resolveAfterMs: 1_000,
     notify: true,
@@ -290,6 +295,7 @@ export const AVAILABILITY_RULES = [
   },
   {
     code: 'not-observed',
+    severity: 'varies',
     pendingForMs: 2_000,
     resolveAfterMs: 3_000,
     notify: true,

@@ -43,6 +43,7 @@ export const CAPACITY_RULES = [
   },
   {
     code: 'quota',
+    severity: 'varies',
     pendingForMs: 0,
     resolveAfterMs: 5_000,
     notify: true,
@@ -152,6 +153,7 @@ export const CAPACITY_RULES = [
   },
   {
     code: 'certificate-expiry',
+    severity: 'varies',
     pendingForMs: 0,
     resolveAfterMs: 5_000,
     notify: true,

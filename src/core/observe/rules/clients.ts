@@ -4,6 +4,7 @@ import type { SharedRule } from './rule'
 export const CLIENT_RULES = [
   {
     code: 'canary-refused',
+    severity: 'critical',
     pendingForMs: 1_000,
     resolveAfterMs: 3_000,
     notify: true,
@@ -60,6 +61,7 @@ export const CLIENT_RULES = [
   },
   {
     code: 'operation-unfinished',
+    severity: 'varies',
     pendingForMs: 2_000,
     resolveAfterMs: 3_000,
     notify: true,
@@ -90,6 +92,7 @@ export const CLIENT_RULES = [
   },
   {
     code: 'route-down',
+    severity: 'critical',
     pendingForMs: 2_000,
     resolveAfterMs: 3_000,
     notify: true,
@@ -125,6 +128,7 @@ export const CLIENT_RULES = [
   },
   {
     code: 'dependency-down',
+    severity: 'varies',
     pendingForMs: 2_000,
     resolveAfterMs: 2_000,
     notify: true,

@@ -93,6 +93,7 @@ export const DEGRADATION_RULES = [
   },
   {
     code: 'engine-alarm',
+    severity: 'varies',
     pendingForMs: 0,
     resolveAfterMs: 5_000,
     notify: true,
@@ -142,6 +143,7 @@ export const DEGRADATION_RULES = [
   },
   {
     code: 'misbehaviour',
+    severity: 'critical',
     pendingForMs: 0,
     resolveAfterMs: 5_000,
     notify: true,

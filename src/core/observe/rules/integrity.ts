@@ -4,6 +4,7 @@ import type { SharedRule } from './rule'
 export const INTEGRITY_RULES = [
   {
     code: 'data-lost',
+    severity: 'critical',
     pendingForMs: 0,
     resolveAfterMs: 5_000,
     notify: true,
@@ -44,6 +45,7 @@ export const INTEGRITY_RULES = [
   },
   {
     code: 'other-cluster',
+    severity: 'critical',
     pendingForMs: 2_000,
     resolveAfterMs: 3_000,
     notify: true,
@@ -72,6 +74,7 @@ export const INTEGRITY_RULES = [
   },
   {
     code: 'member-damaged',
+    severity: 'critical',
     pendingForMs: 0,
     resolveAfterMs: 3_000,
     notify: true,

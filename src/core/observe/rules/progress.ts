@@ -4,6 +4,7 @@ import type { SharedRule } from './rule'
 export const PROGRESS_RULES = [
   {
     code: 'writes-stalled',
+    severity: 'varies',
     pendingForMs: 0,
     resolveAfterMs: 5_000,
     notify: true,
@@ -31,6 +32,7 @@ export const PROGRESS_RULES = [
   },
   {
     code: 'writes-failing',
+    severity: 'varies',
     pendingForMs: 0,
     resolveAfterMs: 5_000,
     notify: true,
@@ -69,6 +71,7 @@ export const PROGRESS_RULES = [
   },
   {
     code: 'writes-waiting',
+    severity: 'varies',
     pendingForMs: 2_000,
     resolveAfterMs: 10_000,
     notify: true,
@@ -113,6 +116,7 @@ export const PROGRESS_RULES = [
   },
   {
     code: 'connections-rejected',
+    severity: 'varies',
     pendingForMs: 2_000,
     resolveAfterMs: 10_000,
     notify: true,
@@ -176,6 +180,7 @@ export const PROGRESS_RULES = [
   },
   {
     code: 'member-diverged',
+    severity: 'critical',
     pendingForMs: 5_000,
     resolveAfterMs: 10_000,
     notify: true,

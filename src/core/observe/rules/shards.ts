@@ -4,6 +4,7 @@ import type { SharedRule } from './rule'
 export const SHARD_RULES = [
   {
     code: 'transaction-in-doubt',
+    severity: 'varies',
     pendingForMs: 1_000,
     resolveAfterMs: 2_000,
     notify: true,
@@ -74,6 +75,7 @@ export const SHARD_RULES = [
   },
   {
     code: 'move-taken-back',
+    severity: 'info',
     pendingForMs: 0,
     resolveAfterMs: 2_000,
     notify: true,
@@ -96,6 +98,7 @@ export const SHARD_RULES = [
   },
   {
     code: 'group-over-bound',
+    severity: 'info',
     pendingForMs: 5_000,
     resolveAfterMs: 2_000,
     notify: false,

@@ -174,6 +174,7 @@ export class AlertingModule implements Module {
         wasAbandoned: (alertId) => this.evaluator.wasAbandoned(alertId),
         unseenMembers: () => [],
       },
+      isSandbox: (clusterId) => this.#modules.managed.isSandbox(clusterId),
       summaryOf: (clusterId) => this.evaluator.summaryOf(clusterId),
       incident: (id) => {
         const found = this.incidents.find(id)

@@ -15,6 +15,7 @@ export interface DefinitionsPorts {
   readonly stored: FunctionsFile
   readonly config: () => { readonly file: string; readonly functionSettings?: FunctionSettings } | undefined
   readonly cluster: (clusterId: string) => { readonly name: string } | null
+  readonly isSandbox?: (clusterId: string) => boolean
 }
 
 const DEFAULT_SETTINGS: FunctionSettings = { concurrency: FUNCTION_LIMITS.overall.default, prices: null }
@@ -68,7 +69,11 @@ export class Definitions {
   /** An event of no cluster is only for the functions of all clusters. */
   covers(definition: Definition, clusterId: string | null): boolean {
     const { clusters } = definition
-    if (clusters === undefined) return clusterIdsOf(definition)?.includes(clusterId ?? '') ?? true
+    if (clusters === undefined)
+      return (
+        clusterIdsOf(definition)?.includes(clusterId ?? '') ??
+        !(definition.skipSandbox && this.#ports.isSandbox?.(clusterId ?? ''))
+      )
     const name = this.#ports.cluster(clusterId ?? '')?.name
     return name !== undefined && clusters.some((each) => isSameName(each, name))
   }

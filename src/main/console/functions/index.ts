@@ -205,6 +205,7 @@ export class Functions {
         operations,
         onFailure: each.onFailure ?? 'stop',
         newestOnly: each.newestOnly === true,
+        ...(each.skipSandbox && { skipSandbox: true as const }),
         command,
         host,
         variables: Object.keys(each.env ?? {}),

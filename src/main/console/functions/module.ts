@@ -35,6 +35,7 @@ export class FunctionsModule implements Module {
       runsForCommand: runsForCommand(options.mode),
       clusters: () => registry.list(),
       cluster: registry.get,
+      isSandbox: (clusterId) => modules.managed.isSandbox(clusterId),
       detached: registry.former,
       onSetAside: (file) => notices.raise('functions-set-aside', 'warning', 'notice.file-set-aside', { file }),
     })

@@ -156,6 +156,10 @@ const entrySchema = (source: Source) =>
       ),
       "A cron schedule, in the server's time zone.",
     ),
+    skipSandbox: optional(
+      marked(v.boolean(), 'audited'),
+      'Leaves out the managed clusters on this machine, unless `clusters` names them.',
+    ),
     clusters: optional(
       v.pipe(v.array(clusterReference(source)), v.minLength(1, 'Name a cluster, or leave this out for all.')),
       'Only the events of these clusters.',

@@ -53,7 +53,8 @@ describe('published addresses', () => {
       name,
       `/${name}`,
     ]),
-    ...[...PAGES, 'credentials'].map((name) => [`/clusters/c/${name}`, name, `/clusters/c/${name}`]),
+    ['/clusters/eu~c/credentials', 'credentials', '/clusters/eu~c/credentials'],
+    ...PAGES.map((name) => [`/clusters/c/${name}`, name, `/clusters/c/${name}`]),
   ])('%s opens %s with its query', async (address, name, path) =>
     expect(await open(`${address}${QUERY}`)).toMatchObject({
       name,

@@ -32,6 +32,7 @@ export const clusterResource = defineResource<ClusterSpec, ClusterEntry>({
   columns: ['address', 'via', 'group', 'mode', 'critical'],
   access: { read: 'read', write: 'admin', scope: 'cluster' },
   canDisable: false,
+  asksForSecretFiles: true,
   removal: { done: 'Detached', help: 'detach a cluster; it keeps running, and its history is retained' },
   approval: (changes) => changes === null || ['critical', 'approval'].some((key) => key in changes && !changes[key]),
   relatedKeys: (changed) => [

@@ -34,13 +34,18 @@ export function itemAt({ forecast: made, ...prediction }: Prediction, nowMs: num
       : made
   const { kind, name, slot } = prediction
   const parameters = { name, ...(slot !== null && { slot }), ...whenOf(forecast, nowMs) }
-  return { ...prediction, forecast, sentence: { key: `outlook.${kind}`, parameters } }
+  const key =
+    forecast.kind === 'expected' && kind !== 'certificate'
+      ? (`outlook.${kind}.expected` as const)
+      : (`outlook.${kind}` as const)
+  return { ...prediction, forecast, sentence: { key, parameters } }
 }
 
 /** When the item needs attention; Infinity if it does not. A replica that does not catch up needs it now. */
 export function dueAtMs({ kind, forecast }: Prediction, nowMs: number): number {
   if (forecast.kind === 'reached') return kind === 'catches-up' ? Infinity : nowMs
   if (forecast.kind !== 'expected') return forecast.kind === 'not-in-sight' && kind === 'catches-up' ? nowMs : Infinity
+  if (forecast.latestMs === null) return Infinity
   return kind === 'certificate' && forecast.atMs > nowMs + CERTIFICATE_AHEAD_MS ? Infinity : forecast.atMs
 }
 
@@ -51,6 +56,8 @@ export function dueAtMs({ kind, forecast }: Prediction, nowMs: number): number {
 export function issueOf(prediction: Prediction, days: number, wasRaised: boolean, nowMs: number): HealthIssue | null {
   const { clusterId, key, kind, nodeId, name, forecast, sentence } = itemAt(prediction, nowMs)
   if (kind === 'certificate' || kind === 'catches-up' || forecast.kind !== 'expected') return null
+  // A range that includes "never" is no reason to alert.
+  if (forecast.latestMs === null && !wasRaised) return null
   if ((wasRaised ? forecast.earliestMs : forecast.atMs) - nowMs > days * UNIT_MS.d) return null
   return {
     key: `runs-out:${key}`,

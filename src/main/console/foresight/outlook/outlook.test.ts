@@ -91,9 +91,9 @@ it('lists every kind of limit, soonest first', async () => {
     }),
   )
   expect(await list()).toEqual([
-    'n1 reaches its memory limit: in about 5 h (between 4 h and 7 h).',
-    'The slot reports on n1 reaches its limit of retained WAL: in about 10 h (between 7 h and 14 h).',
-    'The disk of db1 is full: in about 30 h (between 18 h and 43 h).',
+    'n1 may reach its memory limit in about 5 h (between 4 h and 7 h).',
+    'The slot reports on n1 may reach its limit of retained WAL in about 10 h (between 7 h and 14 h).',
+    'The disk of db1 may fill in about 30 h (between 18 h and 43 h).',
     'The certificate of n1 expires: in 29 d.',
   ])
 })
@@ -127,11 +127,11 @@ it('forecasts neither a cache that evicts nor a certificate without expiry', asy
 })
 
 it.each<[string, Curve, RegExp[]]>([
-  ['shrinks', (hours) => (hours < 8 ? 0 : 1e9 * (13.5 - hours)), [/^n2 catches up: in about 3 h/]],
+  ['shrinks', (hours) => (hours < 8 ? 0 : 1e9 * (13.5 - hours)), [/^n2 may catch up in about 3 h/]],
   [
     'grows',
     (hours) => Math.max(0, 1e9 * (hours - 5)),
-    [/^n2 catches up: not within/, /^n2 lags by more .* in about 4 h/],
+    [/^n2 catches up: not within/, /^n2 may lag by more .* in about 4 h/],
   ],
   ['is small', () => 1_000, []],
 ])('forecasts a lag that %s', async (_, curve, sentences) => {

@@ -181,22 +181,17 @@ export function attachedTimeoutAdvice(
         )
       : currentMs !== null
         ? verdictText(currentMs, advisedMs, verdict === 'fine')
-        : verdict === 'change'
-          ? text(
-              `Set the election timeout to ${advised}: the default of ${usual} is too short. Quorate does not read the value in force.`,
-              `建议将选举超时设为 ${advised}：默认的 ${usual} 太短。Quorate 不读取当前生效的值。`,
-            )
-          : text(
-              `The default election timeout of ${usual} is fine${advisedMs < defaultMs ? `, and ${advised} would be enough` : ''}. Quorate does not read the value in force.`,
-              `默认的 ${usual} 选举超时是合适的${advisedMs < defaultMs ? `，${advised} 也已足够` : ''}。Quorate 不读取当前生效的值。`,
-            )
+        : text(
+            `Quorate cannot read the election timeout in force. Check that it is at least ${advised}; the default is ${usual}.`,
+            `Quorate 无法读取当前生效的选举超时。请确认它不低于 ${advised}；默认值为 ${usual}。`,
+          )
   const distance = text(
     `Judging by the console's own round trips, those between members take ${ms(low.typicalMs)} to ${ms(high.typicalMs)}.`,
     `根据控制台自身的往返时间推算，成员之间的往返时间在 ${ms(low.typicalMs)} 到 ${ms(high.typicalMs)} 之间。`,
   )
   return {
     ...cited,
-    verdict,
+    verdict: currentMs === null ? 'unknown' : verdict,
     text: joined(summary, distance, flushText(flushes)),
     timeout: { currentMs, advisedMs },
     settings: guidance.settings(advisedMs),

@@ -74,9 +74,10 @@ it('judges an attached cluster only as far as the round trips of the console all
       IDS,
       new Measurements(IDS.map((id, at) => series('rtt-ms', id, roundTripsMs[at] ?? 0))),
     )
-  expect(advise([2, 2, 2])).toMatchObject({ verdict: 'fine', settings: ['timeout=1000'] })
+  expect(advise([2, 2, 2])).toMatchObject({ verdict: 'unknown', settings: ['timeout=1000'] })
   expect(advise([200, 200, 200])).toMatchObject({ verdict: 'unknown', settings: ['timeout=3600'] })
-  expect(advise([2, 2, 200])).toMatchObject({ verdict: 'change', settings: ['timeout=1900'] })
+  expect(advise([2, 2, 200])).toMatchObject({ verdict: 'unknown', settings: ['timeout=1900'] })
+  expect(advise([2, 2, 200], 1_000)).toMatchObject({ verdict: 'change', settings: ['timeout=1900'] })
   expect(advise([2, 2, 200], 5_000)).toMatchObject({ verdict: 'fine', settings: ['timeout=5000'] })
 })
 

@@ -18,6 +18,7 @@ export interface CallsPorts {
   readonly resources: Resources
   readonly guard: Guard
   readonly secrets: SecretStore
+  readonly mayRun?: ((lines: string, host: undefined, purpose: 'secret') => Promise<boolean>) | undefined
 }
 
 type Change = InputOf<(typeof resourcesContract)['resources.change']>
@@ -102,7 +103,10 @@ export class ResourceCalls {
   }
 
   async #put(edit: Edit<unknown>, previous: object | undefined, keepsSecrets: boolean): Promise<Result<SavedResource>> {
-    const parsed = await edit.parse(this.#context.caller, keepsSecrets, this.#ports.secrets)
+    const { mayRun, secrets } = this.#ports
+    const mayRead =
+      this.#resource.asksForSecretFiles && mayRun && ((lines: string) => mayRun(lines, undefined, 'secret'))
+    const parsed = await edit.parse(this.#context.caller, keepsSecrets, secrets, mayRead)
     if (!parsed.ok) return parsed
     const saved = await this.#controller.put(parsed.value, previous, { ...this.#context, changes: edit.changes })
     if (!saved.ok) return saved

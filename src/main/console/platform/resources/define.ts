@@ -85,6 +85,8 @@ export interface Resource<Parsed = unknown, Entry extends object = object> exten
   }
   /** Its schema then has `enabledKey`. */
   readonly canDisable: boolean
+  /** With the user's consent, the desktop window may name the file of a secret. The prompt shows its addresses. */
+  readonly asksForSecretFiles?: true
   /** The words for `remove`, if it does not delete the entry. `done` is a verb in the past tense. */
   readonly removal?: { readonly done: string; readonly help: string }
   /** A change starts or stops processes, which the console of a single command otherwise never does. */

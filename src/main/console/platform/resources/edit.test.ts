@@ -24,6 +24,18 @@ async function edit(before, patch, { keeps = false, ...caller } = {}) {
   return parsed.ok ? parsed.value : parsed.error.code
 }
 
+it.each([
+  ['window', true, 'invalid-input', ['url a\npasswordFile /no/such/file']],
+  ['window', false, 'forbidden', ['url a\npasswordFile /no/such/file']],
+  ['api', true, 'forbidden', []],
+])('a password file from the %s, with consent %s, ends as %s', async (channel, isGiven, code, prompts) => {
+  const asked = []
+  const mayRead = (lines) => Promise.resolve(asked.push(lines) && isGiven)
+  const change = new Edit(schema, { url: 'a' }, { passwordFile: '/no/such/file' })
+  expect(await change.parse({ access: 'admin', channel }, false, {}, mayRead)).toMatchObject({ error: { code } })
+  expect(asked).toEqual(prompts)
+})
+
 describe('a stored secret', () => {
   it.each([{ note: 'x' }, { url: 'a', password: STORED, script: '/run' }, { second: { url: 'c' } }])(
     'stays through %j',

@@ -2,6 +2,7 @@
 import type * as v from 'valibot'
 import { fieldsOf, type Field } from '../../../../contract/marks'
 import type { SecretStore } from '../../../../contract/ports'
+import { commandLine } from '../../../../contract/receivers'
 import { STORED, type Spec } from '../../../../contract/resources'
 import { fail, ok, type Result } from '../../../../core/base'
 import type { Caller } from '../../../../wire/handlers'
@@ -10,6 +11,10 @@ import { isPlainKey } from '../../../config/keys'
 import type { Resource } from './define'
 import { difference, KeptSecret, masked, patched, replaceKeys, valueAt } from './spec'
 
+type MayRead = (lines: string) => Promise<boolean>
+
+/** A longer prompt could hide a line below the screen. */
+const PROMPT_CHARACTERS_MAX = 1_000
 const MISTAKES_MAX = 10
 
 const labelOf = (path: readonly (string | number)[]): string =>
@@ -50,9 +55,8 @@ export class Edit<Parsed> {
   }
 
   /** No file is read and no secret is unsealed for a caller that may not make the change. */
-  async parse(caller: Caller, keepsSecrets: boolean, secrets: SecretStore): Promise<Result<Parsed>> {
-    const spec =
-      this.#localRefusal(caller) ?? this.#moveRefusal(caller, keepsSecrets) ?? (await this.#unsealed(secrets))
+  async parse(caller: Caller, keepsSecrets: boolean, secrets: SecretStore, mayRead?: MayRead): Promise<Result<Parsed>> {
+    const spec = (await this.#refusal(caller, keepsSecrets, mayRead)) ?? (await this.#unsealed(secrets))
     if (!spec.ok) return spec
     const { output, findings } = parseKeys(this.#schema, spec.value)
     if (output !== undefined) return ok(output)
@@ -60,6 +64,21 @@ export class Edit<Parsed> {
       .slice(0, MISTAKES_MAX)
       .map(({ path, message, hidesKey }) => (path.length === 0 || hidesKey ? message : `${labelOf(path)}: ${message}`))
     return fail('invalid-input', lines.join('\n'), 'Correct that, and try again. Nothing was saved.')
+  }
+
+  /** A page may be hostile, so the window names a secret's file only past a native prompt with files and addresses. */
+  async #refusal(caller: Caller, keepsSecrets: boolean, mayRead?: MayRead): Promise<Result<never> | null> {
+    const refusal = this.#localRefusal(caller) ?? this.#moveRefusal(caller, keepsSecrets)
+    if (refusal?.ok !== false || refusal.error.code !== 'forbidden' || caller.channel !== 'window' || !mayRead)
+      return refusal
+    const lines = fieldsOf(this.#schema, this.#after)
+      .filter(({ marks }) => marks.includes('address') || (marks.includes('secret') && marks.includes('local')))
+      .map(({ path, value }) => commandLine([labelOf(path), path.at(-1) === 'ca' ? 'PEM' : String(value)]))
+    if (lines.join().length > PROMPT_CHARACTERS_MAX || /[\p{C}\p{Zl}\p{Zp}]/u.test(lines.join())) return refusal
+    return (
+      this.#moveRefusal({ ...caller, channel: 'terminal' }, keepsSecrets) ??
+      ((await mayRead(lines.join('\n'))) ? null : refusal)
+    )
   }
 
   /** The desktop window may choose a file, but only a terminal may make the console read a secret. */

@@ -3,7 +3,7 @@
  * Window-wide banners: lost console connection, history playback, unfinished runs, the console's notices and uncaught
  * errors.
  */
-import { computed } from 'vue'
+import { computed, defineAsyncComponent } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { History } from 'lucide-vue-next'
 import { fullNameOf } from '../../../../contract/sites'
@@ -53,6 +53,15 @@ const viewing = computed(() =>
   t('shell.past.viewing', { time: format.value.when(time.atMs), age: format.value.span(time.nowMs - time.atMs) }),
 )
 const clusters = useClusters()
+const MissingPasswords = defineAsyncComponent(() => import('./MissingPasswords.vue'))
+const mayLackPasswords = computed(
+  () =>
+    connection.state === 'connected' &&
+    system.status?.secretStore === 'memory-only' &&
+    access.isLoaded &&
+    access.canAll('admin') &&
+    clusters.own.some(({ isManaged, isDeclared }) => !isManaged && !isDeclared),
+)
 const operations = useOperations()
 const unfinished = computed(() =>
   (clusters.list ?? []).flatMap((cluster) => {
@@ -94,6 +103,7 @@ async function dismiss(id: string): Promise<void> {
       <span v-if="time.playing" class="speed">{{ t('shell.past.playing', { speed: time.speed }) }}</span>
       <button type="button" class="to-live" @click="time.goLive()">{{ t('shell.past.toLive') }}</button>
     </div>
+    <MissingPasswords v-if="mayLackPasswords" />
     <UnfinishedRun v-for="{ name, run } of unfinished" :key="run.plan.id" :run="run" :cluster-name="name" />
     <Notice
       v-for="notice in notices"

@@ -6,8 +6,9 @@ import { present } from '../../../../core/base'
 import { useClusters } from '../../composables'
 import { toDateTimeInput } from '../../composables/format/date-input'
 import { Button, Checkbox, Field, Select, TextInput } from '../../ui'
+import BrowseButton from './BrowseButton.vue'
 import { defaultOf, savedTextOf, wasOn, type FormField } from './form'
-import { FORM } from './layout'
+import { FORM, LAYOUTS } from './layout'
 
 const CLUSTER_KEYS = ['cluster', 'clusters', 'dependsOn']
 const PEM_KEYS = ['ca', 'cert', 'key']
@@ -25,10 +26,11 @@ const VALUE_TEXTS: Readonly<Record<string, readonly string[]>> = {
 
 const text = defineModel<string>('text', { required: true })
 const isOn = defineModel<boolean>('on', { required: true })
-const props = defineProps<{ field: FormField; label: string; hint?: string }>()
+const file = defineModel<string | undefined>('file')
+const props = defineProps<{ field: FormField; label: string; hint?: string; isNested?: boolean }>()
 const [i18n, clusters] = [useI18n(), useClusters()]
 const { t } = i18n
-const { mistakes } = present(inject(FORM), 'the form')
+const { kind, mistakes } = present(inject(FORM), 'the form')
 const error = computed(() => mistakes.value.get(props.field.id))
 /** The name of a record's entry says nothing about its value. */
 const key = computed(() => (props.field.isRow ? '' : props.field.key))
@@ -78,6 +80,7 @@ const placeholder = computed(() => {
 })
 const note = computed(() => {
   const { source, isReadOnly, marks, shape } = props.field
+  if (file.value && text.value === '') return t('resources.fromFile', { name: file.value })
   if (source)
     return t(source.key.endsWith('File') ? 'resources.fromFile' : 'resources.fromVariable', { name: source.name })
   if (isReadOnly)
@@ -88,6 +91,12 @@ const note = computed(() => {
         : undefined
   return props.hint ?? (shape === 'lines' && !choices.value ? t('resources.lines') : undefined)
 })
+const isPath = computed(() => !props.field.isReadOnly && /File$|^(command|sshConfig|kubeconfig)$/.test(key.value))
+const takesFile = computed(
+  () => !props.isNested && !props.field.isReadOnly && LAYOUTS[kind]?.secretFiles?.includes(key.value),
+)
+/** The further lines of a command are its arguments. */
+const setPath = (path: string): void => void (text.value = text.value.replace(/^.*/, () => path))
 const rows = computed(() => {
   const count = savedTextOf(props.field).split('\n').length
   return props.field.shape === 'lines' || PEM_KEYS.includes(key.value) || count > 1 ? Math.min(count + 1, 6) : undefined
@@ -113,7 +122,7 @@ const rows = computed(() => {
     <p v-if="note" class="faint">{{ note }}</p>
     <p v-if="error" data-mistake role="alert" tabindex="-1">{{ error }}</p>
   </div>
-  <Field v-else :class="{ wide: LONG_KEYS.includes(key) }" :label="label" :hint="note" :error="error">
+  <Field v-else :class="{ wide: LONG_KEYS.includes(key) || takesFile }" :label="label" :hint="note" :error="error">
     <div class="line">
       <Select v-if="choices" v-model="text" :options="[...unset, ...choices]" :disabled="field.isReadOnly" />
       <TextInput
@@ -132,6 +141,10 @@ const rows = computed(() => {
         :placeholder="placeholder"
         :disabled="field.isReadOnly"
       />
+      <BrowseButton v-if="isPath" @choose="setPath" />
+      <BrowseButton v-else-if="takesFile" :disabled="text !== ''" @choose="file = $event">{{
+        t('resources.useFile')
+      }}</BrowseButton>
       <Button
         v-if="isHidden && !field.isReadOnly && !field.isRow && !['url', 'value'].includes(key)"
         variant="quiet"

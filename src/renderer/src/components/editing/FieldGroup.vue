@@ -57,6 +57,8 @@ function setRows(field: FormField, rows: FormField[], { currentTarget }: Event):
             v-if="!isNested(field)"
             v-model:text="field.text"
             v-model:on="field.isOn"
+            v-model:file="field.file"
+            :is-nested="parent !== ''"
             :field="field"
             :label="labelOf(field, parent)"
             :hint="textOf('hints', parent, field.key)"

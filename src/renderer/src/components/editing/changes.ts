@@ -16,6 +16,7 @@ function typedValueOf({ shape, text, schema, marks }: FormField): unknown {
 }
 
 function entryOf(field: FormField): [string, unknown][] {
+  if (field.file && field.text === '') return [[`${field.key}File`, field.file]]
   const value = valueOf(field)
   if (value !== undefined) return [[field.key.trim(), value]]
   return field.source && field.isOn ? [[field.source.key, field.source.name]] : []
@@ -59,7 +60,7 @@ export function carryOver(from: FormField, to: FormField): boolean {
   const isNewer = patchBetween(savedEntryOf(from), savedEntryOf(to)) !== undefined
   if (from.isOn !== wasOn(from)) to.isOn = from.isOn
   if (from.shape !== 'record' && !from.schema.properties) {
-    Object.assign(to, { text: from.text, children: from.children })
+    Object.assign(to, { text: from.text, file: from.file, children: from.children })
     return isNewer
   }
   const before = hasFields(from.saved) ? from.saved : {}

@@ -36,6 +36,8 @@ export interface FormField {
   /** The key that gives the value instead, such as `passwordFile`, and what it names. */
   readonly source?: { readonly key: string; readonly name: string }
   text: string
+  /** Of a secret: the file that the user has chosen to read it from. */
+  file?: string | undefined
   /** Of a flag or a toggle, its state. Of a secret or a source: the saved one is kept. */
   isOn: boolean
   children: FormField[]

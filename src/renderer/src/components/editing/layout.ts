@@ -13,6 +13,8 @@ interface Layout {
   readonly elsewhere?: readonly string[]
   /** Whether users notice at once that it is disabled, so that this needs confirmation. */
   readonly confirmsDisable?: true
+  /** Secrets whose file the desktop window may name, with the user's consent. */
+  readonly secretFiles?: readonly string[]
   readonly isAlwaysEnabled?: true
 }
 
@@ -20,6 +22,7 @@ export const LAYOUTS: Readonly<Record<string, Layout>> = {
   cluster: {
     main: ['group', 'critical', 'zone', 'user', 'password', 'token'],
     elsewhere: ['rules', 'ruleSet', 'sameCluster', 'allowCommands', 'approval'],
+    secretFiles: ['password', 'token', 'secondPassword', 'dbPassword'],
     consoleWide: [
       'name',
       'user',

@@ -1,5 +1,9 @@
 export default {
   resources: {
+    withSandbox: 'Include the sandbox',
+    exceptSandbox: 'All clusters except the sandbox',
+    chooseFile: 'Choose a file',
+    useFile: 'File…',
     erase: { title: 'Delete the stored secret?', text: 'Quorate cannot restore it. You would have to enter it again.' },
     removeTitle: 'Remove {name}?',
     browse: 'Browse…',
@@ -72,6 +76,7 @@ export default {
         address: 'Address',
         url: 'URL',
         cluster: 'Cluster',
+        skipSandbox: 'Leave out the sandbox',
         clusters: 'Clusters',
         user: 'User',
         password: 'Password',

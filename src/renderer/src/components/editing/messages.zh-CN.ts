@@ -3,6 +3,10 @@ import type en from './messages.en'
 
 export default {
   resources: {
+    withSandbox: '包含沙箱',
+    exceptSandbox: '除沙箱外的所有集群',
+    chooseFile: '选择文件',
+    useFile: '文件…',
     erase: { title: '删除已保存的密钥？', text: 'Quorate 无法恢复它，之后只能重新输入。' },
     removeTitle: '移除 {name}？',
     browse: '浏览…',
@@ -72,6 +76,7 @@ export default {
         address: '地址',
         url: '地址',
         cluster: '集群',
+        skipSandbox: '不包含沙箱',
         clusters: '集群',
         user: '用户',
         password: '密码',

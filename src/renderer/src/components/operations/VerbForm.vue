@@ -4,6 +4,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ClusterView } from '../../../../contract/clusters'
 import type { VerbDescription } from '../../../../contract/plans'
+import { siteOf } from '../../../../contract/sites'
 import type { TopologyNode } from '../../../../core/observe/types'
 import { roleTextOf } from '../../composables/drawing/drawing'
 import {
@@ -16,6 +17,7 @@ import {
   type TextName,
 } from '../../composables/operations/form'
 import { Checkbox, Field, Select, TextInput } from '../../ui'
+import PathInput from '../editing/PathInput.vue'
 
 const draft = defineModel<Draft>({ required: true })
 const props = defineProps<{
@@ -91,6 +93,15 @@ const select = (name: TextName, value: string): void =>
         :model-value="name === 'member' && draft.all ? ALL : (draft[name] ?? '')"
         :options="options"
         @update:model-value="select(name, $event)"
+      />
+      <PathInput
+        v-else-if="name === 'file'"
+        saves
+        :model-value="draft.file ?? ''"
+        :is-remote="Boolean(view && siteOf(view.moment.clusterId))"
+        :placeholder="t('operate.form.placeholders.file')"
+        @update:model-value="draft = { ...draft, file: $event }"
+        @enter="emit('commit')"
       />
       <TextInput
         v-else

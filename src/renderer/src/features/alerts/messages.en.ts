@@ -43,7 +43,7 @@ export default {
     edit: 'Edit',
     end: 'End',
     times: { inForce: 'until {until}', maintenance: 'maintenance {from} to {until}', over: 'ended {until}' },
-    notSet: 'Could not create the silence',
+    notSet: 'Could not save the silence',
     notEnded: 'Could not end the silence',
   },
   rules: {

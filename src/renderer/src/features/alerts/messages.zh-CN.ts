@@ -45,7 +45,7 @@ export default {
     edit: '编辑',
     end: '结束',
     times: { inForce: '至 {until}', maintenance: '维护 {from} 至 {until}', over: '已于 {until} 结束' },
-    notSet: '静默未能设置',
+    notSet: '无法保存静默',
     notEnded: '静默未能结束',
   },
   rules: {

@@ -1,6 +1,6 @@
 <script setup lang="ts">
-/** Attaches an externally managed cluster, or updates the credentials of an attached one. */
-import { computed, onMounted, ref, shallowRef, watch } from 'vue'
+/** Attaches an externally managed cluster, or edits the connection of a site's cluster. */
+import { computed, onMounted, reactive, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { PASTED_CHARACTERS_MAX, VIA_SSH_TIMEOUT_MS, type DiscoveredWorkload } from '../../../../contract/attaching'
@@ -12,11 +12,21 @@ import {
   type ConnectionTestStep,
 } from '../../../../contract/engines'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '../../../../contract/fields'
+import { CHANGE_TIMEOUT_MS } from '../../../../contract/resources'
 import { isSameName, type Failure, type Result } from '../../../../core/base'
-import { failureTextWithDetail, useClusters, useConsole, useFailureFormatter, useToasts } from '../../composables'
+import {
+  failureTextWithDetail,
+  useClusters,
+  useConsole,
+  useFailureFormatter,
+  useSystem,
+  useToasts,
+} from '../../composables'
 import FailureAdvice from '../../components/engines/FailureAdvice.vue'
 import EngineDiscovery from '../../components/engines/EngineDiscovery.vue'
-import { Button, Field, LoadingState, Panel, TextInput } from '../../ui'
+import { desktopApi } from '../../bridge'
+import PathInput from '../../components/editing/PathInput.vue'
+import { Button, ConfirmDialog, Field, LoadingState, Panel, TextInput } from '../../ui'
 import DiscoveredMembers from './DiscoveredMembers.vue'
 import { errorsOf, formOf, defaultClusterName, routeOf } from './model'
 import ConnectionTestSteps from './ConnectionTestSteps.vue'
@@ -84,6 +94,35 @@ watch(
   },
 )
 
+const system = useSystem()
+/** Without a secret store, a file keeps a password over a restart. These are the keys of those that were entered. */
+const unsavedKeys = computed(() =>
+  editing.value || !desktopApi() || system.status?.secretStore !== 'memory-only'
+    ? []
+    : [
+        ...(form.password || form.isPasswordHeld ? [engine.value?.tokenVariable ? 'token' : 'password'] : []),
+        ...(['secondPassword', 'dbPassword'] as const).filter((key) => form[key]),
+      ],
+)
+const files = reactive<Record<string, string>>({})
+async function useFiles(clusterId: string): Promise<void> {
+  const entries = unsavedKeys.value.flatMap((key) => (files[key] ? [[`${key}File`, files[key]] as const] : []))
+  if (entries.length === 0) return
+  const change = { kind: 'cluster', name: clusterId, spec: Object.fromEntries(entries) }
+  const saved = await client.call('resources.change', change, { timeoutMs: CHANGE_TIMEOUT_MS })
+  if (!saved.ok) toasts.fail(t('attach.fileFailed'), saved.error)
+}
+
+const [hasSecrets, isErasing] = [ref(false), ref(false)]
+function submitOrAsk(): void {
+  const leavesEmpty =
+    (form.user !== '' && form.password === '') ||
+    (form.dbUser !== '' && form.dbPassword === '') ||
+    form.password + form.dbPassword + form.key === ''
+  if (hasSecrets.value && leavesEmpty) isErasing.value = true
+  else void submit()
+}
+
 onMounted(async () => {
   const { address, via, sshConfig } = route.query
   Object.assign(form, typeof via === 'string' && { via }, typeof sshConfig === 'string' && { sshConfig })
@@ -92,6 +131,7 @@ onMounted(async () => {
   const result = await client.call('engines.target', { clusterId: props.clusterId })
   if (result.ok) Object.assign(form, formOf({ engine: editing.value?.kind ?? '', ...result.value.target }))
   else failure.value = result.error
+  hasSecrets.value = result.ok && result.value.secretsHeld !== 'none'
   loaded.value = true
 })
 
@@ -124,6 +164,7 @@ function testWithDetectedEngine({ engine: found, isSecure }: NonNullable<Connect
 }
 async function submit(): Promise<void> {
   const cluster = editing.value
+  isErasing.value = false
   const done = cluster
     ? (await perform('submit', () =>
         client.call('engines.authenticate', { clusterId: cluster.id, ...request.value }, LONG_TIMEOUT),
@@ -134,6 +175,7 @@ async function submit(): Promise<void> {
         )
       )?.value
   if (!done) return
+  void useFiles(done.id)
   toasts.show(t(cluster ? 'attach.saved' : 'attach.attached', { name: done.name }))
   if (route.name === 'attach' || route.name === 'credentials')
     await router.push({ name: 'topology', params: { clusterId: done.id } })
@@ -155,10 +197,10 @@ async function attachFound(address: string, workload?: DiscoveredWorkload): Prom
 </script>
 
 <template>
-  <form class="attach" novalidate @submit.prevent="submit">
+  <form class="attach" novalidate @submit.prevent="submitOrAsk">
     <header class="head">
       <h1>{{ editing ? t('attach.editTitle', { name: editing.name }) : t('attach.title') }}</h1>
-      <p class="faint">{{ t('attach.intro') }}</p>
+      <p class="faint">{{ t(editing ? 'attach.again' : 'attach.intro') }}</p>
       <p class="guides">
         <RouterLink to="/guide/attach">{{ t('attach.guide.attach') }}</RouterLink
         ><RouterLink to="/guide/privileges">{{ t('attach.guide.privileges') }}</RouterLink>
@@ -183,7 +225,9 @@ async function attachFound(address: string, workload?: DiscoveredWorkload): Prom
           :engine-note="engineNote"
           :store="draft?.store"
           :errors="wasSubmitted ? errors : {}"
-        />
+          ><Field v-for="key of unsavedKeys" :key="key" :label="t(`attach.files.${key}`)" :hint="t('attach.fileHint')"
+            ><PathInput :model-value="files[key] ?? ''" @update:model-value="files[key] = $event" /></Field
+        ></TargetFields>
       </Panel>
       <EngineDiscovery
         v-if="!editing && searched !== undefined"
@@ -228,6 +272,13 @@ async function attachFound(address: string, workload?: DiscoveredWorkload): Prom
         </div>
       </Panel>
     </div>
+    <ConfirmDialog
+      v-model:open="isErasing"
+      :title="t('resources.erase.title')"
+      :description="t('resources.erase.text')"
+      :confirm="t('attach.save')"
+      @confirm="submit"
+    />
   </form>
 </template>
 

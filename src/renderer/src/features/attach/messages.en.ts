@@ -1,8 +1,18 @@
 export default {
   attach: {
+    files: {
+      password: 'Password file',
+      token: 'Token file',
+      secondPassword: 'File of the second password',
+      dbPassword: 'Password file of the database',
+    },
+    advanced: 'Advanced options',
+    fileHint: 'Optional. A file with the same value, which Quorate reads after each restart.',
+    fileFailed: 'The cluster is attached, but the file is not used',
+    again: 'Stored passwords are replaced, so enter them again.',
     title: 'Attach a cluster',
-    editTitle: 'Credentials for {name}',
-    intro: 'Access is read-only: the cluster is never changed.',
+    editTitle: 'Connection of {name}',
+    intro: 'Quorate only reads, until you allow operations.',
     paste: {
       label: 'Paste connection details',
       hint: 'An address, a command line, environment variables or a configuration file. Nothing is executed.',
@@ -58,7 +68,7 @@ export default {
     test: 'Test connection',
     attach: 'Attach',
     cancel: 'Cancel',
-    save: 'Save credentials',
+    save: 'Test and save',
     report: {
       title: 'Test results',
       ok: '{engine} responded. Members found: {n}.',

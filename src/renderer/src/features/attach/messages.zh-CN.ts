@@ -3,9 +3,19 @@ import type en from './messages.en'
 
 export default {
   attach: {
+    files: {
+      password: '密码文件',
+      token: '令牌文件',
+      secondPassword: '第二密码的文件',
+      dbPassword: '数据库的密码文件',
+    },
+    advanced: '高级选项',
+    fileHint: '可选。内容相同的文件，Quorate 每次重启后会读取它。',
+    fileFailed: '集群已接入，但未能使用该文件',
+    again: '已保存的密码会被替换，请重新输入。',
     title: '接入集群',
-    editTitle: '{name} 的凭据',
-    intro: '只读取集群，绝不更改。',
+    editTitle: '{name} 的连接',
+    intro: '在你允许运维操作之前，Quorate 只读取，不做修改。',
     paste: {
       label: '粘贴连接信息',
       hint: '地址、命令行、环境变量或配置文件均可。其中的内容不会被执行。',
@@ -59,7 +69,7 @@ export default {
     test: '测试连接',
     attach: '接入',
     cancel: '取消',
-    save: '保存凭据',
+    save: '测试并保存',
     report: {
       title: '测试结果',
       ok: '{engine} 已响应。找到成员：{n} 个。',

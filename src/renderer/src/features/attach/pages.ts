@@ -1,3 +1,4 @@
+import { siteOf } from '../../../../contract/sites'
 import type { FeaturePages } from '../../composables'
 
 export default {
@@ -13,6 +14,12 @@ export default {
       name: 'credentials',
       component: () => import('./Page.vue'),
       props: true,
+      beforeEnter: ({ params }) =>
+        Boolean(siteOf(String(params['clusterId']))) || {
+          name: 'cluster-settings',
+          params,
+          query: { edit: 'credentials' },
+        },
     },
   ],
 } satisfies FeaturePages

@@ -130,8 +130,16 @@ const sections = computed(() => {
 })
 const entries = computed(() => sections.value.flatMap(([, rows]) => rows).filter(isAllowed))
 // A link can open the form: `?edit=credentials`.
-if (useRoute().query['edit'] === 'credentials' && entries.value.some(({ id }) => id === 'credentials'))
-  choose('credentials')
+const route = useRoute()
+watch(
+  () => route.query['edit'],
+  async (asked) => {
+    if (asked !== 'credentials') return
+    await router.replace({ query: {} })
+    if (entries.value.some(({ id }) => id === asked)) choose(asked)
+  },
+  { immediate: true },
+)
 useCommands(() =>
   entries.value.map((entry) => ({
     id: `cluster.${entry.id}`,

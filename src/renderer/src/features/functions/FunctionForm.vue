@@ -18,6 +18,7 @@ import {
   Select,
   TextInput,
 } from '../../ui'
+import PathInput from '../../components/editing/PathInput.vue'
 import { emptyDraft, LIMIT_FIELDS, toNewFunction, variablesOf } from './draft'
 
 const emit = defineEmits<{ added: [] }>()
@@ -68,6 +69,7 @@ async function add(): Promise<void> {
       /></Field>
       <Field :label="t('functions.form.cluster')"><Select v-model="draft.clusterId" :options="scopes" /></Field>
     </div>
+    <Checkbox v-if="draft.clusterId === ''" v-model="draft.withSandbox" :label="t('resources.withSandbox')" />
     <div v-for="(trigger, at) of draft.on" :key="at" class="trigger">
       <Field :label="t('functions.form.trigger')" :hint="translate(TRIGGERS[trigger].text)">
         <Select :model-value="trigger" :options="triggers" @update:model-value="draft.on[at] = $event" />
@@ -92,7 +94,7 @@ async function add(): Promise<void> {
       <TextInput v-model="draft.operations" mono placeholder="switchover, restart" />
     </Field>
     <Field :label="t('functions.form.program')" :hint="t('functions.form.programHint')" :error="errorOf('program')">
-      <TextInput v-model="draft.program" mono placeholder="/usr/local/bin/move-vip" />
+      <PathInput v-model="draft.program" :is-remote="draft.host !== ''" placeholder="/usr/local/bin/move-vip" />
     </Field>
     <Field :label="t('functions.form.arguments')"><TextInput v-model="draft.argumentLines" mono :rows="2" /></Field>
     <details :open="isExpanded" @toggle="isExpanded = ($event.target as HTMLDetailsElement).open">

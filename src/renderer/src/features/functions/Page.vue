@@ -35,7 +35,7 @@ watch([() => functions.state, view, limit], () => load(), { immediate: true })
 const detailsOf = (each: FunctionInfo): string =>
   [
     formatTriggers(each),
-    each.clusters?.join(', ') ?? t('functions.allClusters'),
+    each.clusters?.join(', ') ?? t(each.skipSandbox ? 'resources.exceptSandbox' : 'functions.allClusters'),
     each.host !== null && t('functions.onHost', { host: each.host }),
   ]
     .filter(Boolean)

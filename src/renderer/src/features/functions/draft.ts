@@ -14,6 +14,7 @@ export const LIMIT_FIELDS = [
 export const emptyDraft = () => ({
   name: '',
   clusterId: '',
+  withSandbox: false,
   on: ['leader.changed'] as Trigger[],
   schedule: '',
   operations: '',
@@ -50,6 +51,7 @@ export function toNewFunction(draft: Draft): NewFunction {
   return {
     name: draft.name.trim(),
     clusterId: draft.clusterId || null,
+    ...(draft.clusterId === '' && !draft.withSandbox && { skipSandbox: true }),
     on,
     command: [draft.program.trim(), ...linesOf(draft.argumentLines)],
     ...(on.includes('schedule') && { schedule: draft.schedule.trim() }),

@@ -148,9 +148,11 @@ function openPlan(action: TuningAction): void {
         <p v-if="forecasts.get('unchecked')">
           {{ t('readiness.needsHistory', forecasts.get('unchecked')?.length ?? 0) }}
         </p>
-        <p v-for="{ topic, text } of advice.get('unchecked')" :key="topic">
-          <b>{{ t(`readiness.areas.${topic}`) }}</b> · {{ translate(text) }}
-        </p>
+        <template v-for="{ topic, text, settings, guidance } of advice.get('unchecked')" :key="topic"
+          ><p><b>{{ t(`readiness.areas.${topic}`) }}</b> · {{ translate(text) }}</p>
+          <p v-if="guidance" class="faint">{{ translate(guidance.text) }} {{ guidance.source }}</p>
+          <CommandText v-if="settings" :command="settings.join('\n')" can-copy
+        /></template>
       </details>
     </Panel>
     <Panel v-if="tuning?.rebalancing">

@@ -49,6 +49,7 @@ export interface DispatcherPorts {
   readonly nowMs: () => number
   /** Null if there is no such cluster. */
   readonly cluster: (clusterId: string) => { readonly name: string; readonly isDeclared?: boolean } | null
+  readonly isSandbox?: (clusterId: string) => boolean
   /** Returns the summary of a cluster, if it has been observed. */
   readonly summaryOf: (clusterId: string) => LocalizedMessage | undefined
   /** Returns an incident, open or ended, or the one into which it was merged. */
@@ -92,6 +93,7 @@ export class Dispatcher {
       incidents: [...this.incidents.values()],
       site: this.server.url ?? '',
       nameOf: this.nameOf,
+      isSandbox: this.ports.isSandbox,
       wordingOf: (clusterId, language) => this.wordingOf(clusterId, language),
       isShared: (clusterId) =>
         this.group !== null && isDeclared(settings) && this.ports.cluster(clusterId)?.isDeclared === true,

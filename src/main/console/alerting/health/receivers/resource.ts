@@ -66,6 +66,7 @@ function specOf(settings: Settings, clusters: Clusters): Spec {
     kind: target.kind,
     ...(target.kind === 'command' ? { command: target.command } : serviceKeys(settings, target)),
     clusters: settings.clusters ?? clusterIdsOf(settings)?.map((id) => clusters.nameOf(id)),
+    skipSandbox: settings.skipSandbox,
     severity,
     enabled,
   }

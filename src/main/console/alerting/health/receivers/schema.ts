@@ -215,6 +215,10 @@ function variants(source: Source) {
         v.pipe(v.array(clusterReference(source)), v.minLength(1, 'Name a cluster, or leave this out for all.')),
         'Only the alerts of these clusters.',
       ),
+      skipSandbox: optional(
+        marked(v.boolean(), 'audited'),
+        'Leaves out the managed clusters on this machine, unless `clusters` names them.',
+      ),
       severity: optional(marked(v.picklist(SEVERITIES), 'audited'), 'The lowest severity that is sent. Default: all.'),
       ...enabledKey,
       ...keys,
@@ -254,6 +258,7 @@ function toSpec(entry: v.InferOutput<ReturnType<typeof variants>>, source: Sourc
   const route = {
     name: entry.name,
     ...('clusters' in entry && { clusters: entry.clusters }),
+    ...('skipSandbox' in entry && { skipSandbox: entry.skipSandbox }),
     ...('severity' in entry && { severity: entry.severity }),
     ...('language' in entry && { language: entry.language }),
     ...(entry.enabled === false && { enabled: false }),

@@ -159,6 +159,7 @@ export function show(settings: Settings, nameOf: (clusterId: string) => string):
     target: outlineOf(target),
     severity,
     language,
+    ...(settings.skipSandbox && { skipSandbox: true }),
     isDeclared: isDeclared(settings),
     enabled: isEnabled(settings),
   }

@@ -10,6 +10,7 @@ export interface Route {
   readonly kind: ReceiverKind
   readonly clusterId: string | null
   readonly clusters: readonly string[] | null
+  readonly skipSandbox?: true
   readonly severity: Severity
   readonly language: ReportLanguage
 }
@@ -21,6 +22,7 @@ export interface Situation {
   readonly incidents: readonly Incident[]
   readonly site: string
   readonly nameOf: (clusterId: string) => string
+  readonly isSandbox?: ((clusterId: string) => boolean) | undefined
   readonly wordingOf: (clusterId: string, language: ReportLanguage) => Wording
   /** Whether other servers send this cluster's notifications to the same receiver. */
   readonly isShared: (clusterId: string) => boolean
@@ -37,10 +39,12 @@ const standsAlone = ({ clusterId, needsAcknowledgement }: AlertState): boolean =
 
 export function subjectsFor(route: Route, situation: Situation): Subject[] {
   const { alerts, incidents, site, nameOf, wordingOf, isShared } = situation
+  const isSkipped = (clusterId: string): boolean =>
+    route.skipSandbox === true && route.clusterId === null && situation.isSandbox?.(clusterId) === true
   const concerns = (clusterId: string): boolean =>
     clusterId === CONSOLE_ALERTS_ID ||
     ((route.clusterId ?? clusterId) === clusterId &&
-      (route.clusters?.some((name) => isSameName(name, nameOf(clusterId))) ?? true))
+      (route.clusters?.some((name) => isSameName(name, nameOf(clusterId))) ?? !isSkipped(clusterId)))
   const subjectOf = (id: string, clusterId: string, parts: readonly AlertState[]): Omit<Subject, 'letter'> => {
     const audible = parts.filter(isFiringUnsilenced)
     const severity = SEVERITIES.findLast((each) => audible.some((alert) => alert.severity === each)) ?? 'info'
