@@ -23,7 +23,7 @@ const until = (page, selector) =>
 
 async function overview(page, open) {
   await open('hundred', '/')
-  await page.locator('tr.row.well').first().focus()
+  await page.locator('tr.row.healthy').first().focus()
   await sleep(SETTLE_MS)
   const trace = await tracedWithKeys(page, ['ArrowDown'], () => sleep(WATCH_MS))
   // A machine that is too busy for two rounds a second must not look thrifty.

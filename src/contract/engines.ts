@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import { isKubernetesAddress, KUBERNETES_SCHEME } from '../core/base'
 import type { SignalName } from '../core/foresight'
-import type { EngineMetricName, EngineRuleCode, NodeObservation, MemberMetricName } from '../core/observation'
+import type { EngineMetricName, EngineRuleCode, NodeObservation, MemberMetricName, Role } from '../core/observation'
 import type { EngineLimit, IssueCode, LocalizedMessage } from '../core/observe'
 import type { ClusterInfo } from './clusters'
 import { call } from './define'
@@ -83,6 +83,20 @@ export interface EngineOption {
   readonly isPath?: true
 }
 
+/** How the window presents an engine. The general term applies for whatever is omitted. */
+export interface EngineTerms {
+  /** A bar separates singular from plural. */
+  readonly roles?: { readonly [Each in Role]?: Translations }
+  /** What a position in its log is called. */
+  readonly position?: Translations
+  /** The product that it manages, whose version members report as the extra `databaseVersion`. */
+  readonly database?: string
+  /** What the overview sums over the members. Default: their requests. */
+  readonly traffic?: { readonly metric?: EngineMetricName; readonly unit: Translations }
+  /** The charts below the topology: traffic, lag, connections and space. Default: the first of `metrics`. */
+  readonly keyMetrics?: readonly (EngineMetricName | MemberMetricName | 'storage-bytes')[]
+}
+
 /**
  * A declarative description of an engine. The attach form, the CLI options and the address syntax are generated from
  * it.
@@ -132,6 +146,7 @@ export interface EngineDescription {
   readonly sharedRules?: readonly IssueCode[]
   /** The six to twelve charts of its Health page, in order: its own metrics, and the shared ones that it reports. */
   readonly metrics?: readonly (EngineMetric | MemberMetricName)[]
+  readonly terms?: EngineTerms
   /** The key or table that a canary writes. Omitted if the engine has no canary. */
   readonly canaryTarget?: string
 }

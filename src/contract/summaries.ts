@@ -5,6 +5,7 @@ import {
   memberMetricOf,
   unknown,
   type ClusterMoment,
+  type EngineMetricName,
   type Measured,
   type MemberMetricName,
 } from '../core/observation'
@@ -15,7 +16,12 @@ import { call, stream, visibleEntries } from './define'
 import { clusterId, timeMs } from './fields'
 import type { Status } from './ranking'
 
-export type OverviewMetrics = Readonly<Record<'requests' | 'commit' | 'lag' | 'lagBytes', Measured<number>>>
+export interface OverviewMetrics extends Readonly<
+  Record<'requests' | 'commit' | 'lag' | 'lagBytes', Measured<number>>
+> {
+  /** Omitted by older servers. */
+  readonly lagSeconds?: Measured<number>
+}
 
 /** `built`: how many members it can lose when all are up. `short`: it lacks `n` members for a quorum. */
 export type OverviewMargin =
@@ -54,7 +60,11 @@ function combined(
 }
 
 /** Aggregates over the reachable members: total request rate, highest commit latency, and highest lag. */
-export function overviewMetricsOf(moment: ClusterMoment | null, derivation: ClusterDerivation | null): OverviewMetrics {
+export function overviewMetricsOf(
+  moment: ClusterMoment | null,
+  derivation: ClusterDerivation | null,
+  traffic?: EngineMetricName,
+): OverviewMetrics {
   const reachableIds = new Set(
     derivation?.topology.nodes.flatMap(({ id, stale, reachability }) => (!stale && reachability === 'ok' ? [id] : [])),
   )
@@ -62,16 +72,23 @@ export function overviewMetricsOf(moment: ClusterMoment | null, derivation: Clus
     (moment?.observations ?? []).map((each) =>
       reachableIds.has(each.nodeId) ? memberMetricOf(each, name) : unknown('unreachable'),
     )
-  const longest = (unit: 'entries' | 'bytes'): Measured<number> =>
+  const longest = (unit: 'entries' | 'bytes' | 'seconds'): Measured<number> =>
     combined(
       (derivation?.lag ?? []).map((lag) => (reachableIds.has(lag.nodeId) ? lag[unit] : unknown('unreachable'))),
       Math.max,
     )
+  // Watchers serve no application.
+  const requests = (moment?.observations ?? [])
+    .filter(({ nodeId, groups }) => reachableIds.has(nodeId) && groups[0]?.kind !== 'watchers')
+    .map((each) =>
+      traffic ? (each.metrics?.[traffic] ?? unknown('not-reported')) : memberMetricOf(each, 'requests-per-second'),
+    )
   return {
-    requests: combined(metricValues('requests-per-second'), (one, other) => one + other),
+    requests: combined(requests, (one, other) => one + other),
     commit: combined(metricValues('commit-p99-ms'), Math.max),
     lag: longest('entries'),
     lagBytes: longest('bytes'),
+    lagSeconds: longest('seconds'),
   }
 }
 

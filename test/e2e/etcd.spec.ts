@@ -27,21 +27,24 @@ test('etcd is attached, loses its leader, and says so itself', async ({ quorate 
     const leader = await leaderOf(page)
     const term = await termOf(page)
 
-    // A small chart opens its row of the Health page. Opening a seventh row folds another.
+    // A small chart opens its large one on the Health page.
     await page.getByRole('link', { name: /^Entries to apply/ }).press('Enter')
     const health = page.getByRole('table', { name: 'Member health' })
-    await expect(health.getByRole('button', { name: 'Entries to apply', expanded: true })).toBeFocused()
-    await health.getByRole('button', { name: 'Response time', expanded: false }).press('Enter')
-    await expect(health.getByRole('button', { expanded: true })).toHaveCount(6)
+    await expect(page.getByRole('button', { name: 'Entries to apply' })).toBeFocused()
     await expect(health.getByRole('row', { name: /^Memory/ })).toHaveText(/(MiB.*){3}/)
     await expect(health.getByRole('row', { name: /^Database/ })).toContainText(
       /of 2\.00 GiB quota; (too early to tell|no clear trend)/,
     )
-    await expect(health.getByRole('row', { name: /^Certificate/ })).toContainText('the connection does not use TLS')
+    await expect(health.getByRole('row', { name: /^Certificate/ })).toHaveCount(0)
 
     await etcd.kill(leader)
-    await expect(health.getByRole('cell', { name: /\d s old$/ })).toHaveCount(1)
+    await expect(health.getByRole('row', { name: /^Memory/ }).locator('.faint')).toHaveText(/MiB/)
     await expect(sentence(page)).toHaveText(AT_RISK, { timeout: 20_000 })
+    await expect(page.locator('header .state')).toContainText('At risk')
+    await expect(page.locator('header dl')).toContainText(new RegExp(`1 up, ${leader} down.*Tolerates\\s*0 failures`))
+    // The page did not see it die, so its last values come from history.
+    await goTo(page, 'Topology')
+    await expect(page.locator('.member.down')).toContainText(/was Leader.*Index\s*\d/)
     await goTo(page, 'Events')
     await expect
       .poll(async () =>

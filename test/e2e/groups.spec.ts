@@ -17,7 +17,7 @@ test('the worst of thousands of queues stand first, and any other is found, open
     await expect(page.getByRole('list', { name: 'Members' }).getByRole('listitem')).toContainText([
       '2 queues need it: do not restart',
       '2 queues need it',
-      'safe to restart',
+      'switch over first',
     ])
 
     await names.first().click()

@@ -72,7 +72,7 @@ test(
       await page.evaluate(() => {
         location.hash = '#/'
       })
-      await expect(page.getByRole('heading', { name: 'Latest incidents' })).toBeVisible()
+      await expect(page.getByRole('heading', { name: 'Overview' })).toBeVisible()
       await expect(losses).toContainText(title)
       expect((await accessibilityOf(page)).violations).toEqual([])
       await inBothThemes(page, 'lost-overview')

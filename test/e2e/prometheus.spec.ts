@@ -58,7 +58,6 @@ test('charts reach back with a Prometheus and say so, and the settings tell of a
     await page.getByRole('button', { name: 'Save' }).click()
     await goTo(page, 'Health')
     await page.getByLabel('Time range').selectOption({ label: '7 d' })
-    await page.getByRole('button', { name: 'Memory', expanded: false }).click()
     await expect(page.locator('[data-label="Memory"][data-borrowed]')).toBeVisible()
     await expect(page.getByText(`Shaded: data from Prometheus at 127.0.0.1:${port}`)).toBeVisible()
     await page.screenshot({ path: screenshotPath('prometheus-charts') })

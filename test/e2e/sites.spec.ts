@@ -58,7 +58,7 @@ test('a site is added by keyboard, operated, and shown as unknown once its serve
     await inBothThemes(page, 'sites-unreachable')
     await overview.click()
     await expect(row).toContainText('Site eu-1 is unreachable')
-    await expect(page.getByRole('row', { name: /^Warning 1/ })).toBeVisible()
+    await expect(row.getByRole('cell').first()).toHaveText('Unknown')
     await inBothThemes(page, 'sites-overview')
     expect(quorate.complaints).toEqual([])
   } finally {

@@ -1,6 +1,6 @@
 export default {
   'margin.domain.alone': '失去{domainKey} 就会{stopsKey}。',
-  'margin.domain.but': '可失去 {count} 个成员，但失去{domainKey} 就会{stopsKey}。',
+  'margin.domain.but': '可容忍 {count} 个节点故障，但失去{domainKey} 就会{stopsKey}。',
   'domain.stops.all': '停止写入',
   'domain.stops.some': '停止部分写入',
   'domain.host.one': '主机 {places}',

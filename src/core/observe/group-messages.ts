@@ -54,11 +54,11 @@ export const GROUP_MESSAGES_EN = {
   'groups.one.small': '{kindKey} {group} cannot lose a member, as configured.',
   'groups.one.reduced': '{kindKey} {group} lacks a member, and can lose {canLose} more.',
   'groups.one.unknown': '{kindKey} {group} is in an unknown state.',
-  'groups.watchers.spare': '{agreeing} of {voters} watchers agree; they can lose {canLose}.',
+  'groups.watchers.spare': '{agreeing} of {voters} sentinels agree; they can lose {canLose}.',
   'groups.watchers.edge':
-    '{agreeing} of {voters} watchers agrees; losing one more stops failovers. | {agreeing} of {voters} watchers agree; losing one more stops failovers.',
+    '{agreeing} of {voters} sentinels agrees; losing one more stops failovers. | {agreeing} of {voters} sentinels agree; losing one more stops failovers.',
   'groups.watchers.lost':
-    'No failover is possible: {agreeing} of {voters} watchers agrees, and it takes {needed}. | No failover is possible: {agreeing} of {voters} watchers agree, and it takes {needed}.',
+    'No failover is possible: {agreeing} of {voters} sentinels agrees, and it takes {needed}. | No failover is possible: {agreeing} of {voters} sentinels agree, and it takes {needed}.',
   'groups.watchers.unknown': 'It is unknown whether a failover is possible.',
   'groups.meta.spare': 'The meta group can lose {canLose}.',
   'groups.meta.edge': 'The meta group cannot lose another member.',

@@ -1,4 +1,5 @@
 export { applyChange } from './apply-change'
+export { remarksOf } from './brief'
 export * from './condition'
 export { WORST_FIRST } from './group-ranking'
 export { withStaleness, derive, deriveGroupById } from './derive'

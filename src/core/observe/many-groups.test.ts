@@ -270,17 +270,17 @@ describe('groups that take no writes', () => {
 
   test('without its watchers the data goes on, and nobody can fail over', () => {
     const own = 'Writes go on. r1 leads. 1 standby follows; can lose 1.'
-    expect(told(calm)).toEqual(['quorate', 'well', `${own} 3 of 3 watchers agree; they can lose 1.`])
+    expect(told(calm)).toEqual(['quorate', 'well', `${own} 3 of 3 sentinels agree; they can lose 1.`])
     expect(told(of(data('r1'), data('r2'), watcher('s1'), watcher('s2'), unreachable('s3')))).toEqual([
       'at-risk',
       'watch',
-      `${own} 2 of 3 watchers agree; losing one more stops failovers. s3 is unreachable.`,
+      `${own} 2 of 3 sentinels agree; losing one more stops failovers. s3 is unreachable.`,
       'node-failed:s3',
     ])
     expect(told(of(data('r1'), data('r2'), watcher('s1', 3), watcher('s2', 3), unreachable('s3')))).toEqual([
       'at-risk',
       'needs-you',
-      'Writes go on. r1 leads. 1 standby follows. No failover is possible: 2 of 3 watchers agree, and it takes 3. s3 is unreachable.',
+      'Writes go on. r1 leads. 1 standby follows. No failover is possible: 2 of 3 sentinels agree, and it takes 3. s3 is unreachable.',
       'quorum-lost@watchers',
       'node-failed:s3',
     ])

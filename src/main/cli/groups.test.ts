@@ -53,7 +53,7 @@ test('one queue is picked by the end of its name', () => {
   const { lines, json } = printed('q1100')
   expect(json).toEqual(['quorate', 1, 1, 'shop/q1100', [1, 1, 1]])
   expect(lines.slice(0, 2)).toEqual([
-    'events (Broker 1), group shop/q1100',
+    'events (Broker 1), group shop/q1100: Healthy',
     'Writes go on. mq3 leads (term 3). 3 of 3 voters agree; can lose 1.',
   ])
 })

@@ -22,6 +22,7 @@ import {
   type TopologyNode,
 } from '../../core/observe'
 import { ENGINES } from '../console/engines'
+import { CONDITION_NAMES, conditionOf } from '../../core/observe/condition'
 import { formatInEnglish } from '../console/platform/messages'
 import type { ClusterIdentity } from '../public-json/observation'
 import { columnLines } from './columns'
@@ -295,7 +296,7 @@ export function observationTable(
   const nameOf = (id: string): string => names.get(id) ?? id
   const ofGroup = derivation.groupId === undefined ? '' : `, group ${derivation.groupId}`
   const lines = [
-    `${cluster.name} (${cluster.engine})${derivation.totals ? '' : ofGroup}`,
+    `${cluster.name} (${cluster.engine})${derivation.totals ? '' : ofGroup}: ${CONDITION_NAMES[conditionOf(derivation)].en}`,
     formatInEnglish(derivation.sentence),
     ...(derivation.evidence?.sentence ? [formatInEnglish(derivation.evidence.sentence)] : []),
     '',

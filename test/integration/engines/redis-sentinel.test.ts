@@ -18,7 +18,7 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     )
     expect(await labelOf(watched)).toBe(`${await redis.product(primary)} with Sentinel`)
     await watched.untilSaid(
-      new RegExp(`^Writes go on\\. ${primary} leads \\(epoch 0\\)\\. 2 standbys follow.* 3 of 3 watchers agree`),
+      new RegExp(`^Writes go on\\. ${primary} leads \\(epoch 0\\)\\. 2 standbys follow.* 3 of 3 sentinels agree`),
     )
     for (const name of redis.sentinels)
       expect(groupAt(whole, name)).toMatchObject({

@@ -196,7 +196,7 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     const redis = closing(await RedisSentinel.start())
     const [[primary = '', replica = ''], [first = '', second = '', third = '']] = [redis.data, redis.sentinels]
     const watched = await watch(targetAt(replica))
-    await watched.untilSaid(/ leads \(epoch 0\)\. 2 standbys follow.* 3 of 3 watchers agree/)
+    await watched.untilSaid(/ leads \(epoch 0\)\. 2 standbys follow.* 3 of 3 sentinels agree/)
 
     await redis.cli(first, 'sentinel', 'set', 'shop', 'auth-pass', 'stale', 'down-after-milliseconds', '1500')
     await watched.untilSeen('the cut', (seen) =>
@@ -221,7 +221,7 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     await redis.cli(first, 'sentinel', 'reset', 'shop')
     const reset = await watched.untilSeen('NOQUORUM', (seen) => codesIn(seen).includes('redis.sentinel-no-quorum'))
     expect(groupAt(reset, first)?.members).toHaveLength(3)
-    await watched.untilSaid(/^Writes go on\..*No failover is possible: 0 of 3 watchers agree, and it takes 2/)
+    await watched.untilSaid(/^Writes go on\..*No failover is possible: 0 of 3 sentinels agree, and it takes 2/)
     for (const name of [second, third]) redis.resume(name)
     await watched.untilWell()
 
@@ -236,7 +236,7 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     onTestFinished(() => relays.close())
     const [primary = '', sentinel = ''] = [redis.data[0], redis.sentinels[0]]
     const watched = await watch(targetAt(`127.0.0.1:${await relays.through('console', Number(portOf(primary)))}`))
-    await watched.untilSaid(/3 of 3 watchers agree/)
+    await watched.untilSaid(/3 of 3 sentinels agree/)
     relays.cut('console')
     expect((await watched.untilFiring('not-observed')).derivation.writes).toBe('unknown')
     expect([await redis.takesWrite(primary), await watched.firedSince(0)]).toEqual([true, ['not-observed']])
@@ -321,7 +321,7 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
       )
     expect((await observed()).stdout).toMatch(/cannot\s+log\s+in\s+to/)
     expect((await observed('--second-password-file', redis.file('second', ADMIN_PASSWORD))).stdout).toMatch(
-      /3 of 3 watchers\s+agree/,
+      /3 of 3 sentinels\s+agree/,
     )
 
     const auth = { ...MONITOR, secondPassword: ADMIN_PASSWORD }

@@ -52,6 +52,7 @@ const DESCRIPTION_FIELDS = [
   'rules',
   'sharedRules',
   'metrics',
+  'terms',
   'canaryTarget',
 ] as const satisfies readonly (keyof EngineDescription)[]
 

@@ -62,6 +62,12 @@ describe('the window', () => {
     expect(wrapper.find('header .state').text()).toMatch(
       /Writes go on\. n\d leads .*\(term 1\)\. 3 of 3 voters agree; can lose 1\.$/,
     )
+    expect(wrapper.find('header dl').text()).toMatch(
+      /^Leader\s*n\d.*Followers\s*2 up\s*Term\s*1\s*Tolerates\s*1 failure$/,
+    )
+    await router.push({ query: { member: 'n2' } })
+    await pass(100)
+    expect(wrapper.find('[data-node][aria-pressed=true]').text()).toMatch(/^n2/)
     expect(document.title).toBe(`Local cluster: ${wrapper.find('header .state > :last-child').text()} · Quorate`)
   })
 
@@ -70,7 +76,7 @@ describe('the window', () => {
     const names = (): string[] => wrapper.findAll('tbody .name').map((row) => row.text())
     expect(names().slice(0, 2)).toEqual(['billing-ledger', 'sessions'])
     expect(wrapper.find('tr.row').text()).toMatch(/Writes have stopped.*1 short/)
-    expect(wrapper.find('.cells .need').text()).toBe('2 need attention')
+    expect(wrapper.find('.cells .need').text()).toBe('1 Down')
     await wrapper.find('.board').trigger('pointermove')
     void client.call('sandbox.node', { clusterId: 'local', nodeId: 'n3', action: 'kill' })
     void client.call('silences.add', {
@@ -85,7 +91,7 @@ describe('the window', () => {
     expect([names()[0], wrapper.find('.changed').text(), wrapper.find('.cells .need').text()]).toEqual([
       'billing-ledger',
       '2 changed',
-      '2 need attention',
+      '2 At risk',
     ])
     await wrapper.find('.board').trigger('pointerleave')
     expect(names()).toEqual(['Local cluster', 'sessions', 'billing-ledger', 'orders-etcd'])

@@ -3,8 +3,8 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
+import { BellOff, Lock } from 'lucide-vue-next'
 import { isRunning } from '../../../../contract/plans'
-import { PROTOCOL_NAMES, PROTOCOLS } from '../../../../core/protocols'
 import {
   useClusterMoment,
   useClusters,
@@ -16,24 +16,22 @@ import {
   useTime,
   useTranslation,
 } from '../../composables'
+import { useTerms } from '../../composables/state/useTerms'
 import { stepsDone } from '../../composables/operations/runs'
 import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
 import GroupScope from '../../components/groups/GroupScope.vue'
 import PageLinks from '../../components/navigation/PageLinks.vue'
 import OperateMenu from '../../components/operations/OperateMenu.vue'
-import UrgencyMark from '../../components/ranking/UrgencyMark.vue'
-import StateSummary from '../../components/ranking/StateSummary.vue'
 import SiteBadge from '../../components/sites/SiteBadge.vue'
 import SiteNotice from '../../components/sites/SiteNotice.vue'
 import { Badge, Button, EmptyState, Spinner, StaleBadge } from '../../ui'
 import { CLUSTER_PAGES } from '../pages'
-import ClusterLinks from './ClusterLinks.vue'
+import ClusterState from './ClusterState.vue'
 import ErrorBoundary from './ErrorBoundary.vue'
 import { useClusterTabs } from './useClusterTabs'
 
 const props = defineProps<{ clusterId: string }>()
 const STALE_AFTER_MS = 10_000
-const TONES = { 'needs-you': 'lost', watch: 'risk', well: 'ok', silenced: 'unknown' } as const
 const { t } = useI18n()
 const router = useRouter()
 const clusters = useClusters()
@@ -46,21 +44,10 @@ const site = computed(() => sites.of(props.clusterId))
 /** The pages of a site load their data again after each reconnection. */
 const connections = computed(() => sites.connectionsOf(props.clusterId))
 const isCutOff = computed(() => site.value !== null && site.value.state !== 'connected')
-const protocol = computed(() => PROTOCOL_NAMES.find((name) => PROTOCOLS[name].title === cluster.value?.engine))
+const { engine } = useTerms(() => props.clusterId)
 const status = computed(() => ranking.statusOf(props.clusterId))
 const { moment } = useClusterMoment(() => props.clusterId)
-const rank = computed(() => ranking.of(props.clusterId))
-const isSilenced = computed(() => rank.value?.isSilenced === true)
-/** No badge for a cluster that is stopped, starting or unknown: the summary is enough. */
-const need = computed(() =>
-  isSilenced.value
-    ? 'silenced'
-    : status.value && ['quorate', 'at-risk', 'no-quorum'].includes(status.value.state)
-      ? rank.value?.need
-      : null,
-)
-/** The rank lags the summary by two seconds, during which its badge would contradict the summary. */
-const isRankBehind = computed(() => !isSilenced.value && rank.value?.need !== status.value?.need)
+const isSilenced = computed(() => ranking.of(props.clusterId)?.isSilenced === true)
 const lastSeenAtMs = computed(() =>
   Math.max(0, ...(moment.value?.observations.map((observation) => observation.atMs) ?? [])),
 )
@@ -90,15 +77,16 @@ const group = computed({
     <Button variant="primary" @press="router.push('/')">{{ t('shell.header.toOverview') }}</Button>
   </EmptyState>
   <div v-else :key="connections" class="frame">
-    <header class="head" :class="{ critical: cluster.critical }">
+    <header class="head">
       <div class="title">
         <h1>{{ cluster.name }}</h1>
         <SiteBadge v-if="site" :site="site" />
-        <span class="faint">{{ protocol ? t(`simulator.protocols.${protocol}`) : cluster.engine }}</span>
+        <span class="faint">{{ engine }}</span>
         <span v-if="derivation?.shards" class="faint">{{
           t('shards.shape', { nodes: derivation.topology.nodes.length }, derivation.shards.groups.length)
         }}</span>
-        <Badge v-if="cluster.critical" tone="lost" outline>{{ t('shell.header.critical') }}</Badge>
+        <Badge v-if="cluster.critical"><Lock :size="11" aria-hidden="true" />{{ t('state.protected') }}</Badge>
+        <Badge v-if="isSilenced"><BellOff :size="11" aria-hidden="true" />{{ t('state.silenced') }}</Badge>
         <DeclaredBadge v-if="cluster.isDeclared" />
         <StaleBadge v-if="stale" :at-ms="lastSeenAtMs" :now-ms="time.viewMs" />
         <div class="menus">
@@ -111,22 +99,7 @@ const group = computed({
           <OperateMenu :cluster-id="clusterId" />
         </div>
       </div>
-      <p class="state" role="status" aria-live="polite" aria-atomic="true">
-        <Spinner v-if="ranking.isLoading(clusterId)" />
-        <UrgencyMark
-          v-else
-          :class="{ behind: isRankBehind && need }"
-          :need="rank?.need ?? 'watch'"
-          :state="status?.state ?? 'unknown'"
-          :is-silenced="isSilenced"
-          :size-px="16"
-        />
-        <Badge v-if="need" class="need" :class="{ behind: isRankBehind }" :tone="TONES[need]">{{
-          t(`overview.needs.${need}`)
-        }}</Badge>
-        <StateSummary :sentence="status?.sentence" />
-      </p>
-      <ClusterLinks :cluster="cluster" />
+      <ClusterState :key="clusterId" :cluster="cluster" />
       <PageLinks variant="tabs" :label="t('shell.tabs.label')" :links="tabs" />
     </header>
     <PageLinks
@@ -166,10 +139,6 @@ const group = computed({
   border-bottom: 1px solid var(--line);
   background: var(--surface-2);
 }
-.head.critical {
-  border-top: 3px solid var(--danger);
-  padding-top: 9px;
-}
 .title {
   display: flex;
   flex-wrap: wrap;
@@ -183,29 +152,9 @@ const group = computed({
   margin-left: auto;
 }
 h1 {
+  font-size: var(--figure-m);
   min-width: 0;
   overflow-wrap: anywhere;
-}
-.state {
-  display: flex;
-  align-items: flex-start;
-  gap: var(--space-2);
-  min-height: 22px;
-  margin-top: 2px;
-  color: var(--text-1);
-  font-size: var(--text-l);
-  line-height: 1.4;
-  font-variant-numeric: tabular-nums;
-}
-.state > :first-child {
-  margin-top: 3px;
-}
-.need {
-  flex: none;
-  margin-top: 2px;
-}
-.behind {
-  visibility: hidden;
 }
 .tabs {
   margin: var(--space-2) 0 0 calc(-1 * var(--space-2));

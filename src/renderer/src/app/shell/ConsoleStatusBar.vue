@@ -2,7 +2,17 @@
 /** Status of the console, at the right end of the time bar. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useAccess, useClusters, useConnection, useFormat, useRanking, useSystem } from '../../composables'
+import { CONDITION_NAMES, CONDITIONS } from '../../../../core/observe'
+import {
+  useAccess,
+  useClusters,
+  useConnection,
+  useFormat,
+  useRanking,
+  useSystem,
+  useTranslation,
+} from '../../composables'
+import { TONES } from '../../composables/ranking/model'
 
 const access = useAccess()
 const { t } = useI18n()
@@ -12,11 +22,17 @@ const system = useSystem()
 const connection = useConnection()
 const format = useFormat()
 const clusterCount = computed(() => clusters.list?.length ?? 0)
-const worst = computed(() => (['needs-you', 'watch'] as const).find((need) => ranking.countOf(need) > 0) ?? 'well')
-const count = computed(() => ranking.countOf(worst.value))
+const translate = useTranslation()
+const conditions = computed(() =>
+  ranking.ranked.flatMap(({ cluster, condition, isSilenced }) =>
+    isSilenced || ranking.isLoading(cluster.id) ? [] : condition,
+  ),
+)
+const worst = computed(() => CONDITIONS.find((each) => conditions.value.includes(each)) ?? 'healthy')
+const count = computed(() => conditions.value.filter((each) => each === worst.value).length)
 /** "All healthy" can be shown only after every cluster has loaded. */
 const isLoading = computed(
-  () => worst.value === 'well' && (clusters.list?.some(({ id }) => ranking.isLoading(id)) ?? true),
+  () => worst.value === 'healthy' && (clusters.list?.some(({ id }) => ranking.isLoading(id)) ?? true),
 )
 const role = computed(() => (connection.state === 'connected' ? system.status?.ha?.role : undefined))
 const database = computed(() => {
@@ -29,8 +45,8 @@ const database = computed(() => {
 
 <template>
   <div class="cells">
-    <RouterLink class="cell need" :class="worst" to="/">{{
-      isLoading ? t('page.loading') : t(`overview.status.${worst}`, { n: count }, count)
+    <RouterLink v-if="isLoading || count > 0" class="cell need" :class="TONES[worst]" to="/">{{
+      isLoading ? t('page.loading') : t('state.count', { n: count, what: translate(CONDITION_NAMES[worst]) })
     }}</RouterLink>
     <span v-if="clusters.list" class="cell minor">{{
       t('shell.status.clusters', { n: clusterCount }, clusterCount)
@@ -45,7 +61,7 @@ const database = computed(() => {
       :title="t('access.signedIn', { name: access.identity.name })"
       ><span>{{ access.identity.name }}</span> · {{ t(`access.roles.${access.identity.role}`) }}</RouterLink
     >
-    <RouterLink v-if="role" class="cell need" :class="{ watch: role === 'isolated' }" to="/settings/about">{{
+    <RouterLink v-if="role" class="cell need" :class="{ risk: role === 'isolated' }" to="/settings/about">{{
       t('shell.status.server', { role: t(`shell.status.roles.${role}`) })
     }}</RouterLink>
     <span v-if="connection.state !== 'connected'" class="cell firing" role="status">{{
@@ -80,12 +96,12 @@ const database = computed(() => {
   color: inherit;
 }
 .firing,
-.needs-you {
+.lost {
   color: var(--state-lost);
   font-weight: var(--weight-medium);
 }
 .missing,
-.watch {
+.risk {
   color: var(--state-risk);
 }
 @media (max-width: 1080px) {

@@ -27,7 +27,6 @@ export default {
       lab: 'Lab',
     },
     header: {
-      critical: 'Critical',
       waiting: 'Waiting for the first response from its members.',
       notFound: 'Cluster not found.',
       notFoundHint: 'It may have been removed.',
@@ -222,5 +221,5 @@ export default {
     accept: 'Include in fault tolerance',
     failed: 'Could not save the dependency',
   },
-  clientAddress: { title: 'Client endpoint', leader: 'Clients connect to {name} at' },
+  clientAddress: { title: 'Client endpoint' },
 }

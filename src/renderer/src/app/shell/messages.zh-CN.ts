@@ -30,7 +30,6 @@ export default {
       lab: '实验室',
     },
     header: {
-      critical: '关键',
       waiting: '正在等待成员的首次响应。',
       notFound: '未找到该集群。',
       notFoundHint: '它可能已被移除。',
@@ -208,5 +207,5 @@ export default {
     accept: '计入容错余量',
     failed: '依赖关系未能保存',
   },
-  clientAddress: { title: '客户端端点', leader: '客户端连接 {name} 的地址' },
+  clientAddress: { title: '客户端端点' },
 } satisfies Translated<typeof en>

@@ -41,6 +41,8 @@ const props = defineProps<{
   metric?: string
   /** Hides axes and legend; the page draws one axis for several charts and shows the values itself. */
   bare?: boolean
+  /** The page has one legend for several charts. The values then appear at the crosshair. */
+  noLegend?: boolean
   /** The range ends in the future, so the legend has values only under the crosshair. */
   looksAhead?: boolean
 }>()
@@ -77,10 +79,10 @@ watch([() => props.series, () => props.fromMs, () => props.toMs, () => props.cei
   if (!isFrozen.value) scale.value = { fromMs: props.fromMs, toMs: props.toMs, ceiling: computeCeiling() }
 })
 
-const scaleText = computed(() => {
+const peakText = computed(() => {
   const { fromMs, toMs, ceiling } = scale.value
   const peak = highestOf(props.series, fromMs, toMs)
-  return props.formatValue(ceiling) + (peak > ceiling ? ` ↑ ${props.formatValue(peak)}` : '')
+  return peak > ceiling ? ` ↑ ${props.formatValue(peak)}` : ''
 })
 const chart = useChart(canvas, () => ({
   series: props.series,
@@ -92,7 +94,7 @@ const chart = useChart(canvas, () => ({
   formatValue: props.formatValue,
   marks: shownMarks.value,
   borrowed: backfilledRanges.value,
-  scaleText: props.bare ? scaleText.value : null,
+  scaleText: props.bare ? props.formatValue(scale.value.ceiling) + peakText.value : null,
 }))
 onMounted(() => chart.update())
 watch([() => props.series, scale, colours, () => props.locale], () => chart.update(), { flush: 'post' })
@@ -162,7 +164,7 @@ defineExpose({
     :data-label="label"
     :data-borrowed="backfilledRanges.length > 0 ? BACKFILL_SOURCE : undefined"
   >
-    <ul v-if="series.length > 1 && !bare" class="legend" aria-hidden="true">
+    <ul v-if="series.length > 1 && !bare && !noLegend" class="legend" aria-hidden="true">
       <li v-for="one of readings" :key="one.id" :style="{ '--colour': colourOf(one, colours) }">
         <i :class="{ dashed: one.dashed }" />{{ one.label }}
         <b v-if="!looksAhead || crosshair !== null">{{ one.text }}</b>
@@ -186,10 +188,16 @@ defineExpose({
       @dblclick="crosshair !== null && emit('seek', Math.round(crosshair))"
     >
       <canvas ref="canvas" aria-hidden="true" />
-      <output v-if="crosshair !== null && (isInspected || !bare)" class="at" aria-hidden="true">
+      <output v-if="crosshair !== null && (isInspected || !(bare || noLegend))" class="at" aria-hidden="true">
         {{ timeText(crosshair) }}<template v-if="series.length === 1"> · <b>{{ readings[0]?.text }}</b></template>
+        <template v-else-if="noLegend"
+          ><template v-for="one of readings.filter(({ known }) => known)" :key="one.id">
+            · {{ one.label }} <b>{{ one.text }}</b></template
+          ></template
+        >
         <template v-if="isInspected && marksText"> · {{ marksText }}</template>
       </output>
+      <small v-else-if="cutsPeaks && !bare && peakText" class="at">{{ peakText }}</small>
     </div>
   </figure>
 </template>

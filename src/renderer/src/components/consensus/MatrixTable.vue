@@ -22,6 +22,7 @@ const props = defineProps<{
   noLeader: string
   /** The kind of epoch that this cluster uses, for labels. */
   fenceKind?: Epoch['kind']
+  hasPrimary?: boolean
   route?: ReplicationRoute | undefined
 }>()
 const { t, locale } = useI18n()
@@ -30,6 +31,8 @@ const NUMERIC_COLUMNS: readonly MatrixColumn[] = ['last', 'committed', 'applied'
 
 function headingOf(column: MatrixColumn): string {
   if (props.route && column === 'leader') return t(`route.${props.route}.first`)
+  if (props.hasPrimary && column === 'leader') return t('drawing.roles.primary')
+  if (props.fenceKind && column === 'fence') return t(`drawing.epochs.${props.fenceKind}`, { value: '' }).trim()
   return t(props.route && column === 'fence' ? 'route.configuration' : `consensus.matrix.columns.${column}`)
 }
 function textOf(cell: MatrixCell): string {

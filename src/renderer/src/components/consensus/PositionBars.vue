@@ -8,7 +8,7 @@ import { faultTextOf } from '../../composables/drawing/drawing'
 import { namesWidthPx } from '../../composables/format/names'
 import { logEndOf, type PositionBar, type PositionScale } from '../../composables/consensus/positions'
 
-const props = defineProps<{ scale: PositionScale; nodes?: readonly TopologyNode[] | undefined }>()
+const props = defineProps<{ scale: PositionScale; hasPrimary?: boolean; nodes?: readonly TopologyNode[] | undefined }>()
 const { t, locale } = useI18n()
 const number = computed(() => new Intl.NumberFormat(locale.value))
 const formatNumber = (value: bigint): string => number.value.format(value)
@@ -47,7 +47,7 @@ function missingText(bar: PositionBar): string {
       <li><i class="committed" />{{ t('consensus.positions.committed') }}</li>
       <li><i class="uncommitted" />{{ t('consensus.positions.uncommitted') }}</li>
       <li><i class="durable" />{{ t('consensus.positions.persisted') }}</li>
-      <li><i class="compacted" />{{ t('consensus.positions.compacted') }}</li>
+      <li v-if="!hasPrimary"><i class="compacted" />{{ t('consensus.positions.compacted') }}</li>
     </ul>
     <div
       v-for="bar of scale.bars"

@@ -70,13 +70,6 @@ export default {
       draft: 'not set yet',
     },
     week: 'Last 7 days',
-    members: { label: 'Member summary', behind: 'Lag', flush: 'Flush p99', more: 'All {count} members' },
-    coming: {
-      title: 'Upcoming',
-      maintenance: 'Maintenance: {reason}',
-      silence: 'Silence expires: {reason}',
-      certificate: 'The certificate of {name} expires',
-    },
     report: {
       fact: '{name}: {text}',
       cluster: 'Cluster',

@@ -68,13 +68,6 @@ export default {
       draft: '尚未设置',
     },
     week: '最近 7 天',
-    members: { label: '成员概况', behind: '复制延迟', flush: '刷盘 p99', more: '全部 {count} 个成员' },
-    coming: {
-      title: '即将到来',
-      maintenance: '维护：{reason}',
-      silence: '静默结束：{reason}',
-      certificate: '{name} 的证书到期',
-    },
     report: {
       fact: '{name}：{text}',
       cluster: '集群',

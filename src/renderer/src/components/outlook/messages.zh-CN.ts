@@ -1,10 +1,7 @@
 export default {
   outlook: {
-    title: '就绪度',
     interval: '80% 预测区间',
     pastNote: '这是所选时刻的预测，图表同时显示之后的实际情况。',
-    all: '显示全部 {n} 项',
-    fewer: '收起',
     recorded: '记录值',
     limit: '上限',
     median: '预测',

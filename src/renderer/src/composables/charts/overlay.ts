@@ -18,6 +18,8 @@ export interface Overlay {
 }
 
 const TEXT = { sizePx: 11, gapPx: 4, lettersMin: 10 } as const
+/** A mark without a label is a tick at the top, which covers no data. */
+const TICK_PX = 7
 const SHADE_OPACITY = 0.1
 const DASHES = { lost: [], risk: [6, 2], plain: [2, 3] } as const
 
@@ -30,7 +32,7 @@ export function paintOverlay(
     (atMs === null ? undefined : scales['x']?.getPixelForValue(atMs)) ?? -Infinity
   const widthOf = (text: string): number => context.measureText(text).width + 2 * TEXT.gapPx
   /** Draws a vertical line, starting below any label that it would cross. */
-  const line = (place: number, colour: string, dash: readonly number[]): void => {
+  const line = (place: number, colour: string, dash: readonly number[], end = bottom): void => {
     if (place < left || place > right) return
     Object.assign(context, { strokeStyle: colour, lineWidth: 1 })
     context.setLineDash([...dash])
@@ -39,7 +41,7 @@ export function paintOverlay(
       Math.floor(place) + 0.5,
       texts.some(({ from, to }) => place > from && place < to) ? top + TEXT.sizePx + 1.5 * TEXT.gapPx : top,
     )
-    context.lineTo(Math.floor(place) + 0.5, bottom)
+    context.lineTo(Math.floor(place) + 0.5, end)
     context.stroke()
   }
   context.save()
@@ -75,7 +77,9 @@ export function paintOverlay(
         to: isLeft ? place : place + widthOf(text),
       })
   }
-  for (const { place, tone } of placed) line(place, colours.tones[tone], DASHES[tone])
+  for (const { place, tone, label } of placed)
+    if (label === undefined && scaleText === null) line(place, colours.tones[tone], [], top + TICK_PX)
+    else line(place, colours.tones[tone], DASHES[tone])
   line(pixelOf(momentMs), colours.moment, [])
   line(pixelOf(crosshairMs), colours.strong, [3, 3])
   context.setLineDash([])

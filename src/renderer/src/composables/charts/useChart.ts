@@ -13,7 +13,7 @@ import { onBeforeUnmount, onMounted, type Ref } from 'vue'
 import { tickStepMs, tickText, timeTicks } from './axis'
 import { paintOverlay, type Overlay } from './overlay'
 import type { ChartSeries } from './points'
-import { colourOf, type ChartColours } from './useThemeTokens'
+import { colourOf } from './useThemeTokens'
 
 Chart.register(LineController, LineElement, PointElement, LinearScale, Filler)
 
@@ -26,7 +26,7 @@ export interface ChartView extends Overlay {
   readonly formatValue: (value: number) => string
 }
 
-const TICK_WIDTH_PX = 84
+const TICK_WIDTH_PX = 64
 
 export function useChart(canvas: Readonly<Ref<HTMLCanvasElement | null>>, view: () => ChartView) {
   let chart: Chart<'line'> | undefined
@@ -42,7 +42,7 @@ export function useChart(canvas: Readonly<Ref<HTMLCanvasElement | null>>, view: 
     update(): void {
       if (!chart) return
       const now = view()
-      chart.data.datasets = now.series.map((series) => datasetOf(series, now.colours))
+      chart.data.datasets = now.series.map((series) => datasetOf(series, now))
       const { x, y } = chart.options.scales ?? {}
       if (x) Object.assign(x, { min: now.fromMs, max: now.toMs })
       if (y) Object.assign(y, { max: now.ceiling, ticks: { ...y.ticks, stepSize: now.ceiling / 2 } })
@@ -68,7 +68,7 @@ function toPngDataUrl(canvas: HTMLCanvasElement, background: string): string | n
   return picture.toDataURL('image/png')
 }
 
-function datasetOf(series: ChartSeries, colours: ChartColours): ChartDataset<'line'> {
+function datasetOf(series: ChartSeries, { colours, series: all }: ChartView): ChartDataset<'line'> {
   const colour = colourOf(series, colours)
   const isGap = (index: number): boolean => Number.isNaN(series.points[index]?.y ?? Number.NaN)
   // A value between two gaps has no line, so it is drawn as a dot.
@@ -88,7 +88,7 @@ function datasetOf(series: ChartSeries, colours: ChartColours): ChartDataset<'li
     pointHitRadius: 0,
     tension: 0,
     stepped: false,
-    fill: typeof series.colour === 'number' && 'origin',
+    fill: all.length === 1 && typeof series.colour === 'number' && 'origin',
     backgroundColor: `color-mix(in srgb, ${colour} 10%, transparent)`,
   }
 }
@@ -99,7 +99,7 @@ function configurationOf(view: () => ChartView): ChartConfiguration<'line'> {
   const font = (): { family: string; size: number } => ({ family: view().colours.font, size: 11 })
   return {
     type: 'line',
-    data: { datasets: first.series.map((series) => datasetOf(series, first.colours)) },
+    data: { datasets: first.series.map((series) => datasetOf(series, first)) },
     options: {
       animation: false,
       responsive: true,

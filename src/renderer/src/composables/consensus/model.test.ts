@@ -84,6 +84,10 @@ describe('epoch timeline', () => {
 })
 
 describe('log positions', () => {
+  it('show no leader behind a member that was polled later', () => {
+    const logs = [log('n1', 1n, 90n, 90n, 90n), log('n2', 1n, 99n, 99n, 99n), log('n3', 1n, 80n, 80n, 80n)]
+    expect(positionScale(logs, 'tail', 'n1')?.bars.map(({ missing }) => missing)).toEqual([0n, 0n, 10n])
+  })
   it('shows a difference of one entry at the end of a long log', () => {
     const scale = positionScale(
       [log('n1', 1n, 1_000_000n, 1_000_000n, 1_000_000n), log('n2', 1n, 999_999n, 999_999n, 999_999n)],

@@ -36,7 +36,12 @@ const known = (value: Measured<Position>): Position | null => (isUnknown(value) 
 export const logEndOf = ({ last, committed, applied }: LogPositions): Measured<Position> =>
   known(last) ?? known(committed) ?? known(applied) ?? last
 
-export function positionScale(positions: readonly LogPositions[], scope: Scope): PositionScale | null {
+/** Members are polled at different times, so one may seem ahead of its leader. Nobody lags behind that. */
+export function positionScale(
+  positions: readonly LogPositions[],
+  scope: Scope,
+  leaderId: string | null = null,
+): PositionScale | null {
   const base = majorityLineage(positions)
   if (!base) return null
   const comparableValue = (value: Measured<Position>): bigint | null => {
@@ -53,6 +58,8 @@ export function positionScale(positions: readonly LogPositions[], scope: Scope):
   const to = positions
     .flatMap((one) => [comparableValue(one.persisted), ...tails])
     .reduce<bigint>((a, b) => (b === null || a > b ? a : b), 0n)
+  const leader = positions.find(({ nodeId }) => nodeId === leaderId)
+  const end = (leader && comparableValue(logEndOf(leader))) ?? to
   const lowest = (scope === 'whole' ? all : tails).reduce((a, b) => (a < b ? a : b), to)
   const pad = scope === 'whole' ? 0n : bigMax((to - lowest) / 3n, TAIL_ENTRIES_MIN - (to - lowest))
   const from = bigMax(0n, lowest - bigMax(0n, pad))
@@ -81,7 +88,7 @@ export function positionScale(positions: readonly LogPositions[], scope: Scope):
         committed: share(comparableValue(one.committed)),
         persisted: share(comparableValue(one.persisted)),
         last: share(last),
-        missing: last === null ? null : to - last,
+        missing: last === null ? null : bigMax(0n, end - last),
         positions: one,
         foreignLineage: FIELDS.some((field) => known(one[field]) !== null && comparableValue(one[field]) === null),
       }

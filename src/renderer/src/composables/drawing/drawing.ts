@@ -80,7 +80,7 @@ function roleGlyphOf(node: DrawnMember, processes: ProcessStates): Glyph {
 }
 
 /** Returns the label key for a member's role; several states share the `down` glyph. */
-function roleKeyOf(
+export function roleKeyOf(
   node: DrawnMember,
   processes: ProcessStates,
 ): Glyph | ChainPosition | 'killed' | 'damaged' | 'refilling' {

@@ -7,7 +7,7 @@ export default {
       learner: 'Learner',
       observer: 'Observer',
       witness: 'Witness',
-      watcher: 'Watcher',
+      watcher: 'Sentinel',
       primary: 'Primary',
       standby: 'Standby',
       replica: 'Replica',

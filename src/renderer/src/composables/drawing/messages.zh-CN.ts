@@ -10,7 +10,7 @@ export default {
       learner: '学习者',
       observer: '观察者',
       witness: '见证者',
-      watcher: '监视者',
+      watcher: '哨兵',
       primary: '主节点',
       standby: '备库',
       replica: '副本',

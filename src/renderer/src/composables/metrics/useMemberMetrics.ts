@@ -13,7 +13,6 @@ import {
   highestWithoutOutliers,
   type ChartPoint,
   type ChartSeries,
-  type ChartTone,
 } from '../charts/points'
 import type { TimeRange } from '../charts/range'
 import { provideCrosshair } from '../charts/useCrosshair'
@@ -27,8 +26,10 @@ import { CERTIFICATE_ROW, unitOf, type MetricRow } from './rows'
 
 /** Points per line and in total; a response must fit the message size limit. */
 const LIMITS = { pointsMin: 2, pointsMax: 300, allPointsMax: 24_000 } as const
+/** Series colours by member. Those that resemble amber and red come last. */
+const COLOURS = [1, 4, 3, 7, 5, 2, 6]
 /** A certificate valid for more than a thousand years is shown as never expiring. */
-export const NO_EXPIRY_MS = 1_000 * 365 * 86_400_000
+const NO_EXPIRY_MS = 1_000 * 365 * 86_400_000
 
 export interface Cell {
   readonly nodeId: string
@@ -36,7 +37,8 @@ export interface Cell {
   readonly value: Measured<number>
   /** The last value of a member that is unreachable now. */
   readonly last: ChartPoint | undefined
-  readonly tone: ChartTone
+  /** The rule of this metric has an issue about the member. */
+  readonly isHigh: boolean
 }
 
 /**
@@ -46,11 +48,14 @@ const isNear = (one: TimeRange, other: TimeRange, everyMs: number): boolean =>
   Math.max(Math.abs(one.fromMs - other.fromMs), Math.abs(one.toMs - other.toMs)) <
   Math.max(everyMs, (other.toMs - other.fromMs) / LIMITS.pointsMax) - TIME_LIMITS.tickMs / 2
 
+/** So that the tick at half the scale is a whole number. */
+const evenCeiling = (value: number): number => 2 * Math.ceil(niceCeiling(Math.max(1, value)) / 2)
+
 /** Returns a ceiling that is a round number in the row's display unit. */
 function ceilingAbove(row: MetricRow, highest: number): number {
-  if (unitOf(row) === 'share') return niceCeiling(Math.max(1, highest * 105)) / 100
+  if (unitOf(row) === 'share') return evenCeiling(highest * 105) / 100
   const unit = unitOf(row).startsWith('bytes') ? 1024 ** Math.floor(Math.log2(highest * 1.1 + 1) / 10) : 1
-  return niceCeiling(Math.max(1, (highest * 1.05) / unit)) * unit
+  return evenCeiling((highest * 1.05) / unit) * unit
 }
 
 /**
@@ -70,8 +75,10 @@ function useChartMembers(clusterId: string) {
         : null,
   )
   return useStable(() =>
-    members.value.map(({ id, name, stale, reachability }) => ({
+    members.value.map(({ id, name, stale, reachability }, at) => ({
       id,
+      colour: COLOURS[at % COLOURS.length] ?? 1,
+      dashed: Math.floor(at / COLOURS.length) % 2 === 1,
       name,
       stale,
       reachability,
@@ -107,7 +114,7 @@ export function useMemberMetrics(
   clusterId: string,
   rows: Readonly<Ref<readonly MetricRow[]>>,
   requestedRange: Readonly<Ref<TimeRange>>,
-  { everyMs = (): number => 0, linesMax = Infinity } = {},
+  { everyMs = (): number => 0, linesMax = (): number => Infinity } = {},
 ) {
   const time = useTime()
   const { moment } = useClusterMoment(clusterId)
@@ -120,12 +127,12 @@ export function useMemberMetrics(
       : requestedRange.value,
   )
   const members = useChartMembers(clusterId)
-  const isSample = computed(() => members.value.length > linesMax)
+  const isSample = computed(() => members.value.length > linesMax())
   const charted = computed(() =>
     isSample.value
       ? members.value
           .toSorted((one, other) => Number(other.leads) - Number(one.leads) || other.issues.length - one.issues.length)
-          .slice(0, linesMax)
+          .slice(0, linesMax())
       : members.value,
   )
   const metrics = computed(() => ['up' as const, ...rows.value.map(({ metric }) => metric)])
@@ -157,12 +164,11 @@ export function useMemberMetrics(
   const lineOf = (row: MetricRow, nodeId: string): readonly ChartPoint[] => points.value.get(row.id)?.get(nodeId) ?? []
   const observationsById = computed(() => new Map(moment.value?.observations.map((each) => [each.nodeId, each])))
 
-  const toneOf = (row: MetricRow, member: (typeof members.value)[number] | undefined): ChartTone =>
-    member?.issues.includes(row.issue ?? '') ? 'risk' : member?.leads ? 'leader' : 'plain'
+  const highlighted = shallowRef<string | null>(null)
 
   /** Returns the members' values at the crosshair, or else at the moment shown. */
   const cellsOf = (row: MetricRow): readonly Cell[] =>
-    members.value.map(({ id, name, stale, reachability }, index) => {
+    members.value.map(({ id, name, stale, reachability, issues }) => {
       const [line, atMs] = [lineOf(row, id), isSample.value ? null : crosshair.value]
       const value =
         atMs === null
@@ -172,7 +178,7 @@ export function useMemberMetrics(
         atMs === null && (stale || reachability !== 'ok')
           ? line.findLast(({ x, y }) => x <= time.atMs && !Number.isNaN(y))
           : undefined
-      return { nodeId: id, name, value, last, tone: toneOf(row, members.value[index]) }
+      return { nodeId: id, name, value, last, isHigh: issues.includes(row.issue ?? '') }
     })
   /** Returns why no member has a value at the moment shown; null if one has. */
   const whyNone = (row: MetricRow): UnknownReason | null => {
@@ -187,8 +193,8 @@ export function useMemberMetrics(
     )
   }
 
-  /** `aggregateLabel` returns the label of a row drawn as one line for the cluster, or null for one line per member. */
-  function chartsOf(aggregateLabel: (row: MetricRow) => string | null) {
+  /** With a label, each chart has one line for the cluster instead of one per member. */
+  function chartsOf(label: string | null) {
     const charts = rows.value.map((row) => {
       // Plot the magnitude: a negative clock offset is as significant as a positive one.
       const height = ({ x, y }: ChartPoint): ChartPoint => ({
@@ -198,10 +204,10 @@ export function useMemberMetrics(
       const each = charted.value.map((member): ChartSeries => ({
         id: member.id,
         label: member.name,
-        colour: toneOf(row, member),
+        colour: (highlighted.value ?? member.id) === member.id ? member.colour : 'faint',
+        dashed: member.dashed,
         points: lineOf(row, member.id).map(height),
       }))
-      const label = isSample.value ? null : aggregateLabel(row)
       const lines =
         label === null
           ? each
@@ -233,7 +239,7 @@ export function useMemberMetrics(
     members,
     charted,
     range: drawn,
-    crosshair,
+    highlighted,
     failure,
     isLoading: computed(() => series.value === null && failure.value === null),
     cellsOf,

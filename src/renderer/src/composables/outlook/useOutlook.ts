@@ -1,31 +1,26 @@
 /** The forecasts as of the moment shown, soonest first. */
 import { computed, watch, type ComputedRef } from 'vue'
-import { isFinding, type OutlookItem } from '../../../../contract/outlook'
+import type { OutlookItem } from '../../../../contract/outlook'
 import { useConsole } from '../connection/console'
 import { useRequest } from '../connection/useRequest'
 import { useTime } from '../time/time'
 
 const READ_EVERY_MS = 10_000
 
-/** For one cluster every forecast whose range ends; for all (null), only the findings, and only while live. */
-export function useOutlook(clusterId: string | null): ComputedRef<readonly OutlookItem[]> {
+/** Returns every forecast whose range ends. */
+export function useOutlook(clusterId: string): ComputedRef<readonly OutlookItem[]> {
   const [client, time] = [useConsole(), useTime()]
-  const isOff = (): boolean => clusterId === null && !time.isLive
   const { run, value, failure } = useRequest((signal, atMs: number | null) =>
-    client.call('outlook.list', { clusterId, atMs, isComplete: clusterId !== null }, { signal }),
+    client.call('outlook.list', { clusterId, atMs, isComplete: true }, { signal }),
   )
   watch(
     [() => Math.floor(time.atMs / READ_EVERY_MS), () => time.isLive],
-    () => void (isOff() || run(time.viewMs === null ? null : Math.round(time.viewMs))),
+    () => void run(time.viewMs === null ? null : Math.round(time.viewMs)),
     { immediate: true },
   )
   return computed(() =>
-    isOff() || failure.value
+    failure.value
       ? []
-      : (value.value ?? []).filter((each) =>
-          clusterId === null
-            ? isFinding(each, Date.now())
-            : each.forecast.kind !== 'expected' || each.forecast.latestMs !== null,
-        ),
+      : (value.value ?? []).filter((each) => each.forecast.kind !== 'expected' || each.forecast.latestMs !== null),
   )
 }

@@ -1,8 +1,7 @@
 /** Debounces the ranks of clusters, so that rows do not jump. Pure. */
 import type { Rank } from '../../../../contract/ranking'
 
-export type { Section } from '../../../../contract/clusters'
-export { sectionOf, worstFirst, type Rank, type RankedCluster } from '../../../../contract/ranking'
+export { worstFirst, type Rank, type RankedCluster } from '../../../../contract/ranking'
 
 /** The suffix of each state's colour token. */
 export const TONES = {

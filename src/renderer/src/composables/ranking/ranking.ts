@@ -4,7 +4,6 @@ import { isClusterSilenced, rankOf, withOpenRecords, type OpenRecords, type Stat
 import { isSilenceActive } from '../../../../contract/silences'
 import { statusWithoutLink } from '../../../../contract/sites'
 import { diff } from '../../../../core/base'
-import type { AttentionLevel } from '../../../../core/observe'
 import { useAlerts } from '../alerts/alerts'
 import { useSilences } from '../alerts/silences'
 import { useClusters } from '../clusters/clusters'
@@ -14,7 +13,7 @@ import { useMoments } from '../moments/moments'
 import { useStable } from '../moments/useStable'
 import { useSites } from '../sites/sites'
 import { useTime } from '../time/time'
-import { sectionOf, debounceRank, worstFirst, type Rank, type RankedCluster, type DebouncedRank } from './model'
+import { debounceRank, worstFirst, type Rank, type RankedCluster, type DebouncedRank } from './model'
 
 export type { Status }
 /** A cluster with no data after this time is ranked `watch`. */
@@ -116,13 +115,10 @@ export const useRanking = defineStore('ranking', () => {
   /** True while no data has arrived for the cluster, so that it has no urgency yet. */
   const isLoading = (clusterId: string): boolean =>
     time.isLive && !ranks.value.has(clusterId) && statusOf(clusterId) === null
-  const countOf = (need: AttentionLevel): number =>
-    ranked.value.filter((each) => sectionOf(each) === need && !isLoading(each.cluster.id)).length
   return {
     ranked,
     of: (clusterId: string): RankedCluster | undefined => byId.value.get(clusterId),
     statusOf,
     isLoading,
-    countOf,
   }
 })

@@ -2,7 +2,7 @@
 /** Leadership history, each member's view of the cluster, and log positions at the selected time. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { NO_LEADER } from '../../../../core/observe'
+import { leaderOf, NO_LEADER } from '../../../../core/observe'
 import { useClusterMoment, useDerivation, useFailureFormatter, useMessageFormatter, useTime } from '../../composables'
 import { useTimeRange } from '../../composables/charts/useTimeRange'
 import { Button, EmptyState, FailureNotice, LoadingState, Panel, Segmented } from '../../ui'
@@ -59,7 +59,9 @@ const timelineNote = computed(() => {
 })
 
 const scope = ref<Scope>('tail')
-const scale = computed(() => positionScale(derivation.value?.positions ?? [], scope.value))
+const scale = computed(() =>
+  positionScale(derivation.value?.positions ?? [], scope.value, derivation.value && leaderOf(derivation.value)),
+)
 const epochKind = computed(() =>
   derivation.value && 'value' in derivation.value.fence ? derivation.value.fence.value.kind : undefined,
 )
@@ -75,7 +77,17 @@ const stateText = computed(() => (derivation.value ? formatMessage(derivation.va
       :title="t('page.momentUnavailable')"
     />
     <Panel
-      :heading="t(leaderless ? 'leaderless.timeline' : route ? 'route.timeline' : 'consensus.timeline.heading')"
+      :heading="
+        t(
+          leaderless
+            ? 'leaderless.timeline'
+            : route
+              ? 'route.timeline'
+              : hasPrimary
+                ? 'consensus.timeline.roles'
+                : 'consensus.timeline.heading',
+        )
+      "
       :note="timelineNote"
     >
       <template #tools>
@@ -116,6 +128,7 @@ const stateText = computed(() => (derivation.value ? formatMessage(derivation.va
       />
       <template v-else>
         <MatrixTable
+          :has-primary="hasPrimary"
           :matrix="derivation.matrix"
           :members="derivation.topology.nodes"
           :now-ms="nowMs"
@@ -171,7 +184,7 @@ const stateText = computed(() => (derivation.value ? formatMessage(derivation.va
           ]"
       /></template>
       <LoadingState v-if="!moment && status === 'loading'" :rows="3" />
-      <PositionBars v-else-if="scale" :scale="scale" :nodes="derivation?.topology.nodes" />
+      <PositionBars v-else-if="scale" :has-primary="hasPrimary" :scale="scale" :nodes="derivation?.topology.nodes" />
       <EmptyState v-else :title="t('consensus.positions.none')" :text="stateText" />
     </Panel>
   </div>

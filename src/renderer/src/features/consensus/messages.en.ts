@@ -20,6 +20,7 @@ export default {
       'leaders-in-one-reign': 'Two leaders in one epoch:',
     },
     timeline: {
+      roles: 'Roles over time',
       heading: 'Epoch timeline',
       label:
         'Epoch timeline. Left and right move between changes, up and down between members, Enter goes to that time.',
@@ -74,7 +75,6 @@ export default {
   },
   leaderless: {
     timeline: 'Availability by member',
-    events: 'Leader',
     none: 'This cluster is leaderless.',
     heading: 'Leaderless replication',
     meet: 'A write reaches {write} of {voters} members and a read queries {read}, so every read sees every acknowledged write.',

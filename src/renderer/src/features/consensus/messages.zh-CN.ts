@@ -23,6 +23,7 @@ export default {
       'leaders-in-one-reign': '同一纪元有两个领导者：',
     },
     timeline: {
+      roles: '角色变化',
       heading: '纪元时间线',
       label: '纪元时间线。左右键在变化之间移动，上下键在成员之间移动，回车键跳到该时刻。',
       elections: '此时段内没有选举 | 此时段内有 {n} 次选举 | 此时段内有 {n} 次选举',
@@ -76,7 +77,6 @@ export default {
   },
   leaderless: {
     timeline: '各成员的可用性',
-    events: '领导者',
     none: '这是无主集群。',
     heading: '无主复制',
     meet: '写入到达 {voters} 个成员中的 {write} 个，读取查询 {read} 个，因此每次读取都会遇到所有已确认的写入。',

@@ -6,7 +6,8 @@ import { isUnknown, type Measured, type Position } from '../../../../core/observ
 import { useFailureFormatter, useFormat, useMessageFormatter } from '../../composables'
 import LeaderEpoch from '../../components/epoch/LeaderEpoch.vue'
 import { useGroupView } from '../../composables/groups/useGroupView'
-import UrgencyMark from '../../components/ranking/UrgencyMark.vue'
+import { conditionOf } from '../../../../core/observe/condition'
+import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import StateSummary from '../../components/ranking/StateSummary.vue'
 import MemberMark from '../../components/groups/MemberMark.vue'
 import { FailureNotice, LoadingState } from '../../ui'
@@ -45,7 +46,7 @@ const issue = computed(
   <LoadingState v-else-if="!view || !brief" :rows="4" />
   <div v-else class="detail">
     <p class="state">
-      <UrgencyMark :need="brief.need" :state="view.derivation.state" :size-px="15" /><StateSummary
+      <ConditionMark bare :condition="conditionOf(brief)" :size-px="15" /><StateSummary
         :sentence="view.derivation.sentence"
       />
     </p>

@@ -7,7 +7,8 @@ import { knownOr, type GroupKind } from '../../../../core/observation'
 import type { GroupOverview } from '../../../../core/observe'
 import { useFailureFormatter, useFormat, useMessageFormatter } from '../../composables'
 import { namesWidthPx, shortNames } from '../../composables/format/names'
-import UrgencyMark from '../../components/ranking/UrgencyMark.vue'
+import { conditionOf } from '../../../../core/observe/condition'
+import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import MemberMark from '../../components/groups/MemberMark.vue'
 import { FailureNotice } from '../../ui'
 import { useGroupRows, type Filter } from './useGroupRows'
@@ -190,7 +191,7 @@ defineExpose({ focus: () => scroller.value?.focus() })
             <span class="end" role="gridcell">{{ maxLagText(row) }}</span>
             <span class="wrong" role="gridcell" :title="row.ailment ? formatMessage(row.ailment) : undefined">
               <template v-if="row.ailment"
-                ><UrgencyMark :need="row.need" :state="row.state" :size-px="13" />
+                ><ConditionMark bare aria-hidden="true" :condition="conditionOf(row)" :size-px="13" />
                 {{ formatMessage(row.ailment) }}</template
               >
             </span>

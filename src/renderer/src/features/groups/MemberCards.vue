@@ -12,7 +12,7 @@ const props = defineProps<{ nodes: readonly TopologyNode[]; totals: GroupTotals;
 const { t } = useI18n()
 const format = useFormat()
 const cards = computed(() =>
-  props.nodes.map(({ id, name, reachability, stale, isUnobserved }) => {
+  props.nodes.map(({ id, name, role, reachability, stale, isUnobserved }) => {
     const { groups = 0, leads = 0, neededBy = 0 } = props.totals.members.find(({ nodeId }) => nodeId === id) ?? {}
     const state =
       stale || isUnobserved
@@ -32,7 +32,12 @@ const cards = computed(() =>
       leads,
       state,
       isNeeded: state === 'quorate' && neededBy > 0,
-      advice: state !== 'quorate' ? t('groups.cards.silent') : neededBy > 0 ? needs : t('groups.cards.free'),
+      advice:
+        state !== 'quorate'
+          ? t('groups.cards.silent')
+          : neededBy > 0
+            ? needs
+            : t(leads > 0 && role !== 'watcher' ? 'groups.cards.leading' : 'groups.cards.free'),
     }
   }),
 )

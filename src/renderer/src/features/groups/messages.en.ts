@@ -12,6 +12,7 @@ export default {
       label: 'Members',
       leads: 'leads',
       memberOf: 'member of',
+      leading: 'switch over first',
       free: 'safe to restart',
       silent: 'not responding',
       needed: '{count} {nouns} needs it: do not restart | {count} {nouns} need it: do not restart',
@@ -26,7 +27,7 @@ export default {
       unknown: 'Unknown',
     },
     orders: { label: 'Sort by', worst: 'Worst first', name: 'Name' },
-    columns: { members: 'Members', canLose: 'Can lose', behind: 'Lag', wrong: 'Problem' },
+    columns: { members: 'Members', canLose: 'Tolerates', behind: 'Lag', wrong: 'Problem' },
     marks: {
       leads: 'leader',
       claims: 'claims leadership',

@@ -9,6 +9,7 @@ export default {
       label: '成员',
       leads: '领导',
       memberOf: '参与',
+      leading: '请先切换',
       free: '可以重启',
       silent: '没有响应',
       needed: '{count} {nouns}依赖它：请勿重启',
@@ -23,7 +24,7 @@ export default {
       unknown: '未知',
     },
     orders: { label: '排序', worst: '最差的在前', name: '名称' },
-    columns: { members: '成员', canLose: '可失去', behind: '复制延迟', wrong: '问题' },
+    columns: { members: '成员', canLose: '可容忍故障', behind: '复制延迟', wrong: '问题' },
     marks: { leads: '领导者', claims: '自称领导者', follows: '跟随者', apart: '没有跟随', silent: '未报告' },
     detail: { said: '各成员报告的状态', saysNothing: '未报告此组', cause: '可能的原因', advice: '该怎么做' },
     scope: {

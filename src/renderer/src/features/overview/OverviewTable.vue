@@ -3,10 +3,10 @@
 import { computed, nextTick, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { HOUR_MS } from '../../../../contract/availability'
-import { useFormat, useHeight, useRanking, useTime } from '../../composables'
+import { useHeight, useRanking, useTime } from '../../composables'
 import type { Line, Order } from './model'
 import OverviewRow from './OverviewRow.vue'
-import { axisOf, placeOn, ticksOf } from './strip'
+import { axisOf } from './strip'
 
 const props = defineProps<{ lines: readonly Line[]; order: Order }>()
 defineEmits<{ open: [clusterId: string, atMs?: number] }>()
@@ -14,13 +14,7 @@ const OVERSCAN_PX = 120
 /** Live strips move in steps of less than a pixel. */
 const AXIS_STEP_MS = 10_000
 /** The order in which the columns are hidden as the window narrows. */
-const METRIC_COLUMNS = {
-  margin: 'second',
-  requests: 'second',
-  commit: 'first',
-  lag: 'first',
-  incidents: 'first',
-} as const
+const METRIC_COLUMNS = { margin: 'second', requests: 'first', lag: 'last' } as const
 const STEPS: Readonly<Record<string, number>> = {
   ArrowDown: 1,
   ArrowUp: -1,
@@ -30,7 +24,6 @@ const STEPS: Readonly<Record<string, number>> = {
   Home: -Infinity,
 }
 const { t } = useI18n()
-const format = useFormat()
 const time = useTime()
 const ranking = useRanking()
 const scroller = useTemplateRef<HTMLElement>('scroller')
@@ -89,22 +82,20 @@ defineExpose({ walk })
     <table :aria-label="t('overview.table')" :aria-rowcount="lines.length + 1">
       <thead>
         <tr aria-rowindex="1">
+          <th scope="col" class="state">{{ t('topology.columns.state') }}</th>
           <th scope="col" class="cluster">{{ t('overview.columns.cluster') }}</th>
           <th scope="col">{{ t('overview.columns.now') }}</th>
-          <th scope="col" class="hours" data-leaves="last">
-            {{ t('overview.columns.hours', { n: hours }, hours) }}
-            <small aria-hidden="true"
-              ><span
-                v-for="tick in ticksOf(axis)"
-                :key="tick"
-                :style="{ right: placeOn(axis, { fromMs: tick, toMs: tick }).right }"
-                >{{ format.clock(tick).slice(0, 5) }}</span
-              ></small
-            >
+          <th
+            v-for="(leaves, id) in METRIC_COLUMNS"
+            :key="id"
+            scope="col"
+            class="end"
+            :data-leaves="leaves"
+            :title="t(`overview.hints.${id}`)"
+          >
+            {{ t(`overview.columns.${id}`) }}
           </th>
-          <th v-for="(leaves, id) in METRIC_COLUMNS" :key="id" scope="col" class="end" :data-leaves="leaves">
-            {{ t(`overview.columns.${id}`) }} <small>{{ t(`overview.units.${id}`) }}</small>
-          </th>
+          <th scope="col" class="hours" data-leaves="first">{{ t('overview.columns.hours', { n: hours }, hours) }}</th>
         </tr>
       </thead>
       <tbody>
@@ -113,7 +104,6 @@ defineExpose({ walk })
           <OverviewRow
             v-if="line.ranked"
             :ranked="line.ranked"
-            :size="line.size"
             :axis="axis"
             :style="{ height: `${line.heightPx}px` }"
             :aria-rowindex="line.number"
@@ -128,21 +118,10 @@ defineExpose({ walk })
             :style="{ height: `${line.heightPx}px` }"
             :aria-rowindex="line.number"
           >
-            <td colspan="2">
-              <b :class="order === 'need' && line.section">{{
-                order === 'need'
-                  ? t(`overview.needs.${line.section}`)
-                  : line.section || t(order === 'site' ? 'sites.own' : 'overview.group.none')
-              }}</b> <b>{{ line.count }}</b>
-              {{
-                order === 'need'
-                  ? t(`overview.means.${line.section}`)
-                  : line.section === '' && order === 'group'
-                    ? t('overview.group.how')
-                    : ''
-              }}
+            <td colspan="3">
+              <b>{{ line.section || t(order === 'site' ? 'sites.own' : 'overview.group.none') }}</b> {{ line.count }}
             </td>
-            <td data-leaves="last" />
+            <td data-leaves="first" />
             <td v-for="(leaves, id) in METRIC_COLUMNS" :key="id" :data-leaves="leaves" />
           </tr>
           <tr v-else aria-hidden="true" :style="{ height: `${line.heightPx}px` }" />
@@ -165,10 +144,9 @@ table {
   width: 100%;
   table-layout: fixed;
   border-collapse: collapse;
-  white-space: nowrap;
 }
 table :deep(:is(th, td)) {
-  padding: 0 var(--space-3) 0 0;
+  padding: var(--space-1) var(--space-3) var(--space-1) 0;
 }
 table :deep(tr > :first-child) {
   padding-left: var(--space-3);
@@ -185,34 +163,25 @@ thead {
   box-shadow: 0 1px var(--line);
 }
 thead th {
-  height: 38px;
+  height: 30px;
   color: var(--text-2);
   font-size: var(--text-s);
   font-weight: var(--weight-medium);
   line-height: 15px;
   text-align: start;
 }
-thead small {
-  position: relative;
-  display: block;
-  height: 15px;
-  color: var(--text-3);
-  font-size: 0.6875rem;
-  font-weight: normal;
-}
 thead .end {
-  width: 72px;
+  width: 100px;
+}
+.state {
+  width: 120px;
 }
 .cluster {
-  width: 15%;
-  text-indent: 24px;
+  width: 19%;
 }
 .hours {
-  width: 23%;
-}
-.hours span {
-  position: absolute;
-  translate: 50%;
+  width: 13%;
+  text-align: end;
 }
 .heading {
   background: var(--surface-1);
@@ -225,22 +194,9 @@ b {
   color: var(--text-1);
   font-weight: var(--weight-strong);
 }
-b.needs-you {
-  color: var(--state-lost);
-}
-b.watch {
-  color: var(--state-risk);
-}
-b.well {
-  color: var(--state-ok);
-}
 @media (max-width: 1280px) {
-  table :deep([data-leaves='first']),
-  .hours span:nth-child(odd) {
+  table :deep([data-leaves='first']) {
     display: none;
-  }
-  .cluster {
-    width: 19%;
   }
 }
 @media (max-width: 960px) {

@@ -3,26 +3,25 @@
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { useClusters, useRanking, useSites, useTime } from '../../composables'
+import { Plus } from 'lucide-vue-next'
+import { CONDITION_NAMES, CONDITIONS } from '../../../../core/observe'
+import { useAccess, useClusters, useMoments, useRanking, useSites, useTime, useTranslation } from '../../composables'
+import { memberWords } from '../../composables/commands/search'
+import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import LostWrites from '../../components/incidents/LostWrites.vue'
-import OutlookList from '../../components/outlook/OutlookList.vue'
-import { useOutlook } from '../../composables/outlook/useOutlook'
-import { Button, EmptyState, LoadingState, Segmented, TextInput } from '../../ui'
+import { Button, EmptyState, LoadingState, Select, TextInput } from '../../ui'
 import AttachInvitation from './AttachInvitation.vue'
-import LatestIncidents from './LatestIncidents.vue'
 import { changesBetween, FEW_MAX, linesOf, ORDERS, type Line, type Order } from './model'
 import OverviewTable from './OverviewTable.vue'
 import SiteStates from './SiteStates.vue'
-import StripSegment from './StripSegment.vue'
+import Unacknowledged from './Unacknowledged.vue'
 
-const LEGEND = ['well', 'watch', 'needs-you', 'maintenance', 'stopped', 'no-word'] as const
 const ORDER_KEY = 'quorate.overview.order'
 const { t } = useI18n()
 const router = useRouter()
 const clusters = useClusters()
 const ranking = useRanking()
 const time = useTime()
-const outlook = useOutlook(null)
 const table = useTemplateRef<{ walk: (by: number) => Promise<void> }>('table')
 const text = ref('')
 const order = ref<Order>(ORDERS.find((each) => each === localStorage.getItem(ORDER_KEY)) ?? 'need')
@@ -30,7 +29,20 @@ watch(order, (next) => localStorage.setItem(ORDER_KEY, next))
 const sites = useSites()
 const orders = computed(() => ORDERS.filter((each) => each !== 'site' || each === order.value || sites.list.length > 0))
 
-const currentLines = computed(() => linesOf(ranking.ranked, order.value, text.value))
+const [access, moments, translate] = [useAccess(), useMoments(), useTranslation()]
+const counts = computed(() =>
+  CONDITIONS.map((condition) => ({
+    condition,
+    n: ranking.ranked.filter((each) => each.condition === condition).length,
+  })).filter(({ n }) => n > 0),
+)
+const membersOf = (clusterId: string): string =>
+  [
+    ...(moments.liveMoment(clusterId)?.observations.map(memberWords) ?? []),
+    ...(moments.derivationOf(clusterId).value?.topology.nodes.flatMap(({ location = {} }) => Object.values(location)) ??
+      []),
+  ].join(' ')
+const currentLines = computed(() => linesOf(ranking.ranked, order.value, text.value, membersOf))
 const [isHovered, isFocused] = [ref(false), ref(false)]
 /**
  * The lines as they were when the pointer or the focus entered the table; null while both are elsewhere. Changes that
@@ -47,9 +59,6 @@ const onFocusOut = ({ currentTarget, relatedTarget }: FocusEvent): void =>
 // A removed table emits no pointerleave event.
 watch(table, () => (isHovered.value = isFocused.value = false))
 
-const few = computed(() =>
-  ranking.ranked.length <= FEW_MAX ? lines.value.flatMap(({ key }) => clusters.byId(key) ?? []) : [],
-)
 function open(clusterId: string, atMs?: number): void {
   if (atMs !== undefined) time.goTo(atMs)
   void router.push({ name: 'topology', params: { clusterId } })
@@ -57,31 +66,41 @@ function open(clusterId: string, atMs?: number): void {
 </script>
 
 <template>
-  <div class="overview" :class="{ few: few.length > 0 }">
-    <AttachInvitation />
+  <div class="overview" :class="{ few: ranking.ranked.length <= FEW_MAX }">
     <header class="top">
       <h1>{{ t('overview.title') }}</h1>
-      <Segmented
-        v-model="order"
-        :label="t('overview.order')"
-        :options="orders.map((value) => ({ value, text: t(`overview.by.${value}`) }))"
-      />
-      <span class="changed" role="status">{{ changed > 0 ? t('overview.changed', { n: changed }) : '' }}</span>
-      <ul class="legend" aria-hidden="true">
-        <li v-for="kind in LEGEND" :key="kind"><StripSegment :kind="kind" />{{ t(`overview.legend.${kind}`) }}</li>
+      <ul class="counts">
+        <li v-for="{ condition, n } of counts" :key="condition">
+          <ConditionMark :condition="condition">{{
+            t('state.count', { n, what: translate(CONDITION_NAMES[condition]) })
+          }}</ConditionMark>
+        </li>
       </ul>
-      <TextInput
-        v-model="text"
-        class="filter"
-        type="search"
-        :label="t('overview.filter')"
-        :placeholder="t('overview.filter')"
-        @keydown.esc="text = ''"
-        @keydown.down.prevent="table?.walk(-Infinity)"
-        @enter="table?.walk(-Infinity)"
-      />
+      <span class="changed" role="status">{{ changed > 0 ? t('overview.changed', { n: changed }) : '' }}</span>
+      <div class="tools">
+        <Select
+          v-model="order"
+          :label="t('overview.order')"
+          :options="orders.map((value) => ({ value, text: t(`overview.by.${value}`) }))"
+        />
+        <TextInput
+          v-model="text"
+          class="filter"
+          type="search"
+          :label="t('overview.filter')"
+          :placeholder="t('overview.filterHint')"
+          @keydown.esc="text = ''"
+          @keydown.down.prevent="table?.walk(-Infinity)"
+          @enter="table?.walk(-Infinity)"
+        />
+        <Button v-if="access.canAll('admin')" @press="router.push('/attach')"
+          ><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('overview.attach') }}</Button
+        >
+      </div>
     </header>
+    <AttachInvitation />
     <LostWrites />
+    <Unacknowledged />
     <SiteStates />
     <LoadingState v-if="clusters.list === null" :text="t('overview.loading')" />
     <EmptyState v-else-if="lines.length === 0" :title="t('overview.nothingFits')"
@@ -98,8 +117,6 @@ function open(clusterId: string, atMs?: number): void {
       @focusin="isFocused = true"
       @focusout="onFocusOut"
     />
-    <OutlookList :items="outlook" names-clusters />
-    <LatestIncidents v-if="few.length > 0" :cluster-ids="few.map(({ id }) => id)" />
   </div>
 </template>
 
@@ -107,16 +124,22 @@ function open(clusterId: string, atMs?: number): void {
 .overview {
   display: flex;
   flex-direction: column;
-  gap: var(--space-2);
+  gap: var(--space-3);
   height: 100%;
-  padding: var(--space-2) var(--space-3);
+  padding: 0 var(--space-4) var(--space-3);
 }
 .few {
-  gap: var(--space-3);
   height: auto;
   min-height: 100%;
 }
+h1 {
+  font-size: var(--figure-m);
+}
 .top {
+  margin: 0 calc(-1 * var(--space-4));
+  padding: var(--space-3) var(--space-4);
+  border-bottom: 1px solid var(--line);
+  background: var(--surface-2);
   display: flex;
   flex-wrap: wrap;
   align-items: center;
@@ -128,26 +151,19 @@ function open(clusterId: string, atMs?: number): void {
   font-weight: var(--weight-strong);
   white-space: nowrap;
 }
-.legend {
+.counts,
+.tools {
   display: flex;
-  gap: var(--space-3);
-  color: var(--text-2);
-  font-size: var(--text-s);
+  flex-wrap: wrap;
+  gap: var(--space-2);
 }
-.legend li {
-  display: flex;
-  align-items: center;
-  gap: 6px;
+.counts {
+  column-gap: var(--space-4);
 }
-.legend .piece {
-  width: 12px;
+.tools > * {
+  width: auto;
 }
-.filter {
-  flex: 0 1 200px;
-}
-@media (max-width: 1240px) {
-  .legend {
-    display: none;
-  }
+.tools .filter {
+  width: 190px;
 }
 </style>

@@ -7,7 +7,7 @@ import { changesBetween, linesOf, type Order } from './model'
 
 const ranked = (name: string, need: AttentionLevel, group: string | null = null): RankedCluster => ({
   need,
-  condition: 'healthy',
+  condition: ({ well: 'healthy', watch: 'degraded', 'needs-you': 'down' } as const)[need],
   isSilenced: false,
   isStopped: false,
   cluster: {
@@ -25,13 +25,14 @@ const ranked = (name: string, need: AttentionLevel, group: string | null = null)
 const all = [ranked('a10', 'well', 'eu'), ranked('a2', 'well'), ranked('b', 'watch'), ranked('c', 'needs-you', 'eu')]
 
 it.each<[Order, string, string]>([
-  ['need', '', '# needs-you,c,# watch,b,# well,a2,a10'],
+  ['need', '', 'c,b,a2,a10'],
   ['group', '', '# eu,c,a10,# ,b,a2'],
   ['name', '', 'a2,a10,b,c'],
+  ['name', '10.0.0.12', 'b'],
   ['name', ' EU raft', 'a10,c'],
 ])('lays out by %s with the filter "%s"', (order, text, keys) =>
   expect(
-    linesOf(all, order, text)
+    linesOf(all, order, text, (id) => (id === 'b' ? 'pg2 10.0.0.12:5432' : ''))
       .map(({ key }) => key)
       .join(),
   ).toBe(keys),
@@ -47,7 +48,7 @@ it('lists a silenced cluster and a stopped one apart from the three needs', () =
     linesOf(more, 'need', '')
       .map(({ key }) => key)
       .join(),
-  ).toBe('# needs-you,c,# watch,b,# silenced,quiet,# well,a2,a10,# stopped,off')
+  ).toBe('c,b,quiet,a2,a10,off')
 })
 
 it('counts the clusters that changed, not those that they push aside', () => {

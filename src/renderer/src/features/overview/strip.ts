@@ -7,13 +7,6 @@ export const axisOf = (toMs: number, oldestMs: number): Span => ({
   toMs,
 })
 
-/** Returns six ticks at round local times. */
-export function ticksOf({ fromMs, toMs }: Span): number[] {
-  const stepMs = (toMs - fromMs) / 6
-  const lastMs = toMs - ((toMs - new Date(toMs).getTimezoneOffset() * 60_000) % stepMs)
-  return Array.from({ length: 6 }, (_, i) => lastMs - (5 - i) * stepMs)
-}
-
 export const overlaps = (one: Span, other: Span): boolean => one.fromMs <= other.toMs && other.fromMs <= one.toMs
 
 /**

@@ -80,7 +80,7 @@ export default {
       'configuration-group': '配置组',
       holders: '{count} 个中至少要留下一个',
       votes: 'Raft：成员名单须由 {voters} 个中的 {needed} 个同意',
-      canLose: '可失去 {n} 个',
+      canLose: '可容忍 {n} 个节点故障',
       lost: '数量不足',
       unchanged: '到此刻为止没有记录到配置变更。',
     },

@@ -7,7 +7,6 @@ export default {
     shape: '{n} group on {nodes} nodes | {n} groups on {nodes} nodes',
     none: 'No slot table is available at this time',
     noneHint: 'Only a cluster created with shards has one, and at least one member must be responding.',
-    elected: 'Config leader',
     roles: 'Roles and terms are those of the configuration group. The Shards page shows the other groups.',
     rolesInBrief: 'Roles in the configuration group',
     create: {

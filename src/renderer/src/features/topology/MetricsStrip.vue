@@ -1,51 +1,29 @@
 <script setup lang="ts">
-/**
- * Six small charts of the key metrics, with a shared time range and crosshair. A click opens that row of the Health
- * page.
- */
-import { computed, defineAsyncComponent } from 'vue'
+/** Charts of the engine's key metrics. A title opens that chart on the Health page. */
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { RouterLink, useRouter } from 'vue-router'
-import { isUnknown, memberMetricOf } from '../../../../core/observation'
+import { memberMetricOf } from '../../../../core/observation'
 import { useClusterMoment, useDerivation, useTime } from '../../composables'
-import TimeAxis from '../../components/charts/TimeAxis.vue'
 import { useMarks } from '../../composables/charts/useMarks'
 import { useTimeRange } from '../../composables/charts/useTimeRange'
-import { aggregateValues } from '../../composables/metrics/model'
-import { DATABASE_ROW, recentRows, type MetricRow } from '../../composables/metrics/rows'
-import { useForecast } from '../../composables/metrics/useForecast'
+import { DATABASE_ROW, recentRows } from '../../composables/metrics/rows'
 import { useEngineRows } from '../../composables/metrics/useEngineRows'
-import { useReportedRows, useMemberMetrics, useMetricFormatter } from '../../composables/metrics/useMemberMetrics'
+import { useMemberMetrics, useMetricFormatter, useReportedRows } from '../../composables/metrics/useMemberMetrics'
+import { useTerms } from '../../composables/state/useTerms'
+import MemberLegend from '../../components/charts/MemberLegend.vue'
+import MetricChart from '../../components/charts/MetricChart.vue'
 
-/** Loaded lazily, so that the diagram does not wait for the chart library. */
-const TimeChart = defineAsyncComponent(() => import('../../components/charts/TimeChart.vue'))
-/** The most informative rows first. Later ones replace those that no member reports. */
-const ROWS = [
-  'requests',
-  'flush',
-  'commit',
-  'pending',
-  'answer',
-  'database',
-  'memory',
-  'files',
-  'clock',
-  'failed',
-].flatMap((id) => [...recentRows('p99'), DATABASE_ROW].filter((row) => row.id === id))
-const TILES_MAX = 6
-/** Below two, so that even the shortest range has whole-minute ticks: labels with seconds would overlap. */
-const TICKS_MAX = 1.9
+const props = defineProps<{ clusterId: string; count: number }>()
+const KEY_METRICS = ['requests-per-second', 'commit-p99-ms', 'flush-p99-ms', 'storage-bytes']
 const LINES_MAX = 9
 /** The refresh interval of the charts of a healthy cluster with no requests, once they have data. */
 const IDLE_EVERY_MS = 15_000
-
-const props = defineProps<{ clusterId: string }>()
-const { t, locale } = useI18n()
-const router = useRouter()
+const { t } = useI18n()
 const time = useTime()
-const { titleOf, textOf, reasonOf } = useMetricFormatter(props.clusterId)
+const { titleOf, hintOf } = useMetricFormatter(props.clusterId)
 const { moment } = useClusterMoment(props.clusterId)
 const derivation = useDerivation(props.clusterId)
+const { own } = useTerms(() => props.clusterId)
 const openedAtMs = time.nowMs
 const isIdle = computed(
   () =>
@@ -54,190 +32,70 @@ const isIdle = computed(
     moment.value?.observations.every((observation) => memberMetricOf(observation, 'requests-per-second') === 0),
 )
 const declared = useEngineRows(props.clusterId, () => 'p99')
-const reported = useReportedRows(props.clusterId, () => declared.value ?? ROWS)
-const rows = computed(() => reported.value.slice(0, TILES_MAX))
-const { members, charted, range, failure, isLoading, cellsOf, whyNone, chartsOf } = useMemberMetrics(
+/** The others replace key metrics that no member reports. */
+const ordered = computed(() => {
+  const all = declared.value ?? recentRows('p99')
+  const names = own.value.keyMetrics ?? (declared.value ? [] : KEY_METRICS)
+  return [
+    ...new Set([...names.flatMap((name) => [...all, DATABASE_ROW].filter(({ metric }) => metric === name)), ...all]),
+  ]
+})
+const reported = useReportedRows(props.clusterId, () => ordered.value)
+const metrics = useMemberMetrics(
   props.clusterId,
-  rows,
+  computed(() => reported.value.slice(0, props.count)),
   useTimeRange(() => time.rangeMs, props.clusterId),
-  { everyMs: () => (isIdle.value ? IDLE_EVERY_MS : 0), linesMax: LINES_MAX },
+  { everyMs: () => (isIdle.value ? IDLE_EVERY_MS : 0), linesMax: () => LINES_MAX },
 )
-const { marks } = useMarks(props.clusterId, range)
-const { forecast, text: forecastText } = useForecast(props.clusterId)
-
-function currentValueOf(row: MetricRow): { readonly figure: string | null; readonly note: string } {
-  const cells = cellsOf(row)
-  const whole = aggregateValues(
-    row,
-    cells.flatMap(({ value }) => (isUnknown(value) ? [] : [value])),
-  )
-  if (Number.isNaN(whole))
-    return { figure: null, note: row.percentile && whyNone(row) === 'not-measured' ? t('health.idle') : '' }
-  const aggregationNote =
-    row.whole === 'sum'
-      ? t('health.together')
-      : t(row.whole === 'lowest' ? 'health.lowest' : 'health.highest', {
-          name: cells.find(({ value }) => value === whole)?.name ?? '',
-        })
-  return {
-    figure: textOf(row, whole),
-    note: row === DATABASE_ROW && forecast.value ? forecastText.value : aggregationNote,
-  }
-}
-const charts = computed(() =>
-  chartsOf(({ whole }) => (whole === 'sum' ? t('health.whole') : null)).map((chart) => ({
-    ...chart,
-    formatValue: (value: number) => textOf(chart.row, value),
-    to: { name: 'health', params: { clusterId: props.clusterId }, query: { row: chart.row.id } },
-  })),
-)
-const tiles = computed(() =>
-  charts.value.map(({ row, ...chart }) => {
-    const why = whyNone(row)
-    return {
-      ...chart,
-      ...currentValueOf(row),
-      row,
-      ceiling: (row === DATABASE_ROW ? forecast.value?.quota : undefined) ?? chart.ceiling,
-      reason:
-        why === null
-          ? t(failure.value ? 'health.noHistory' : isLoading.value ? 'page.loading' : 'health.noPoints')
-          : reasonOf(row, why),
-    }
-  }),
-)
+const { members, charted, highlighted } = metrics
+const { marks } = useMarks(props.clusterId, metrics.range)
+const charts = computed(() => metrics.chartsOf(null))
 </script>
 
 <template>
-  <section
-    class="vitals"
-    :class="{ some: charted.length < members.length, many: tiles.length > 4 }"
-    :aria-label="t('health.title')"
-  >
-    <div
-      v-for="{ row, lines, ceiling, isEmpty, figure, note, reason, to, formatValue } of tiles"
-      :key="row.id"
-      class="tile"
-    >
-      <RouterLink :to="to" :title="figure === null ? reason : note">
-        <span class="title">{{ titleOf(row) }}</span>
-        <b v-if="figure !== null">{{ figure }}</b><span v-else>{{ t('health.unknown') }}</span>
-        <span class="note">{{ note }}</span>
-      </RouterLink>
-      <p v-if="isEmpty" class="none">{{ reason }}</p>
-      <template v-else>
-        <TimeChart
-          bare
-          :label="titleOf(row)"
-          :series="lines"
-          :from-ms="range.fromMs"
-          :to-ms="range.toMs"
-          :locale="locale"
-          :moment-ms="time.viewMs"
-          :ceiling-at-least="ceiling"
-          :marks="marks"
-          :metric="row.metric"
-          :cuts-peaks="row.percentile !== undefined"
-          :format-value="formatValue"
-          :no-value-text="t('page.noValue')"
-          @seek="time.goTo"
-          @click="router.push(to)"
-        />
-        <TimeAxis class="axis" :range="range" :ticks-max="TICKS_MAX" :locale="locale" />
-      </template>
+  <section :aria-label="t('health.title')">
+    <div class="tiles">
+      <MetricChart
+        v-for="chart of charts"
+        :key="chart.row.id"
+        :cluster-id="clusterId"
+        :metrics="metrics"
+        :chart="chart"
+        :marks="marks"
+      >
+        <RouterLink
+          :to="{ name: 'health', params: { clusterId }, query: { row: chart.row.id } }"
+          :title="hintOf(chart.row)"
+          >{{ titleOf(chart.row) }}</RouterLink
+        >
+      </MetricChart>
     </div>
-    <p v-if="charted.length < members.length" class="which none">
-      {{ t('many.charted', { count: members.length, names: charted.map(({ name }) => name).join(', ') }) }}
-    </p>
+    <div class="key">
+      <small v-if="charted.length < members.length">{{
+        t('many.charted', { n: charted.length, all: members.length })
+      }}</small>
+      <MemberLegend v-model="highlighted" :members="charted" />
+    </div>
   </section>
 </template>
 
 <style scoped>
-.vitals {
+.tiles {
   display: grid;
-  flex: none;
-  grid-auto-columns: minmax(112px, 1fr);
+  grid-auto-columns: minmax(0, 1fr);
   grid-auto-flow: column;
-  height: clamp(116px, 16vh, 180px);
-  margin: 0 var(--space-4) var(--space-3);
-  overflow: auto hidden;
-  background: var(--surface-2);
-  border: 1px solid var(--line);
-  border-radius: var(--radius-m);
+  height: clamp(132px, 17vh, 220px);
 }
-.some {
-  position: relative;
-  padding-bottom: 20px;
-}
-.which {
-  position: absolute;
-  inset: auto var(--space-3) 2px;
-  white-space: nowrap;
-}
-.tile {
-  display: grid;
-  grid-template: auto minmax(0, 1fr) auto / minmax(0, 1fr);
-  min-height: 0;
-  padding: var(--space-2) var(--space-3) 2px;
-}
-.axis {
-  grid-row: 3;
-}
-.tile + .tile {
+.tiles > * + * {
   border-left: 1px solid var(--line);
 }
+.key {
+  display: flex;
+  align-items: center;
+  padding: 0 var(--space-3);
+  border-top: 1px solid var(--line);
+}
 a {
-  display: grid;
-  grid-template: auto 24px / auto minmax(0, 1fr);
-  column-gap: var(--space-2);
-  align-items: baseline;
-  color: var(--text-3);
-  text-decoration: none;
-  white-space: nowrap;
-}
-a:hover .title {
-  text-decoration: underline;
-}
-b {
-  font-size: var(--figure-m);
-  font-weight: var(--weight-medium);
-  line-height: 24px;
-  color: var(--text-1);
-}
-.title,
-.note,
-.none {
-  overflow: hidden;
-  font-size: var(--text-s);
-  text-overflow: ellipsis;
-}
-.title {
-  grid-column: 1 / -1;
-  font-weight: var(--weight-medium);
-  color: var(--text-2);
-}
-.note {
-  text-align: right;
-}
-.none {
-  color: var(--text-3);
-}
-@media (min-height: 1000px) {
-  .many {
-    grid-auto-flow: row;
-    grid-template: repeat(2, minmax(0, 1fr)) / repeat(3, minmax(112px, 1fr));
-    height: 33vh;
-  }
-  .many .tile:nth-child(4) {
-    border-left: 0;
-  }
-  .many .tile:nth-child(n + 4) {
-    border-top: 1px solid var(--line);
-  }
-}
-@media (max-height: 520px) {
-  .vitals {
-    display: none;
-  }
+  color: inherit;
 }
 </style>

@@ -2,24 +2,27 @@
 /** Details of one member: each reported value with its source and age, its links, and the available actions. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown, type NodeObservation } from '../../../../core/observation'
+import { isUnknown, type GroupObservation, type NodeObservation } from '../../../../core/observation'
 import type { TopologyLink, TopologyNode } from '../../../../core/observe/types'
 import type { NodeProcessState } from '../../../../contract/managed'
 import { useFormat } from '../../composables'
-import { glyphOf, kindText, ratesOf, roleTextOf, rttText } from '../../composables/drawing/drawing'
+import { kindText, ratesOf, roleTextOf, rttText } from '../../composables/drawing/drawing'
 import { actionsFor, isDestructive, type NodeAction } from '../../composables/managed/actions'
 import { AgeText, Badge, Button, ReportedValue, CopyButton, StaleBadge } from '../../ui'
-import LeaderEpoch from '../../components/epoch/LeaderEpoch.vue'
+import { useTerms } from '../../composables/state/useTerms'
+import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import OperateMenu from '../../components/operations/OperateMenu.vue'
-import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 import AttachedMember from './AttachedMember.vue'
-import LocationFields from './LocationFields.vue'
 import { extraName, reportedFieldsOf } from './model'
+import type { Card } from './useCards'
 
 const props = defineProps<{
   clusterId: string
   node: TopologyNode
   observation: NodeObservation | null
+  /** Its last response, if it does not respond now. */
+  last: NodeObservation | undefined
+  card: Card | undefined
   links: readonly TopologyLink[]
   nameOf: (id: string) => string
   /** The selected time; null while live. */
@@ -35,34 +38,46 @@ const { t, locale } = i18n
 const format = useFormat()
 
 const processes = computed(() => new Map(props.process ? [[props.node.id, props.process]] : []))
-const glyph = computed(() => glyphOf(props.node, processes.value))
+const terms = useTerms(() => props.clusterId)
+const report = computed(() => props.last ?? props.observation)
 /** Further groups appear only on the groups page. */
 const GROUPS_SHOWN_MAX = 3
 const groups = computed(() =>
-  props.observation
-    ? reportedFieldsOf(
-        { ...props.observation, groups: props.observation.groups.slice(0, GROUPS_SHOWN_MAX) },
-        props.nameOf,
-      )
-    : [],
+  (report.value
+    ? reportedFieldsOf({ ...report.value, groups: report.value.groups.slice(0, GROUPS_SHOWN_MAX) }, props.nameOf)
+    : []
+  ).map(({ group, lines }) => ({
+    group,
+    lines: lines
+      .filter(({ key }) => key !== 'committed' || group.rule !== 'primary')
+      .filter(({ value }) => !isUnknown(value) || !['not-supported', 'not-reported'].includes(value.unknown)),
+  })),
 )
+function labelOf(key: string, { fence, rule, role }: GroupObservation): string {
+  if (key === 'epoch' && !isUnknown(fence)) return terms.epoch(fence.kind)
+  if (key !== 'leader')
+    return t(`topology.said.${key}`, {
+      position: terms.own.value.position ? terms.position.value : t('topology.said.entry'),
+    })
+  return rule !== 'primary' ? terms.role('leader') : role === 'primary' ? terms.role(role) : t('topology.card.sources')
+}
 const actions = computed(() => (props.process ? actionsFor(props.process) : []))
 const claimOf = (
   value: string | { readonly unknown: string },
 ): { value: string; by: string; atMs: number } | { unknown: string; by: string; atMs: number } => {
-  const source = { by: props.node.id, atMs: props.observation?.atMs ?? 0 }
+  const source = { by: props.node.id, atMs: report.value?.atMs ?? 0 }
   return typeof value === 'string' ? { value, ...source } : { unknown: value.unknown, ...source }
 }
 const formatClaim = (key: string, value: string): string =>
   key === 'role'
-    ? t(`drawing.roles.${value}`)
+    ? terms.role(value)
     : key !== 'epoch' && /^\d+$/.test(value)
       ? format.value.number(BigInt(value))
       : value === '∅'
         ? t('topology.said.nobody')
         : value
 const storage = computed(() => {
-  const used = props.observation?.storage.usedBytes
+  const used = report.value?.storage.usedBytes
   return used === undefined || isUnknown(used) ? null : format.value.bytes(used)
 })
 function extraText(key: string, value: string | number | bigint | boolean): string {
@@ -77,23 +92,23 @@ function extraText(key: string, value: string | number | bigint | boolean): stri
 const extraLabel = (key: string): string | null => (i18n.te(`member.extras.${key}`) ? t(`member.extras.${key}`) : null)
 const extras = computed(() => [
   { name: t('member.id'), text: props.node.id, isId: true },
-  ...Object.entries(props.observation?.extras ?? {}).map(([key, value]) => ({
-    name: extraName(key, extraLabel),
-    text: extraText(key, value),
-    isId: typeof value === 'string' || /id$/i.test(key),
-  })),
+  ...Object.entries(report.value?.extras ?? {})
+    .filter(([, value]) => value !== '')
+    .map(([key, value]) => ({
+      name: extraName(key, extraLabel),
+      text: extraText(key, value),
+      isId: typeof value === 'string' || /id$/i.test(key),
+    })),
 ])
 </script>
 
 <template>
-  <div class="detail">
+  <div class="detail" :class="{ old: last }">
     <header>
-      <svg width="52" height="52" viewBox="-30 -30 60 60" aria-hidden="true">
-        <GlyphShape :glyph="glyph" :stale="node.stale" />
-      </svg>
       <div>
         <p class="role">
-          {{ roleTextOf(node, processes, t) }}
+          <ConditionMark v-if="card" badge :condition="card.condition">{{ card.state }}</ConditionMark>
+          {{ card?.role ?? roleTextOf(node, processes, terms.t) }}
           <Badge v-if="node.half || !node.voter" outline>{{
             t(node.half ? `drawing.halves.${node.half}` : 'drawing.nonVoter')
           }}</Badge>
@@ -129,7 +144,6 @@ const extras = computed(() => [
             :now-ms="viewMs"
           />
         </p>
-        <LeaderEpoch v-if="!isUnknown(node.fence)" :fence="node.fence" />
       </div>
     </header>
     <p v-if="observation && observation.reachability !== 'ok'" class="reason">
@@ -155,6 +169,7 @@ const extras = computed(() => [
         >{{ t(`sandbox.actions.${action}`) }}</Button
       >
     </div>
+    <p v-if="last" class="faint">{{ t('topology.lastValues', { when: format.when(last.atMs) }) }}</p>
     <section v-for="{ group, lines } of groups" :key="group.groupId">
       <h3>
         {{
@@ -168,11 +183,7 @@ const extras = computed(() => [
       <dl>
         <template v-for="line of lines" :key="line.key">
           <dt>
-            {{
-              line.key === 'epoch' && !isUnknown(group.fence)
-                ? t(`drawing.epochs.${group.fence.kind}`, { value: '' })
-                : t(`topology.said.${line.key}`)
-            }}
+            {{ labelOf(line.key, group) }}
           </dt>
           <dd>
             <ReportedValue
@@ -188,7 +199,7 @@ const extras = computed(() => [
     <p v-if="observation && (observation.hasMoreGroups || observation.groups.length > groups.length)" class="faint">
       {{ t('groups.ofMember') }}
     </p>
-    <section v-if="links.length">
+    <section v-if="links.some(({ state }) => state !== 'unknown')">
       <h3>{{ t('topology.linksOf', { name: node.name }) }}</h3>
       <ul class="links">
         <li v-for="link of links" :key="link.to">
@@ -208,22 +219,17 @@ const extras = computed(() => [
         </li>
       </ul>
     </section>
-    <LocationFields
-      v-if="observation && node.expected && viewMs === null"
-      :key="node.id"
-      :cluster-id="observation.clusterId"
-      :node-id="node.id"
-      :location="node.location"
-    />
-    <section v-if="observation">
+    <section v-if="report">
       <h3>{{ t('topology.more') }}</h3>
       <dl>
         <dt>{{ t('topology.said.rtt') }}</dt>
-        <dd>{{ isUnknown(observation.rttMs) ? '–' : format.milliseconds(observation.rttMs) }}</dd>
-        <dt>{{ t('topology.said.version') }}</dt>
-        <dd>{{ isUnknown(observation.version) ? '–' : observation.version }}</dd>
-        <dt>{{ t('topology.said.storage') }}</dt>
-        <dd>{{ storage ?? '–' }}</dd>
+        <dd>{{ isUnknown(report.rttMs) ? '–' : format.milliseconds(report.rttMs) }}</dd>
+        <dt>{{ terms.own.value.database ? t('topology.said.managerVersion') : t('topology.said.version') }}</dt>
+        <dd>{{ isUnknown(report.version) ? '–' : report.version }}</dd>
+        <template v-if="storage"
+          ><dt>{{ t('topology.said.storage') }}</dt>
+          <dd>{{ storage }}</dd></template
+        >
         <template v-for="{ name, text, isId } of extras" :key="name">
           <dt>{{ name }}</dt>
           <dd :class="{ mono: isId }">
@@ -231,7 +237,7 @@ const extras = computed(() => [
           </dd>
         </template>
       </dl>
-      <p v-for="alarm of observation.alarms" :key="`${alarm.code} ${alarm.about ?? ''}`" class="reason">
+      <p v-for="alarm of report.alarms" :key="`${alarm.code} ${alarm.about ?? ''}`" class="reason">
         <b>{{ alarm.code }}</b> {{ alarm.text }}
       </p>
     </section>
@@ -244,12 +250,15 @@ const extras = computed(() => [
   flex-direction: column;
   gap: var(--space-4);
 }
-header {
-  display: flex;
-  gap: var(--space-3);
-  align-items: flex-start;
+.old dd {
+  color: var(--text-3);
 }
 .role {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2);
+  margin-bottom: var(--space-1);
   font-weight: var(--weight-strong);
 }
 .reason {

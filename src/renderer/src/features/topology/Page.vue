@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** The cluster at the selected time, as a diagram or as tables. */
-import { computed, ref, useTemplateRef } from 'vue'
+import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useRoute, useRouter } from 'vue-router'
 import { Maximize2, Minus, Plus } from 'lucide-vue-next'
 import {
   DRAWER_TARGET,
@@ -12,35 +13,26 @@ import {
   useKeys,
   useTime,
 } from '../../composables'
-import { replicationEdgesOf } from '../../composables/drawing/drawing'
 import { useDrawing } from '../../composables/drawing/useDrawing'
-import { useStable } from '../../composables/moments/useStable'
 import { useManagedCluster } from '../../composables/managed/useManagedCluster'
-import {
-  Button,
-  ContextMenu,
-  EmptyState,
-  FailureNotice,
-  IconButton,
-  LoadingState,
-  Segmented,
-  TextInput,
-} from '../../ui'
+import { ContextMenu, EmptyState, FailureNotice, IconButton, LoadingState, Segmented, TextInput } from '../../ui'
 import ClusterCanvas from '../../ui/drawing/ClusterCanvas.vue'
-import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
-import { RING_NODES_MAX } from '../../ui/drawing/layout'
+import { useElementSize } from '../../ui/drawing/element-size'
+import Diagram from './Diagram.vue'
 import LinkDetail from './LinkDetail.vue'
-import Legend from './Legend.vue'
-import MemberTable from './MemberTable.vue'
 import { searchMembers } from './model'
 import NodeDetail from './NodeDetail.vue'
-import SideColumn from './SideColumn.vue'
 import TopologyTables from './TopologyTables.vue'
-import { useElectionPulse } from './useElectionPulse'
+import Stage from './Stage.vue'
+import { CARDS_MAX, useCards } from './useCards'
+import { useLastReports } from './useLastReports'
 import { useTopologyActions } from './useTopologyActions'
 import MetricsStrip from './MetricsStrip.vue'
 
 const props = defineProps<{ clusterId: string }>()
+const SEARCHED_FROM = 10
+const PX = { margins: 70, barAndCharts: 256, chart: 255, diagramMin: 340 } as const
+const CHARTS_MAX = 4
 const { t } = useI18n()
 const describeFailure = useFailureFormatter()
 const time = useTime()
@@ -49,40 +41,28 @@ const derivation = useDerivation(() => props.clusterId)
 const managed = useManagedCluster(props.clusterId)
 
 const view = ref<'drawing' | 'tables'>('drawing')
-const showRtt = ref(true)
-const showRates = ref(false)
 const topology = computed(() => derivation.value?.topology ?? { nodes: [], links: [] })
-const { kind, nodes, links, wires } = useDrawing(
+const { nodes, wires } = useDrawing(
   () => props.clusterId,
   () => managed.processes.value,
-  () => managed.faults.value,
 )
-const glyphs = useStable(() =>
-  derivation.value?.configuration ? [] : [...new Set(nodes.value.map((node) => node.glyph))],
-)
+const lastReportOf = useLastReports(props.clusterId)
+const cards = useCards(props.clusterId, () => managed.processes.value, lastReportOf)
+const members = computed(() => cards.value.filter(({ isWatcher }) => !isWatcher))
+const watchers = computed(() => cards.value.filter(({ isWatcher }) => isWatcher))
+const isCanvas = computed(() => nodes.value.length > CARDS_MAX)
+const isLoading = computed(() => !derivation.value && status.value === 'loading')
+const size = useElementSize(useTemplateRef<HTMLElement>('root'))
+const height = computed(() => Math.max(PX.diagramMin, size.value.height - PX.barAndCharts))
 const names = computed(() => new Map(nodes.value.map((node) => [node.id, node.name])))
 const nameOf = (id: string): string => names.value.get(id) ?? id
 const search = useTemplateRef<{ focus(): void }>('search')
 const searchText = ref('')
-const hasSearch = computed(() => nodes.value.length > RING_NODES_MAX)
+const hasSearch = computed(() => nodes.value.length >= SEARCHED_FROM)
 const matchingNodes = computed(() =>
   hasSearch.value && searchText.value.trim() !== '' ? searchMembers(nodes.value, searchText.value) : null,
 )
 const found = computed(() => matchingNodes.value && new Set(matchingNodes.value.map(({ id }) => id)))
-/** Whether any link is measured. If the engine measures none, the leader that each member reports is drawn instead. */
-const measured = computed(
-  () =>
-    wires.value.some(({ state }) => state !== 'unknown') ||
-    links.value.some((link) => link.rttText !== null || link.rateText !== null),
-)
-const drawnLinks = computed(() => (measured.value ? links.value : []))
-const follows = useStable(() =>
-  kind.value === 'svg' && !measured.value && moment.value ? replicationEdgesOf(moment.value.observations) : [],
-)
-const pulse = useElectionPulse(
-  derivation,
-  computed(() => time.isLive),
-)
 
 const selectedNode = ref<string | null>(null)
 const selectedLink = ref<{ readonly from: string; readonly to: string } | null>(null)
@@ -98,6 +78,17 @@ function clear(): void {
   selectedNode.value = null
   selectedLink.value = null
 }
+const [route, router] = [useRoute(), useRouter()]
+watch(
+  () => route.query['member'],
+  (id) => {
+    if (typeof id !== 'string') return
+    ;[selectedNode.value, selectedLink.value] = [id, null]
+    // So that the same link opens the panel again.
+    void router.replace({ query: {} })
+  },
+  { immediate: true },
+)
 const chosen = computed(() => topology.value.nodes.find((node) => node.id === selectedNode.value) ?? null)
 const observation = computed(() => moment.value?.observations.find((one) => one.nodeId === selectedNode.value) ?? null)
 const linksOfChosen = computed(() => topology.value.links.filter((link) => link.from === selectedNode.value))
@@ -131,153 +122,132 @@ useKeys(
       text: t('topology.keys.tables'),
       run: () => (view.value = view.value === 'drawing' ? 'tables' : 'drawing'),
     },
-    { keys: 'R', text: t('topology.keys.rtt'), run: () => (showRtt.value = !showRtt.value) },
-    { keys: 'M', text: t('topology.keys.rates'), run: () => (showRates.value = !showRates.value) },
-    { keys: '+', text: t('topology.keys.zoom'), shownOnly: true, run: () => drawing.value?.zoomBy(1.25) },
-    { keys: '0', text: t('topology.keys.fit'), shownOnly: true, run: () => drawing.value?.fit() },
     { keys: 'Escape', text: t('topology.keys.clear'), run: clear },
   ],
 )
 </script>
 
 <template>
-  <div class="topology">
-    <div class="bar" role="toolbar" :aria-label="t('topology.toolbar')">
-      <Segmented
-        v-model="view"
-        :label="t('topology.view')"
-        :options="[
-          { value: 'drawing', text: t('topology.drawing') },
-          { value: 'tables', text: t('topology.tables') },
-        ]"
-      />
-      <template v-if="hasSearch">
-        <TextInput
-          ref="search"
-          v-model="searchText"
-          class="search"
-          type="search"
-          :label="t('many.find')"
-          :placeholder="t('many.findHint')"
-          @keydown.esc="searchText = ''"
-          @enter="matchingNodes?.[0] && selectNode(matchingNodes[0].id)"
+  <div ref="root" class="topology">
+    <div class="panel main">
+      <div class="bar" role="toolbar" :aria-label="t('topology.toolbar')">
+        <Segmented
+          v-model="view"
+          :label="t('topology.view')"
+          :options="[
+            { value: 'drawing', text: t('topology.drawing') },
+            { value: 'tables', text: t('topology.tables') },
+          ]"
         />
-        <span class="faint" role="status">{{ found && t('many.found', found.size) }}</span>
-      </template>
-      <template v-if="view === 'drawing' && kind === 'svg' && measured">
-        <Button size="s" :variant="showRtt ? 'default' : 'quiet'" :aria-pressed="showRtt" @press="showRtt = !showRtt">{{
-          t('topology.rtt')
-        }}</Button>
-        <Button
-          size="s"
-          :variant="showRates ? 'default' : 'quiet'"
-          :aria-pressed="showRates"
-          @press="showRates = !showRates"
-          >{{ t('topology.rates') }}</Button
-        >
-      </template>
-      <template v-if="view === 'drawing'">
-        <span class="zoom">
-          <IconButton size="s" :label="t('topology.zoomOut')" @press="drawing?.zoomBy(0.8)"
-            ><Minus :size="14"
-          /></IconButton>
-          <IconButton size="s" :label="t('topology.zoomIn')" @press="drawing?.zoomBy(1.25)"
-            ><Plus :size="14"
-          /></IconButton>
-          <IconButton size="s" :label="t('topology.fit')" @press="drawing?.fit()"><Maximize2 :size="14" /></IconButton>
-        </span>
-      </template>
-    </div>
-    <FailureNotice
-      v-if="status === 'unavailable'"
-      :words="failure && describeFailure(failure)"
-      :title="t('page.momentUnavailable')"
-    />
-    <LoadingState v-if="!derivation && status === 'loading'" class="pad" :text="t('topology.loading')" />
-    <EmptyState v-else-if="nodes.length === 0" :title="t('page.nothingHeard')" :text="t('page.nothingHeardHint')" />
-    <TopologyTables
-      v-else-if="view === 'tables'"
-      :nodes="topology.nodes"
-      :links="topology.links"
-      :name-of="nameOf"
-      :processes="managed.processes.value"
-      :selected="selectedNode"
-      :found="found"
-      @select="selectNode"
-      @select-link="selectLink"
-    />
-    <ContextMenu
-      v-else
-      :entries="actions.entries.value"
-      :heading="actions.heading.value"
-      :disabled="actions.entries.value.length === 0"
-      @choose="actions.choose"
-    >
-      <div class="stage" :class="{ loading: status === 'loading' }">
-        <ClusterDrawing
-          v-if="kind === 'svg'"
-          ref="drawing"
-          :label="t('topology.drawingLabel')"
-          :nodes="nodes"
-          :links="drawnLinks"
-          :selected-node="selectedNode"
-          :selected-link="selectedLink"
-          :show-rtt="showRtt"
-          :show-rates="showRates"
-          :pulse="pulse"
-          :follows="follows"
+        <template v-if="hasSearch">
+          <TextInput
+            ref="search"
+            v-model="searchText"
+            class="search"
+            type="search"
+            :label="t('many.find')"
+            :placeholder="t('many.findHint')"
+            @keydown.esc="searchText = ''"
+            @enter="matchingNodes?.[0] && selectNode(matchingNodes[0].id)"
+          />
+          <span class="faint" role="status">{{ found && t('many.found', found.size) }}</span>
+        </template>
+        <template v-if="view === 'drawing' && isCanvas">
+          <span class="zoom">
+            <IconButton size="s" :label="t('topology.zoomOut')" @press="drawing?.zoomBy(0.8)"
+              ><Minus :size="14"
+            /></IconButton>
+            <IconButton size="s" :label="t('topology.zoomIn')" @press="drawing?.zoomBy(1.25)"
+              ><Plus :size="14"
+            /></IconButton>
+            <IconButton size="s" :label="t('topology.fit')" @press="drawing?.fit()"
+              ><Maximize2 :size="14"
+            /></IconButton>
+          </span>
+        </template>
+      </div>
+      <FailureNotice
+        v-if="status === 'unavailable'"
+        :words="failure && describeFailure(failure)"
+        :title="t('page.momentUnavailable')"
+      />
+      <div class="body">
+        <LoadingState v-if="isLoading" :text="t('topology.loading')" />
+        <EmptyState v-else-if="nodes.length === 0" :title="t('page.nothingHeard')" :text="t('page.nothingHeardHint')" />
+        <TopologyTables
+          v-else-if="view === 'tables'"
+          :cluster-id="clusterId"
+          :cards="cards"
+          :nodes="topology.nodes"
+          :links="topology.links"
+          :name-of="nameOf"
+          :processes="managed.processes.value"
+          :selected="selectedNode"
+          :found="found"
           @select="selectNode"
           @select-link="selectLink"
-          @clear="clear"
-          @menu="actions.targetNode"
-          @link-menu="actions.targetLink"
-          @background-menu="actions.clearTarget"
         />
-        <ClusterCanvas
+        <ContextMenu
           v-else
-          ref="drawing"
-          :label="t('topology.drawingLabel')"
-          :nodes="nodes"
-          :links="wires"
-          :found="found"
-          :selected-node="selectedNode"
-          @select="selectNode"
-          @clear="clear"
-          @menu="actions.targetNode"
-          @background-menu="actions.clearTarget"
-        />
-        <Legend
-          class="legend"
-          :glyphs="glyphs"
-          :has-links="measured"
-          :has-follows="follows.length > 0"
-          :is-sharded="derivation?.shards !== undefined"
-        />
+          :entries="actions.entries.value"
+          :heading="actions.heading.value"
+          :disabled="actions.entries.value.length === 0"
+          @choose="actions.choose"
+        >
+          <Stage
+            v-slot="{ width, routedTo }"
+            :class="{ loading: status === 'loading' }"
+            :cluster-id="clusterId"
+            :width="size.width - PX.margins"
+            :watchers="watchers"
+            :name-of="nameOf"
+            @select="selectNode"
+            @contextmenu.capture="actions.clearTarget"
+          >
+            <ClusterCanvas
+              v-if="isCanvas"
+              ref="drawing"
+              :style="{ width: `${width}px`, height: `${height}px` }"
+              :label="t('topology.drawingLabel')"
+              :nodes="nodes"
+              :links="wires"
+              :found="found"
+              :selected-node="selectedNode"
+              @select="selectNode"
+              @clear="clear"
+              @menu="actions.targetNode"
+            />
+            <Diagram
+              v-else
+              :cards="members"
+              :width="width"
+              :height="height"
+              :routed-to="routedTo"
+              :selected="selectedNode"
+              :found="found"
+              @select="selectNode"
+              @select-link="selectLink"
+              @menu="actions.targetNode"
+              @link-menu="actions.targetLink"
+            />
+          </Stage>
+        </ContextMenu>
       </div>
-    </ContextMenu>
-    <SideColumn
-      v-if="drawerTitle === null"
-      class="side"
+    </div>
+    <MetricsStrip
+      v-if="nodes.length > 0"
+      class="panel"
       :cluster-id="clusterId"
-      :observations="moment?.observations ?? []"
-      :name-of="nameOf"
-    >
-      <MemberTable
-        v-if="derivation && view === 'drawing'"
-        :nodes="matchingNodes ?? nodes"
-        :derivation="derivation"
-        :observations="moment?.observations ?? []"
-        @select="selectNode"
-        @all="view = 'tables'"
-      />
-    </SideColumn>
-    <MetricsStrip v-if="nodes.length > 0" class="below" :cluster-id="clusterId" />
+      :count="Math.max(1, Math.min(CHARTS_MAX, Math.floor(size.width / PX.chart)))"
+    />
     <Teleport v-if="drawerTitle !== null" defer :to="DRAWER_TARGET">
       <NodeDetail
         v-if="chosen"
         :cluster-id="clusterId"
         :node="chosen"
         :observation="observation"
+        :last="lastReportOf(chosen.id)"
+        :card="cards.find(({ id }) => id === selectedNode)"
         :links="linksOfChosen"
         :name-of="nameOf"
         :view-ms="time.viewMs"
@@ -306,74 +276,43 @@ useKeys(
 <style scoped>
 .topology {
   display: grid;
-  grid-template: 'bar side' auto 'notice side' auto 'view side' minmax(180px, 1fr) 'below below' auto / minmax(
-      0,
-      1fr
-    ) auto;
+  grid-template: minmax(min-content, 1fr) auto / minmax(0, 1fr);
+  gap: var(--space-3);
   height: 100%;
+  overflow: auto;
+  padding: var(--space-3) var(--space-4);
 }
-.stage,
-.tables {
-  grid-area: view;
+.panel {
+  border: 1px solid var(--line);
+  border-radius: var(--radius-l);
+  background: var(--surface-2);
 }
-.below {
-  grid-area: below;
+.main,
+.body {
+  display: flex;
+  flex-direction: column;
 }
-.side {
-  grid-area: side;
-  width: clamp(380px, 28vw, 460px);
-  margin: var(--space-2) var(--space-4) var(--space-3) 0;
-  contain: size;
+.body {
+  position: relative;
+  flex: 1 0 auto;
+  overflow-x: auto;
 }
 .bar {
   display: flex;
   flex-wrap: wrap;
   align-items: center;
   gap: var(--space-2);
-  padding: var(--space-2) var(--space-4);
+  padding: var(--space-2) var(--space-3);
 }
 .search {
   flex: 0 1 180px;
 }
-.pad {
-  padding: var(--space-4);
-}
-.stage {
-  display: flex;
-  flex-direction: column;
-  flex: 1;
-  min-height: 180px;
-  overflow: hidden;
-}
-.stage > :first-child {
-  flex: 1;
-  min-height: 0;
-}
 .stage.loading {
   opacity: 0.6;
-}
-.legend {
-  padding: var(--space-1) var(--space-4) var(--space-3);
 }
 .zoom {
   display: flex;
   gap: var(--space-1);
   margin-left: auto;
-}
-@media (max-height: 520px) {
-  .legend {
-    display: none;
-  }
-}
-@media (max-width: 860px) {
-  .topology {
-    grid-template: 'bar' 'notice' 'view' 380px 'side' 'below' / minmax(0, 1fr);
-    height: auto;
-  }
-  .side {
-    width: auto;
-    margin-left: var(--space-4);
-    contain: none;
-  }
 }
 </style>

@@ -5,12 +5,16 @@ import { useI18n } from 'vue-i18n'
 import { DOMAIN_LEVELS, isUnknown } from '../../../../core/observation'
 import type { TopologyLink, TopologyNode } from '../../../../core/observe/types'
 import { useFormat, useTime } from '../../composables'
-import LeaderEpoch from '../../components/epoch/LeaderEpoch.vue'
-import GlyphShape from '../../ui/drawing/GlyphShape.vue'
-import { glyphOf, kindText, ratesOf, roleTextOf, rttText, type ProcessStates } from '../../composables/drawing/drawing'
+import ConditionMark from '../../components/ranking/ConditionMark.vue'
+import { formatEpoch } from '../../composables/epoch/epoch'
+import { useTerms } from '../../composables/state/useTerms'
+import { kindText, ratesOf, roleTextOf, rttText, type ProcessStates } from '../../composables/drawing/drawing'
 import PagedRows from './PagedRows.vue'
+import type { Card } from './useCards'
 
 const props = defineProps<{
+  clusterId: string
+  cards: readonly Card[]
   nodes: readonly TopologyNode[]
   links: readonly TopologyLink[]
   nameOf: (id: string) => string
@@ -22,9 +26,26 @@ const emit = defineEmits<{ select: [nodeId: string]; selectLink: [from: string, 
 const { t, locale } = useI18n()
 const format = useFormat()
 const time = useTime()
-const NUMERIC_COLUMNS: readonly string[] = ['age', 'rtt', 'bytes']
+const NUMERIC_COLUMNS: readonly string[] = ['lag', 'age', 'rtt', 'bytes']
 const matches = (id: string): boolean => props.found?.has(id) ?? true
-const matchingNodes = computed(() => props.nodes.filter(({ id }) => matches(id)))
+const terms = useTerms(() => props.clusterId)
+const epochKind = computed(() => props.nodes.flatMap(({ fence }) => (isUnknown(fence) ? [] : fence.kind))[0])
+const columns = computed(() => [
+  'name',
+  'role',
+  ...(epochKind.value ? ['epoch'] : []),
+  'state',
+  'source',
+  'lag',
+  'domain',
+  'endpoint',
+  'age',
+])
+const matchingNodes = computed(() =>
+  props.nodes
+    .filter(({ id }) => matches(id))
+    .map((node) => ({ ...node, card: props.cards.find(({ id }) => id === node.id) })),
+)
 const matchingLinks = computed(() => props.links.filter(({ from, to }) => matches(from) || matches(to)))
 </script>
 
@@ -38,12 +59,12 @@ const matchingLinks = computed(() => props.links.filter(({ from, to }) => matche
         <thead>
           <tr>
             <th
-              v-for="column of ['name', 'role', 'epoch', 'state', 'domain', 'endpoint', 'age']"
+              v-for="column of columns"
               :key="column"
               scope="col"
               :class="{ figure: NUMERIC_COLUMNS.includes(column) }"
             >
-              {{ t(`topology.columns.${column}`) }}
+              {{ column === 'epoch' && epochKind ? terms.epoch(epochKind) : t(`topology.columns.${column}`) }}
             </th>
           </tr>
         </thead>
@@ -51,20 +72,23 @@ const matchingLinks = computed(() => props.links.filter(({ from, to }) => matche
           <tr v-for="node of shown" :key="node.id" :class="{ selected: node.id === selected }">
             <th scope="row"><button type="button" @click="emit('select', node.id)">{{ node.name }}</button></th>
             <td>
-              <span class="role"
-                ><svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true">
-                  <GlyphShape :glyph="glyphOf(node, processes)" /></svg
-                >{{ roleTextOf(node, processes, t)
-                }}<template v-if="node.half || !node.voter">
-                  · {{ t(node.half ? `drawing.halves.${node.half}` : 'drawing.nonVoter') }}</template
-                ></span
+              {{ roleTextOf(node, processes, terms.t)
+              }}<template v-if="node.half || !node.voter">
+                · {{ t(node.half ? `drawing.halves.${node.half}` : 'drawing.nonVoter') }}</template
               >
             </td>
-            <td><LeaderEpoch v-if="!isUnknown(node.fence)" :fence="node.fence" bare /><template v-else>–</template></td>
+            <td v-if="epochKind">{{ isUnknown(node.fence) ? '–' : formatEpoch(node.fence) }}</td>
             <td>
-              {{ t(`topology.reachability.${node.reachability}`)
-              }}<template v-if="node.stale"> · {{ t('drawing.stale') }}</template>
+              <ConditionMark v-if="node.card && !node.card.isOld" :condition="node.card.condition">{{
+                node.card.state
+              }}</ConditionMark>
+              <template v-else
+                >{{ t(`topology.reachability.${node.reachability}`)
+                }}{{ node.stale ? ` · ${t('drawing.stale')}` : '' }}</template
+              >
             </td>
+            <td>{{ nameOf(node.card?.sourceId ?? '') }} <small>{{ node.card?.mode }}</small></td>
+            <td class="figure">{{ node.card?.lag }}</td>
             <td>{{ DOMAIN_LEVELS.flatMap((level) => node.location?.[level] ?? []).join(', ') || '–' }}</td>
             <td class="mono">{{ node.endpoint }}</td>
             <td class="figure">
@@ -78,7 +102,12 @@ const matchingLinks = computed(() => props.links.filter(({ from, to }) => matche
         </tbody>
       </table>
     </PagedRows>
-    <PagedRows v-slot="{ shown }" :rows="matchingLinks" :label="t('topology.links')">
+    <PagedRows
+      v-if="links.some(({ state }) => state !== 'unknown')"
+      v-slot="{ shown }"
+      :rows="matchingLinks"
+      :label="t('topology.links')"
+    >
       <table>
         <caption>
           {{ t('topology.links') }}
@@ -164,11 +193,6 @@ th button:hover {
 }
 .selected {
   background: var(--surface-selected);
-}
-.role {
-  display: inline-flex;
-  align-items: center;
-  gap: 5px;
 }
 .down {
   color: var(--state-lost);

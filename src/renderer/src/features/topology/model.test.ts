@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { unknown, type GroupObservation, type NodeObservation, type Position } from '../../../../core/observation'
-import type { ClusterDerivation } from '../../../../core/observe/types'
-import { extraName, leaderTermOf, reportedFieldsOf, searchMembers } from './model'
+import { extraName, reportedFieldsOf, searchMembers } from './model'
 
 const none = unknown('not-reported')
 const at = (value: bigint): Position => ({ unit: 'entries', lineage: 'a', value })
@@ -30,11 +29,6 @@ const observation = (over: Partial<NodeObservation>): NodeObservation => ({
   extras: {},
   ...over,
 })
-const derivation = (leader: string | null, epoch: bigint): ClusterDerivation =>
-  ({
-    leader: { value: leader, by: 'n1', atMs: 1 },
-    fence: { value: { kind: 'raft-term', value: epoch }, by: 'n1', atMs: 1 },
-  }) as ClusterDerivation
 
 describe('what a member says', () => {
   const lines = reportedFieldsOf(observation({}), (id) => id.toUpperCase())[0]?.lines ?? []
@@ -46,12 +40,6 @@ describe('what a member says', () => {
   })
   it('is nothing where it does not answer', () =>
     expect(reportedFieldsOf(observation({ groups: [] }), String)).toEqual([]))
-})
-
-it('takes a new epoch and a new leader for an election, and no leader for none', () => {
-  expect(leaderTermOf(derivation('n1', 3n))).not.toBe(leaderTermOf(derivation('n1', 4n)))
-  expect(leaderTermOf(derivation('n1', 3n))).not.toBe(leaderTermOf(derivation('n2', 3n)))
-  expect(leaderTermOf(derivation(null, 3n))).toBeNull()
 })
 
 it('shows no raw key of an engine', () => {

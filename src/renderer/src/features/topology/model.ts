@@ -1,4 +1,4 @@
-/** Member search and details for the topology page, and detection of a new leader term. Pure. */
+/** Member search and details for the topology page. Pure. */
 import {
   isUnknown,
   positionLabel,
@@ -7,7 +7,6 @@ import {
   type NodeObservation,
 } from '../../../../core/observation'
 import { formatEpoch } from '../../composables/epoch/epoch'
-import type { ClusterDerivation } from '../../../../core/observe/types'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 
 /** Returns the members whose description contains every word of `text`. An exact name match comes first. */
@@ -23,12 +22,6 @@ export function searchMembers<Node extends Pick<DrawingNode, 'name' | 'descripti
   return (whole.length > 0 ? whole : containing(wanted.split(/\s+/))).sort(
     (one, other) => Number(other.name.toLowerCase() === wanted) - Number(one.name.toLowerCase() === wanted),
   )
-}
-
-/** Returns a key for the current leader and epoch, used to pulse once per election; null while there is no leader. */
-export function leaderTermOf(derivation: ClusterDerivation): string | null {
-  if (!('value' in derivation.leader) || derivation.leader.value === null || !('value' in derivation.fence)) return null
-  return `${derivation.leader.value}@${derivation.fence.value.value}`
 }
 
 const BY_NAME = new Intl.Collator('en', { numeric: true })

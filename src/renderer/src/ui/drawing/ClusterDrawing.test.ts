@@ -85,12 +85,4 @@ describe('the drawing', () => {
     expect(nodes.map((one) => one.attributes('tabindex'))).toEqual(['0', '-1', '-1'])
     expect(nodes[0]?.attributes('aria-label')).toBe('n1, leader')
   })
-  it('pulses once for an election and not again while the reign lasts', async () => {
-    const drawing = draw()
-    expect(drawing.find('.pulse').exists()).toBe(false)
-    await drawing.setProps({ pulse: { nodeId: 'n2', nonce: 'n2@4' } })
-    const pulse = drawing.find('.pulse').element
-    await drawing.setProps({ nodes: members('n2') })
-    expect(drawing.find('.pulse').element).toBe(pulse)
-  })
 })

@@ -9,7 +9,7 @@ import GlyphShape from './GlyphShape.vue'
 import DrawingLinks from './DrawingLinks.vue'
 import { chainOf, layoutOf, nextInDirection, sidesOf, type Layout, type Point } from './layout'
 import DrawingMessages from './DrawingMessages.vue'
-import type { DrawingLink, DrawingMessage, DrawingNode, Pulse } from './glyphs'
+import type { DrawingLink, DrawingMessage, DrawingNode } from './glyphs'
 import { usePanZoom } from './panZoom'
 import { useElementSize } from './element-size'
 import { useDrawingKeys } from './keyboard'
@@ -23,7 +23,6 @@ const props = withDefaults(
     selectedLink?: { readonly from: string; readonly to: string } | null
     showRtt?: boolean
     showRates?: boolean
-    pulse?: Pulse | null
     /** Replication sources of the members, drawn faintly if no links are known. */
     follows?: readonly { readonly from: string; readonly to: string }[]
     /** In-flight messages, which are known individually only in a simulation. */
@@ -36,7 +35,6 @@ const props = withDefaults(
     selectedLink: null,
     showRtt: false,
     showRates: false,
-    pulse: null,
     follows: () => [],
     messages: () => [],
     drawsLine: false,
@@ -101,7 +99,6 @@ const readable = computed(() => view.scale.value >= TEXT_SCALE_MIN)
 const focusable = computed(() =>
   props.selectedNode !== null && layout.value.points.has(props.selectedNode) ? props.selectedNode : props.nodes[0]?.id,
 )
-const pulseAt = computed(() => (props.pulse ? layout.value.points.get(props.pulse.nodeId) : undefined))
 
 async function focusNode(id: string): Promise<void> {
   await nextTick()
@@ -207,7 +204,6 @@ defineExpose({
         @menu="(from, to) => emit('linkMenu', from, to)"
       />
       <DrawingMessages :messages="messages" :points="layout.points" :node-radius="RADIUS" />
-      <circle v-if="pulse && pulseAt" :key="pulse.nonce" class="pulse" :cx="pulseAt.x" :cy="pulseAt.y" :r="RADIUS" />
       <g
         v-for="{ node, point } of placed"
         :key="node.id"
@@ -353,28 +349,5 @@ defineExpose({
   stroke: var(--state-lost);
   stroke-width: 3;
   stroke-dasharray: 10 5;
-}
-.pulse {
-  fill: none;
-  stroke: var(--accent);
-  stroke-width: 3;
-  animation: pulse 900ms ease-out 1 forwards;
-  transform-box: fill-box;
-  transform-origin: center;
-}
-@keyframes pulse {
-  from {
-    transform: scale(1);
-    opacity: 0.9;
-  }
-  to {
-    transform: scale(2.4);
-    opacity: 0;
-  }
-}
-@media (prefers-reduced-motion: reduce) {
-  .pulse {
-    display: none;
-  }
 }
 </style>

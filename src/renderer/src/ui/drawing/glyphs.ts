@@ -83,12 +83,6 @@ export function hueOfKind(kind: string): string {
   return epochColour(BigInt(sum % EPOCH_HUES))
 }
 
-export interface Pulse {
-  readonly nodeId: string
-  /** Changes with each election, so that each is animated once. */
-  readonly nonce: string
-}
-
 const polygon = (corners: number, radius: number, turn: number): string =>
   Array.from({ length: corners }, (_, index) => {
     const angle = turn + (index * 2 * Math.PI) / corners

@@ -27,6 +27,7 @@ export const DOCKER: EngineSpec = {
     'clock-offset',
     'cannot-take-over',
   ],
+  terms: { roles: { follower: { en: 'Manager | Other managers', 'zh-CN': '管理节点' } } },
   metrics: [
     ...defineBrokerMetrics([
       [

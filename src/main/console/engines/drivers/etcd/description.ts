@@ -38,6 +38,7 @@ export const ETCD: EngineSpec = {
     'quota',
     'clock-offset',
   ],
+  terms: { keyMetrics: ['requests-per-second', 'etcd.apply-backlog', 'flush-p99-ms', 'storage-bytes'] },
   metrics: CHARTS,
   canaryTarget: CANARY_KEY,
   timeoutGuidance: {

@@ -26,6 +26,7 @@ export const KUBERNETES: EngineSpec = {
   intervalMsMin: 1_000,
   rules: RULES,
   sharedRules: ['quorum-lost', 'quorum-at-risk', 'low-availability', 'clock-offset'],
+  terms: { roles: { primary: { en: 'API server', 'zh-CN': 'API 服务器' } } },
   metrics: [
     ...defineBrokerMetrics([
       [

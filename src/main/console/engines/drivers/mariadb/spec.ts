@@ -45,6 +45,12 @@ export const SPEC: EngineSpec = {
   blocksHosts: true,
   forgetsMembers: true,
   rules: RULES,
+  terms: {
+    roles: { primary: { en: 'Primary', 'zh-CN': '主库' }, replica: { en: 'Replica | Replicas', 'zh-CN': '从库' } },
+    position: { en: 'GTID', 'zh-CN': 'GTID' },
+    traffic: { metric: 'mariadb.queries', unit: { en: 'queries/s', 'zh-CN': '查询/秒' } },
+    keyMetrics: ['mariadb.queries', 'mariadb.replica-lag', 'mariadb.connections'],
+  },
   metrics: METRICS,
   canaryTarget: CANARY_TABLE,
   sharedRules: [

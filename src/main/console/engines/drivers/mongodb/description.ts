@@ -30,6 +30,16 @@ export const MONGODB: EngineSpec = {
   testedUpTo: { MongoDB: '8.3' },
   greeting: { send: IS_MASTER, pattern: /^.{12}\xdd\cG\0\0.*maxWireVersion\0/s },
   rules: RULES,
+  terms: {
+    roles: {
+      leader: { en: 'Primary', 'zh-CN': '主节点' },
+      follower: { en: 'Secondary | Secondaries', 'zh-CN': '从节点' },
+      witness: { en: 'Arbiter', 'zh-CN': '仲裁节点' },
+    },
+    position: { en: 'Optime', 'zh-CN': 'Optime' },
+    traffic: { metric: 'mongodb.writes', unit: { en: 'writes/s', 'zh-CN': '写入/秒' } },
+    keyMetrics: ['mongodb.writes', 'mongodb.commit-lag', 'mongodb.connections', 'mongodb.oplog-window'],
+  },
   metrics: METRICS,
   canaryTarget: `${CANARY.database}.${CANARY.collection}`,
   sharedRules: [

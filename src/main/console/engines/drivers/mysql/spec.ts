@@ -29,6 +29,17 @@ export const SPEC: EngineSpec = {
     pattern: /^.{3}\0(\n(?!5\.5\.5-|[ -~]*MariaDB)\d+\.\d+\.[ -~]+\0|\xff[ij]\cD.*(MySQL server|'mysqladmin))/s,
   },
   rules: RULES,
+  terms: {
+    roles: {
+      primary: { en: 'Primary', 'zh-CN': '主库' },
+      replica: { en: 'Replica | Replicas', 'zh-CN': '从库' },
+      leader: { en: 'Primary', 'zh-CN': '主节点' },
+      follower: { en: 'Secondary | Secondaries', 'zh-CN': '从节点' },
+    },
+    position: { en: 'GTID', 'zh-CN': 'GTID' },
+    traffic: { metric: 'mysql.queries', unit: { en: 'queries/s', 'zh-CN': '查询/秒' } },
+    keyMetrics: ['mysql.queries', 'mysql.replica-lag', 'mysql.connections'],
+  },
   metrics: METRICS,
   sharedRules: [...(MARIADB.sharedRules ?? []), 'leader-changes'],
 }

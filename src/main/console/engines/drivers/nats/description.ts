@@ -26,6 +26,10 @@ export const NATS: EngineSpec = {
     'member-diverged',
     'delivery-stalled',
   ],
+  terms: {
+    traffic: { metric: 'nats.messages-in', unit: { en: 'msg/s', 'zh-CN': '消息/秒' } },
+    keyMetrics: ['nats.messages-in', 'nats.messages-out', 'nats.connections', 'nats.file-store'],
+  },
   metrics: METRICS,
   loadDiscovery: () => import('./discovery'),
   loadOperations: () => import('./operations'),

@@ -51,6 +51,11 @@ export const PATRONI: EngineSpec = {
     'quorum-at-risk',
     'clock-offset',
   ],
+  terms: {
+    ...POSTGRES.terms,
+    database: POSTGRES.name,
+    keyMetrics: ['postgres.transactions', 'patroni.replay-backlog', 'postgres.connections', 'storage-bytes'],
+  },
   metrics: [
     ...METRICS,
     ...(POSTGRES.metrics ?? []).filter(

@@ -23,6 +23,12 @@ export const POSTGRES: EngineSpec = {
   greeting: { send: SSL_REQUEST, pattern: /^[SN]$/ },
   startsPlain: true,
   forgetsMembers: true,
+  terms: {
+    roles: { primary: { en: 'Primary', 'zh-CN': '主库' }, standby: { en: 'Standby | Standbys', 'zh-CN': '备库' } },
+    position: { en: 'LSN', 'zh-CN': 'LSN' },
+    traffic: { metric: 'postgres.transactions', unit: { en: 'tx/s', 'zh-CN': '事务/秒' } },
+    keyMetrics: ['postgres.transactions', 'postgres.replay-backlog', 'postgres.connections', 'storage-bytes'],
+  },
   metrics: METRICS,
   canaryTarget: CANARY_TABLE,
   sharedRules: [

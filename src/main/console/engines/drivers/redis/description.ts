@@ -29,6 +29,15 @@ export const REDIS: EngineSpec = {
   forgetsMembers: true,
   hasUntrustedMembers: true,
   rules: RULES,
+  terms: {
+    roles: {
+      replica: { en: 'Replica | Replicas', 'zh-CN': '从节点' },
+      watcher: { en: 'Sentinel | Sentinels', 'zh-CN': '哨兵' },
+    },
+    position: { en: 'Offset', 'zh-CN': '偏移量' },
+    traffic: { unit: { en: 'ops/s', 'zh-CN': '操作/秒' } },
+    keyMetrics: ['requests-per-second', 'redis.replication-rate', 'redis.maxclients-used', 'redis.used-memory'],
+  },
   metrics: METRICS,
   canaryTarget: CANARY.key,
   sharedRules: [

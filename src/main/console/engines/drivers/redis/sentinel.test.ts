@@ -141,7 +141,7 @@ describe('Sentinel', () => {
       label: 'Redis 7.0.15 with Sentinel',
       codes: [],
       names: { length: 6 },
-      text: 'Writes go on. 127.0.0.1:27001 leads (epoch 0). 2 standbys follow; can lose 2. 3 of 3 watchers agree; they can lose 1.',
+      text: 'Writes go on. 127.0.0.1:27001 leads (epoch 0). 2 standbys follow; can lose 2. 3 of 3 sentinels agree; they can lose 1.',
     })
   })
 
@@ -173,7 +173,7 @@ describe('Sentinel', () => {
     expect(await look()).toMatchObject({
       derivation: { state: 'at-risk', margin: { canLose: 1 } },
       issues: [
-        '2 of 3 watchers agree; losing one more stops failovers.',
+        '2 of 3 sentinels agree; losing one more stops failovers.',
         `SENTINEL CKQUORUM fails at 127.0.0.1:27011: ${NO_QUORUM}.`,
       ],
     })

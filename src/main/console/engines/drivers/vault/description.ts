@@ -15,6 +15,12 @@ export const VAULT: EngineSpec = {
   rules: RULES,
   canaryTarget: CANARY_PATH,
   sharedRules: [...COMMON.sharedRules, 'cannot-take-over'],
+  terms: {
+    roles: {
+      leader: { en: 'Active', 'zh-CN': '活动节点' },
+      follower: { en: 'Standby | Standbys', 'zh-CN': '备用节点' },
+    },
+  },
   metrics: [
     ...logMetrics('vault'),
     ...defineBrokerMetrics([

@@ -22,6 +22,10 @@ export const ZOOKEEPER: EngineSpec = {
     'replication-lag',
     'leader-changes',
   ],
+  terms: {
+    position: { en: 'zxid', 'zh-CN': 'zxid' },
+    keyMetrics: ['requests-per-second', 'zookeeper.latency', 'zookeeper.connections', 'zookeeper.znodes'],
+  },
   metrics: CHARTS,
   timeoutGuidance: {
     defaultMs: 10_000,

@@ -1,0 +1,24 @@
+/** The one judgement of a member that the header, the overview and the topology show. Pure. */
+import type { ClusterDerivation, Condition, HealthIssue, TopologyNode } from '../../../../core/observe'
+
+export const leads = ({ role, isDeposed }: TopologyNode): boolean =>
+  (role === 'leader' || role === 'primary') && !isDeposed
+
+/** An issue that is too brief to change the cluster's state changes no member's either. */
+export const issueOf = ({ id }: TopologyNode, { need, issues }: ClusterDerivation): HealthIssue | undefined =>
+  need === 'well'
+    ? undefined
+    : issues.find(({ nodeId, nodeIds, severity }) => severity !== 'info' && (nodeId === id || nodeIds?.includes(id)))
+
+export function memberConditionOf(node: TopologyNode, derivation: ClusterDerivation): Condition {
+  if (node.reachability === 'stopped') return 'stopped'
+  if (node.stale || node.isUnobserved || node.reachability === 'unknown') return 'unknown'
+  if (node.reachability !== 'ok') return 'down'
+  return (node.fault ?? node.isDeposed ?? node.isProvenByzantine ?? issueOf(node, derivation)) ? 'degraded' : 'healthy'
+}
+
+/** Includes those that are down, and so report no role. */
+export const watcherIdsOf = ({ groups }: ClusterDerivation): ReadonlySet<string> =>
+  new Set(groups.flatMap(({ kind, members }) => (kind === 'watchers' ? members.map(({ nodeId }) => nodeId) : [])))
+
+export const isLeaderless = ({ store, rule }: ClusterDerivation): boolean => store !== undefined || rule === 'last-view'

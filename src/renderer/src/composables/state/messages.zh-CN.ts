@@ -1,0 +1,22 @@
+import type { Translated } from '../../ui'
+import type en from './messages.en'
+
+export default {
+  state: {
+    plurals: { follower: '跟随者', standby: '备库', replica: '副本', watcher: '哨兵' },
+    members: { up: '在线', down: '停机', unknown: '无法观测', stopped: '已停止' },
+    count: '{n} 个{what}',
+    comma: '，',
+    none: '无',
+    others: '其他成员',
+    since: '自 {when} 起',
+    index: '索引',
+    tolerates: '可容忍',
+    failures: '{n} 个节点故障',
+    atLeast: '至少 {n} 个节点故障',
+    connect: '连接地址',
+    silenced: '已静默',
+    protected: '受保护',
+    entries: '{amount} 条',
+  },
+} satisfies Translated<typeof en>

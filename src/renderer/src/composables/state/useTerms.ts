@@ -1,0 +1,41 @@
+/** The words of a cluster's engine, in the user's language. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { EngineTerms, Translations } from '../../../../contract/engines'
+import type { Epoch, Role } from '../../../../core/observation'
+import { PROTOCOL_NAMES, PROTOCOLS } from '../../../../core/protocols'
+import { useClusters } from '../clusters/clusters'
+import { useEngines } from '../clusters/useEngines'
+import type { TranslateFn } from '../drawing/drawing'
+import { useTranslation } from '../message/useTranslation'
+import { useClusterMoment } from '../moments/moments'
+
+export function useTerms(clusterId: () => string) {
+  const { t } = useI18n({ useScope: 'global' })
+  const [clusters, engines, translate] = [useClusters(), useEngines(), useTranslation()]
+  const { moment } = useClusterMoment(clusterId)
+  const cluster = computed(() => clusters.byId(clusterId()))
+  const own = computed((): EngineTerms => engines.value.find(({ id }) => id === cluster.value?.kind)?.terms ?? {})
+  const formsOf = (text: Translations | undefined): string[] => (text ? translate(text).split(' | ') : [])
+  const inOwnTerms: TranslateFn = (key, parameters = {}) =>
+    formsOf(own.value.roles?.[key.replace('drawing.roles.', '') as Role])[0] ?? t(key, parameters)
+  return {
+    own,
+    /** Like `t`, with the engine's names for roles. */
+    t: inOwnTerms,
+    role: (role: string): string => inOwnTerms(`drawing.roles.${role}`),
+    roles: (role: 'follower' | 'standby' | 'replica' | 'watcher'): string =>
+      formsOf(own.value.roles?.[role]).at(-1) ?? t(`state.plurals.${role}`),
+    epoch: (kind: Epoch['kind']): string => t(`drawing.epochs.${kind}`, { value: '' }).trim(),
+    position: computed(() => formsOf(own.value.position)[0] ?? t('state.index')),
+    engine: computed(() => {
+      const label = cluster.value?.engine ?? ''
+      const protocol = PROTOCOL_NAMES.find((name) => PROTOCOLS[name].title === label)
+      if (protocol) return t(`simulator.protocols.${protocol}`)
+      const { database } = own.value
+      const version =
+        database && moment.value?.observations.map(({ extras }) => extras['databaseVersion']).find(Boolean)
+      return [...(database ? [`${database} ${version ?? ''}`.trim()] : []), ...label.split(' with ')].join(' · ')
+    }),
+  }
+}

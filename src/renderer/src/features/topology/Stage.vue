@@ -1,0 +1,92 @@
+<script setup lang="ts">
+/** Surrounds the diagram with the routes, the open incidents, the store and the watchers. What is absent takes no space. */
+import { computed } from 'vue'
+import { useClusterMoment, useClusters } from '../../composables'
+import { useClusterIncidents } from '../../composables/incidents/useClusterIncidents'
+import { useClusterRoutes } from '../../composables/state/useClusterRoutes'
+import { useTerms } from '../../composables/state/useTerms'
+import OpenIncidents from './OpenIncidents.vue'
+import RouteCards from './RouteCards.vue'
+import SideCard from './SideCard.vue'
+import StoreCard from './StoreCard.vue'
+import type { Card } from './useCards'
+
+const props = defineProps<{
+  clusterId: string
+  width: number
+  watchers: readonly Card[]
+  nameOf: (id: string) => string
+}>()
+defineEmits<{ select: [nodeId: string] }>()
+const PX = { column: 190, incidents: 270, gap: 20, diagram: 540, diagramMin: 416 } as const
+const clusters = useClusters()
+const terms = useTerms(() => props.clusterId)
+const routes = useClusterRoutes(() => props.clusterId)
+const { moment } = useClusterMoment(props.clusterId)
+const { open, lone, alerts } = useClusterIncidents(props.clusterId)
+const incidents = computed(() =>
+  [...open.value, ...lone.value].sort((one, other) => Number(one.isSilenced) - Number(other.isSilenced)),
+)
+const storeId = computed(
+  () => clusters.byId(moment.value?.observations.find((each) => each.dependency)?.dependency?.clusterId ?? '')?.id,
+)
+const lockHolder = computed(() =>
+  [...new Set(moment.value?.observations.flatMap(({ lockHolderId }) => lockHolderId ?? []))]
+    .map(props.nameOf)
+    .join(', '),
+)
+const columns = computed(() => {
+  const own = incidents.value.length > 0 ? PX.incidents : storeId.value || props.watchers.length > 0 ? PX.column : 0
+  const left = routes.value.length > 0 && props.width - own - PX.column - 2 * PX.gap >= PX.diagram ? PX.column : 0
+  const right = own || (routes.value.length > 0 && left === 0 ? PX.column : 0)
+  const middle = props.width - (left && left + PX.gap) - (right && right + PX.gap)
+  return middle < PX.diagramMin ? { left, right: right && props.width, middle: props.width } : { left, right, middle }
+})
+/** The member that the route at the top left leads to. */
+const routedTo = computed(() => {
+  const [route] = columns.value.left > 0 ? routes.value : []
+  return route?.to === 'primary' && route.state === 'serving'
+    ? route.targets.find(({ problem }) => problem === null)?.name
+    : undefined
+})
+</script>
+
+<template>
+  <div class="stage" :style="{ gap: `${PX.gap}px` }">
+    <div v-if="columns.left" class="column" :style="{ width: `${columns.left}px` }">
+      <RouteCards :routes="routes" />
+    </div>
+    <slot :width="columns.middle" :routed-to="routedTo" />
+    <div
+      v-if="columns.right"
+      class="column"
+      :style="{ flex: `1 0 ${columns.right}px`, maxWidth: `${1.4 * columns.right}px` }"
+    >
+      <OpenIncidents :incidents="incidents" :alerts="alerts" :name-of="nameOf" />
+      <RouteCards v-if="!columns.left" :routes="routes" />
+      <StoreCard v-if="storeId" :key="storeId" :cluster-id="storeId" :lock-holder="lockHolder" />
+      <SideCard
+        v-if="watchers.length > 0"
+        :heading="terms.roles('watcher')"
+        :members="watchers"
+        @select="$emit('select', $event)"
+      />
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.stage {
+  display: flex;
+  flex: 1;
+  flex-wrap: wrap;
+  align-content: safe center;
+  align-items: start;
+  justify-content: safe center;
+  padding: 0 var(--space-3) var(--space-3);
+}
+.column {
+  display: grid;
+  gap: var(--space-3);
+}
+</style>

@@ -1,0 +1,185 @@
+/** The texts of each member's card and arrow. A card keeps its identity until one of them changes. */
+import type { ComputedRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { isUnknown, knownOr, positionLabel, type NodeObservation } from '../../../../core/observation'
+import {
+  sharedRule,
+  type ClusterDerivation,
+  type Condition,
+  type FollowerLag,
+  type TopologyNode,
+} from '../../../../core/observe'
+import { useClusterMoment, useDerivation, useFormat, useMessageFormatter, useTranslation } from '../../composables'
+import { faultTextOf, replicationEdgesOf, roleKeyOf, type ProcessStates } from '../../composables/drawing/drawing'
+import { formatEpoch } from '../../composables/epoch/epoch'
+import { useStable } from '../../composables/moments/useStable'
+import { isLeaderless, issueOf, leads, memberConditionOf, watcherIdsOf } from '../../composables/state/member'
+import { useTerms } from '../../composables/state/useTerms'
+import type { Member } from './layout'
+
+export interface Card extends Member {
+  readonly name: string
+  readonly role: string
+  readonly epoch: string
+  readonly condition: Condition
+  readonly state: string
+  /** It needs two lines. */
+  readonly isStateLong: boolean
+  readonly leads: boolean
+  readonly isWatcher: boolean
+  /** Its values are those of its last response. */
+  readonly isOld: boolean
+  readonly rows: readonly { readonly label: string; readonly value: string; readonly isCode?: true }[]
+  /** Nothing is seen to arrive from its source. */
+  readonly isCut: boolean
+  readonly mode: string
+  readonly lag: string
+}
+
+/** A larger cluster is drawn on a canvas, and has no cards. */
+export const CARDS_MAX = 120
+const STATE_CHARACTERS_MAX = 19
+
+export function useCards(
+  clusterId: string,
+  processes: () => ProcessStates = () => new Map(),
+  lastReportOf: (nodeId: string) => NodeObservation | undefined = () => undefined,
+): ComputedRef<readonly Card[]> {
+  const [{ t }, translate] = [useI18n(), useTranslation()]
+  const [format, formatMessage, terms] = [useFormat(), useMessageFormatter(), useTerms(() => clusterId)]
+  const [derivation, { moment }] = [useDerivation(clusterId), useClusterMoment(clusterId)]
+
+  function lagText({ entries, bytes, seconds }: FollowerLag): string {
+    if (!isUnknown(entries)) return t('state.entries', { amount: format.value.number(entries) }, Number(entries))
+    if (!isUnknown(bytes)) return format.value.bytes(bytes)
+    return isUnknown(seconds) ? '' : format.value.duration(seconds * 1_000)
+  }
+
+  function troubleText(node: TopologyNode, condition: Condition, now: ClusterDerivation): string | undefined {
+    if (processes().get(node.id) === 'paused') return terms.role('paused')
+    if (condition === 'unknown') return t('topology.card.unobserved')
+    if (node.reachability !== 'ok' || node.isDeposed) return terms.role(roleKeyOf(node, processes()))
+    if (node.isProvenByzantine) return terms.role('byzantine')
+    const issue = issueOf(node, now)
+    if (node.fault || !issue) return faultTextOf(node, t)
+    const texts = sharedRule(issue.code)?.translations
+    return texts
+      ? translate<{ title: string }>(texts).title
+      : formatMessage({ key: `rule.${issue.code}`, parameters: {} })
+  }
+
+  function rowsOf(node: TopologyNode, report: NodeObservation | undefined, groups: string): Card['rows'] {
+    const log = groups ? undefined : report?.groups.find(({ purpose }) => !purpose)?.log
+    const position = log && (knownOr(log.applied, null) ?? knownOr(log.last, null) ?? knownOr(log.committed, null))
+    const [used, quota] = [report?.storage.usedBytes, report?.storage.quotaBytes].map((each) =>
+      typeof each === 'bigint' ? format.value.bytes(each) : '',
+    )
+    const [address, host = ''] = [report?.clientAddress ?? node.endpoint, node.location?.host]
+    const rows: Card['rows'] = [
+      { label: t('member.location.host'), value: address.includes(host) || host === node.domain ? '' : host },
+      {
+        label: t('topology.card.address'),
+        value: address === node.name || address.includes('/') ? '' : address,
+        isCode: true,
+      },
+      { label: t('topology.card.leads'), value: groups },
+      { label: terms.position.value, value: position ? positionLabel(position) : '', isCode: true },
+      { label: t('topology.card.data'), value: used && quota ? `${used} / ${quota}` : (used ?? '') },
+    ]
+    return rows.filter(({ value }) => value !== '')
+  }
+
+  return useStable(() => {
+    const now = derivation.value
+    if (now === null || now.topology.nodes.length > CARDS_MAX) return []
+    const reports = new Map(
+      moment.value?.observations.map((each) => [
+        each.nodeId,
+        each.reachability === 'ok' ? each : (lastReportOf(each.nodeId) ?? each),
+      ]),
+    )
+    const named = new Map(replicationEdgesOf([...reports.values()]).map(({ from, to }) => [from, to]))
+    const lags = new Map([...now.groups, now].flatMap(({ lag }) => lag.map((each) => [each.nodeId, each] as const)))
+    const groups = new Map(now.groups.flatMap((group) => group.members.map(({ nodeId }) => [nodeId, group] as const)))
+    const [nodes, watcherIds] = [new Map(now.topology.nodes.map((node) => [node.id, node])), watcherIdsOf(now)]
+    const cut = new Set(
+      now.topology.links.flatMap(({ from, to, state }) => (state === 'down' ? [`${from}>${to}`, `${to}>${from}`] : [])),
+    )
+    // Where each member is in many groups, data flows in every direction.
+    const isMeshed = now.totals?.members.some((each) => each.groups > 1) === true
+    return now.topology.nodes.map((node): Card => {
+      const { id, name } = node
+      const [report, condition] = [reports.get(id), memberConditionOf(node, now)]
+      const [lag, group] = isMeshed ? [] : [lags.get(id), groups.get(id)]
+      const own = report?.groups.find(({ purpose }) => !purpose)
+      const isOld = node.stale || node.reachability !== 'ok'
+      const hasSource = !isMeshed && !isLeaderless(now) && !leads(node) && !watcherIds.has(id)
+      const sender = lag && lag.by !== id && lag.basis !== 'self-report-difference' ? lag.by : named.get(id)
+      const source = hasSource ? nodes.get((now.configuration ? node.fedBy : sender) ?? '') : undefined
+      const isCut =
+        isOld ||
+        node.fault?.reason === 'disconnected' ||
+        cut.has(`${source?.id}>${id}`) ||
+        (source !== undefined && source.reachability !== 'ok' && !source.isUnobserved)
+      const writes = (group ?? now).writes
+      const activity =
+        leads(node) && !isMeshed && writes === 'accepted' && !own?.writesRefused
+          ? 'writing'
+          : source && !isCut
+            ? 'following'
+            : 'responding'
+      const role = isOld || node.isDeposed ? own && knownOr(own.role, undefined) : roleKeyOf(node, new Map())
+      const epoch = knownOr(isOld && !isMeshed ? (own?.fence ?? node.fence) : node.fence, null)
+      const state = troubleText(node, condition, now) ?? t(`topology.card.${activity}`)
+      const tally = isMeshed ? now.totals?.members.find(({ nodeId }) => nodeId === id) : undefined
+      const sources = own?.sources?.map((each) => nodes.get(each)?.name ?? each) ?? []
+      return {
+        id,
+        name,
+        condition,
+        isOld,
+        isCut,
+        sourceId: source?.id ?? null,
+        frame: group?.kind === 'shard' ? group.groupId : (node.domain ?? ''),
+        role:
+          role === undefined || isMeshed
+            ? ''
+            : isOld
+              ? t('topology.card.was', { role: terms.role(role) })
+              : terms.role(role),
+        epoch:
+          epoch && epoch.kind !== 'writer' && !isMeshed
+            ? `${t(`drawing.epochLetter.${epoch.kind}`)} ${formatEpoch(epoch)}`
+            : '',
+        state,
+        isStateLong: state.replace(/\p{Script=Han}/gu, '  ').length > STATE_CHARACTERS_MAX,
+        leads: leads(node) && !isOld && !isMeshed,
+        isWatcher: watcherIds.has(id),
+        rows: [
+          ...(sources.length > 0 ? [{ label: t('topology.card.sources'), value: sources.join(', ') }] : []),
+          ...(group?.kind === 'shard' && node.location?.zone
+            ? [{ label: t('member.location.zone'), value: node.location.zone }]
+            : []),
+          ...rowsOf(
+            node,
+            report,
+            tally
+              ? t('topology.card.share', {
+                  n: format.value.number(tally.leads),
+                  all: format.value.number(tally.groups),
+                })
+              : '',
+          ),
+        ],
+        mode: lag?.isSubscriber
+          ? t('topology.modes.logical')
+          : lag?.sync
+            ? t(`topology.modes.${lag.sync}`)
+            : source && (group ?? now).rule === undefined && !now.configuration
+              ? t(node.voter ? 'topology.modes.voter' : 'drawing.nonVoter')
+              : '',
+        lag: lag && !isOld ? lagText(lag) : '',
+      }
+    })
+  })
+}
