@@ -38,7 +38,7 @@ async function overview(page, open) {
 /** The drawing is dragged about, so that every frame paints it, while all members go on answering. */
 async function topology(page, open) {
   await open('thousand', '/settings')
-  await until(page, 'nav a.cluster:not([aria-label*="Loading"])')
+  await until(page, 'nav a.cluster:not(.loading)')
   await sleep(SETTLE_MS)
   const first = await traced(page, async () => {
     await page.evaluate(() => (globalThis.location.hash = '#/clusters/large/topology'))

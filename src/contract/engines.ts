@@ -79,6 +79,8 @@ export interface EngineOption {
   readonly label: Translations
   /** The driver's default, shown as a placeholder. */
   readonly usual: string
+  /** Makes it a checkbox among the advanced options, which sets this value. */
+  readonly checked?: string
   /** In an address it may also be given as the path: `id://host:port/value`. */
   readonly isPath?: true
 }

@@ -30,17 +30,17 @@ const state = computed(() =>
   <Tooltip side="right">
     <RouterLink
       class="rail-entry cluster"
-      :class="{ brief: !rail.isExpanded }"
+      :class="{ brief: !rail.isExpanded, loading: ranking.isLoading(id) }"
       :to="{ name: 'topology', params: { clusterId: id } }"
       :aria-current="current ? 'page' : undefined"
-      :aria-label="`${name}: ${state}${ranked.isSilenced ? `, ${t('incidents.alert.silenced')}` : ''}`"
+      :aria-label="rail.isExpanded ? undefined : `${name}: ${state}`"
       draggable="false"
     >
       <ConditionMark bare :condition="ranked.condition" aria-hidden="true" />
       <template v-if="rail.isExpanded">
         <span class="rail-name">{{ name }}</span><span class="visually-hidden">: </span>
-        <BellOff v-if="ranked.isSilenced" :size="12" aria-hidden="true" />
-        <small v-if="ranked.condition !== 'healthy'" :class="TONES[ranked.condition]">{{ state }}</small>
+        <BellOff v-if="ranked.isSilenced" :size="12" role="img" :aria-label="t('incidents.alert.silenced')" />
+        <small :class="ranked.condition === 'healthy' ? 'visually-hidden' : TONES[ranked.condition]">{{ state }}</small>
       </template>
       <small v-else :data-text="initials" aria-hidden="true" />
     </RouterLink>

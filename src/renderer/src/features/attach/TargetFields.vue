@@ -6,7 +6,8 @@ import type { EngineDescription, TargetField } from '../../../../contract/engine
 import type { UsedHost } from '../../../../contract/hosts'
 import { KUBERNETES_SCHEME } from '../../../../core/base'
 import { useConsole, useRequest, useStream, useSystem } from '../../composables'
-import { Button, Field, Select, TextInput } from '../../ui'
+import PathInput from '../../components/editing/PathInput.vue'
+import { Button, Checkbox, Field, Select, TextInput } from '../../ui'
 import { isThroughSsh, needsKubeconfig, type AttachForm, type FormErrors } from './model'
 import PemField from './PemField.vue'
 
@@ -27,6 +28,7 @@ const acceptsField = (field: TargetField): boolean => engine.value?.fields.inclu
 const options = computed(() =>
   engine.value?.takesDbAuth && form.value.dbUser.trim() === '' ? [] : engine.value?.options,
 )
+const switches = computed(() => options.value?.filter(({ checked }) => checked) ?? [])
 const errorOf = (field: keyof FormErrors): string | null => {
   const error = props.errors[field]
   return error ? t(`attach.errors.${error.key}`, { text: error.text ?? '' }) : null
@@ -113,7 +115,7 @@ function setViaHost(via: string): void {
       </Field>
     </template>
     <Field
-      v-for="option of options"
+      v-for="option of options?.filter(({ checked }) => !checked)"
       :key="option.name"
       :label="option.label[locale === 'zh-CN' ? locale : 'en']"
       :error="option.name === engine?.addressOption ? errorOf('context') : null"
@@ -170,17 +172,28 @@ function setViaHost(via: string): void {
       <datalist :id="hostsId"><option v-for="name of hosts" :key="name" :value="name" /></datalist>
     </Field>
     <Field v-if="isThroughSsh(form)" :label="t('hosts.form.config')" :hint="t('hosts.form.configHint')"
-      ><TextInput v-model="form.sshConfig" mono :maxlength="1024"
+      ><PathInput v-model="form.sshConfig" :maxlength="1024"
     /></Field>
     <Field v-if="needsKubeconfig(form)" :label="t('attach.kubeconfig')" :hint="t('attach.kubeconfigHint')"
-      ><TextInput v-model="form.kubeconfig" mono :maxlength="4096"
+      ><PathInput v-model="form.kubeconfig" :maxlength="4096"
     /></Field>
+    <details v-if="switches.length > 0" class="wide" :open="switches.some(({ name }) => name in form.options)">
+      <summary>{{ t('attach.advanced') }}</summary>
+      <Checkbox
+        v-for="{ name, label, checked = '' } of switches"
+        :key="name"
+        :model-value="form.options[name] === checked"
+        :label="label[locale === 'zh-CN' ? locale : 'en']"
+        @update:model-value="form.options[name] = $event ? checked : ''"
+      />
+    </details>
     <p
       v-if="form.isPasswordHeld || form.password !== '' || form.dbPassword !== '' || form.key.includes('-----')"
       class="faint wide"
     >
       {{ t(`attach.secrets.${system.status?.secretStore ?? 'memory-only'}`) }}
     </p>
+    <slot />
   </div>
 </template>
 

@@ -32,10 +32,10 @@ const ICONS: Readonly<Record<ReceiverKind, Component>> = {
   heartbeat: HeartPulse,
 }
 
-function routeOf({ clusterId, clusters: names, target: { everyMs } }: Receiver): string {
+function routeOf({ clusterId, clusters: names, skipSandbox, target: { everyMs } }: Receiver): string {
   if (everyMs !== undefined) return t('receivers.beatsEvery', { n: everyMs / 1000 })
   return clusterId === null
-    ? (names?.join(', ') ?? t('rules.scopes.all'))
+    ? (names?.join(', ') ?? t(skipSandbox ? 'resources.exceptSandbox' : 'rules.scopes.all'))
     : (clusters.byId(clusterId)?.name ?? clusterId)
 }
 

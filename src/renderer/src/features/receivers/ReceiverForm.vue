@@ -15,7 +15,8 @@ import {
   type ServiceKind,
 } from '../../../../contract/receivers'
 import { useClusters, useConsole, useFailureFormatter, useRequest, useSystem } from '../../composables'
-import { Button, CopyButton, FailureNotice, Field, NumberInput, Segmented, Select, TextInput } from '../../ui'
+import PathInput from '../../components/editing/PathInput.vue'
+import { Button, Checkbox, CopyButton, FailureNotice, Field, NumberInput, Segmented, Select, TextInput } from '../../ui'
 import {
   badMailFields,
   commandOf,
@@ -112,7 +113,7 @@ async function add(): Promise<void> {
     </div>
     <template v-if="kind === 'command'">
       <Field :label="t('receivers.program')" :hint="t('receivers.programHint')"
-        ><TextInput v-model="draft.program" mono placeholder="/usr/local/bin/page"
+        ><PathInput v-model="draft.program" placeholder="/usr/local/bin/page"
       /></Field>
       <Field :label="t('receivers.words')"><TextInput v-model="draft.argumentLines" mono :rows="2" /></Field>
     </template>
@@ -140,6 +141,7 @@ async function add(): Promise<void> {
     <div v-else class="pair">
       <Field :label="t('receivers.scope')"><Select v-model="draft.clusterId" :options="scopes" /></Field>
       <Field :label="t('receivers.severity')"><Select v-model="draft.severity" :options="severities" /></Field>
+      <Checkbox v-if="draft.clusterId === ''" v-model="draft.withSandbox" :label="t('resources.withSandbox')" />
     </div>
     <details :open="isExpanded" @toggle="isExpanded = ($event.target as HTMLDetailsElement).open">
       <summary>{{ t(kind === 'command' || !hasUser(kind) ? 'receivers.more' : 'receivers.moreWithLogin') }}</summary>

@@ -17,6 +17,7 @@ export const emptyDraft = () => ({
   name: '',
   /** Empty for all clusters. */
   clusterId: '',
+  withSandbox: false,
   severity: 'info' as Severity,
   url: '',
   user: '',
@@ -78,6 +79,7 @@ export function toNewReceiver(kind: ReceiverKind, language: ReportLanguage, draf
   const isRouted = KIND_TRAITS[kind].gets !== 'beats'
   return {
     clusterId: isRouted && draft.clusterId !== '' ? draft.clusterId : null,
+    ...(isRouted && draft.clusterId === '' && !draft.withSandbox && { skipSandbox: true }),
     ...(isRouted && draft.severity !== 'info' && { severity: draft.severity }),
     ...(draft.name.trim() !== '' && { name: draft.name.trim() }),
     ...(hasLanguage(kind) && { language }),

@@ -15,7 +15,8 @@ export const POSTGRES: EngineSpec = {
     { name: 'database', label: { en: 'Database', 'zh-CN': '数据库' }, usual: DEFAULTS.database, isPath: true },
     {
       name: 'cleartext',
-      label: { en: 'Password in clear text (refuse or allow)', 'zh-CN': '明文密码（refuse 或 allow）' },
+      label: { en: 'Allow clear-text authentication', 'zh-CN': '允许明文认证' },
+      checked: 'allow',
       usual: 'refuse',
     },
   ],
