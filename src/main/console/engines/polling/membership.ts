@@ -6,6 +6,7 @@
 import { crc32, diff, utf8Encode } from '../../../../core/base'
 import type { ExpectedMember } from '../../../../core/observation'
 import { MEMBERS_MAX, REMOVED_MAX } from '../limits'
+import { memoized } from './text'
 
 export interface KnownMember {
   readonly id: string
@@ -58,8 +59,9 @@ export const memberIdFromName = (name: string): string =>
     ? name
     : `${name.slice(0, NODE_ID_CHARACTERS_MAX - 9)}~${crc32(utf8Encode(name)).toString(16)}`
 
-export const canonicalEndpoint = (endpoint: string): string =>
-  endpoint.toLowerCase().replace(/^(localhost|\[::1\])(?=:|$)/, '127.0.0.1')
+export const canonicalEndpoint = memoized((endpoint): string =>
+  endpoint.toLowerCase().replace(/^(localhost|\[::1\])(?=:|$)/, '127.0.0.1'),
+)
 /** The host of an endpoint, for comparisons. */
 export const canonicalHost = (endpoint: string): string => canonicalEndpoint(endpoint).replace(/:\d+$/, '')
 const sameAddress = (a: string, b: string): boolean => canonicalEndpoint(a) === canonicalEndpoint(b)

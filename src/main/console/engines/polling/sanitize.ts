@@ -5,16 +5,19 @@
 import * as v from 'valibot'
 import { endpointSchema, type EngineDescription } from '../../../../contract/engines'
 import { nodeId } from '../../../../contract/fields'
-import type { PollResult } from '../engine'
+import type { MemberResponse, PollResult } from '../engine'
 import type { KnownMember } from './membership'
+import { memoized } from './text'
 import { badResponseError } from '../connection/errors'
 
 const NAME_CHARACTERS_MAX = 300
 const TEXT_CHARACTERS_MAX = 2_000
 const ADDRESSES_MAX = 16
 
-export const isDialable = (endpoint: string): boolean =>
-  endpoint.length <= NAME_CHARACTERS_MAX && v.is(endpointSchema, endpoint) && !/\p{C}|\s|:0+$/u.test(endpoint)
+export const isDialable = memoized(
+  (endpoint): boolean =>
+    endpoint.length <= NAME_CHARACTERS_MAX && v.is(endpointSchema, endpoint) && !/\p{C}|\s|:0+$/u.test(endpoint),
+)
 
 const sanitizeMember = ({ id, name, addresses, voter, notes }: KnownMember): KnownMember => ({
   id,
@@ -26,19 +29,22 @@ const sanitizeMember = ({ id, name, addresses, voter, notes }: KnownMember): Kno
   }),
 })
 
+function sanitizeReport(report: MemberResponse['report']): MemberResponse['report'] {
+  if (report.clientAddress === undefined || isDialable(report.clientAddress)) return report
+  const { clientAddress: _undialable, ...rest } = report
+  return rest
+}
+
 export function sanitizePollResult(endpoint: string, engine: EngineDescription, outcome: PollResult): PollResult {
   if (!outcome.ok) return outcome
   const { clusterId, memberId, members } = outcome.response
   if ((clusterId?.length ?? 0) > TEXT_CHARACTERS_MAX || (memberId !== null && !v.is(nodeId, memberId)))
     return { ok: false, connectionError: badResponseError(endpoint, engine, 'its id is empty or too long') }
-  const { clientAddress, ...withoutAddress } = outcome.response.report
-  const observation =
-    clientAddress === undefined || isDialable(clientAddress) ? outcome.response.report : withoutAddress
   return {
     ok: true,
     response: {
       ...outcome.response,
-      report: observation,
+      report: sanitizeReport(outcome.response.report),
       members: members?.filter(({ id }) => v.is(nodeId, id)).map(sanitizeMember) ?? null,
     },
   }

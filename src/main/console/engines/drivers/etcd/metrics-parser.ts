@@ -1,5 +1,6 @@
 /** Parses the required series from /metrics (Prometheus text format) and ignores all other lines. Pure. */
 import type { NodeObservation } from '../../../../../core/observation'
+import { detached, matchingLines } from '../../polling/text'
 import { METRIC_LINES_MAX } from './limits'
 
 const SCALAR_METRICS = {
@@ -56,21 +57,19 @@ const CONFIRMED_WRITES = String.raw`(?=\{grpc_code="OK",grpc_method="(?:Put|Txn|
 const NAMES = [...Object.values(SCALAR_METRICS), ...Object.keys(LABELS), WAL_FSYNC, BACKEND_COMMIT].map((name) =>
   name === SCALAR_METRICS.confirmed ? name + CONFIRMED_WRITES : name,
 )
-const SAMPLE_LINE = new RegExp(`^(${NAMES.join('|')})(\\{[^\\n}]{0,512}\\})? (\\S{1,32})(?: \\d{1,20})?$`, 'gm')
+const SAMPLE_LINE = new RegExp(`^(${NAMES.join('|')})(\\{[^\\n}]{0,512}\\})? (\\S{1,32})(?: \\d{1,20})?$`, 'ym')
 /** RPCs that do not count as client requests: streams, and the console's own Status and MemberList calls. */
 const EXCLUDED_RPCS = /grpc_type="(?!unary")|grpc_method="(?:Status|MemberList)"/
 
 export function parseMetrics(text: string): Metrics {
   const [sums, flush, commit] = [new Map<string, number>(), new Map<number, number>(), new Map<number, number>()]
   const labelled = new Map(Object.keys(LABELS).map((name) => [name, new Map<string, number>()]))
-  let lines = 0
-  for (const [, name = '', labels = '', digits] of text.matchAll(SAMPLE_LINE)) {
-    if ((lines += 1) > METRIC_LINES_MAX) break
+  for (const [, name = '', labels = '', digits] of matchingLines(text, SAMPLE_LINE, METRIC_LINES_MAX)) {
     const value = Number(digits)
     if (!(value >= 0 && value <= Number.MAX_SAFE_INTEGER)) continue
     const label = LABELS[name]?.exec(labels)?.[1]
     const bound = Number(/\ble="([^"]+)"/.exec(labels)?.[1]?.replace('+Inf', 'Infinity'))
-    if (label !== undefined) labelled.get(name)?.set(label, value)
+    if (label !== undefined) labelled.get(name)?.set(detached(label), value)
     else if (name !== WAL_FSYNC && name !== BACKEND_COMMIT)
       sums.set(name, (sums.get(name) ?? 0) + (EXCLUDED_RPCS.test(labels) ? 0 : value))
     else if (bound > 0) (name === WAL_FSYNC ? flush : commit).set(bound, value)

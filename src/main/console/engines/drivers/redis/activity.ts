@@ -17,8 +17,10 @@ export interface Activity {
 }
 
 /** Redis lists only the errors that it has returned. */
-export const errorCount = (info: Fields, code: string): number =>
-  numericField(parseFields(info.get(`errorstat_${code}`) ?? 'count=0', ',', '='), 'count')
+export function errorCount(info: Fields, code: string): number {
+  const stats = info.get(`errorstat_${code}`)
+  return stats === undefined ? 0 : numericField(parseFields(stats, ',', '='), 'count')
+}
 
 const changesOf = (info: Fields): number => numericField(info, 'rdb_changes_since_last_save')
 

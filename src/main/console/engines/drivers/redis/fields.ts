@@ -5,12 +5,14 @@
 import * as v from 'valibot'
 import { knownOr, type Measured } from '../../../../../core/observation'
 import { joinHostPort } from '../../polling/membership'
+import { memoized } from '../../polling/text'
 import { NOT_REPORTED } from '../../polling/observation-builders'
 
-export type Fields = ReadonlyMap<string, string>
+export type Fields = Pick<ReadonlyMap<string, string>, 'get' | 'has' | 'keys'> & Iterable<[string, string]>
 
 const VALUE_CHARACTERS_MAX = 256
 const FIELDS_MAX = 4_096
+const INDEXED_CHARACTERS_MAX = 16_000
 const COUNTER = /^\d{1,20}$/
 /** The ID of a process, a sentinel, a cluster node or a replication history. */
 export const ID = /^[0-9a-f]{40}$/
@@ -27,8 +29,62 @@ export function parseFields(text: string, delimiter: string | RegExp = /\r?\n/, 
   return fields
 }
 
+interface Layout {
+  /** The line of each name. */
+  readonly lines: ReadonlyMap<string, number>
+  readonly numberedNames: readonly string[]
+}
+
+/** By the reply without its values, which is the same at every poll and for similar servers. */
+const layoutOf = memoized(
+  (names): Layout => {
+    const lines = new Map(names.split('\n').flatMap((name, at) => (/.:$/.test(name) ? [[name.slice(0, -1), at]] : [])))
+    return { lines, numberedNames: [...lines.keys()].filter((name) => /\d$/.test(name)) }
+  },
+  { entriesMax: 256, charactersMax: INDEXED_CHARACTERS_MAX },
+)
+
+/** Cuts a value out of the reply only when it is read. A poll reads a quarter of them. */
+class IndexedInfo implements Fields {
+  readonly layout: Layout
+  readonly #text: string
+  /** Of each line, and of the one after the last. */
+  readonly #starts = [0]
+
+  constructor(text: string) {
+    this.layout = layoutOf(text.replace(/:[^\n]*/g, ':'))
+    this.#text = text
+    for (let at = 0; (at = text.indexOf('\n', at) + 1) > 0;) this.#starts.push(at)
+    this.#starts.push(text.length + 1)
+  }
+
+  get(name: string): string | undefined {
+    const line = this.layout.lines.get(name)
+    if (line === undefined) return undefined
+    const from = (this.#starts[line] ?? 0) + name.length + 1
+    const end = (this.#starts[line + 1] ?? 0) - 1
+    return this.#text.slice(from, Math.min(from + VALUE_CHARACTERS_MAX, this.#text[end - 1] === '\r' ? end - 1 : end))
+  }
+
+  has(name: string): boolean {
+    return this.layout.lines.has(name)
+  }
+
+  keys(): ReturnType<Fields['keys']> {
+    return this.layout.lines.keys()
+  }
+
+  [Symbol.iterator](): Iterator<[string, string]> {
+    return parseFields(this.#text)[Symbol.iterator]()
+  }
+}
+
+/** Like `parseFields`, for the INFO of every poll. */
+export const parseInfo = (text: string): Fields =>
+  text.length > INDEXED_CHARACTERS_MAX ? parseFields(text) : new IndexedInfo(text)
+
 /** Parses a flat array of alternating names and values. */
-export function parsePairs(reply: unknown): Fields {
+export function parsePairs(reply: unknown): ReadonlyMap<string, string> {
   const texts = v.parse(v.array(v.string('a text is missing'), 'a list is missing'), reply)
   return new Map(
     texts.flatMap((name, at) =>
@@ -63,7 +119,7 @@ export const addressOf = (host = '', port = ''): string | null =>
 
 /** Returns the values of the fields named `prefix` plus a number, such as slave0. */
 export const numberedFields = (fields: Fields, prefix: string): string[] =>
-  [...fields.keys()]
+  (fields instanceof IndexedInfo ? fields.layout.numberedNames : [...fields.keys()])
     .filter((name) => name.startsWith(prefix) && COUNTER.test(name.slice(prefix.length)))
     .map((name) => fields.get(name) ?? '')
 

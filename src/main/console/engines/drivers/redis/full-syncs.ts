@@ -14,6 +14,7 @@ const isSyncing = (replica: Fields): boolean => replica.get('state') !== 'online
 export function fullSyncsOf(last: FullSyncs, before: Fields, info: Fields): FullSyncs {
   const rise = (name: string): number => numericField(info, name) - numericField(before, name)
   const syncing = replicasOf(info).filter(({ fields }) => isSyncing(fields))
+  if (syncing.length === 0) return last.size === 0 ? last : new Map()
   // With a separate channel for the snapshot, an attempt is counted in `sync_full` later, or never.
   const isLate = [...last.values()].some(({ isNew }) => isNew)
   const started = isLate || rise('sync_partial_err') > 0 ? rise('sync_partial_err') : rise('sync_full')

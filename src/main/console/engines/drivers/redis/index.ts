@@ -18,6 +18,7 @@ import { REDIS } from './description'
 import {
   parseAmount,
   parseFields,
+  parseInfo,
   ID,
   numericField,
   parsePairs,
@@ -110,7 +111,7 @@ class RedisSession implements Session {
   async #poll(connection: RedisConnection, known: readonly KnownMember[]): Promise<MemberResponse> {
     const { endpoint, certificateExpiresAtMs } = this.#transport
     const timing = await timed(() => connection.call('info'))
-    const info = parseFields(parseString(timing.value))
+    const info = parseInfo(parseString(timing.value))
     if (Number.parseInt(versionOf(info)) < MIN_MAJOR_VERSION)
       throw new DriverError(versionTooOldError(endpoint, REDIS, versionOf(info), `${MIN_MAJOR_VERSION}.0`))
     const context: PollContext = {

@@ -3,6 +3,7 @@
  * that the last line has arrived.
  */
 import { joinHostPort } from '../../polling/membership'
+import { detached, matchingLines } from '../../polling/text'
 import { MEMBERS_MAX } from '../../limits'
 
 const MODES = ['leader', 'follower', 'observer', 'standalone', 'read-only'] as const
@@ -50,7 +51,7 @@ export const isNotServing = (response: string): boolean =>
   response.startsWith('This ZooKeeper instance is not currently serving requests')
 
 const parseNumbers = (response: string, line: RegExp): ReadonlyMap<string, number> =>
-  new Map(Array.from(response.matchAll(line), ([, name = '', value]) => [name, Number(value)]))
+  new Map(matchingLines(response, line).map(([, name = '', value]) => [detached(name), Number(value)]))
 
 export function parseSrvr(response: string): SrvrStatus {
   // Debian's build leaves `${mvngit.commit.id}` after the version number.
@@ -67,14 +68,14 @@ export function parseSrvr(response: string): SrvrStatus {
     throw new Error('it lacks the zxid, the mode or the count of znodes')
   const metrics = parseNumbers(
     response.replace(/^Latency min\/avg\/max: [^/]*\/([^/]*)\/.*/m, 'Latency: $1'),
-    /^([A-Za-z ]{1,20}): (\d{1,19}(?:\.\d{1,9})?)\r?\n/gm,
+    /^([A-Za-z ]{1,20}): (\d{1,19}(?:\.\d{1,9})?)\r?\n/my,
   )
   return { version, mode, epoch: BigInt(zxid) >> 32n, counter: BigInt.asUintN(32, BigInt(zxid)), metrics }
 }
 
 /** Returns the metrics among the 500 of `mntr` that match one of `patterns`, by their names without `zk_`. */
 export const parseMntr = (response: string, patterns: readonly string[]): ReadonlyMap<string, number> =>
-  parseNumbers(response, new RegExp(String.raw`^zk_(${patterns.join('|')})\t(\d{1,19}(?:\.\d{1,9})?)\r?\n`, 'gm'))
+  parseNumbers(response, new RegExp(String.raw`^zk_(${patterns.join('|')})\t(\d{1,19}(?:\.\d{1,9})?)\r?\n`, 'ym'))
 
 const HOST = String.raw`\[[0-9a-fA-F:.%]{2,64}\]|[\w.-]{1,253}`
 /** `server.1=host:2888:3888[|other:2888:3888]:participant[;[host:]2181]` */
