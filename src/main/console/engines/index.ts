@@ -41,7 +41,9 @@ export { engineOf, ENGINES, KNOWN_ENGINES } from './driver-table'
 /** Of the attached clusters, those that are stored: each change to one rewrites the whole list. */
 const STORED_CLUSTERS_MAX = 200
 /** The first polls are spread by this much per cluster, since each opens connections. */
-const FIRST_POLL_SLOT_MS = 10
+const FIRST_POLL_SLOT_MS = 5
+/** Within so many, clusters are grouped by engine, which uses less CPU time. More would make a burst of the costliest. */
+const GROUPED_MAX = 100
 /** How long a new declared cluster may delay the others, while its engine is told from a fork. */
 const DETECTION_TIMEOUT_MS = 3_000
 type Refusal = Result<never, 'name-taken' | 'already-attached' | 'too-large' | 'not-found'>
@@ -74,8 +76,8 @@ export type AttachedCluster = Pick<Attachment, 'engine' | 'observed'> & { readon
 export class Engines {
   readonly #ports: Ports
   readonly #attached = new Map<string, Attachment>()
-  /** Clusters that wait for their turn in a round. An overloaded console does not queue them again. */
-  readonly #queued = new Set<Attachment>()
+  /** In how many rounds each cluster waits for its turn. */
+  readonly #queued = new Map<Attachment, number>()
   #lastRound: Promise<void> = Promise.resolve()
   /** By id: what each cluster of the configuration file was last connected with. */
   #declared: ReadonlyMap<string, unknown> = new Map()
@@ -371,23 +373,27 @@ export class Engines {
   }
 
   /**
-   * Polls the members of all clusters, staggered over `withinMs`. Clusters are grouped by engine, which uses less CPU
-   * time.
+   * Polls the members of all clusters, staggered over `withinMs`. A console that is less than a round behind catches
+   * up, and one that is further behind skips rounds.
    */
   pollAll(withinMs = this.#attached.size * FIRST_POLL_SLOT_MS): void {
     this.#poll([...this.#attached.values()], withinMs)
   }
 
   #poll(clusters: readonly Attachment[], withinMs: number): void {
+    const waiting = (attached: Attachment): number => this.#queued.get(attached) ?? 0
     const due = clusters
-      .filter((attached) => !this.#queued.has(attached) && attached.tryStartRound())
-      .sort((one, other) => one.engine.id.localeCompare(other.engine.id))
+      .filter((attached) => waiting(attached) < (attached.observed.hasPolled ? 2 : 1) && attached.tryStartRound())
+      .map((attached, at) => ({ attached, group: Math.floor(at / GROUPED_MAX), engine: attached.engine.id }))
+      .sort((one, other) => one.group - other.group || one.engine.localeCompare(other.engine))
+      .map(({ attached }) => attached)
     if (due.length === 0) return
     const previous = this.#queued.size > 0 ? this.#lastRound : undefined
-    for (const attached of due) this.#queued.add(attached)
+    for (const attached of due) this.#queued.set(attached, waiting(attached) + 1)
     const poll = (attached: Attachment): Promise<unknown> => {
       const { info } = attached
-      this.#queued.delete(attached)
+      if (waiting(attached) > 1) this.#queued.set(attached, 1)
+      else this.#queued.delete(attached)
       return this.observeAll(info.id).catch((error: unknown) => {
         this.#ports.log.error(
           `Observing ${info.name} stopped: ${error instanceof Error ? error.message : String(error)}`,

@@ -97,11 +97,14 @@ export class EnginesModule implements Module {
   }
 
   /** Restarts the single poll loop for the members of all clusters, managed and attached. */
-  poll(): void {
+  poll(dueAtMs = performance.now()): void {
     clearTimeout(this.#pollTimer)
     if (this.#modules.lifecycle.isStopping()) return
     const { pollIntervalMs } = this.#modules.platform.settings.get()
-    this.#pollTimer = setTimeout(() => this.poll(), pollIntervalMs)
+    // Late timers must not add up to a missed round, nor a long pause end in a burst of rounds.
+    const nowMs = performance.now()
+    const nextAtMs = Math.max(dueAtMs + pollIntervalMs, nowMs + pollIntervalMs / 2)
+    this.#pollTimer = setTimeout(() => this.poll(nextAtMs), nextAtMs - nowMs)
     this.engines.pollAll(pollIntervalMs)
     this.#modules.managed.clusters.poll()
   }

@@ -4,6 +4,7 @@ import type { ClusterInfo } from '../../../../contract/clusters'
 import type { Target } from '../../../../contract/engines'
 import { isUnsaved } from '../../platform/stored-secret'
 import type { Engine } from '../engine'
+import { FirstRound } from '../polling/first-round'
 import { expectedMembersOf, type Membership } from '../polling/membership'
 import { ObservedCluster } from '../polling/observed-cluster'
 import { isPemText, loadTls, type TlsMaterial } from '../connection/tls'
@@ -13,10 +14,13 @@ import { missingSecretError, type ConnectionError } from '../connection/errors'
 
 /** Issuers renew certificate files in place, so certificates given as paths are reloaded at this interval. */
 const CERTIFICATE_RELOAD_INTERVAL_MS = 60_000
+/** A round may seem this early because the one before was late. */
+const TIMER_JITTER_MS = 100
 
 export class Attachment {
   readonly engine: Engine
   readonly #ports: EnginesPorts
+  readonly #firstRound = new FirstRound((observation) => this.#ports.onObservation(observation))
   #info: ClusterInfo
   #record: EngineRecord
   #secrets: PlaintextSecrets | null
@@ -119,7 +123,7 @@ export class Attachment {
 
   /** Returns true, and counts a polling round, if the engine's minimum interval has passed. */
   tryStartRound(): boolean {
-    if (performance.now() - this.#lastPollAtMs < (this.engine.intervalMsMin ?? 0)) return false
+    if (performance.now() - this.#lastPollAtMs < (this.engine.intervalMsMin ?? 0) - TIMER_JITTER_MS) return false
     this.#lastPollAtMs = performance.now()
     this.#observed.onRegularRound()
     return true
@@ -161,7 +165,7 @@ export class Attachment {
 
   #createObservedCluster(tlsState: TlsState): ObservedCluster {
     const { target, membership } = this.#record
-    const { nowMs, onObservation } = this.#ports
+    const { nowMs } = this.#ports
     return new ObservedCluster({
       clusterId: this.#info.id,
       engine: this.engine,
@@ -170,7 +174,7 @@ export class Attachment {
       ...tlsState,
       membership,
       nowMs,
-      onObservation,
+      onObservation: (observation) => this.#firstRound.add(observation, this.#observed.expected),
       onMembership: (next) => {
         this.#saveMembership(next)
       },

@@ -3,6 +3,7 @@
  * fetch takes, the less often it runs.
  */
 import { Backoff } from './backoff'
+import { nextPhase } from './phase'
 import { failureText, type Requests } from './requests'
 
 /** Idle time per millisecond of fetching, so that a member spends at most a tenth of its time on the resource. */
@@ -28,6 +29,7 @@ export function createRefreshSchedule(
 ): (...triggers: readonly unknown[]) => boolean {
   const { rounds, msMax } = REFRESH_INTERVALS[interval]
   let last = { rounds: Infinity, atMs: 0, triggers: [] as readonly unknown[] }
+  const phase = nextPhase()
   return (...triggers) => {
     last.rounds += 1
     if (
@@ -36,7 +38,7 @@ export function createRefreshSchedule(
       triggers.every((trigger, i) => trigger === last.triggers[i])
     )
       return false
-    last = { rounds: 0, atMs: performance.now(), triggers }
+    last = { rounds: last.rounds === Infinity ? Math.floor(phase * rounds) : 0, atMs: performance.now(), triggers }
     return true
   }
 }

@@ -8,6 +8,7 @@ import { timeoutError, type ConnectionError } from '../connection/errors'
 import { MemberConnection } from '../connection/member-connection'
 import type { EngineSpec } from '../engine'
 import { LOGIN_BACKOFF_MS, rejectionWaitMsMax } from './login-backoff'
+import { nextPhase } from './phase'
 
 const PROBE_MS = { interval: 15_000, afterFailure: 3_000, timeout: 5_000 } as const
 /** So many failures in a row are repeated sooner, to confirm them. */
@@ -37,7 +38,7 @@ export class ConnectionProbe {
   /** Call it when a new session has responded, which proves as much as a probe. */
   onConnected(standing: MemberConnection): void {
     if (this.#failures > 0) this.#record(standing, null)
-    this.#dueAtMs = performance.now() + PROBE_MS.interval
+    this.#dueAtMs = performance.now() + (1 + nextPhase()) * PROBE_MS.interval
   }
 
   /** `connect` resolves to null if it succeeds, and never rejects. */
