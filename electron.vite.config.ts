@@ -111,7 +111,14 @@ const main = {
     rolldownOptions: {
       checks,
       input: present(mainEntries),
-      output: { format: 'es' as const, entryFileNames: '[name].js', chunkFileNames: 'chunks/[name]-[hash].js' },
+      output: {
+        format: 'es' as const,
+        entryFileNames: '[name].js',
+        chunkFileNames: 'chunks/[name]-[hash].js',
+        // V8 keeps the source in memory, at two bytes a character if a single one is Chinese. Names and lines stay readable.
+        comments: false,
+        minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
+      },
     },
   },
 }

@@ -111,15 +111,19 @@ export function portChannel(port: PortLike): Channel {
 }
 
 /** A stream freezes a payload that it sends to many subscribers, and changes no part of it. It is encoded once. */
-const encodedPayloads = new WeakMap<object, string>()
+const encodedPayloads = new WeakMap<object, { readonly json: string; id?: unknown; text?: string }>()
 
 function encode(message: unknown): string {
-  const { payload, ...envelope } = Object(message) as { readonly t?: unknown; readonly payload?: unknown }
-  if (envelope.t !== 'item' || typeof payload !== 'object' || !payload || !Object.isFrozen(payload))
+  const { t, id, payload, dropped } = Object(message) as Readonly<Record<string, unknown>>
+  if (t !== 'item' || dropped || typeof payload !== 'object' || !payload || !Object.isFrozen(payload))
     return toJson(message)
-  const json = encodedPayloads.get(payload) ?? toJson(payload)
-  encodedPayloads.set(payload, json)
-  return `${JSON.stringify(envelope).slice(0, -1)},"payload":${json}}`
+  let encoded = encodedPayloads.get(payload)
+  if (encoded === undefined) encodedPayloads.set(payload, (encoded = { json: toJson(payload) }))
+  // Pages open their streams in the same order, so most share the envelope too.
+  if (encoded.text === undefined || encoded.id !== id)
+    encoded.text = `{"t":"item","id":${Number(id)},"payload":${encoded.json}}`
+  encoded.id = id
+  return encoded.text
 }
 
 /** Throws where the message is larger than any receiver accepts. */
@@ -151,11 +155,10 @@ export interface WebSocketLike {
 }
 
 /** The socket must be open. */
-export function webSocketChannel(socket: WebSocketLike, beforeSend?: () => void): Channel {
+export function webSocketChannel(socket: WebSocketLike, send = (text: string): void => socket.send(text)): Channel {
   const end = createEnd(
     (message) => {
-      beforeSend?.()
-      if (socket.bufferedAmount <= UNSENT_MAX) socket.send(textOf(message))
+      if (socket.bufferedAmount <= UNSENT_MAX) send(textOf(message))
       else if (socket.terminate) socket.terminate()
       else socket.close()
     },

@@ -310,6 +310,10 @@ function createStreamQueue(options: StreamQueueOptions): StreamQueue {
   return {
     push: (payload, key) => {
       if (closed) return
+      if (waiting.size === 0 && dropped === 0 && inFlight < options.inFlightMax) {
+        inFlight += 1
+        return options.send(payload, 0)
+      }
       waiting.set(options.policy === 'coalesce' ? key : sequence++, payload)
       drain()
       while (waiting.size > options.itemsMax) {

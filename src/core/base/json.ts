@@ -5,10 +5,24 @@
 import { fromHex, toHex } from './bytes'
 import { escapeControls } from './printable'
 
-function pack(this: unknown, _key: string, value: unknown): unknown {
+/** Copies only the parts that hold such values. JSON.stringify with a replacer is several times slower. */
+function packed(value: unknown): unknown {
   if (typeof value === 'bigint') return { $bigint: value.toString() }
+  if (typeof value !== 'object' || value === null) return value
+  if (Array.isArray(value)) {
+    const items = value.map(packed)
+    return items.some((each, at) => each !== value[at]) ? items : value
+  }
+  const fields = value as Record<string, unknown>
+  if (typeof fields['toJSON'] === 'function') return packed((value as { toJSON(): unknown }).toJSON())
   if (value instanceof Uint8Array) return { $bytes: toHex(value) }
-  return value
+  let copy: Record<string, unknown> | undefined
+  for (const key of Object.keys(fields)) {
+    const before = fields[key]
+    const after = packed(before)
+    if (after !== before) (copy ??= { ...fields })[key] = after
+  }
+  return copy ?? value
 }
 
 function unpack(_key: string, value: unknown): unknown {
@@ -23,12 +37,12 @@ function unpack(_key: string, value: unknown): unknown {
 }
 
 export function toJson(value: unknown): string {
-  return JSON.stringify(value, pack)
+  return JSON.stringify(packed(value))
 }
 
 /** Throws SyntaxError on text that is not JSON. The result is unknown: parse it against a schema. */
 export function fromJson(text: string): unknown {
-  return JSON.parse(text, unpack) as unknown
+  return JSON.parse(text, text.includes('$b') ? unpack : undefined) as unknown
 }
 
 /** For files and programs outside Quorate: 64-bit integers as decimal strings. See docs/reference/json.md. */

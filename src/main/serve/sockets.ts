@@ -46,7 +46,10 @@ export class Sockets {
       webSocket.on('close', () => this.#open.delete(webSocket))
       terminateWhenUnresponsive(webSocket)
       this.#connect(
-        webSocketChannel(webSocket, () => corkUntilNextTick(socket)),
+        webSocketChannel(webSocket, (text) => {
+          corkUntilNextTick(socket)
+          webSocket.send(bytesOf(text), { binary: false })
+        }),
         caller,
       )
     })
@@ -90,8 +93,17 @@ export function terminateWhenUnresponsive(socket: WebSocket): void {
   socket.on('error', () => {})
 }
 
+let lastSent = { text: '', bytes: Buffer.of() }
+
+/** A change goes to one viewer after the other. */
+function bytesOf(text: string): Buffer {
+  if (text !== lastSent.text) lastSent = { text, bytes: Buffer.from(text) }
+  return lastSent.bytes
+}
+
 /** Lets the messages of this task share a system call. */
 function corkUntilNextTick(socket: Duplex): void {
+  if (socket.writableCorked > 0) return
   socket.cork()
   process.nextTick(() => socket.uncork())
 }

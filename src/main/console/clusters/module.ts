@@ -179,7 +179,7 @@ export class ClustersModule implements Module {
       onTick: () => {
         alerting.health.tick()
         alerting.evaluator.batch(this.live.tick)
-        limitHeapGrowth()
+        limitHeapGrowth(this.registry.list().length)
       },
       onGap: (fromMs, toMs) => this.#modules.lifecycle.onWake(fromMs, toMs),
     })

@@ -57,7 +57,7 @@ export async function waitForFirstPolls({
   startedAtMs,
 }: Omit<StatusSources, 'recorder' | 'alerting' | 'isLive'>): Promise<void> {
   const isReady = ({ id, paused }: ClusterInfo): boolean => {
-    const view = live.view(id)
+    const view = live.recentView(id)
     return paused || (isPolled(view) && hasCurrentDependency(view, live))
   }
   while (Math.abs(nowMs() - startedAtMs) < FIRST_POLL_TIMEOUT_MS && !registry.list().every(isReady))
@@ -82,7 +82,7 @@ export async function reportStatus(sources: StatusSources): Promise<StatusReport
     ? alerting.incidents.list({ clusterId: null, fromMs: atMs, toMs: null, limit: INCIDENTS_LISTED_MAX })
     : []
   const ranked = registry.list().map((cluster) => {
-    const view = live.view(cluster.id)
+    const view = live.recentView(cluster.id)
     const open = {
       alerts: isLive ? alerting.health.open(cluster.id).filter(({ phase }) => phase === 'firing') : [],
       incidents: incidents.filter((each) => each.untilMs === null && affectedClusterIds(each).includes(cluster.id)),

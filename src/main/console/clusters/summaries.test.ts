@@ -2,7 +2,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import type { ClusterInfo } from '../../../contract/clusters'
 import type { SummaryChange } from '../../../contract/summaries'
 import { DEFAULT_THRESHOLDS, derive } from '../../../core/observe'
-import { watchSummaries } from './summaries'
+import { shareSummaries } from './summaries'
 
 it('sends a change of wording at once, numbers rarely, and otherwise only heartbeats', () => {
   vi.useFakeTimers()
@@ -15,7 +15,8 @@ it('sends a change of wording at once, numbers rarely, and otherwise only heartb
     return { moment, derivation, thresholds: DEFAULT_THRESHOLDS }
   }
   const clusters = () => [{ id: 'cache', paused: false } as ClusterInfo]
-  onTestFinished(watchSummaries({ clusters, viewOf, nowMs: () => Date.now() }, ({ changes }) => updates.push(changes)))
+  const watch = shareSummaries({ clusters, viewOf, nowMs: () => Date.now() })
+  onTestFinished(watch(({ changes }) => updates.push(changes)))
   const after = (ms: number) => (vi.advanceTimersByTime(ms), updates.splice(0))
 
   expect(after(0)).toMatchObject([[{ clusterId: 'cache', staleAfterMs: DEFAULT_THRESHOLDS.staleAfterMs }]])
@@ -24,4 +25,9 @@ it('sends a change of wording at once, numbers rarely, and otherwise only heartb
   expect(after(1_000)).toEqual([[{ clusterId: 'cache', status: expect.objectContaining({ sentence }) as unknown }]])
   sentence.key = 'stopped'
   expect(after(500)).toMatchObject([[{ status: { sentence } }]])
+
+  // Another subscriber gets everything, and its leaving stops nobody else.
+  watch(({ changes }) => updates.push(changes))()
+  expect(after(0)).toMatchObject([[{ status: { sentence }, staleAfterMs: DEFAULT_THRESHOLDS.staleAfterMs }]])
+  expect(after(9_000)).toEqual([[]])
 })

@@ -64,9 +64,17 @@ export interface SummarySources {
   readonly nowMs: () => number
 }
 
-/** Publishes all summaries, then their changes. Returns the function that stops it. */
-export function watchSummaries(sources: SummarySources, publish: (update: SummaryUpdate) => void): () => void {
-  let sent = new Map<string, { readonly summary: ClusterSummary; readonly signature: string }>()
+/**
+ * Returns a function that publishes all summaries, then their changes, until the function that it returns is called.
+ * All subscribers share one computation.
+ */
+export function shareSummaries(sources: SummarySources): (publish: (update: SummaryUpdate) => void) => () => void {
+  const subscribers = new Set<(update: SummaryUpdate) => void>()
+  let sent = new Map<
+    string,
+    { readonly summary: ClusterSummary; readonly signature: string; readonly status: Status }
+  >()
+  let timer: NodeJS.Timeout | undefined
   let [ticks, publishedAtTick] = [0, -Infinity]
   function tick(): void {
     const [atMs, before] = [sources.nowMs(), sent]
@@ -74,10 +82,11 @@ export function watchSummaries(sources: SummarySources, publish: (update: Summar
     const changes = sources.clusters().flatMap((cluster): SummaryChange[] => {
       const [view, last] = [sources.viewOf(cluster.id), before.get(cluster.id)]
       const status = derivedStatus(cluster, view, atMs)
-      const signature = signatureOf(status, view)
+      const signature = last?.status === status ? last.signature : signatureOf(status, view)
       const isDue = ticks % REFRESH_TICKS[status.need === 'needs-you' ? 'needsAttention' : 'quiet'] === 0
       const summary = last?.signature === signature && !isDue ? last.summary : summaryOf(cluster.id, status, view)
-      sent.set(cluster.id, { summary, signature })
+      sent.set(cluster.id, { summary, signature, status })
+      if (summary === last?.summary) return []
       const changed = Object.entries(summary).filter(
         ([key, value]) => diff(last?.summary[key as keyof ClusterSummary], value) !== undefined,
       )
@@ -85,13 +94,20 @@ export function watchSummaries(sources: SummarySources, publish: (update: Summar
     })
     if (changes.length > 0 || ticks - publishedAtTick >= HEARTBEAT_TICKS) {
       publishedAtTick = ticks
-      publish({ atMs, changes })
+      const update = Object.freeze({ atMs, changes })
+      for (const publish of subscribers) publish(update)
     }
     ticks += 1
   }
-  tick()
-  const timer = setInterval(tick, TICK_MS).unref()
-  return () => clearInterval(timer)
+  return (publish) => {
+    if (subscribers.size === 0) [ticks, publishedAtTick, timer] = [0, -Infinity, setInterval(tick, TICK_MS).unref()]
+    tick()
+    subscribers.add(publish)
+    publish({ atMs: sources.nowMs(), changes: [...sent.values()].map(({ summary }) => summary) })
+    return () => {
+      if (subscribers.delete(publish) && subscribers.size === 0) clearInterval(timer)
+    }
+  }
 }
 
 export function summaryHandlers({
@@ -100,13 +116,13 @@ export function summaryHandlers({
   recorder,
   nowMs,
 }: Pick<StatusSources, 'registry' | 'live' | 'recorder' | 'nowMs'>): Handlers<typeof summariesContract> {
-  const sources: SummarySources = {
+  const watchSummaries = shareSummaries({
     clusters: registry.list,
     viewOf: (clusterId) => live.lastPublishedView(clusterId) ?? live.view(clusterId),
     nowMs,
-  }
+  })
   return {
-    'clusters.summaries': (_input, sink) => ok(watchSummaries(sources, sink.push)),
+    'clusters.summaries': (_input, sink) => ok(watchSummaries(sink.push)),
     'clusters.follow': ({ clusterId }, sink) =>
       registry.get(clusterId)
         ? ok(live.watch((change) => void (change.clusterId === clusterId && sink.push(change))))

@@ -67,6 +67,8 @@ interface Entry {
   links?: LinkQuality
   /** The view last published to subscribers, or null if there is none yet. */
   view: ClusterView | null
+  /** That view as a new subscriber gets it. All share one, so that it is encoded once. */
+  snapshot?: ViewChange | undefined
 }
 
 const emptyEntry = (clusterId: string, atMs: number): Entry => ({
@@ -113,10 +115,13 @@ function deriveUpdate(entry: Entry, options: Omit<LiveOptions, 'onUpdate'>): Clu
     publishedAtMs: moment.atMs,
     prior: advanceDerivationState(prior, moment, thresholds),
     view,
+    snapshot: undefined,
     lastPublished: observations.length > 0 ? moment : lastPublished,
   } satisfies Partial<Entry>)
   return { moment, observations, events, changed, derivation: view.derivation }
 }
+
+const isRarelyPolled = ({ staleAfterMs }: Thresholds): boolean => staleAfterMs > 3 * STABLE_REFRESH_AFTER_MS
 
 /**
  * Returns whether the passage of time cannot change the view: the cluster has no issues, and no observation is about to
@@ -124,7 +129,8 @@ function deriveUpdate(entry: Entry, options: Omit<LiveOptions, 'onUpdate'>): Clu
  */
 function isStable({ moment, derivation: { state, issues }, thresholds }: ClusterView, nowMs: number): boolean {
   return (
-    state === 'quorate' &&
+    // A large fleet waits seconds for its first polls.
+    (state === 'quorate' || (moment.observations.length === 0 && isRarelyPolled(thresholds))) &&
     issues.length === 0 &&
     moment.observations.every((each) => nowMs + 2 * STABLE_REFRESH_AFTER_MS - each.atMs < thresholds.staleAfterMs)
   )
@@ -132,27 +138,27 @@ function isStable({ moment, derivation: { state, issues }, thresholds }: Cluster
 
 function isDue({ view, hadObservations, publishedAtMs }: Entry, nowMs: number): boolean {
   if (view === null) return true
-  const isRarelyPolled = view.thresholds.staleAfterMs > 3 * STABLE_REFRESH_AFTER_MS
   return (
     Math.abs(nowMs - publishedAtMs) >=
     (isStable(view, nowMs)
       ? STABLE_REFRESH_AFTER_MS
-      : hadObservations === true || isRarelyPolled
+      : hadObservations === true || isRarelyPolled(view.thresholds)
         ? REFRESH_AFTER_MS
         : 0)
   )
 }
 
-/** Republishes the last view with the current time. Returns false if a new derivation might differ. */
+/** Returns the last view, or null if a new derivation might differ. */
+function reusableView({ view, changed }: Entry, { nowMs, thresholds }: LiveOptions): ClusterView | null {
+  if (view === null || changed || view.thresholds !== thresholds(view.moment.clusterId)) return null
+  return isStable(view, nowMs()) && Math.abs(nowMs() - view.moment.atMs) < STABLE_REUSE_MS_MAX ? view : null
+}
+
+/** Republishes the last view with the current time. Returns false if it cannot be reused. */
 function republishIfStable(entry: Entry, options: LiveOptions): boolean {
-  const { view } = entry
-  const { moment, thresholds } = fullMomentOf(entry, options)
-  if (
-    view?.thresholds !== thresholds ||
-    !isStable(view, options.nowMs()) ||
-    Math.abs(moment.atMs - view.moment.atMs) >= STABLE_REUSE_MS_MAX
-  )
-    return false
+  const view = reusableView(entry, options)
+  if (view === null) return false
+  const { moment } = fullMomentOf(entry, options)
   entry.publishedAtMs = moment.atMs
   options.onUpdate({
     moment,
@@ -282,6 +288,11 @@ export function createLive(options: LiveOptions) {
     },
     /** Derives the view from everything received so far. Subscribers get the same view when its batch is flushed. */
     view: (clusterId: string): ClusterView => viewOf(currentFullMoment(clusterId), options.nowMs()),
+    /** Like `view`, but its ages may be seconds old if nothing else can differ. For callers that visit every cluster. */
+    recentView: (clusterId: string): ClusterView => {
+      const entry = entries.get(clusterId)
+      return (entry && reusableView(entry, options)) ?? viewOf(currentFullMoment(clusterId), options.nowMs())
+    },
     /**
      * Returns the moment with all groups. For a multi-group cluster this is the last published moment, which needs no
      * computation.
@@ -303,7 +314,9 @@ export function createLive(options: LiveOptions) {
     },
     /** Sends the listener the current view of every cluster, then each change. Returns the unsubscribe function. */
     watch: (listener: (change: ViewChange) => void): (() => void) => {
-      for (const [clusterId, { view }] of entries) if (view !== null) listener({ clusterId, patch: [view] })
+      for (const [clusterId, entry] of entries)
+        if (entry.view !== null)
+          listener((entry.snapshot ??= Object.freeze({ clusterId, patch: [entry.view] as const })))
       listeners.add(listener)
       return () => void listeners.delete(listener)
     },

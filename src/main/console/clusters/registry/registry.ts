@@ -54,6 +54,17 @@ export function createRegistry(
     paused: paused.has(stored.id),
     ...(clusters.isDeclared(stored) && { isDeclared: true }),
   })
+  /** Every poll looks its cluster up several times. */
+  const infos = new Map<string, { readonly from: readonly unknown[]; readonly info: ClusterInfo }>()
+  const infoOf = (cluster: StoredCluster): ClusterInfo => {
+    const { id } = cluster
+    const [from, known] = [[cluster, discoveries.of(id), declaredNames, paused.has(id)], infos.get(id)]
+    if (known?.from.every((each, at) => each === from[at])) return known.info
+    const made = { from, info: info(asListed(cluster)) }
+    infos.set(id, made)
+    return made.info
+  }
+  clusters.watch(() => infos.clear())
   const nameTaken = (name: string, exceptId?: string): boolean =>
     listed().some((each) => each.id !== exceptId && isSameName(each.name, name))
 
@@ -105,10 +116,10 @@ export function createRegistry(
       const removed = saved.ok ? unregister(id) : saved
       return removed.ok ? ok(all.slice(0, -DETACHED_MAX).map((each) => each.id)) : removed
     },
-    list: (): readonly ClusterInfo[] => listed().map(info),
+    list: (): readonly ClusterInfo[] => Object.freeze(clusters.all().map(infoOf)),
     get: (id: string): ClusterInfo | null => {
-      const stored = find(id)
-      return stored ? info(stored) : null
+      const stored = clusters.get(id)
+      return stored ? infoOf(stored) : null
     },
     /**
      * Adds a cluster. A registered one retains its name and position, and only its engine and record are updated. A

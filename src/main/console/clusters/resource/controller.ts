@@ -45,7 +45,13 @@ export class ClusterController implements Controller<ClusterSpec, ClusterEntry> 
     this.#modules = modules
   }
 
-  readonly all = (): ClusterEntry[] => this.#modules.clusters.registry.list().map((info) => this.#entryOf(info))
+  /** Most callers look for one cluster, so settings are collected when they are first read. */
+  readonly all = (): ClusterEntry[] =>
+    this.#modules.clusters.registry.list().map((info) => {
+      let entry: ClusterEntry | undefined
+      const get = (): ClusterEntry['settings'] => (entry ??= this.#entryOf(info)).settings
+      return Object.defineProperty({ ...info, clusterId: info.id }, 'settings', { enumerable: true, get })
+    })
 
   readonly isDeclared = ({ isDeclared }: ClusterEntry): boolean => isDeclared === true
 

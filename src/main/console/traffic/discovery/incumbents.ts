@@ -9,6 +9,8 @@ import type { Remembered } from './recall'
 
 const FORMER_MAX = 32
 const ABANDONED_MAX = 256
+/** Each write stores the whole list. So in a long one, the first looks at clusters share a write. */
+const FIRST_LOOKS = { sharedAbove: 50, intervalMs: 2_000 } as const
 
 /** Another server, or a later process, may know a member under another id. It is then found by its endpoint. */
 const memberSchema = v.object({ id: v.string(), endpoint: v.string(), address: v.nullable(v.string()) })
@@ -44,12 +46,22 @@ const idIn = ({ expected }: ClusterMoment, { id, endpoint }: Member): string =>
 /** The later move wins. A first look is no move, and yields to an earlier one. */
 const rankOf = ({ former, sinceMs }: Incumbent): number => (former.length === 0 ? -sinceMs : sinceMs)
 
+const indexOf = (all: readonly Incumbent[]) => ({
+  all,
+  byId: new Map(all.map((each) => [each.id, each] as const).reverse()),
+  byCluster: new Map(all.map((each) => [each.clusterId, each] as const).reverse()),
+})
+
 export class Incumbents {
   readonly #ports: IncumbentPorts
   /** By cluster id. It outlasts a failed write, and the late write of a server that was isolated. */
   readonly #known = new Map<string, Incumbent>()
   /** Servers may reach a member at different addresses. Each writes its own once, so that they do not take turns. */
   readonly #written = new WeakSet<Incumbent>()
+  /** The clusters whose first look waits for the next write. */
+  readonly #deferred = new Set<string>()
+  #writtenAtMs = -Infinity
+  #index = indexOf([])
 
   constructor(ports: IncumbentPorts) {
     this.#ports = ports
@@ -97,7 +109,14 @@ export class Incumbents {
     const [{ storedIncumbents: list }, known] = [this.#ports, this.#known.get(clusterId)]
     if (known && this.#written.has(known) && stored?.sinceMs === next.sinceMs && isDeepStrictEqual(next, known))
       return ok(null)
-    const saved = next === stored ? ok(null) : list.set([...list.get().filter((each) => each !== stored), next])
+    const isFirstLook = stored === undefined && isKeptUnsaved && next.former.length === 0
+    const isTooSoon = performance.now() - this.#writtenAtMs < FIRST_LOOKS.intervalMs
+    if (isFirstLook && isTooSoon && list.get().length > FIRST_LOOKS.sharedAbove) {
+      this.#known.set(clusterId, next)
+      this.#deferred.add(clusterId)
+      return ok(null)
+    }
+    const saved = next === stored ? ok(null) : this.#write(next, stored)
     if (saved.ok) this.#written.add(next)
     if (saved.ok || isKeptUnsaved) this.#known.set(clusterId, next)
     return saved
@@ -109,14 +128,25 @@ export class Incumbents {
     if (stored !== undefined) list.set(list.get().filter((each) => each !== stored))
   }
 
+  #write(next: Incumbent, replaced: Incumbent | undefined): Result<null> {
+    const { storedIncumbents: list } = this.#ports
+    this.#deferred.delete(next.clusterId)
+    const deferred = [...this.#deferred].flatMap((id) => (this.#stored(id) ? [] : (this.#known.get(id) ?? [])))
+    this.#deferred.clear()
+    const saved = list.set([...list.get().filter((each) => each !== replaced), ...deferred, next])
+    if (saved.ok) this.#writtenAtMs = performance.now()
+    return saved
+  }
+
   #keyOf(clusterId: string): string {
     const name = this.#ports.sharedNameOf(clusterId)
     return name === null ? clusterId : `declared ${name}`
   }
 
   #stored(clusterId: string): Incumbent | undefined {
-    const [all, key] = [this.#ports.storedIncumbents.get(), this.#keyOf(clusterId)]
-    return all.find(({ id }) => id === key) ?? all.find((each) => each.clusterId === clusterId)
+    const all = this.#ports.storedIncumbents.get()
+    if (all !== this.#index.all) this.#index = indexOf(all)
+    return this.#index.byId.get(this.#keyOf(clusterId)) ?? this.#index.byCluster.get(clusterId)
   }
 
   /** Returns the current entry itself if nothing has changed. */
