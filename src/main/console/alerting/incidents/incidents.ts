@@ -89,6 +89,8 @@ export class Incidents {
   private readonly parents = new WeakMap<IncidentRecord, IncidentRecord>()
   /** The latest summary of each cluster. */
   private readonly summaries = new Map<string, LocalizedMessage>()
+  /** Only these listeners hear of notes: to functions, a note on an old incident would look like a new incident. */
+  private readonly viewers = new Set<(incident: Incident) => void>()
   private readonly listeners = new Set<(incident: Incident) => void>()
 
   /** Restores the incidents that were open when the console last ran. */
@@ -119,7 +121,11 @@ export class Incidents {
     'incidents.get': ({ incidentId }) => this.find(incidentId),
     'incidents.note': ({ incidentId, text }, { caller }) =>
       this.addNote(incidentId, { atMs: Date.now(), by: caller.name, text }),
-    'incidents.watch': (_input, sink) => ok(this.watch((incident) => sink.push(incident, incident.id))),
+    'incidents.watch': (_input, sink) => {
+      const viewer = (incident: Incident): void => void sink.push(incident, incident.id)
+      this.viewers.add(viewer)
+      return ok(this.watch(viewer))
+    },
   } satisfies Partial<Handlers<typeof incidentsContract>>
 
   /** Sends the listener each open incident, then each change. Returns the unsubscribe function. */
@@ -127,7 +133,10 @@ export class Incidents {
     for (const record of new Set(this.open().map((each) => this.parents.get(each) ?? each)))
       listener(toIncidentCard(record))
     this.listeners.add(listener)
-    return () => void this.listeners.delete(listener)
+    return () => {
+      this.listeners.delete(listener)
+      this.viewers.delete(listener)
+    }
   }
 
   /** An incident that is part of another is listed as its parent. */
@@ -179,7 +188,8 @@ export class Incidents {
     record.notes = notes
     const parent = this.recordOf(record.partOf)
     for (const { kept } of parent?.dependents ?? []) if (kept.id === id) kept.notes = notes
-    this.saveAndPublish(parent ?? record)
+    if (parent) this.ports.store?.save(parent)
+    for (const viewer of this.viewers) viewer(toIncidentCard(parent ?? withoutParent(record)))
     return ok(note)
   }
 

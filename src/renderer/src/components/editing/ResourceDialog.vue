@@ -119,6 +119,9 @@ async function submit(consent?: Consent): Promise<void> {
 </template>
 
 <style scoped>
+.notice + form {
+  margin-top: var(--space-3);
+}
 .notices {
   flex-basis: 100%;
   outline: none;

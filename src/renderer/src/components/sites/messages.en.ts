@@ -30,8 +30,6 @@ export default {
     goesOn: 'A running server keeps polling and alerting. Its incidents appear here once it is connected.',
     retry: 'Retry now',
     replaceToken: 'Replace token',
-    remove: 'Remove',
-    removeTitle: 'Remove site {name}?',
     removeText: 'Its clusters disappear from this app, and the token is forgotten. The server is not affected.',
     name: 'Site name',
     nameRule: 'Use up to 32 letters (A to Z), digits, dots, dashes or underscores, starting with a letter or digit.',

@@ -33,8 +33,6 @@ export default {
     goesOn: '服务器只要在运行，就会继续轮询和告警。连接恢复后，其事故会显示在这里。',
     retry: '立即重试',
     replaceToken: '更换令牌',
-    remove: '移除',
-    removeTitle: '移除站点 {name}？',
     removeText: '它的集群将不再显示在本应用中，令牌也会被清除。服务器不受影响。',
     name: '站点名称',
     nameRule: '最多 32 个字符，可用英文字母、数字、点、连字符和下划线，并以字母或数字开头。',

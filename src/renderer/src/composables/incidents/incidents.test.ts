@@ -8,7 +8,7 @@ import { createFakeConsole } from '../../bridge/fake/serve'
 import { provideConsole } from '../connection/console'
 import { useTime } from '../time/time'
 import { useIncidents } from './incidents'
-import { partitionIncidents, standaloneAlertIncidents, visibleAtMs } from './model'
+import { lanesOf, partitionIncidents, standaloneAlertIncidents, visibleAtMs } from './model'
 import { incidentReportOf } from './report'
 
 const part = (atMs: number, kind: IncidentPart['kind'], key: string): IncidentPart => ({
@@ -115,4 +115,9 @@ it('the store learns what ended while it had no connection, counts for the momen
   expect(store.countOf('local')).toBe(1)
   await after(client.call('sandbox.delete', { clusterId: 'local', name: 'Local cluster' }), () => fake.tick())
   expect(store.all).toEqual([])
+})
+
+it('overlapping incidents get lanes of their own, and a free lane is used again', () => {
+  const spans = [0, 1, 2, 4].map((fromMs) => ({ fromMs, toMs: fromMs === 0 ? Infinity : fromMs + 2 }))
+  expect(lanesOf(spans)).toEqual([0, 1, 2, 1])
 })

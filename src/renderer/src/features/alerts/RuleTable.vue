@@ -11,6 +11,7 @@ import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
 import { useDeclaredNote } from '../../components/config/useDeclaredNote'
 import {
   Badge,
+  Button,
   Checkbox,
   EmptyState,
   FailureNotice,
@@ -33,6 +34,8 @@ const { t } = useI18n()
 const ruleLabels = useRuleLabels()
 const [time, describeFailure] = [useTime(), useFailureFormatter()]
 const DURATION_SECONDS_MAX = 24 * 3600
+/** A row has five controls, and all engines together have hundreds of rules. */
+const PAGE_ROWS = 25
 const DURATIONS = ['pendingForMs', 'resolveAfterMs'] as const
 
 /** The defaults of a site have no page of their own, so its clusters offer them. */
@@ -40,19 +43,19 @@ const isForAll = ref(props.clusterId === '')
 const { rules, set, failure, change, reset, useSet } = useRules(() =>
   isForAll.value ? allClustersBeside(props.clusterId) : props.clusterId,
 )
-const search = ref('')
+const [search, rowsMax] = [ref(''), ref<number>(PAGE_ROWS)]
 const engines = useEngines()
 const severityOf = (code: string): string =>
   (sharedRule(code) ?? engines.value.flatMap((each) => each.rules).find((each) => each.code === code))?.severity ??
   'warning'
+/** Several engines have rules of the same title. */
+function titleOf(code: string): string {
+  const engine = isForAll.value && engines.value.find(({ id }) => code.startsWith(`${id}.`))
+  return engine ? `${engine.name}: ${ruleLabels.title(code)}` : ruleLabels.title(code)
+}
 const shown = computed(() =>
   rules.value?.filter(({ code }) =>
-    hasWords(search.value, [
-      code,
-      ruleLabels.title(code),
-      ruleLabels.hint(code),
-      t(`rules.severities.${severityOf(code)}`),
-    ]),
+    hasWords(search.value, [code, titleOf(code), ruleLabels.hint(code), t(`rules.severities.${severityOf(code)}`)]),
   ),
 )
 const sets = computed(() =>
@@ -109,9 +112,9 @@ const labelOf = ({ code }: AlertRule, column: string): string =>
             </tr>
           </thead>
           <tbody>
-            <tr v-for="rule of shown" :key="rule.code" :class="{ off: !rule.enabled }">
+            <tr v-for="rule of shown?.slice(0, rowsMax)" :key="rule.code" :class="{ off: !rule.enabled }">
               <th scope="row">
-                {{ ruleLabels.title(rule.code) }} <Badge>{{ t(`rules.severities.${severityOf(rule.code)}`) }}</Badge
+                {{ titleOf(rule.code) }} <Badge>{{ t(`rules.severities.${severityOf(rule.code)}`) }}</Badge
                 ><small
                   >{{ ruleLabels.hint(rule.code) }}
                   <template v-if="rule.source && rule.source !== 'Quorate'">{{
@@ -170,6 +173,9 @@ const labelOf = ({ code }: AlertRule, column: string): string =>
             </tr>
           </tbody>
         </table>
+        <Button v-if="shown && shown.length > rowsMax" size="s" @press="rowsMax += PAGE_ROWS">{{
+          t('incidents.more')
+        }}</Button>
       </div>
     </Panel>
   </div>
@@ -206,6 +212,7 @@ thead th {
 tbody th {
   width: 100%;
   min-width: 150px;
+  overflow-wrap: anywhere;
   font-weight: var(--weight-medium);
 }
 th small {
@@ -215,7 +222,7 @@ th small {
   width: 168px;
 }
 .duration > * {
-  width: 108px;
+  width: 120px;
 }
 .reset {
   min-width: 28px;

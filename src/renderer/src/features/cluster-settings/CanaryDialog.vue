@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** Enables or disables the canary write of a cluster. */
-import { reactive } from 'vue'
+import { reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { CANARY_TIMEOUT_MS } from '../../../../contract/canary'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import type { EngineDescription } from '../../../../contract/engines'
 import { useConsole, useFailureFormatter, useRequest } from '../../composables'
-import { Button, Dialog, FailureNotice, Field, TextInput } from '../../ui'
+import { Button, ConfirmDialog, Dialog, FailureNotice, Field, TextInput } from '../../ui'
 
 const props = defineProps<{ cluster: ClusterInfo; engine: EngineDescription }>()
 const emit = defineEmits<{ close: [] }>()
@@ -27,7 +27,9 @@ const { run, busy, failure } = useRequest((signal, isOn: boolean) => {
     ? client.call('canary.start', { clusterId, auth }, { signal, timeoutMs: CANARY_TIMEOUT_MS })
     : client.call('canary.stop', { clusterId })
 })
+const isErasing = ref(false)
 async function finish(isOn: boolean): Promise<void> {
+  isErasing.value = false
   if ((await run(isOn))?.ok) emit('close')
 }
 </script>
@@ -53,9 +55,18 @@ async function finish(isOn: boolean): Promise<void> {
       /></Field>
       <FailureNotice v-if="failure" :words="formatFailure(failure)" />
     </div>
+    <ConfirmDialog
+      v-model:open="isErasing"
+      :title="t('resources.erase.title')"
+      :description="t('resources.erase.text')"
+      :confirm="t('canary.off')"
+      @confirm="finish(false)"
+    />
     <template #foot>
       <Button @press="emit('close')">{{ t('ui.cancel') }}</Button>
-      <Button v-if="status?.isOn" @press="finish(false)">{{ t('canary.off') }}</Button>
+      <Button v-if="status?.isOn" @press="status.user ? (isErasing = true) : finish(false)">{{
+        t('canary.off')
+      }}</Button>
       <Button variant="primary" :busy="busy" @press="finish(true)">{{
         t(status?.isOn ? 'canary.again' : 'canary.on')
       }}</Button>

@@ -16,6 +16,7 @@ import {
   useToasts,
 } from '../../composables'
 import { usePrometheusSources } from '../../composables/charts/prometheus-sources'
+import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import DeclaredNote from '../../components/config/DeclaredNote.vue'
 import AddEndpointDialog from '../../components/engines/AddEndpointDialog.vue'
 import { Button, Checkbox, ConfirmDialog, Dialog, Field, Panel, TextInput } from '../../ui'
@@ -84,6 +85,8 @@ const { run: readConnection, value: connection } = useRequest(() =>
   client.call('engines.target', { clusterId: props.cluster.id }),
 )
 watch(activeDialog, (open) => open ?? (isManaged.value || readConnection()), { immediate: true })
+const { settings, reload } = useOperationSettings(props.cluster.id)
+void reload()
 const connectionText = computed(() => {
   if (connection.value === null) return null
   const {
@@ -95,6 +98,7 @@ const connectionText = computed(() => {
     via && t('sites.through', { via }),
     auth?.user,
     t(`clusterSettings.secrets.${secretsHeld}`),
+    settings.value && t(`operations.modes.${settings.value.mode}`),
   ]
     .filter(Boolean)
     .join(' · ')
@@ -176,7 +180,8 @@ function choose(id: string): void {
   const clusterId = props.cluster.id
   if (id === 'mark')
     void callOrToast(
-      client.call('clusters.mark', { clusterId, critical: !props.cluster.critical }),
+      // A dormant rule of approval must not come back with the protection.
+      client.call('clusters.mark', { clusterId, critical: !props.cluster.critical, approval: false }),
       t('shell.failed.mark'),
     )
   else if (id === 'start') void callOrToast(client.call('sandbox.start', { clusterId }), t('shell.failed.start'))

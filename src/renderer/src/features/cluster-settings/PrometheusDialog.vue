@@ -6,7 +6,7 @@ import type { ClusterInfo } from '../../../../contract/clusters'
 import { LABEL_SELECTOR, PROMETHEUS_URL, type PrometheusMemberMatch } from '../../../../contract/prometheus'
 import { useConsole, useFailureFormatter, useFormat, useRequest, useSystem } from '../../composables'
 import { usePrometheusSources } from '../../composables/charts/prometheus-sources'
-import { Button, Dialog, FailureNotice, Field, Switch, TextInput } from '../../ui'
+import { Button, ConfirmDialog, Dialog, FailureNotice, Field, Switch, TextInput } from '../../ui'
 
 const props = defineProps<{ cluster: ClusterInfo }>()
 const emit = defineEmits<{ close: [] }>()
@@ -78,7 +78,9 @@ function validate(): boolean {
   wasSubmitted.value = true
   return !invalid.value.url && !invalid.value.selector
 }
+const isErasing = ref(false)
 async function finish(isRemoved: boolean): Promise<void> {
+  isErasing.value = false
   if ((isRemoved || validate()) && (await change.run(isRemoved))?.ok) emit('close')
 }
 function describeMember({ instances, isAmbiguous, sinceMs, metrics }: PrometheusMemberMatch): string {
@@ -135,9 +137,16 @@ function describeMember({ instances, isAmbiguous, sinceMs, metrics }: Prometheus
         >
       </dl>
     </div>
+    <ConfirmDialog
+      v-model:open="isErasing"
+      :title="t('prometheus.remove')"
+      :description="t('resources.erase.text')"
+      :confirm="t('prometheus.remove')"
+      @confirm="finish(true)"
+    />
     <template #foot>
       <Button @press="emit('close')">{{ t('ui.cancel') }}</Button>
-      <Button v-if="configured" @press="finish(true)">{{ t('prometheus.remove') }}</Button>
+      <Button v-if="configured" @press="isErasing = true">{{ t('prometheus.remove') }}</Button>
       <Button :busy="check.busy.value" @press="validate() && check.run()">{{ t('prometheus.check') }}</Button>
       <Button variant="primary" :busy="change.busy.value" @press="finish(false)">{{ t('prometheus.save') }}</Button>
     </template>

@@ -61,7 +61,7 @@ const labels = computed(() => ({ goTo: t('events.goTo'), severity: t(`alerts.sev
 <style scoped>
 .event {
   display: grid;
-  grid-template-columns: 58px 104px 18px 72px minmax(0, 1fr) auto;
+  grid-template-columns: 58px 104px 18px minmax(72px, max-content) minmax(0, 1fr) auto;
   gap: var(--space-2);
   align-items: center;
   width: 100%;

@@ -41,7 +41,11 @@ const rows = computed((): readonly { readonly name: string; readonly query: Quer
           <DisabledBadge v-if="service?.enabled === false" />
           <DeclaredBadge v-if="service?.isDeclared" />
           <span v-else-if="service && canChange" class="tools"
-            ><ResourceActions kind="service" :entry="service" @changed="emit('changed')"
+            ><ResourceActions
+              kind="service"
+              :entry="service"
+              :removal="t('services.removal')"
+              @changed="emit('changed')"
           /></span>
           <TextInput
             v-if="subject.needsGroup"

@@ -186,7 +186,7 @@ th {
   text-align: left;
 }
 .name {
-  width: 30%;
+  width: 40%;
 }
 .target {
   width: 24%;

@@ -1,5 +1,6 @@
 export default {
   services: {
+    removal: 'All its instances are deregistered. Its name and its routes then lead nowhere.',
     title: 'Services',
     names: 'Names',
     advice: 'A name is advice, not fencing: it cannot stop a deposed primary from accepting writes.',

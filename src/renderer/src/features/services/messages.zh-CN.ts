@@ -1,5 +1,6 @@
 export default {
   services: {
+    removal: '其所有实例都会被注销，其名称和路由将不再指向任何目标。',
     title: '服务',
     names: '名称',
     advice: '名称只是建议，不是隔离：它无法阻止已被取代的主节点接受写入。',
