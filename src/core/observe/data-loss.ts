@@ -5,7 +5,7 @@
  * whichever of the two reported first. So does a second leader in the same epoch: members restored from old data
  * folders can elect one, because they have forgotten their earlier vote.
  */
-import type { ClusterMoment, GroupObservation, LogObservation } from '../observation'
+import type { ClusterMoment, GroupObservation, LogObservation, NodeObservation } from '../observation'
 import { isUnknown } from '../observation'
 import { isLeaderRole, mainGroup } from './group-state'
 import type { CountedDataLoss, DataLoss } from './types'
@@ -57,11 +57,17 @@ const mustHoldEntries = (
   { keptAfter, keptBy }: CommitHighWaterMark,
 ): boolean => epoch > keptAfter || (epoch === keptAfter && keptBy !== null && leaderId !== keptBy)
 
+/** Most engines report neither. */
+const mayProveLoss = ({ groups }: NodeObservation): boolean =>
+  groups.some(({ log, lackedBy }) => log.keptAfter !== undefined || lackedBy !== undefined)
+
 /**
  * Returns the state after `moment`. A proof holds until its member is removed, or has caught up with the leader that
  * lacked entries.
  */
 export function advanceDataLossState(moment: ClusterMoment, prior: DataLossState): DataLossState {
+  if (prior.highWaterMarks.size + prior.lost.size === 0 && !moment.observations.some(mayProveLoss))
+    return INITIAL_DATA_LOSS_STATE
   const groups = new Map<string, GroupObservation>()
   for (const observation of moment.observations) {
     const group = observation.reachability === 'ok' ? mainGroup(observation) : null

@@ -181,6 +181,7 @@ export class ConsoleService {
   /** Channels of the connected windows and commands. */
   readonly channels = new Set<Channel>()
   private readonly options: ConsoleOptions
+  private readonly orders = new Map<keyof Module, readonly Module[]>()
   private readonly modules: Modules
   /** The handlers for the user that runs the console, which reach its sites too. */
   private readonly handlersWithSites: Handlers<ConsoleContract>
@@ -287,9 +288,13 @@ export class ConsoleService {
   }
 
   private inOrder(step: keyof Module): readonly Module[] {
+    const known = this.orders.get(step)
+    if (known) return known
     const { lifecycle: _lifecycle, ...modules } = this.modules
     const names = new Set([...(FIRST[step] ?? []), ...(Object.keys(modules) as ModuleName[])])
-    return [...names].map((name): Module => modules[name]).filter((each) => step in each)
+    const order = [...names].map((name): Module => modules[name]).filter((each) => step in each)
+    this.orders.set(step, order)
+    return order
   }
 
   private serve(channel: Channel, caller: Caller, handlers: Handlers<ConsoleContract>): void {
