@@ -207,7 +207,7 @@ test.each(['backup-format-1', 'clusters.json', 'format.json'])(
 describe('a newer directory is refused and not touched', () => {
   const setSchemaVersion = (folder: string): Database.Database => {
     const db = new Database(path.join(folder, 'history.db'))
-    db.pragma('user_version = 3')
+    db.pragma(`user_version = ${HISTORY_SCHEMA_VERSION + 1}`)
     return db
   }
   test.each<[string, (folder: string) => unknown]>([

@@ -48,3 +48,4 @@ export {
 export { withoutManagerName } from './managers'
 export { reasonKeyOf, storesNothing } from './promotion'
 export { CatchUp, UNARCHIVED_BYTES_MAX } from './catch-up'
+export { CONFIRMED_FOR_MS } from './writes'

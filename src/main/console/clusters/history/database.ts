@@ -100,6 +100,7 @@ function verifyFileFormat(db: Sqlite): void {
 function migrate(db: Sqlite): void {
   const version = Number(db.pragma('user_version', { simple: true }))
   for (let next = version; next < MIGRATIONS.length; next += 1) {
+    if (MIGRATIONS[next] === '') continue
     db.transaction(() => {
       db.exec(MIGRATIONS[next] ?? '')
       db.pragma(`application_id = ${APPLICATION_ID}`)

@@ -22,14 +22,16 @@ export function* downsample(stores: Stores, sinceMs: number, untilMs: number): G
   for (const clusterId of stores.clusterIds()) {
     let doneMs = Math.max(startMs, stores.downsampledUntilMs(clusterId))
     while (doneMs < endMs) {
-      const fromMs = blockStart(stores.samples.firstEndMs(clusterId, doneMs))
-      const nextMs = Math.min(fromMs, blockStart(stores.observations.firstStartMs(clusterId, doneMs)))
-      doneMs = Math.min(nextMs + blockMs, endMs)
-      if (nextMs < endMs) {
-        const block = blockAt(stores, clusterId, nextMs, startMs)
-        yield* downsampleObservations(stores.observations, block)
-        yield* stores.samples.downsample(block)
-      }
+      const firstMs = Math.min(
+        stores.samples.firstEndMs(clusterId, doneMs),
+        stores.observations.firstStartMs(clusterId, doneMs),
+      )
+      if (firstMs >= endMs) break
+      stores.beginDownsampling()
+      const block = blockAt(stores, clusterId, blockStart(firstMs), startMs)
+      yield* downsampleObservations(stores.observations, block)
+      yield* stores.samples.downsample(block)
+      doneMs = block.toMs
       stores.markDownsampled(clusterId, doneMs)
       yield
     }
@@ -67,7 +69,7 @@ function* downsampleObservations(store: ObservationStore, block: Block): Generat
   for (const { stream, rows } of members) {
     const thinner = new Thinner(block, ordered)
     for (const { id } of rows) {
-      for (const observation of store.decode(stream, id)) thinner.add(observation)
+      for (const observation of store.readSegment(stream, id)) thinner.add(observation)
       yield
     }
     yield* store.replace(stream, block, rows, thinner.retained)
@@ -82,7 +84,7 @@ function* findCuts(
 ): Generator<void> {
   let before: NodeObservation | undefined
   for (const { id } of rows) {
-    const observations = store.decode(stream, id)
+    const observations = store.readSegment(stream, id)
     const gapMs = gapMsOf(observations.map(({ atMs }) => atMs))
     for (const each of observations) {
       if (

@@ -9,7 +9,7 @@ export const HISTORY_LIMITS = {
   pendingSamplesMax: 50_000,
   /** Work yields to the event loop after a slice, and background work then pauses. */
   sliceMs: 20,
-  jobPauseMs: 150,
+  jobPauseMs: 80,
   /** Backoff after a disk error. */
   retryAfterMs: 5_000,
   /** How long to wait for a lock that another process holds. */

@@ -2,7 +2,7 @@
 import { deflateSync, inflateSync } from 'node:zlib'
 import { applyPatch, fromJson, type Patch } from '../../../../core/base'
 import type { GroupObservation, NodeObservation } from '../../../../core/observation'
-import { CONFIRMED_FOR_MS } from '../../../../core/observe/writes'
+import { CONFIRMED_FOR_MS } from '../../../../core/observe'
 import { compress, addChecksum, decompress, verifyChecksum } from './blob-codec'
 
 /** One record: its timestamp, and its delta from the previous record ('' if unchanged). */

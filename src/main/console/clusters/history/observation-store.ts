@@ -234,17 +234,13 @@ export class ObservationStore {
       records = []
       yield
     }
+    for (const { id } of rows) this.decoded.delete(id)
     if (diff(rows, this.segmentsOf(stream, block)) !== undefined) return
     const remove = this.db.prepare('DELETE FROM segment WHERE id = ?')
     this.db.transaction(() => {
       for (const { id } of rows) remove.run(id)
       for (const segment of segments) this.insertSegment(stream, segment)
     })()
-  }
-
-  /** Reads a segment past the cache. */
-  decode(stream: Stream, id: number): NodeObservation[] {
-    return decodeSegment(stream.clusterId, stream.nodeId, this.selectSegment.get(id))
   }
 
   readSegment(stream: Stream, id: number): readonly NodeObservation[] {

@@ -2,7 +2,7 @@
 import { existsSync, rmSync, statSync } from 'node:fs'
 import Database from 'better-sqlite3'
 import { HISTORY_LIMITS } from './limits'
-import { APPLICATION_ID } from './schema'
+import { APPLICATION_ID, DOWNSAMPLED_VERSION } from './schema'
 import { volumeOf } from './volume'
 
 const RECORDS = ['document', 'incident', 'alert', 'alert_transition', 'event', 'expected']
@@ -67,6 +67,8 @@ export function salvage(file: string, to: Database.Database, nativeBinding: stri
     if (statSync(file).size > Math.min(HISTORY_LIMITS.quickCheckBytesMax, roomBytes)) return
     to.transaction(() => {
       const damaged = METRICS.filter((table) => !copyTable(from, to, table))
+      if (from.pragma('user_version', { simple: true }) === DOWNSAMPLED_VERSION)
+        to.pragma(`user_version = ${DOWNSAMPLED_VERSION}`)
       to.exec(DELETE_ORPHANS)
       if (damaged.includes('series')) to.exec('DELETE FROM sample_head')
       // Each row is a delta from the one before.

@@ -46,7 +46,14 @@ export const MIGRATIONS: readonly string[] = [
   CREATE TABLE incident (id TEXT PRIMARY KEY, cluster_id TEXT NOT NULL, since_ms INTEGER NOT NULL, until_ms INTEGER, state TEXT NOT NULL);
   CREATE INDEX incident_by_end ON incident (until_ms);
   `,
+  '',
 ]
+
+/**
+ * This version changes no table. A file gets it with its first downsampled rows, which earlier releases would misread.
+ * Until then they can open it.
+ */
+export const DOWNSAMPLED_VERSION = 3
 
 /** Tables with a `cluster_id` column. */
 export const CLUSTER_TABLES = ['sample_head', 'expected', 'event', 'alert', 'incident', 'series', 'stream'] as const

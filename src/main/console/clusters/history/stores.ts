@@ -7,7 +7,7 @@ import { IncidentStore } from './incident-store'
 import { HISTORY_LIMITS } from './limits'
 import { ObservationStore } from './observation-store'
 import { SampleStore } from './sample-store'
-import { APPLICATION_ID, CLUSTER_TABLES } from './schema'
+import { APPLICATION_ID, CLUSTER_TABLES, DOWNSAMPLED_VERSION } from './schema'
 
 const { deletedRowsMax } = HISTORY_LIMITS
 /** The scope of the documents that say how far each cluster is downsampled. */
@@ -86,6 +86,12 @@ export class Stores {
 
   downsampledUntilMs(clusterId: string): number {
     return Number(readDocument(this.db, DOWNSAMPLED, clusterId)) || 0
+  }
+
+  /** Makes releases without downsampling refuse the file. */
+  beginDownsampling(): void {
+    if ((this.number('PRAGMA user_version') ?? 0) < DOWNSAMPLED_VERSION)
+      this.db.pragma(`user_version = ${DOWNSAMPLED_VERSION}`)
   }
 
   markDownsampled(clusterId: string, untilMs: number): void {

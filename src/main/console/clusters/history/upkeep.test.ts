@@ -3,6 +3,7 @@ import Database from 'better-sqlite3'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { present, UNIT_MS, type Result } from '../../../../core/base'
 import type { MetricName } from '../../../../core/observe'
+import { historySchemaVersion } from '../../platform/data-directory/history-header'
 import type { History, HistoryOptions } from './history'
 import { ALL_EVENTS, createTempHistory, observed, START, type TempHistory } from './recorded.fixture'
 import { volumeLimit } from './volume'
@@ -85,7 +86,9 @@ describe('downsampling', () => {
     const [before, exact] = [[claims(), charts()], moment(history, 130)]
     run(history, 22 * HOUR)
     expect(moment(history, 130)).toEqual(exact)
+    expect(historySchemaVersion(place.file)).toBe(2)
     run(history, 4 * HOUR)
+    expect(historySchemaVersion(place.file)).toBe(3)
     expect([claims(), charts()]).toEqual(before)
     expect(moment(history, 130)).not.toEqual(exact)
     expect(chart(history, 'rtt-ms', START + 320_000, START + 321_000)?.maximum).toEqual([900, 900])

@@ -12,7 +12,7 @@ export const FORMAT = 3
 export const MARKER_FILE = 'format.json'
 export const HISTORY_FILE = 'history.db'
 export const FUNCTIONS_FILE = 'functions.db'
-export const HISTORY_SCHEMA_VERSION = 2
+export const HISTORY_SCHEMA_VERSION = 3
 export const CLUSTERS_FILE = 'clusters.json'
 /** Format 1 stored the records of attached clusters here. */
 export const LEGACY_RECORDS_FILE = 'engines.json'

@@ -17,6 +17,8 @@ import {
 import { historySchemaVersion } from './history-header'
 
 const INCOMPLETE_BACKUP = 'backup.new'
+/** The last version of the history that changed its tables. */
+const HISTORY_TABLES_VERSION = 2
 
 export interface MergedClusters {
   /** The content of `clusters.json` in the current format. */
@@ -75,7 +77,7 @@ function filesToBackUp(directory: string): string[] {
     ...DOCUMENTS,
     LEGACY_RECORDS_FILE,
     ...jsonFilesIn(directory, 'sandboxes', 1),
-    ...(schema < HISTORY_SCHEMA_VERSION ? [HISTORY_FILE, `${HISTORY_FILE}-wal`] : []),
+    ...(schema < HISTORY_TABLES_VERSION ? [HISTORY_FILE, `${HISTORY_FILE}-wal`] : []),
   ].filter((name) => fs.statSync(path.join(directory, name), { throwIfNoEntry: false })?.isFile())
 }
 
