@@ -20,6 +20,7 @@ const mainEntries = {
   serve: source('main/serve/main.ts'),
   cli: source('main/cli/main.ts'),
   'check-worker': source('main/cli/check/worker.ts'),
+  'integrity-worker': source('main/console/doctor/integrity-worker.ts'),
   'sim-worker': source('main/cli/sim/worker.ts'),
 }
 /** Each is one file without imports of packages, because it is copied to other hosts as it is. */

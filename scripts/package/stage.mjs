@@ -9,7 +9,18 @@ import { SBOM, sbomOf } from './sbom.mjs'
 
 export const manifest = JSON.parse(readFileSync(inRoot('package.json'), 'utf8'))
 
-const ENTRIES = ['index', 'console', 'cli', 'check-worker', 'sim-worker', 'agent', 'keeper', 'entrance', 'function']
+const ENTRIES = [
+  'index',
+  'console',
+  'cli',
+  'check-worker',
+  'integrity-worker',
+  'sim-worker',
+  'agent',
+  'keeper',
+  'entrance',
+  'function',
+]
 const LICENCES = 'licences.md'
 
 /**

@@ -173,10 +173,12 @@ export class Receivers {
     const current = this.all
       .filter(({ settings }) => isEnabled(settings))
       .map(({ settings, outbox }): LastDelivery => {
+        const earlier = stored.find(({ id }) => id === settings.id)
+        if (earlier && this.ticker === undefined && outbox.counts.delivered + outbox.counts.failed === 0) return earlier
         const { deliveredAtMs, failure } = outbox.state()
         return {
           ...forNotice(settings),
-          deliveredAtMs: deliveredAtMs ?? stored.find(({ id }) => id === settings.id)?.deliveredAtMs ?? null,
+          deliveredAtMs: deliveredAtMs ?? earlier?.deliveredAtMs ?? null,
           failure: failure && {
             atMs: failure.atMs,
             reason: reasonForNotice(settings, failure.reason),
