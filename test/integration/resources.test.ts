@@ -63,7 +63,10 @@ async function startSurroundings() {
 }
 
 /** Reloads take turns, so the first has ended once the user of a second one appears. */
-async function reload(server: HaServer, config: { readonly users: readonly object[] }): Promise<void> {
+async function reload(
+  server: HaServer,
+  config: { readonly users: readonly object[]; readonly [section: string]: unknown },
+): Promise<void> {
   for (const name of [randomUUID(), randomUUID()]) {
     const users = [...config.users, { name, role: 'viewer', tokenEnv: 'RELOADED' }]
     fs.writeFileSync(server.configFile, JSON.stringify({ ...config, users }))
@@ -140,7 +143,7 @@ test.skipIf(!etcdInstalled())('every kind of resource has the same life cycle', 
   // Without `ha`, so that all it has comes from the file.
   await reload(other, { ...parse(exported.text), ha: undefined })
   await step('load of the export', (each) => isExported(each) && each.expectDeclared(other))
-  await reload(other, { users: config.users })
+  await reload(other, { users: config.users, clusters: [], receivers: [] })
   await step('removal from the file', async (each) => {
     if (isExported(each)) expect((await each.list(other)).filter(({ isDeclared }) => isDeclared)).toEqual([])
   })

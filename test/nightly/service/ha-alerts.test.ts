@@ -1,4 +1,5 @@
 /** Pages, silences and tokens while servers and their etcd fail. */
+import { rmSync } from 'node:fs'
 import path from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { redisInstalled } from '../../integration/engines/support/redis-servers'
@@ -27,6 +28,32 @@ describe.skipIf(!etcdInstalled() || !redisInstalled())('high availability', () =
     cache.restoreReplica()
     await second.until('the resolution', () => cache.pages().includes('resolved'))
     expect(cache.pages()).toEqual(['firing', 'resolved'])
+  })
+
+  test('a server that joins after a member has restarted takes its id, and repeats no page', async () => {
+    const cache = await startCache({ etcd: (await startEtcd()).endpoints })
+    const [first, second] = cache.servers
+    const idsOn = async (server: HaServer): Promise<string> => {
+      const { plan } = await server.cli('plan', 'cache', 'switchover')
+      return JSON.stringify(plan?.input)
+    }
+    const ids = await idsOn(first)
+    await second.stop('SIGKILL')
+    rmSync(second.dataDirectory, { recursive: true })
+    await cache.failReplica()
+    await first.until('the page', () => cache.pages().length === 1)
+    cache.restoreReplica()
+    await second.start()
+    await first.until('the resolution', () => cache.pages().length === 2)
+    await second.until('the same ids', async () => (await idsOn(second)) === ids)
+    await cache.failReplica()
+    expect((await untilFiring(second)).nodeId).toBe((await untilFiring(first)).nodeId)
+    await first.until('the next page', () => cache.pages().length === 3)
+    await first.stop('SIGTERM')
+    await second.untilRole('active')
+    cache.restoreReplica()
+    await second.until('its resolution', () => cache.pages().at(-1) === 'resolved')
+    expect(cache.pages()).toEqual(['firing', 'resolved', 'firing', 'resolved'])
   })
 
   test('without etcd both notify and say so, and a server still starts', async () => {

@@ -172,7 +172,7 @@ export class AlertingModule implements Module {
           return cluster ? cluster.paused || this.evaluator.isJudged(clusterId) : this.#knowsAllClusters
         },
         wasAbandoned: (alertId) => this.evaluator.wasAbandoned(alertId),
-        unseenMembers: () => [],
+        unseenMembers: (clusterId) => this.#modules.engines.sharedIds.unseenIn(clusterId),
       },
       isSandbox: (clusterId) => this.#modules.managed.isSandbox(clusterId),
       summaryOf: (clusterId) => this.evaluator.summaryOf(clusterId),

@@ -8,6 +8,7 @@ import type { Module, Modules } from '../module'
 import { isReadOnly, runsForCommand } from '../options'
 import { formatInEnglish } from '../platform/messages'
 import { limitHeapGrowth } from '../platform/system'
+import type { ClockJump } from '../platform/time/clock'
 import { consoleEvent, GAP_EVENT_MIN_MS, Recorder } from '.'
 import { Canaries, canaryCollection } from './canary'
 import { Dependencies, dependencyCollection } from './dependencies'
@@ -70,6 +71,7 @@ export class ClustersModule implements Module {
     })
     this.activeRecorder = isReadOnly(options.mode) ? null : this.recorder
     this.live = createLive({
+      clockOffsetMs: modules.platform.clock.offsetMs,
       nowMs: options.nowMs,
       delayMs: () => this.#sleep?.delayMs() ?? 0,
       thresholds: this.thresholds,
@@ -165,7 +167,7 @@ export class ClustersModule implements Module {
 
   start(): void {
     const { platform, alerting } = this.#modules
-    const { nowMs, version } = platform.options
+    const [{ clock }, { version }] = [platform, platform.options]
     this.activeRecorder?.event(
       consoleEvent(
         'console-started',
@@ -175,14 +177,29 @@ export class ClustersModule implements Module {
       ),
     )
     this.#sleep = createSleepDetector({
-      nowMs,
+      nowMs: clock.steadyMs,
       onTick: () => {
         alerting.health.tick()
         alerting.evaluator.batch(this.live.tick)
         limitHeapGrowth(this.registry.list().length)
       },
-      onGap: (fromMs, toMs) => this.#modules.lifecycle.onWake(fromMs, toMs),
+      onGap: (fromMs, toMs) => this.#modules.lifecycle.onWake(fromMs + clock.offsetMs(), toMs + clock.offsetMs()),
     })
+    clock.onJump((jump) => this.#onClockJump(jump))
+  }
+
+  #onClockJump({ byMs, atMs }: ClockJump): void {
+    const { platform, engines } = this.#modules
+    const key = byMs > 0 ? 'event.clock-set-ahead' : 'event.clock-set-back'
+    const event = consoleEvent(
+      'console-clock',
+      key,
+      { atMs, clusterId: null, severity: 'warning' },
+      { forMs: Math.abs(byMs) },
+    )
+    platform.options.log.warn(formatInEnglish(event.sentence))
+    this.activeRecorder?.event(event)
+    for (const { id } of this.registry.list()) engines.engines.attached(id)?.observed.forgetProgress()
   }
 
   onUpdate(update: ClusterUpdate): void {

@@ -329,6 +329,10 @@ export class Engines {
     return parsed.success ? parsed.output : null
   }
 
+  replaceMembership(clusterId: string, membership: EngineRecord['membership']): void {
+    this.#attached.get(clusterId)?.replaceMembership(membership)
+  }
+
   has(clusterId: string): boolean {
     return this.#attached.has(clusterId)
   }

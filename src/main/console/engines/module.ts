@@ -7,9 +7,11 @@ import { operationSettingsCollection } from '../operations/settings'
 import { runInBackground } from '../platform/background'
 import { hasSecret, isMissing } from '../platform/stored-secret/held'
 import { Engines } from '.'
+import { SharedIds } from './shared-ids'
 
 export class EnginesModule implements Module {
   readonly engines: Engines
+  readonly sharedIds: SharedIds
   readonly #modules: Modules
   #loaded: Promise<void> = Promise.resolve()
   #pollTimer: NodeJS.Timeout | undefined
@@ -19,6 +21,7 @@ export class EnginesModule implements Module {
     const { secrets, nowMs, log } = platform.options
     const { registry, placements, canaries, dependencies, live, recorder } = clusters
     this.#modules = modules
+    this.sharedIds = new SharedIds(modules)
     this.engines = new Engines({
       secrets,
       nowMs,
@@ -86,7 +89,12 @@ export class EnginesModule implements Module {
     )
   }
 
+  forget(clusterId: string): void {
+    this.sharedIds.forget(clusterId)
+  }
+
   stop(): void {
+    this.sharedIds.close()
     clearTimeout(this.#pollTimer)
     this.engines.close()
   }

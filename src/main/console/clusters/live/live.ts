@@ -32,8 +32,8 @@ const STABLE_REFRESH_AFTER_MS = 2_600
 const STABLE_REUSE_MS_MAX = 10_000
 /** A tick refreshes the oldest views first, and stops after this long, so that it does not itself delay the polls. */
 const TICK_MS_MAX = 100
-/** An observation dated further in the future than this means that the clock was set back. */
-const CLOCK_ROLLBACK_TOLERANCE_MS = 1_000
+/** An observation dated further from now than this is from before the clock was set. */
+const CLOCK_TOLERANCE_MS = 1_000
 
 export interface ClusterUpdate {
   readonly moment: ClusterMoment
@@ -47,6 +47,8 @@ export interface ClusterUpdate {
 
 export interface LiveOptions {
   readonly nowMs: () => number
+  /** Returns the sum of the clock's jumps. */
+  readonly clockOffsetMs?: () => number
   /** Returns how far this process lags in reading member responses. */
   readonly delayMs: () => number
   readonly thresholds: (clusterId: string) => Thresholds
@@ -193,16 +195,14 @@ function isUrgentChange({ observations }: ClusterMoment, { nodeId, reachability,
 }
 
 /**
- * Shifts observations back with a clock that was set back; they would otherwise look newest and never become stale.
- * Other timestamps are discarded.
+ * Shifts observations with a clock that was set; they would otherwise be stale at once, or look newest and never become
+ * so. Most other timestamps are discarded.
  */
-function handleClockRollback(entry: Entry, nowMs: number): void {
+function shiftBack(entry: Entry, backMs: number): void {
   const {
     moment,
-    prior: { highWaterMarks, lost, everLed, linked, groupId, ranking, metricIssues },
+    prior: { highWaterMarks, lost, everLed, linked, groupId, ranking, metricIssues, respondedAtMs, lastSeen },
   } = entry
-  const backMs = moment.atMs - nowMs
-  if (backMs <= CLOCK_ROLLBACK_TOLERANCE_MS) return
   const movedBack = <Dated extends { readonly atMs: number }>(dated: Dated): Dated => ({
     ...dated,
     atMs: dated.atMs - backMs,
@@ -211,6 +211,8 @@ function handleClockRollback(entry: Entry, nowMs: number): void {
   entry.pending = entry.pending.map(movedBack)
   entry.prior = {
     ...INITIAL_DERIVATION_STATE,
+    respondedAtMs: new Map([...respondedAtMs].map(([id, atMs]) => [id, atMs - backMs])),
+    lastSeen,
     highWaterMarks,
     lost,
     everLed,
@@ -246,6 +248,15 @@ export function createLive(options: LiveOptions) {
   const entries = new Map<string, Entry>()
   const listeners = new Set<(change: ViewChange) => void>()
   let closed = false
+  let offsetMs = options.clockOffsetMs?.() ?? 0
+
+  const followClock = (entry: Entry): void => {
+    const jumpMs = (options.clockOffsetMs?.() ?? 0) - offsetMs
+    offsetMs += jumpMs
+    if (jumpMs !== 0) for (const each of entries.values()) shiftBack(each, -jumpMs)
+    const aheadMs = entry.moment.atMs - options.nowMs()
+    if (aheadMs > CLOCK_TOLERANCE_MS) shiftBack(entry, aheadMs)
+  }
 
   const entryOf = (clusterId: string): Entry => {
     const entry = entries.get(clusterId) ?? emptyEntry(clusterId, options.nowMs())
@@ -255,6 +266,7 @@ export function createLive(options: LiveOptions) {
   const currentFullMoment = (clusterId: string): DerivationInput =>
     fullMomentOf(entries.get(clusterId) ?? emptyEntry(clusterId, options.nowMs()), options)
   const publish = (entry: Entry): void => {
+    followClock(entry)
     const before = entry.view
     const update = deriveUpdate(entry, options)
     const changes = listeners.size > 0 && entry.view !== null ? viewChanges(before, entry.view) : []
@@ -273,7 +285,7 @@ export function createLive(options: LiveOptions) {
       const isUnreachable = observation.reachability === 'timeout' || observation.reachability === 'tunnel-down'
       if (closed || (isUnreachable && options.delayMs() >= AGENT_LIMITS.observeTimeoutMs)) return
       const entry = entryOf(observation.clusterId)
-      handleClockRollback(entry, options.nowMs())
+      followClock(entry)
       // Any response may be the only evidence of a commit, so it is published before the next one replaces it.
       if (entry.pending.some(({ nodeId, reachability }) => nodeId === observation.nodeId && reachability === 'ok'))
         publish(entry)
@@ -322,7 +334,7 @@ export function createLive(options: LiveOptions) {
     },
     /** Refreshes the views that received no observations, so that their age increases. */
     tick: (): void => {
-      for (const entry of entries.values()) handleClockRollback(entry, options.nowMs())
+      for (const entry of entries.values()) followClock(entry)
       const startedAtMs = options.nowMs()
       const due = [...entries.values()].filter((entry) => !batches.has(entry) && isDue(entry, startedAtMs))
       for (const entry of due.sort((one, other) => one.publishedAtMs - other.publishedAtMs)) {

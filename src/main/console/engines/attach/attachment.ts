@@ -25,6 +25,7 @@ export class Attachment {
   #record: EngineRecord
   #secrets: PlaintextSecrets | null
   #observed: ObservedCluster
+  #tlsState: TlsState
   #certificatesReadMs: number
   #lastPollAtMs = -Infinity
   #closed = false
@@ -44,6 +45,7 @@ export class Attachment {
     this.#record = record
     this.#secrets = secrets
     this.#certificatesReadMs = ports.nowMs()
+    this.#tlsState = tlsState
     this.#observed = this.#createObservedCluster(tlsState)
   }
 
@@ -154,8 +156,16 @@ export class Attachment {
     if (!read.ok || this.#closed || (!lacksFile && isDeepStrictEqual(read.value, this.#observed.tls))) return
     this.#secrets = secrets
     const before = this.#observed
-    this.#observed = this.#createObservedCluster({ tls: read.value, withheld: null })
+    this.#tlsState = { tls: read.value, withheld: null }
+    this.#observed = this.#createObservedCluster(this.#tlsState)
     before.close()
+  }
+
+  /** Goes on with other ids for its members, on new connections. */
+  replaceMembership(membership: Membership): void {
+    this.#observed.close()
+    this.#saveMembership(membership)
+    this.#observed = this.#createObservedCluster(this.#tlsState)
   }
 
   close(): void {

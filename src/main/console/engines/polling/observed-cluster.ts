@@ -101,7 +101,7 @@ export class ObservedCluster {
   /** By endpoint. */
   readonly #timeouts = new Map<string, PollTimeout>()
   readonly #regressions: RegressionDetector
-  readonly #progress = new ProgressTracker()
+  #progress = new ProgressTracker()
   readonly #quick: QuickPolls
   #membership: Membership
   /** Derived from the membership and cached: every response needs it, and it rarely changes. */
@@ -212,6 +212,11 @@ export class ObservedCluster {
       this.#options.nowMs(),
     )
     return observations
+  }
+
+  /** For a clock that was set: earlier samples would fake a stall, or hide one. */
+  forgetProgress(): void {
+    this.#progress = new ProgressTracker()
   }
 
   /** Polls every member that can be found. Takes further samples while work waits that has not been seen to move. */
