@@ -57,6 +57,11 @@ export function writeConfig(sections: Mapping, { variables, files }: Omit<Export
     ...listed('Set these environment variables, or replace each key ending in Env by its File:', variables),
     ...listed('Create these files beside this one, each with its secret:', files),
   ]
-  const body = stringify(compact(sections), { lineWidth: 0, aliasDuplicateObjects: false })
+  const written = compact(sections)
+  // `config check` takes a file without keys for a mistake.
+  const body = stringify(Object.keys(written).length > 0 ? written : { clusters: [] }, {
+    lineWidth: 0,
+    aliasDuplicateObjects: false,
+  })
   return header.map((line) => `# ${line}\n`).join('') + body
 }
