@@ -59,6 +59,8 @@ export class ClustersModule implements Module {
       document('declared.json', declaredSchema, []),
     )
     this.recorder = new Recorder({
+      nameOf: (clusterId) => (this.registry.get(clusterId) ?? this.registry.former(clusterId))?.name,
+      currentMoment: (clusterId) => this.live.view(clusterId)?.moment,
       options,
       directory,
       notices,

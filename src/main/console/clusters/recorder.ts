@@ -24,6 +24,8 @@ export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thre
   readonly options: ConsoleOptions
   readonly directory: Pick<DataDirectory, 'path' | 'historyFile' | 'isReadOnly'>
   readonly notices: Notices
+  readonly nameOf: (clusterId: string) => string | undefined
+  readonly currentMoment: (clusterId: string) => ClusterMoment | undefined
   readonly settings: () => Settings
 }
 
@@ -50,7 +52,16 @@ export class Recorder {
         nowMs: dependencies.options.nowMs,
         log: dependencies.options.log,
       })
-    this.handlers = historyHandlers(this.history)
+    this.handlers = historyHandlers(this.history, {
+      cluster: dependencies.nameOf,
+      member: (clusterId, nodeId, atMs) => {
+        const nameIn = (moment?: ClusterMoment) => moment?.expected.find(({ id }) => id === nodeId)?.name
+        const current = nameIn(dependencies.currentMoment(clusterId))
+        // The event may be that of its removal.
+        const past = current === undefined ? this.history?.moment(clusterId, atMs - 1) : undefined
+        return past?.ok ? nameIn(past.value) : current
+      },
+    })
     this.retain(dependencies.settings())
     this.history?.onStatus(() => this.syncHistoryNotices())
     this.syncHistoryNotices()

@@ -4,7 +4,7 @@ import { toPublicJson } from '../../../../core/base'
 import type { MessageFormatter } from './event-store'
 import { HISTORY_LIMITS } from './limits'
 
-const COLUMNS = ['time', 'cluster', 'node', 'kind', 'severity', 'text'] as const
+const COLUMNS = ['time', 'cluster', 'node', 'kind', 'severity', 'text', 'clusterName', 'nodeName'] as const
 
 /**
  * Encodes one cell according to RFC 4180. A cell that a spreadsheet would treat as a formula gets a leading apostrophe
@@ -15,28 +15,10 @@ export function csvCell(text: string): string {
   return /[",\r\n]/.test(guarded) || guarded !== text ? `"${guarded.replaceAll('"', '""')}"` : guarded
 }
 
-function csvRow(
-  { atMs, clusterId, nodeId, kind, severity, sentence }: RecordedEvent,
-  formatText: MessageFormatter,
-): string {
-  return [new Date(atMs).toISOString(), clusterId ?? '', nodeId ?? '', kind, severity, formatText(sentence)]
-    .map(csvCell)
-    .join(',')
-}
-
-function jsonRow(
-  { atMs, clusterId, nodeId, kind, severity, sentence }: RecordedEvent,
-  formatText: MessageFormatter,
-): string {
-  return toPublicJson({
-    time: new Date(atMs).toISOString(),
-    cluster: clusterId,
-    node: nodeId,
-    kind,
-    severity,
-    text: formatText(sentence),
-    sentence,
-  })
+/** Null or undefined: the name is not known. */
+export interface Names {
+  cluster(clusterId: string): string | null | undefined
+  member(clusterId: string, nodeId: string, atMs: number): string | null | undefined
 }
 
 /** Exports as many rows as fit in one response. `truncated` is set if rows were omitted. */
@@ -45,13 +27,28 @@ export function exportEvents(
   more: boolean,
   format: 'csv' | 'ndjson',
   formatText: MessageFormatter,
+  names?: Names,
 ): { text: string; rows: number; truncated: boolean } {
   const newline = format === 'csv' ? '\r\n' : '\n'
   const lines = format === 'csv' ? [COLUMNS.join(',')] : []
   let characters = 0
   let rows = 0
-  for (const event of events) {
-    const line = format === 'csv' ? csvRow(event, formatText) : jsonRow(event, formatText)
+  const memberNames = new Map<string, string | null>()
+  for (const { atMs, clusterId: cluster, nodeId: node, kind, severity, sentence } of events) {
+    const key = `${cluster} ${node}`
+    if (cluster && node && !memberNames.has(key)) memberNames.set(key, names?.member(cluster, node, atMs) ?? null)
+    const row = {
+      time: new Date(atMs).toISOString(),
+      cluster,
+      node,
+      kind,
+      severity,
+      text: formatText(sentence),
+      clusterName: (cluster && names?.cluster(cluster)) ?? null,
+      nodeName: memberNames.get(key) ?? null,
+      sentence,
+    }
+    const line = format === 'csv' ? COLUMNS.map((column) => csvCell(row[column] ?? '')).join(',') : toPublicJson(row)
     characters += line.length + newline.length
     if (characters > HISTORY_LIMITS.answerCharactersMax) break
     lines.push(line)

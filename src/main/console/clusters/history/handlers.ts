@@ -2,11 +2,12 @@
 import type { historyContract } from '../../../../contract/history'
 import { fail, ok } from '../../../../core/base'
 import type { Handlers } from '../../../../wire/handlers'
+import type { Names } from './export'
 import type { History } from './history'
 
 const unavailable = fail('unavailable', 'No history is being recorded.', 'See the notices for the cause.')
 
-export function historyHandlers(history: History | null): Handlers<typeof historyContract> {
+export function historyHandlers(history: History | null, names: Names): Handlers<typeof historyContract> {
   return {
     'history.extent': ({ clusterId }) => history?.extent(clusterId) ?? unavailable,
     'history.series': (query) => {
@@ -17,7 +18,7 @@ export function historyHandlers(history: History | null): Handlers<typeof histor
     'history.recording': ({ clusterId, fromMs, toMs, changesMax, groupId }) =>
       history?.recording(clusterId, fromMs, toMs, changesMax, groupId) ?? unavailable,
     'history.events': ({ filter, beforeId, limit }) => history?.events(filter, beforeId, limit) ?? unavailable,
-    'history.exportEvents': ({ filter, format }) => history?.exportEvents(filter, format) ?? unavailable,
+    'history.exportEvents': ({ filter, format }) => history?.exportEvents(filter, format, names) ?? unavailable,
     'history.tail': ({ filter }, sink) => ok(history?.tail(filter, (event) => sink.push(event)) ?? (() => undefined)),
   }
 }

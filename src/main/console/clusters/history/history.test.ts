@@ -256,10 +256,10 @@ describe('events', () => {
     history.recordEvents([
       event(START, { nodeId: '=cmd|calc', sentence: { key: 'event.node-up', parameters: { name: '@SUM(1),"x"' } } }),
     ])
-    expect(value(history.exportEvents(ALL_EVENTS, 'csv'))).toEqual({
+    expect(value(history.exportEvents(ALL_EVENTS, 'csv', { cluster: () => 'orders', member: () => 'db1' }))).toEqual({
       rows: 1,
       truncated: false,
-      text: 'time,cluster,node,kind,severity,text\r\n2023-11-14T22:13:20.000Z,c1,"\'=cmd|calc",node-down,warning,"\'@SUM(1),""x"" is responding again."\r\n',
+      text: 'time,cluster,node,kind,severity,text,clusterName,nodeName\r\n2023-11-14T22:13:20.000Z,c1,"\'=cmd|calc",node-down,warning,"\'@SUM(1),""x"" is responding again.",orders,db1\r\n',
     })
     expect(JSON.parse(value(history.exportEvents(ALL_EVENTS, 'ndjson')).text)).toMatchObject({
       cluster: 'c1',

@@ -13,7 +13,7 @@ import { GroupCompactor, narrowToGroup, expandAllGroups } from './group-compacti
 import { checkNativeModule } from './database'
 import { documentText, saveDocument, type Documents } from './documents'
 import { matches, type MessageFormatter } from './event-store'
-import { exportEvents } from './export'
+import { exportEvents, type Names } from './export'
 import type { IncidentQuery, StoredIncident } from './incident-store'
 import { HistoryWriter, type HistoryLog } from './writer'
 import { HISTORY_LIMITS } from './limits'
@@ -229,10 +229,11 @@ export class History {
   exportEvents(
     filter: EventFilter,
     format: 'csv' | 'ndjson',
+    names?: Names,
   ): Result<{ text: string; rows: number; truncated: boolean }, 'unavailable'> {
     return this.writer.read((stores) => {
       const { events, more } = stores.events.list(filter, null, HISTORY_LIMITS.exportRowsMax)
-      return exportEvents(events, more, format, this.formatMessage)
+      return exportEvents(events, more, format, this.formatMessage, names)
     })
   }
 
