@@ -76,8 +76,9 @@ export type AttachedCluster = Pick<Attachment, 'engine' | 'observed'> & { readon
 export class Engines {
   readonly #ports: Ports
   readonly #attached = new Map<string, Attachment>()
-  /** In how many rounds each cluster waits for its turn. */
-  readonly #queued = new Map<Attachment, number>()
+  /** The clusters of the rounds that have yet to begin. An overloaded console does not queue them again. */
+  readonly #queued = new Set<Attachment>()
+  #openRounds = 0
   #lastRound: Promise<void> = Promise.resolve()
   /** By id: what each cluster of the configuration file was last connected with. */
   #declared: ReadonlyMap<string, unknown> = new Map()
@@ -385,26 +386,24 @@ export class Engines {
   }
 
   #poll(clusters: readonly Attachment[], withinMs: number): void {
-    const waiting = (attached: Attachment): number => this.#queued.get(attached) ?? 0
     const due = clusters
-      .filter((attached) => waiting(attached) < (attached.observed.hasPolled ? 2 : 1) && attached.tryStartRound())
+      .filter((attached) => !this.#queued.has(attached) && attached.tryStartRound())
       .map((attached, at) => ({ attached, group: Math.floor(at / GROUPED_MAX), engine: attached.engine.id }))
       .sort((one, other) => one.group - other.group || one.engine.localeCompare(other.engine))
       .map(({ attached }) => attached)
     if (due.length === 0) return
-    const previous = this.#queued.size > 0 ? this.#lastRound : undefined
-    for (const attached of due) this.#queued.set(attached, waiting(attached) + 1)
+    const previous = this.#openRounds++ > 0 ? this.#lastRound : undefined
+    for (const attached of due) this.#queued.add(attached)
     const poll = (attached: Attachment): Promise<unknown> => {
       const { info } = attached
-      if (waiting(attached) > 1) this.#queued.set(attached, 1)
-      else this.#queued.delete(attached)
+      if (attached === due[0]) for (const each of due) this.#queued.delete(each)
       return this.observeAll(info.id).catch((error: unknown) => {
         this.#ports.log.error(
           `Observing ${info.name} stopped: ${error instanceof Error ? error.message : String(error)}`,
         )
       })
     }
-    this.#lastRound = runStaggered(due, withinMs, poll, previous)
+    this.#lastRound = runStaggered(due, withinMs, poll, previous).finally(() => (this.#openRounds -= 1))
   }
 
   close(): void {

@@ -134,10 +134,6 @@ export class ObservedCluster {
     return this.#roster.expected
   }
 
-  get hasPolled(): boolean {
-    return this.#latest.size > 0
-  }
-
   /** The engine's name, with its version once a member has reported it. */
   get engine(): string {
     const { name } = this.#options.engine
