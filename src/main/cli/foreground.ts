@@ -2,7 +2,6 @@
 import type { Log } from '../../contract/ports'
 import type { Result } from '../../core/base'
 import type { Config } from '../config'
-import { limitHeapGrowth } from '../console/platform/system/heap-limits'
 import { nativeBinding } from '../installed'
 import { createLog } from '../serve/log'
 import { connectionOf, withSshPrompts, openEmbeddedConsole } from './console-connection'
@@ -41,7 +40,6 @@ async function readConfig(file: string): Promise<Result<Config, 'invalid-config'
 
 export async function serveInForeground(request: ServeRequest, terminal: Terminal): Promise<Outcome> {
   const { dataDirectory, flags, discovery, firstCluster, configFile, logFormat } = request
-  limitHeapGrowth(0)
   // A reload that is requested during the start follows it.
   let isReloadDue = false
   let reload = (): void => void (isReloadDue = true)

@@ -7,7 +7,7 @@ import { EXIT } from './exit-codes'
 import type { Terminal } from './foreground'
 import type { ProgramOptions } from './program'
 
-// grpc-js passes an IP address as the TLS server name. Node warns about that, and the user cannot fix it.
+// The user cannot fix what Node deprecates in a library.
 process.noDeprecation = true
 
 // Until the command has loaded, a reload has nothing to do: the files have yet to be read.
@@ -85,7 +85,11 @@ const options: ProgramOptions = {
   dataDirectory: defaultDataDirectory(process.platform, process.env),
   environment: process.env,
   write: output,
-  serve: async (request) => (await import('./foreground')).serveInForeground(request, terminal),
+  serve: async (request) => {
+    const { limitHeapGrowth } = await import('../console/platform/system/heap-limits')
+    limitHeapGrowth()
+    return (await import('./foreground')).serveInForeground(request, terminal)
+  },
   up: async (request) => (await import('./foreground')).upInForeground(request, terminal),
   checkWorkerFile: path.join(import.meta.dirname, 'check-worker.js'),
   simulator: {

@@ -183,7 +183,7 @@ export class ClustersModule implements Module {
       onTick: () => {
         alerting.health.tick()
         alerting.evaluator.batch(this.live.tick)
-        limitHeapGrowth(this.registry.list().length)
+        limitHeapGrowth()
       },
       onGap: (fromMs, toMs) => this.#modules.lifecycle.onWake(fromMs + clock.offsetMs(), toMs + clock.offsetMs()),
     })
