@@ -19,7 +19,7 @@ import type { Status } from './ranking'
 export interface OverviewMetrics extends Readonly<
   Record<'requests' | 'commit' | 'lag' | 'lagBytes', Measured<number>>
 > {
-  /** Omitted by older servers. */
+  /** Omitted in the summaries of a site. */
   readonly lagSeconds?: Measured<number>
 }
 

@@ -41,7 +41,9 @@ test('etcd is attached, loses its leader, and says so itself', async ({ quorate 
     await expect(health.getByRole('row', { name: /^Memory/ }).locator('.faint')).toHaveText(/MiB/)
     await expect(sentence(page)).toHaveText(AT_RISK, { timeout: 20_000 })
     await expect(page.locator('header .state')).toContainText('At risk')
-    await expect(page.locator('header dl')).toContainText(new RegExp(`1 up, ${leader} down.*Tolerates\\s*0 failures`))
+    await expect(page.locator('header dl')).toContainText(
+      new RegExp(`Followers.*${leader} down.*Tolerates\\s*0 failures`),
+    )
     // The page did not see it die, so its last values come from history.
     await goTo(page, 'Topology')
     await expect(page.locator('.member.down')).toContainText(/was Leader.*Index\s*\d/)

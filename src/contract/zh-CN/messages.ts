@@ -79,7 +79,7 @@ export default {
   'trouble.no-secret': '{names} 的密码或密钥未被保存',
   'trouble.tunnel-down': '通向 {names} 的隧道断开',
   'trouble.stopped': '{names} 已被停止',
-  'trouble.ended': '{names} 没有运行',
+  'trouble.ended': '{names} 停机',
   'trouble.damaged': '{names} 的数据已损坏，不参与集群',
   'trouble.unknown': '{names} 无响应',
   'trouble.host': '主机 {place}（{names}）不可达',

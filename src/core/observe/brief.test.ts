@@ -7,8 +7,9 @@ import { renderMessage } from './messages'
 test('remarks name what is wrong, and repeat no field', () => {
   const before = momentOf([responding('n1'), leader('n2'), responding('n3')])
   expect(remarksOf(derive(before, NOW).sentence)).toEqual([])
+  const failed = momentOf(before.observations.with(2, unreachable('n3', 'refused')))
   const atMs = NOW + 82_000
   const observations = [responding('n1', { atMs }), leader('n2', { atMs }), unreachable('n3', 'refused', atMs)]
-  const { sentence } = derive({ ...before, atMs, observations }, atMs, undefined, [before])
+  const { sentence } = derive({ ...before, atMs, observations }, atMs, undefined, [before, failed])
   expect(remarksOf(sentence).map((each) => renderMessage(each))).toEqual(['n3 is down for 82 s.'])
 })

@@ -37,6 +37,9 @@ test.each([
   expect(conditionOf({ ...cluster(1, 0), ...change })).toBe(condition),
 )
 
+test('a route to the primary that leads nowhere is partly down', () =>
+  expect(conditionOf(cluster(3, 0, { routeFaults: [{ name: 'writes', kind: 'empty' }] }))).toBe('partly-down'))
+
 test('a store that has lost its redundancy puts the cluster at risk', () => {
   const dependency = { clusterId: 'c2', name: 'store', writes: 'accepted', canLose: 0 } as const
   expect(conditionOf(cluster(3, 0, { dependency }))).toBe('healthy')

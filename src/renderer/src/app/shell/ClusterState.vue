@@ -128,7 +128,7 @@ const [connect, host] = [computed(() => address.value.text), computed(() => addr
   display: flex;
   flex-wrap: wrap;
   align-items: center;
-  gap: 2px var(--space-6);
+  gap: 6px var(--space-6);
   margin-top: 2px;
 }
 /* As high as two lines, so that a failure does not shift the page. */

@@ -22,9 +22,9 @@ function retry(): void {
   failure.value = null
   attempt.value += 1
 }
-// Ignores `group`, so that opening a group in the drawer does not remount the page.
+// Opening a group or a member in the drawer does not remount the page.
 watch(
-  () => JSON.stringify([route.path, route.hash, { ...route.query, group: undefined }]),
+  () => JSON.stringify([route.path, route.hash, route.name !== 'topology' && { ...route.query, group: undefined }]),
   () => {
     if (failure.value || !route.meta.ownAddress) retry()
   },

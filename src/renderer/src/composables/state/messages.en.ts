@@ -1,11 +1,12 @@
 export default {
   state: {
     plurals: { follower: 'Followers', standby: 'Standbys', replica: 'Replicas', watcher: 'Watchers' },
-    members: { up: 'up', down: 'down', unknown: 'not observed', stopped: 'stopped' },
+    members: { up: 'up', degraded: 'degraded', down: 'down', unknown: 'not observed', stopped: 'stopped' },
     count: '{n} {what}',
     comma: ', ',
     none: 'None',
     others: 'Other members',
+    for: 'for {span}',
     since: 'since {when}',
     index: 'Index',
     tolerates: 'Tolerates',

@@ -4,11 +4,12 @@ import type en from './messages.en'
 export default {
   state: {
     plurals: { follower: '跟随者', standby: '备库', replica: '副本', watcher: '哨兵' },
-    members: { up: '在线', down: '停机', unknown: '无法观测', stopped: '已停止' },
+    members: { up: '在线', degraded: '异常', down: '停机', unknown: '无法观测', stopped: '已停止' },
     count: '{n} 个{what}',
     comma: '，',
     none: '无',
     others: '其他成员',
+    for: '已有 {span}',
     since: '自 {when} 起',
     index: '索引',
     tolerates: '可容忍',

@@ -55,9 +55,8 @@ export function useClusterState(clusterId: () => string) {
   function countOf(nodes: readonly TopologyNode[], now: ClusterDerivation): Pick<Field, 'value' | 'trouble'> {
     const byTrouble = Map.groupBy(nodes, (node) => {
       const condition = memberConditionOf(node, now)
-      return condition === 'healthy' || condition === 'degraded'
-        ? faultTextOf(node, t)?.toLowerCase()
-        : t(`state.members.${condition}`)
+      if (condition === 'healthy') return undefined
+      return faultTextOf(node, t)?.toLowerCase() ?? t(`state.members.${condition}`)
     })
     const up = byTrouble.get(undefined)?.length ?? 0
     const troubles = [...byTrouble].flatMap(([what, own]) => {
@@ -78,7 +77,7 @@ export function useClusterState(clusterId: () => string) {
   function leaderFields(members: readonly TopologyNode[], now: ClusterDerivation): Field[] {
     const leader = members.find(({ id }) => id === leaderOf(now))
     const hasPrimary = now.rule === 'primary'
-    const since = now.sentence.rest?.find(({ key }) => key === 'leads.since')?.parameters['sinceAtMs']
+    const { sinceAtMs: since, forMs } = now.sentence.rest?.find(({ key }) => key.startsWith('leads.'))?.parameters ?? {}
     const epoch = 'value' in now.fence && isOrderedEpoch(now.fence.value) ? now.fence.value : null
     const others = members.filter((each) => each !== leader)
     const role =
@@ -92,6 +91,7 @@ export function useClusterState(clusterId: () => string) {
         id: 'leader',
         label: terms.role(leader?.place ?? (hasPrimary ? 'primary' : 'leader')),
         value: leader?.name ?? (now.state === 'no-quorum' ? t('state.none') : t('ui.unknown')),
+        ...(typeof forMs === 'number' && { note: t('state.for', { span: format.value.duration(forMs) }) }),
         ...(typeof since === 'number' && { note: t('state.since', { when: format.value.clock(since) }) }),
       },
       {
@@ -126,7 +126,9 @@ export function useClusterState(clusterId: () => string) {
             { id: 'members', label: t('topology.members'), ...countOf(members, now) },
             ...(kinds ?? []).map(({ kind, total }) => ({
               id: kind,
-              label: t(`groups.nouns.${kind}`, 2).replace(/^./, (first) => first.toUpperCase()),
+              label: formatMessage({ key: `group.nouns.${kind}`, parameters: {} }).replace(/^./, (first) =>
+                first.toUpperCase(),
+              ),
               value: format.value.number(total),
             })),
           ]),

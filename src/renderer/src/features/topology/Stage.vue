@@ -18,7 +18,7 @@ const props = defineProps<{
   nameOf: (id: string) => string
 }>()
 defineEmits<{ select: [nodeId: string] }>()
-const PX = { column: 190, incidents: 270, gap: 20, diagram: 540, diagramMin: 416 } as const
+const PX = { column: 190, incidents: 254, gap: 20, diagram: 540, diagramMin: 416 } as const
 const clusters = useClusters()
 const terms = useTerms(() => props.clusterId)
 const routes = useClusterRoutes(() => props.clusterId)

@@ -28,6 +28,8 @@ const format = useFormat()
 const time = useTime()
 const NUMERIC_COLUMNS: readonly string[] = ['lag', 'age', 'rtt', 'bytes']
 const matches = (id: string): boolean => props.found?.has(id) ?? true
+const reachabilityOf = ({ reachability, stale }: TopologyNode): string =>
+  t(`topology.reachability.${reachability}`) + (stale ? ` · ${t('drawing.stale')}` : '')
 const terms = useTerms(() => props.clusterId)
 const epochKind = computed(() => props.nodes.flatMap(({ fence }) => (isUnknown(fence) ? [] : fence.kind))[0])
 const columns = computed(() => [
@@ -79,13 +81,10 @@ const matchingLinks = computed(() => props.links.filter(({ from, to }) => matche
             </td>
             <td v-if="epochKind">{{ isUnknown(node.fence) ? '–' : formatEpoch(node.fence) }}</td>
             <td>
-              <ConditionMark v-if="node.card && !node.card.isOld" :condition="node.card.condition">{{
-                node.card.state
-              }}</ConditionMark>
-              <template v-else
-                >{{ t(`topology.reachability.${node.reachability}`)
-                }}{{ node.stale ? ` · ${t('drawing.stale')}` : '' }}</template
-              >
+              <ConditionMark v-if="node.card" :condition="node.card.condition">{{
+                node.card.isOld ? reachabilityOf(node) : node.card.state
+              }}</ConditionMark
+              ><template v-else>{{ reachabilityOf(node) }}</template>
             </td>
             <td>{{ nameOf(node.card?.sourceId ?? '') }} <small>{{ node.card?.mode }}</small></td>
             <td class="figure">{{ node.card?.lag }}</td>

@@ -99,6 +99,15 @@ export function useCards(
       ]),
     )
     const named = new Map(replicationEdgesOf([...reports.values()]).map(({ from, to }) => [from, to]))
+    // A replica whose source has died names none.
+    for (const [
+      nodeId,
+      {
+        groups: [group],
+      },
+    ] of reports)
+      if (group?.rule === 'primary' && lastReportOf(nodeId))
+        for (const { id } of group.peers) if (!named.has(id)) named.set(id, nodeId)
     const lags = new Map([...now.groups, now].flatMap(({ lag }) => lag.map((each) => [each.nodeId, each] as const)))
     const groups = new Map(now.groups.flatMap((group) => group.members.map(({ nodeId }) => [nodeId, group] as const)))
     const [nodes, watcherIds] = [new Map(now.topology.nodes.map((node) => [node.id, node])), watcherIdsOf(now)]
