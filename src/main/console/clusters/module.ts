@@ -168,6 +168,8 @@ export class ClustersModule implements Module {
   }
 
   start(): void {
+    // Only now is a declared retention known.
+    this.recorder.retain()
     const { platform, alerting } = this.#modules
     const [{ clock }, { version }] = [platform, platform.options]
     this.activeRecorder?.event(

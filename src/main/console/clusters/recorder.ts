@@ -62,7 +62,6 @@ export class Recorder {
         return past?.ok ? nameIn(past.value) : current
       },
     })
-    this.retain(dependencies.settings())
     this.history?.onStatus(() => this.syncHistoryNotices())
     this.syncHistoryNotices()
   }
@@ -124,7 +123,7 @@ export class Recorder {
   }
 
   /** A command deletes nothing: the server's configuration file, which it does not read, may retain more. */
-  retain({ retentionDays, historySize }: Settings): void {
+  retain({ retentionDays, historySize }: Settings = this.dependencies.settings()): void {
     if (!runsForCommand(this.dependencies.options.mode))
       this.history?.setRetention(retentionDays, parseSize(historySize))
   }

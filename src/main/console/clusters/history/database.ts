@@ -122,8 +122,8 @@ function openChecked(file: string, nativeBinding: string | null): Sqlite {
   const db = new Database(file, nativeBinding === null ? { timeout } : { timeout, nativeBinding })
   try {
     verifyFileFormat(db)
-    // Takes effect only before the first table is created.
-    db.pragma('auto_vacuum = INCREMENTAL')
+    // Takes effect only before the first table is created. It also writes, which a full disk would refuse.
+    if (db.pragma('user_version', { simple: true }) === 0) db.pragma('auto_vacuum = INCREMENTAL')
     db.pragma('journal_mode = WAL')
     db.pragma('synchronous = NORMAL')
     db.pragma(`journal_size_limit = ${HISTORY_LIMITS.walBytesMax}`)

@@ -160,8 +160,11 @@ export class Stores {
   }
 
   close(): void {
-    this.db.pragma('wal_checkpoint(TRUNCATE)')
-    this.db.close()
+    try {
+      this.db.pragma('wal_checkpoint(TRUNCATE)')
+    } finally {
+      this.db.close()
+    }
   }
 
   private number(sql: string): number | null {
