@@ -101,6 +101,8 @@ export class Watching {
     const shared = { options, describe: cluster, thresholds: () => DEFAULT_THRESHOLDS }
     const [anomalies, notifier] = [new Anomalies(engineMetrics), new Notifier(options, () => SETTINGS_DEFAULTS)]
     const recorder = new Recorder({
+      nameOf: () => undefined,
+      currentMoment: () => undefined,
       ...shared,
       directory: { path: directory, historyFile: `${directory}/history.db`, isReadOnly: false },
       notices: createNotices(nowMs, quiet),
