@@ -117,7 +117,7 @@ export class Dispatcher {
       nowMs,
       policy: () => this.policyOf(current()),
       shared: () => (shared ??= this.sharedRecordOf(current())),
-      mayContinue: (letter) => this.mayContinue(letter),
+      mayContinue: ({ id, letter }) => (incident(id)?.untilMs ?? null) === null && this.mayContinue(letter),
       mergedInto: (id) => {
         const found = KIND_TRAITS[current().target.kind].gets === 'incidents' ? incident(id) : null
         return found?.untilMs === null && found.id !== id ? found.id : null

@@ -17,4 +17,4 @@ export const mayContinue = (letter: Letter, { code, severity, issueKey }: AlertS
   code === 'not-observed' ||
   (letter.labels['issue'] === undefined
     ? code === 'node-failed' || SEVERITIES.indexOf(severity) >= SEVERITIES.indexOf(severityOf(letter))
-    : issueKey === letter.labels['issue'] || code === letter.labels['alertname'])
+    : issueKey === letter.labels['issue'])

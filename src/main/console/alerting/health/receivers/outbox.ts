@@ -64,7 +64,7 @@ export interface OutboxPorts {
   /** Returns the open incident into which this one was merged, if there is one. */
   readonly mergedInto: (id: string) => string | null
   /** Whether the cause of a page from before the start may last, although its alert or incident is unknown. */
-  readonly mayContinue?: (letter: Letter) => boolean
+  readonly mayContinue?: (entry: StoredEntry) => boolean
   readonly send: (outgoing: readonly Outgoing[], stop: AbortSignal) => Promise<Delivery>
   /** Returns a message that pages nobody, to see whether a failure is over. Null if the repeats show that. */
   readonly probe?: (failure: { readonly atMs: number }) => readonly Outgoing[] | null
@@ -158,7 +158,7 @@ export class Outbox {
   /** Sends what is due, unless a retry is awaited. Call it each second, and when another server's state changes. */
   advance(): void {
     for (const entry of this.orphans)
-      if (this.ports.mayContinue?.(entry.letter) !== true && this.orphans.delete(entry))
+      if (this.ports.mayContinue?.(entry) !== true && this.orphans.delete(entry))
         entry.resolvedAtMs = this.ports.nowMs()
     if (!this.isSending) this.ports.shared()?.reconcile(this.entries)
     if (this.ports.policy().isDisabled) return this.dropBacklog()
