@@ -61,7 +61,6 @@ test(
     ])
     const NOTED = /n3 was killed.*disk ordered.*arrives at noon/s
     expect(readFileSync(await report.path(), 'utf8')).toMatch(NOTED)
-    expect([...alerted]).toEqual(['/practice'])
 
     await goToSection(page, 'Incidents', 'Silences')
     await press('New silence…')
@@ -80,6 +79,7 @@ test(
     await quorate.restart()
     expect(await command(quorate, 'incidents', 'handover', '--since', '1h')).toMatch(NOTED)
     expect(await command(quorate, 'incidents', 'handover', '--since', '3d', '--until', '2d')).not.toMatch(NOTED)
+    expect([...alerted]).toEqual(['/practice'])
     expect(quorate.complaints).toEqual([])
     hook.close()
   },

@@ -4,6 +4,7 @@ import { ok } from '../../../core/base'
 import type { Config } from '../../config'
 import type { ClusterUpdate } from '../clusters/live'
 import { canFire } from '../engines'
+import { sandboxTest } from '../managed/cluster-file'
 import type { Module, Modules } from '../module'
 import { isReadOnly, runsForCommand } from '../options'
 import { badgeOf, BadgePublisher } from './badge'
@@ -174,7 +175,7 @@ export class AlertingModule implements Module {
         wasAbandoned: (alertId) => this.evaluator.wasAbandoned(alertId),
         unseenMembers: (clusterId) => this.#modules.engines.sharedIds.unseenIn(clusterId),
       },
-      isSandbox: (clusterId) => this.#modules.managed.isSandbox(clusterId),
+      isSandbox: sandboxTest(this.#modules.platform.directory.file('sandboxes')),
       summaryOf: (clusterId) => this.evaluator.summaryOf(clusterId),
       incident: (id) => {
         const found = this.incidents.find(id)

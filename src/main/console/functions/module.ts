@@ -1,5 +1,6 @@
 /** Runs the user's code on events, on schedules and as steps of operations. */
 import type { Config } from '../../config'
+import { sandboxTest } from '../managed/cluster-file'
 import type { Module, Modules } from '../module'
 import { isReadOnly, runsForCommand } from '../options'
 import { FUNCTIONS_FILE } from '../platform/data-directory/format'
@@ -35,7 +36,7 @@ export class FunctionsModule implements Module {
       runsForCommand: runsForCommand(options.mode),
       clusters: () => registry.list(),
       cluster: registry.get,
-      isSandbox: (clusterId) => modules.managed.isSandbox(clusterId),
+      isSandbox: sandboxTest(directory.file('sandboxes')),
       detached: registry.former,
       onSetAside: (file) => notices.raise('functions-set-aside', 'warning', 'notice.file-set-aside', { file }),
     })

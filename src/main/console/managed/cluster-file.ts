@@ -1,4 +1,5 @@
 /** Stored state of a managed cluster: `sandboxes/<id>/cluster.json`, always replaced as a whole. */
+import { readFileSync } from 'node:fs'
 import { readFile, readdir, stat } from 'node:fs/promises'
 import path from 'node:path'
 import * as v from 'valibot'
@@ -226,6 +227,27 @@ export async function readClusterFiles(root: string): Promise<FoundClusters> {
     else files.push(read.value)
   }
   return { files: files.sort((a, b) => a.createdAtMs - b.createdAtMs), unreadable }
+}
+
+/**
+ * Returns a test for managed clusters that run wholly on this machine. It reads their files itself, because restored
+ * alerts are routed before the clusters are loaded.
+ */
+export function sandboxTest(root: string): (clusterId: string) => boolean {
+  const known = new Map<string, boolean>()
+  function read(clusterId: string): boolean {
+    try {
+      const file = parseClusterFile(JSON.parse(readFileSync(path.join(root, clusterId, FILE), 'utf8')))
+      return file?.nodes.every(({ host }) => host === undefined) === true
+    } catch {
+      // An attached cluster has no such file. In doubt, people are alerted.
+      return false
+    }
+  }
+  return (clusterId) => {
+    if (!known.has(clusterId)) known.set(clusterId, read(clusterId))
+    return known.get(clusterId) === true
+  }
 }
 
 async function readClusterFile(directory: string): Promise<Result<ClusterFile, 'unreadable'>> {

@@ -89,11 +89,6 @@ export class ManagedModule implements Module {
     this.theory = openTheory(options, directory.file('theory-scratch'), openConsole)
   }
 
-  /** Whether it is a managed cluster that runs wholly on this machine. */
-  isSandbox(clusterId: string): boolean {
-    return this.clusters.cluster(clusterId)?.file.nodes.every(({ host }) => host === undefined) === true
-  }
-
   handlers() {
     return {
       ...conflictHandlers(this.context),
