@@ -47,13 +47,20 @@ const UNITS = {
   seconds: [1, ' s'],
   rate: [1, '/s'],
   count: [1, ''],
-  bytes: [1024 * 1024, ' MiB'],
+  bytes: [1, ' B'],
   share: [0.01, ' %'],
 } as const
 
+const BYTE_UNITS = [
+  [1024 ** 3, ' GiB'],
+  [1024 ** 2, ' MiB'],
+  [1024, ' KiB'],
+] as const
+
 export function formatSignal(signal: SignalName, value: number): string {
   const { unit } = SIGNALS[signal]
-  const [size, symbol] = unit === 'ms' && value >= 1_000 ? [1_000, ' s'] : UNITS[unit]
+  const larger = unit === 'bytes' ? BYTE_UNITS.find(([bytes]) => value >= bytes) : undefined
+  const [size, symbol] = unit === 'ms' && value >= 1_000 ? [1_000, ' s'] : (larger ?? UNITS[unit])
   return `${Number((value / size).toPrecision(3))}${symbol}`
 }
 

@@ -1,6 +1,6 @@
 /** Handlers of contract/functions.ts. */
 import type { functionsContract, RunDetail } from '../../../contract/functions'
-import { affectedClusterIds, type Incident } from '../../../contract/incidents'
+import type { Incident, IncidentPartKind } from '../../../contract/incidents'
 import { fail, ok, present, UNIT_MS, type Result } from '../../../core/base'
 import type { Handlers } from '../../../wire/handlers'
 import { isEnabled } from '../platform/resources'
@@ -10,8 +10,23 @@ import { BACKLOG_FULL, LOOP, toEnvelope } from './dispatcher'
 import { testEvent, type ReplayPorts } from './replay'
 import { dayOf } from './store'
 
-/** The events of an incident may be dated a poll before it, or after it. */
-const INCIDENT_MARGIN_MS = 2_000
+/** An event may be dated a poll before its entry in a timeline, or as late as its confirmation. */
+const MARGIN_MS = { before: 5_000, after: 30_000 }
+const OUTAGE = ['leader.', 'quorum.', 'election.']
+/** By kind of timeline entry: the prefixes of the triggers that report the same thing. */
+const TRIGGERS_OF: Partial<Record<IncidentPartKind, readonly string[]>> = {
+  election: [...OUTAGE, 'epoch.', 'role.', 'route.', 'data.'],
+  member: ['member.down', 'member.up', ...OUTAGE],
+  link: ['link.', ...OUTAGE],
+  alert: ['alarm.'],
+}
+
+const eventsOf = (incident: Incident) =>
+  incident.parts.flatMap(({ kind, atMs, clusterId = incident.clusterId }) =>
+    (TRIGGERS_OF[kind] ?? []).map(
+      (prefix) => [clusterId, prefix, atMs - MARGIN_MS.before, atMs + MARGIN_MS.after] as const,
+    ),
+  )
 
 export interface HandlerPorts extends Omit<ReplayPorts, 'store' | 'occurrences'> {
   readonly add: ReturnType<typeof createController>['add']
@@ -163,12 +178,7 @@ export function functionHandlers(functions: Functions, ports: HandlerPorts): Han
       withStore(() => {
         const found = incidentId === undefined ? null : ports.incident(incidentId)
         if (found?.ok === false) return found
-        const incident = found && {
-          id: found.value.id,
-          clusterIds: affectedClusterIds(found.value),
-          fromMs: found.value.sinceMs - INCIDENT_MARGIN_MS,
-          toMs: (found.value.untilMs ?? ports.nowMs()) + INCIDENT_MARGIN_MS,
-        }
+        const incident = found && { id: found.value.id, alertIds: found.value.alertIds, events: eventsOf(found.value) }
         return orUnknown(
           name,
           functions.openIfUsed()?.store.runs({ ...filter, name: nameOf(name), ...(incident && { incident }) }) ?? [],

@@ -67,12 +67,11 @@ export interface RunFilter {
   readonly name?: string | undefined
   readonly clusterId?: string | undefined
   readonly only?: 'failed' | 'repeats' | undefined
-  /** The events of these clusters in this time, and those about this incident. */
+  /** The events about this incident, its alerts, and the entries of its timeline. */
   readonly incident?: {
     readonly id: string
-    readonly clusterIds: string[]
-    readonly fromMs: number
-    readonly toMs: number
+    readonly alertIds: readonly string[]
+    readonly events: readonly (readonly [clusterId: string, triggerPrefix: string, fromMs: number, toMs: number])[]
   }
   readonly limit: number
 }
@@ -237,11 +236,14 @@ export class Store {
       only === 'repeats' && 'attempt > 1',
       only === 'failed' && "state = 'failed' AND attempt = attempts",
       incident &&
-        `clusterId IN (SELECT value FROM json_each(@clusterIds)) AND atMs >= @fromMs AND NOT isTest
-          AND trigger NOT IN ('http', 'schedule') AND iif(trigger LIKE 'incident.%', subject = @id, atMs <= @toMs)`,
+        `NOT isTest AND CASE
+          WHEN trigger LIKE 'incident.%' THEN subject = @incident ->> 'id'
+          WHEN trigger LIKE 'alert.%' THEN event ->> '$.data.alert.id' IN (SELECT value FROM json_each(@incident, '$.alertIds'))
+          ELSE EXISTS (SELECT 1 FROM json_each(@incident, '$.events') WHERE clusterId = value ->> 0
+            AND instr(trigger, value ->> 1) = 1 AND atMs BETWEEN value ->> 2 AND value ->> 3) END`,
     ]
     const where = ['TRUE', ...conditions.filter((each) => typeof each === 'string')].join(' AND ')
-    const values = { name, clusterId, limit, ...incident, clusterIds: JSON.stringify(incident?.clusterIds ?? []) }
+    const values = { name, clusterId, limit, incident: JSON.stringify(incident ?? null) }
     const sql = `SELECT ${RUN_COLUMNS} FROM ${RUNS} WHERE ${where} ORDER BY r.rowid DESC LIMIT @limit`
     return this.#all<FunctionRun>(sql, values).map(toRun)
   }

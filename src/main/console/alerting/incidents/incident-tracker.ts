@@ -144,7 +144,8 @@ export class IncidentTracker {
         )
       if (snapshot.isHandingOver) this.leaderTerms.reset()
       else this.trackLeader(snapshot, isPlanned || snapshot.switchover === 'on-time')
-      for (const event of snapshot.events) this.attachEvent(event)
+      for (const event of snapshot.events)
+        if (!snapshot.isHandingOver || event.kind !== 'leader-elected') this.attachEvent(event)
     }
     for (const incident of this.open()) this.updateLifecycle(incident, snapshot, previousMs)
     this.failovers.step(snapshot, isPlanned || snapshot.isHandingOver === true)
@@ -451,7 +452,7 @@ export class IncidentTracker {
    * Marks the incidents that need attention. Of several, the newest is the one that used up the margin or lost the
    * quorum.
    */
-  private updateAttention({ derivation: { atMs, need, margin, state } }: IncidentSnapshot): void {
+  private updateAttention({ derivation: { atMs, need, margin, state }, isHandingOver }: IncidentSnapshot): void {
     const open = this.open().filter(({ record }) => !record.isDraft)
     for (const { record, symptoms } of open)
       record.needsYou ||= symptoms.some(
@@ -461,7 +462,8 @@ export class IncidentTracker {
       )
     const hasNoMargin = margin.canLose === 0
     const isClusterUnobserved = state === 'unknown' && this.open().some(({ symptoms }) => symptoms.some(isUnobserved))
-    if (need !== 'needs-you' || isClusterUnobserved || (margin.canLose ?? 0) > 0) this.attentionState = null
+    if (need !== 'needs-you' || isHandingOver || isClusterUnobserved || (margin.canLose ?? 0) > 0)
+      this.attentionState = null
     else if (this.attentionState?.isAtEdge !== hasNoMargin)
       this.attentionState = { isAtEdge: hasNoMargin, sinceMs: atMs }
     if (this.attentionState === null || atMs - this.attentionState.sinceMs < LIMITS.needMs) return

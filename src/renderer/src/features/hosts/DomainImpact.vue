@@ -135,10 +135,12 @@ th {
 td {
   border-top: 1px solid var(--line);
 }
-td:first-child,
+td:first-child {
+  white-space: nowrap;
+}
 article,
 .clusters {
-  overflow-wrap: anywhere;
+  overflow-wrap: break-word;
 }
 td > .checkbox {
   display: flex;

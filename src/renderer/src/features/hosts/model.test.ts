@@ -55,9 +55,10 @@ it('tells the worst that the loss of each domain does, and to which clusters', (
       { clusterId: 'west', level: 'host', name: 'db2', members: 1, outcome: null },
       { clusterId: 'west', level: 'zone', name: 'a', members: 2, outcome: 'stops-writes' },
       { clusterId: 'east', level: 'zone', name: 'A', members: 1, outcome: 'leader-change' },
+      { clusterId: 'cache', level: 'zone', name: 'a', members: 1, outcome: 'needs-promotion' },
     ]).map(({ name, members, outcome, clusterIds }) => [name, members, outcome, ...clusterIds]),
   ).toEqual([
-    ['a', 3, 'stops-writes', 'west'],
+    ['a', 4, 'stops-writes', 'west', 'cache'],
     ['db2', 1, null, 'west'],
     ['db10', 1, 'keeps-quorum', 'west'],
   ])

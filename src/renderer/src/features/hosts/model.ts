@@ -45,7 +45,10 @@ export function domainRowsOf(domains: readonly ClusterDomain[]): readonly Domain
     const { level, name } = present(own[0], 'a group has an entry')
     const worst = IMPACT_OUTCOMES.findLast((each) => own.some(({ outcome }) => outcome === each))
     const outcome = worst === undefined || own.some((each) => each.outcome === null) ? null : worst
-    const clusterIds = own.flatMap((each) => (each.outcome === outcome ? [each.clusterId] : []))
+    // Writes also stop where a promotion is needed.
+    const listed: readonly (ImpactOutcome | null)[] =
+      outcome === 'stops-writes' ? [outcome, 'needs-promotion'] : [outcome]
+    const clusterIds = own.flatMap((each) => (listed.includes(each.outcome) ? [each.clusterId] : []))
     return { level, name, outcome, clusterIds, members: own.reduce((sum, { members }) => sum + members, 0) }
   })
   return rows.sort(
