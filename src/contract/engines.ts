@@ -1,4 +1,5 @@
 /** Attached clusters: the supported engines, and how to connect to their members. */
+import type { AdviceTarget } from '../core/observe/advice-targets'
 import * as v from 'valibot'
 import { isKubernetesAddress, KUBERNETES_SCHEME } from '../core/base'
 import type { SignalName } from '../core/foresight'
@@ -22,6 +23,8 @@ export interface EngineRule extends EngineLimit {
   readonly pendingForMs: number
   /** The verb that follows its advice. It gets the alert's member as `member`, and its subject as `slot`. */
   readonly verb?: string
+  /** Where in the window its advice is followed. Default: the alert's member. */
+  readonly opens?: AdviceTarget
   /** It reports a right that the monitoring user lacks, so `quorate doctor` lists it. */
   readonly isMissingGrant?: true
   /** Who publishes the rule, or "Quorate" if the engine's project has none. */

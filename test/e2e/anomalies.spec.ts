@@ -17,6 +17,7 @@ test('an incident shows what changed first', async ({ quorate }) => {
   const text = new RegExp(`Link latency of ${member}: Rose to [\\d.]+ ms, while its siblings`)
   const card = page.getByRole('article').filter({ hasText: text }).first()
   await expect(card).toContainText('What changed first', { timeout: 60_000 })
+  await expect(card.getByRole('button').first()).toHaveText('Open the Lab')
   await page.screenshot({ path: screenshotPath('anomalies-incident') })
   expect((await accessibilityOf(page)).violations).toEqual([])
 

@@ -40,14 +40,14 @@ test.describe('the first start', () => {
   })
 })
 
-test('Learn ranks last in the palette, formulas are whole, and a renamed address redirects', async ({
+test('Learn ranks last in the palette, questions are whole, and a renamed address redirects', async ({
   quorate: { page },
 }) => {
   await goToLearn(page, 'Theory')
   await page.setViewportSize({ width: 1024, height: 700 })
-  const formulas = page.locator('.card code')
-  await expect(formulas.first()).toBeVisible()
-  expect(await formulas.evaluateAll((all) => all.filter((each) => each.scrollWidth > each.clientWidth).length)).toBe(0)
+  const questions = page.locator('.card .question')
+  await expect(questions.first()).toBeVisible()
+  expect(await questions.evaluateAll((all) => all.filter((each) => each.scrollWidth > each.clientWidth).length)).toBe(0)
 
   await page.keyboard.press('Control+Shift+P')
   await page.getByRole('combobox').fill('s')

@@ -51,7 +51,7 @@ test('a switchover is planned, allowed, applied and audited', async ({ quorate }
     await goTo(page, 'Operations')
     await expect(page.getByRole('row', { name: /Done.*kernel update/ })).toBeVisible()
     await goTo(page, 'Audit log')
-    for (const entry of [/operations\.setMode/, /operations\.apply.*kernel update/, /operations\.ended.*done/])
+    for (const entry of [/Change mode/, /Apply plan.*kernel update/, /Operation ended.*Done/])
       await expect(page.getByRole('row', { name: entry })).toBeVisible()
     await expect(page.getByRole('main')).not.toContainText(ADMIN_PASSWORD)
     await page.getByRole('button', { name: 'Verify' }).click()

@@ -7,7 +7,7 @@ const model = defineModel<string>({ required: true })
 withDefaults(
   defineProps<{
     label?: string
-    type?: 'text' | 'password' | 'search' | 'datetime-local'
+    type?: 'text' | 'password' | 'search'
     placeholder?: string
     mono?: boolean
     rows?: number

@@ -9,6 +9,7 @@ import { History } from 'lucide-vue-next'
 import { fullNameOf } from '../../../../contract/sites'
 import { needsDecision } from '../../../../contract/plans'
 import type { SystemNotice } from '../../../../contract/system'
+import { adviceTargetOf } from '../../../../core/observe/advice-targets'
 import {
   useAccess,
   useClusters,
@@ -21,6 +22,7 @@ import {
   useTime,
   useToasts,
 } from '../../composables'
+import AdviceLink from '../../components/operations/AdviceLink.vue'
 import UnfinishedRun from '../../components/operations/UnfinishedRun.vue'
 import { Button, Notice } from '../../ui'
 import { errorText, uncaughtError } from '../errors'
@@ -115,6 +117,7 @@ async function dismiss(id: string): Promise<void> {
     >
       {{ formatMessage(notice.sentence) }}
       <a v-if="linkOf(notice)" :href="linkOf(notice)" target="_blank" rel="noreferrer">{{ linkOf(notice) }}</a>
+      <template #actions><AdviceLink primary :target="adviceTargetOf(notice.sentence.key)" /></template>
     </Notice>
     <Notice
       v-if="uncaughtError"

@@ -107,7 +107,7 @@ export default {
       placeholder: '搜索集群、成员、地址、设置和指南',
       nothing: '没有与“{query}”匹配的内容。',
       goTo: '前往',
-      action: '操作',
+      action: '命令',
       results: '{n} 个结果',
     },
     keys: {

@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { present } from '../../../../core/base'
 import { useClusters } from '../../composables'
 import { toDateTimeInput } from '../../composables/format/date-input'
-import { Button, Checkbox, Field, Select, TextInput } from '../../ui'
+import { Button, Checkbox, Field, Select, DateTimeInput, TextInput } from '../../ui'
 import BrowseButton from './BrowseButton.vue'
 import { defaultOf, savedTextOf, wasOn, type FormField } from './form'
 import { FORM, LAYOUTS } from './layout'
@@ -125,12 +125,7 @@ const rows = computed(() => {
   <Field v-else :class="{ wide: LONG_KEYS.includes(key) || takesFile }" :label="label" :hint="note" :error="error">
     <div class="line">
       <Select v-if="choices" v-model="text" :options="[...unset, ...choices]" :disabled="field.isReadOnly" />
-      <TextInput
-        v-else-if="TIME_KEYS.includes(key)"
-        v-model="time"
-        type="datetime-local"
-        :disabled="field.isReadOnly"
-      />
+      <DateTimeInput v-else-if="TIME_KEYS.includes(key)" v-model="time" :disabled="field.isReadOnly" />
       <TextInput
         v-else
         v-model="text"

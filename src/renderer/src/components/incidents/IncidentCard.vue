@@ -13,15 +13,12 @@ import {
   useAlerts,
   useClusters,
   useConsole,
-  useEngines,
   useFormat,
   useMessageFormatter,
-  useOperations,
   useTime,
   useToasts,
 } from '../../composables/index'
-import { adviceByCluster } from '../../composables/operations/advice'
-import AdviceButtons from '../operations/AdviceButtons.vue'
+import AdviceActions from '../operations/AdviceActions.vue'
 import TriggeredRuns from '../functions/TriggeredRuns.vue'
 import IncidentMark from './IncidentMark.vue'
 import IncidentNotes from './IncidentNotes.vue'
@@ -75,24 +72,18 @@ const lastAcknowledgement = computed(
 const silenceEndsAtMs = computed(() =>
   Math.min(...incidentAlerts.value.map(({ silencedUntilMs }) => silencedUntilMs ?? Infinity)),
 )
-const damaged = computed(() =>
-  incidentAlerts.value.flatMap(({ code, clusterId, nodeId }) =>
-    code === 'member-damaged' && nodeId !== null ? [{ clusterId, nodeId }] : [],
-  ),
-)
-const operations = useOperations()
-const engines = useEngines()
-const advice = computed(() =>
-  adviceByCluster(
-    incidentAlerts.value,
-    engines.value.flatMap(({ rules }) => rules),
-  ),
-)
+const hasAdvice = computed(() => time.isLive && needsResponse.value)
 
 const expandedOverride = ref<boolean | null>(null)
 const isExpanded = computed(() => expandedOverride.value ?? (props.leading && !props.brief))
 const steps = computed(() =>
   props.incident.parts.filter(({ kind }) => kind !== 'link' && kind !== 'alert').slice(0, STEPS_MAX),
+)
+/** A failed member's silence is the failure itself. */
+const precursors = computed(() =>
+  (props.incident.changedFirst ?? []).filter(
+    ({ metric }) => metric !== 'silent-ms' || !props.incident.parts.some(({ kind }) => kind === 'member'),
+  ),
 )
 const hasPrimary = computed(() => props.incident.parts.some(({ sentence }) => isNewPrimary(sentence)))
 const counted = computed(() =>
@@ -210,11 +201,11 @@ async function acknowledge(): Promise<void> {
           ><dt>{{ t('incidents.cause') }}</dt>
           <dd>{{ formatMessage({ key: incident.likelyCause, parameters: {} }) }}</dd></template
         >
-        <template v-if="!brief && incident.changedFirst?.length"
+        <template v-if="!brief && precursors.length > 0"
           ><dt>{{ t('incidents.changedFirst') }}</dt>
           <dd>
             <ol class="changes">
-              <li v-for="({ atMs, sentence }, at) of incident.changedFirst" :key="at">
+              <li v-for="({ atMs, sentence }, at) of precursors" :key="at">
                 <time class="faint tabular">{{ format.clock(atMs) }}</time> {{ formatMessage(sentence) }}
               </li>
             </ol>
@@ -226,34 +217,27 @@ async function acknowledge(): Promise<void> {
         >
       </dl>
       <div class="tools">
-        <Button size="s" :variant="leading ? 'primary' : 'default'" @press="open(visibleAtMs(incident))"
+        <AdviceActions
+          v-if="hasAdvice"
+          :cluster-id="incident.clusterId"
+          :advice="incident.advice"
+          :alerts="incidentAlerts"
+          :primary="leading"
+        />
+        <Button size="s" :variant="leading && !hasAdvice ? 'primary' : 'default'" @press="open(visibleAtMs(incident))"
           ><template #icon><Clock3 :size="13" aria-hidden="true" /></template>{{ t('incidents.openMoment') }}</Button
         >
         <CopyButton :text="() => incidentText.report(incident)" :label="t('incidents.copy')" />
         <Button v-if="isRecorded && !brief" size="s" :busy="isSaving" @press="saveReport"
           ><template #icon><FileDown :size="13" aria-hidden="true" /></template>{{ t('incidents.save') }}</Button
         >
-        <template v-if="time.isLive && needsResponse && access.can('operate', incident.clusterId)">
+        <template v-if="hasAdvice && access.can('operate', incident.clusterId)">
           <Button v-if="displayStatus !== 'silenced' && displayStatus !== 'over'" size="s" @press="emit('silence')"
             ><template #icon><BellOff :size="13" aria-hidden="true" /></template>{{ t('incidents.silence') }}</Button
           >
           <Button v-if="!brief && unacknowledged.length > 0 && note === null" size="s" @press="editNote('')">{{
             t('incidents.acknowledge')
           }}</Button>
-          <AdviceButtons
-            v-for="[clusterId, own] of advice"
-            :key="clusterId"
-            :cluster-id="clusterId"
-            :advice="own"
-            :name-of="nameOf"
-          />
-          <Button
-            v-for="{ clusterId, nodeId } of damaged"
-            :key="nodeId"
-            size="s"
-            @press="operations.plan(clusterId, 'rebuild', { member: nodeId })"
-            >{{ damaged.length > 1 ? `${nameOf(nodeId)}: ` : '' }}{{ t('lab.members.rebuild') }}</Button
-          >
         </template>
       </div>
       <form

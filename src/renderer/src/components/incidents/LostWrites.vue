@@ -15,6 +15,7 @@ import {
 } from '../../composables'
 import { cardRoute, useIncidentText } from '../../composables/incidents/useIncidentText'
 import { Button, Panel } from '../../ui'
+import AdviceActions from '../operations/AdviceActions.vue'
 import IncidentMark from './IncidentMark.vue'
 
 const props = defineProps<{ clusterId?: string }>()
@@ -60,6 +61,7 @@ async function acknowledge(alertId: string): Promise<void> {
           </RouterLink>
           <p>{{ formatMessage({ ...alert.sentence, rest: [{ key: alert.advice, parameters: {} }] }) }}</p>
         </div>
+        <AdviceActions primary :cluster-id="alert.clusterId" :advice="alert.advice" :alerts="[alert]" />
         <Button v-if="access.can('operate', alert.clusterId)" size="s" @press="acknowledge(alert.id)">{{
           t('incidents.acknowledge')
         }}</Button>
@@ -79,7 +81,8 @@ ul {
 }
 li {
   display: grid;
-  grid-template-columns: auto 1fr auto;
+  grid-template-columns: auto 1fr;
+  grid-auto-flow: column;
   align-items: start;
   gap: var(--space-2);
   padding: var(--space-2) var(--space-3);

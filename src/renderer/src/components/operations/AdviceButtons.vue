@@ -1,13 +1,13 @@
 <script setup lang="ts">
-/** A button for each verb that the rules of these alerts advise. All alerts are of one cluster. */
+/** A button for each verb that the rules of these alerts of one cluster advise. Without any, it shows its slot. */
 import { computed } from 'vue'
 import { Wrench } from 'lucide-vue-next'
 import { useOperations, useTranslation } from '../../composables'
-import { advisedInput, type Advice } from '../../composables/operations/advice'
+import { advisedInput, memberNameOf, type Advice } from '../../composables/operations/advice'
 import { useVerbs } from '../../composables/operations/useVerbs'
 import { Button } from '../../ui'
 
-const props = defineProps<{ clusterId: string; advice: readonly Advice[]; nameOf: (memberId: string) => string }>()
+const props = defineProps<{ clusterId: string; advice: readonly Advice[]; primaryAdvice?: string }>()
 const translate = useTranslation()
 const operations = useOperations()
 const verbs = useVerbs(props.clusterId)
@@ -16,9 +16,11 @@ const buttons = computed(() => {
     const verb = verbs.value.find(({ id }) => id === verbId)
     if (!verb || (isShared && verb.whyNot)) return []
     const preset = advisedInput(verb.inputs, alert)
-    const subject = preset.slot ?? (preset.member && props.nameOf(preset.member))
+    const subject = preset.slot ?? (preset.member && (memberNameOf(alert) ?? preset.member))
     const text = `${[translate(verb.title), subject].filter(Boolean).join(' · ')}…`
-    return [[JSON.stringify([verbId, preset]), { verbId, preset, text }] as const]
+    const emphasis = verb.risk === 'can-lose-data' ? 'danger' : 'primary'
+    const variant = alert.advice === props.primaryAdvice ? emphasis : 'default'
+    return [[JSON.stringify([verbId, preset]), { verbId, preset, text, variant }] as const]
   })
   return new Map(all)
 })
@@ -26,10 +28,12 @@ const buttons = computed(() => {
 
 <template>
   <Button
-    v-for="[key, { verbId, preset, text }] of buttons"
+    v-for="[key, { verbId, preset, text, variant }] of buttons"
     :key="key"
     size="s"
+    :variant="variant"
     @press="operations.plan(clusterId, verbId, preset)"
     ><template #icon><Wrench :size="13" aria-hidden="true" /></template>{{ text }}</Button
   >
+  <slot v-if="buttons.size === 0" />
 </template>

@@ -98,6 +98,7 @@ function openSettings(): void {
           v-model="planning.draft"
           :inputs="verb.inputs"
           :view="view"
+          :plan="planning.plan"
           :disabled="planning.isApplying"
           @commit="planning.makePlan()"
         />

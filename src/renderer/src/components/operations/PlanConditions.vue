@@ -46,7 +46,7 @@ const TONES = { met: 'ok', 'not-met': 'lost', unknown: 'risk', waived: 'unknown'
             <Checkbox
               v-if="canWaive"
               :model-value="waived.includes(code)"
-              :label="t('operate.plan.waive', { code })"
+              :label="t('operate.plan.waive')"
               @update:model-value="emit('waive', code, $event)"
             />
             <p v-else class="faint">{{ t('operate.plan.cannotWaive') }}</p>

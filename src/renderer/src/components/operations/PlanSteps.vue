@@ -1,16 +1,28 @@
 <script setup lang="ts">
 /** The steps of a plan with their commands; with `statuses`, those of its run. */
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Plan, StepStatus } from '../../../../contract/plans'
 import { useTranslation } from '../../composables'
+import { withBudget } from '../../composables/operations/form'
 import { memberNameIn } from '../../composables/operations/runs'
 import { Badge } from '../../ui'
 import CommandText from './CommandText.vue'
 import StatusMark from './StatusMark.vue'
 
-defineProps<{ plan: Plan; statuses?: readonly StepStatus[] }>()
+const props = defineProps<{ plan: Plan; statuses?: readonly StepStatus[] }>()
 const { t } = useI18n()
 const translate = useTranslation()
+/** In a plan for all members, by step: the member whose steps begin there. */
+const headings = computed(() =>
+  props.plan.steps.map(({ memberId }, at, steps) =>
+    props.plan.input.all &&
+    memberId !== null &&
+    memberId !== steps.slice(0, at).findLast((step) => step.memberId !== null)?.memberId
+      ? memberNameIn(props.plan, memberId)
+      : null,
+  ),
+)
 </script>
 
 <template>
@@ -22,6 +34,7 @@ const translate = useTranslation()
         :key="step.id"
         :aria-current="statuses?.[at] === 'sent' ? 'step' : undefined"
       >
+        <h4 v-if="headings[at]">{{ headings[at] }}</h4>
         <p v-if="step.isPointOfNoReturn" class="no-return">{{ t('operate.plan.noReturn') }}</p>
         <StatusMark v-if="statuses" :status="statuses[at] ?? 'pending'" />
         <span v-else class="number tabular" aria-hidden="true">{{ at + 1 }}</span>
@@ -34,7 +47,7 @@ const translate = useTranslation()
           </p>
           <CommandText
             v-if="step.command !== ''"
-            :command="step.command"
+            :command="withBudget(step.command, plan)"
             :is-shell="step.host !== undefined"
             :host="step.host"
             :can-copy="statuses?.[at] === 'sent'"
@@ -63,6 +76,12 @@ li {
   overflow-wrap: anywhere;
 }
 li[aria-current] .title {
+  font-weight: var(--weight-strong);
+}
+h4 {
+  grid-column: 1 / -1;
+  margin: var(--space-2) 0 0;
+  border-bottom: 1px solid var(--line);
   font-weight: var(--weight-strong);
 }
 .number {

@@ -3,16 +3,17 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ClusterView } from '../../../../contract/clusters'
-import type { VerbDescription } from '../../../../contract/plans'
+import type { Plan, VerbDescription } from '../../../../contract/plans'
 import { siteOf } from '../../../../contract/sites'
 import type { TopologyNode } from '../../../../core/observe/types'
 import { roleTextOf } from '../../composables/drawing/drawing'
 import {
-  holdsData,
+  canTakeOver,
   isRequired,
   parsePause,
   SWITCHES,
   TEXTS,
+  usesBudget,
   type Draft,
   type TextName,
 } from '../../composables/operations/form'
@@ -24,6 +25,7 @@ const props = defineProps<{
   inputs: VerbDescription['inputs']
   /** Without it, members and groups are typed. */
   view: ClusterView | null
+  plan: Plan | null
   disabled: boolean
 }>()
 const emit = defineEmits<{ commit: [] }>()
@@ -42,8 +44,10 @@ const groups = computed(() => {
   return [...ids].sort().map((id) => ({ value: id, text: id }))
 })
 
+const successors = computed(() => members.value?.filter((node) => canTakeOver(node, groups.value?.length === 1)))
+
 function optionsOf(name: TextName) {
-  const nodes = name === 'member' ? members.value : name === 'to' ? members.value?.filter(holdsData) : undefined
+  const nodes = name === 'member' ? members.value : name === 'to' ? successors.value : undefined
   const choices = name === 'group' ? groups.value : nodes?.map(optionOf)
   if (!choices) return undefined
   const value = draft.value[name] ?? ''
@@ -56,11 +60,12 @@ function optionsOf(name: TextName) {
   ]
 }
 const hasOneGroup = computed(() => props.inputs.group === 'optional' && (groups.value?.length ?? Infinity) <= 1)
+const isNeedless = (name: TextName): boolean =>
+  name === 'group'
+    ? hasOneGroup.value
+    : name === 'maxPauseMs' && draft.value.maxPauseMs === undefined && props.plan !== null && !usesBudget(props.plan)
 const fields = computed(() =>
-  TEXTS.filter((name) => props.inputs[name] && !(name === 'group' && hasOneGroup.value)).map((name) => ({
-    name,
-    options: optionsOf(name),
-  })),
+  TEXTS.filter((name) => props.inputs[name] && !isNeedless(name)).map((name) => ({ name, options: optionsOf(name) })),
 )
 const switches = computed(() =>
   SWITCHES.filter((name) => props.inputs[name] && !(name === 'all' && props.inputs.member && members.value)),

@@ -2,7 +2,7 @@
 /** The write pause of a run: counting against its budget while it lasts, then its length. */
 import { computed, ref, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Run } from '../../../../contract/plans'
+import { pauseRollsBack, type Run } from '../../../../contract/plans'
 import { useFormat } from '../../composables'
 import { isPastPointOfNoReturn } from '../../composables/operations/runs'
 import { Progress } from '../../ui'
@@ -37,13 +37,13 @@ const text = computed(() => {
 <template>
   <div class="pause" :class="{ paused: run.pausedSinceMs !== null }">
     <b class="tabular">{{ text }}</b>
-    <small>{{
+    <small v-if="pauseRollsBack(run.plan)">{{
       isCounting && isPastPointOfNoReturn(run)
         ? t('operate.pause.forward')
         : t('operate.pause.budget', { span: format.exact(budgetMs) })
     }}</small>
     <Progress
-      v-if="run.pausedSinceMs === null || isCounting"
+      v-if="pauseRollsBack(run.plan) && (run.pausedSinceMs === null || isCounting)"
       class="meter"
       :label="t('operate.plan.pause')"
       :value="Math.min(pauseMs ?? 0, budgetMs)"

@@ -36,8 +36,7 @@ export default {
     url: 'Server URL',
     token: 'Token',
     tokenHint: 'From quorate token create on the server. Its role applies.',
-    tokenUnsealed:
-      'There is no secret store, so the token is not saved. quorate site add --token-file keeps a reference.',
+    tokenUnsealed: 'There is no secret store, so the token is not saved. Enter it again after a restart.',
     more: 'SSH and private authority',
     via: 'SSH host',
     viaHint: 'The URL is then reached from this host, and may use http.',

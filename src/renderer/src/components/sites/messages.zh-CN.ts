@@ -39,7 +39,7 @@ export default {
     url: '服务器 URL',
     token: '令牌',
     tokenHint: '在服务器上用 quorate token create 创建。权限由其角色决定。',
-    tokenUnsealed: '没有可用的密钥存储，令牌不会保存。用 quorate site add --token-file 可保存对文件的引用。',
+    tokenUnsealed: '没有可用的密钥存储，令牌不会保存。重启后需重新输入。',
     more: 'SSH 与私有 CA',
     via: 'SSH 主机',
     viaHint: '将从这台主机访问该 URL，此时可以使用 http。',

@@ -3,6 +3,7 @@ import { useI18n } from 'vue-i18n'
 import { messagesOfRules, type EngineRule } from '../../../../contract/engines'
 import { pluralCount, type LocalizedMessage } from '../../../../core/observe'
 import { useFormat } from '../format/format'
+import { windowText } from './window-text'
 
 /** Returns the catalogue path of a message key. Dots separate levels in a catalogue, so they are replaced with `·`. */
 export const messagePath = (key: string): string => `sentences.${key.replaceAll('.', '·')}`
@@ -54,7 +55,7 @@ export function useMessageFormatter(): (message: LocalizedMessage) => string {
   }
   const renderCached = (key: string, parameters: LocalizedMessage['parameters']): string => {
     const name = JSON.stringify([i18n.locale.value, key, parameters])
-    const text = cache.get(name) ?? render(key, parameters)
+    const text = cache.get(name) ?? windowText(render(key, parameters), i18n.locale.value)
     if (cache.size >= CACHE_ENTRIES_MAX) cache.clear()
     if (text !== key) cache.set(name, text)
     return text

@@ -1,8 +1,9 @@
-/** The verbs that alerts advise. */
+/** The verbs and places that alerts advise. */
 import type { EngineRule } from '../../../../contract/engines'
-import type { AlertState } from '../../../../contract/health'
+import { alertMembersOf, type AlertState } from '../../../../contract/health'
 import type { VerbDescription, VerbInput } from '../../../../contract/plans'
 import { sharedRule } from '../../../../core/observe'
+import { adviceTargetOf, type AdviceTarget } from '../../../../core/observe/advice-targets'
 
 export interface Advice {
   readonly verb: string
@@ -40,4 +41,28 @@ export function advisedInput(
   const subject = String(sentence.parameters['subject'] ?? '')
   const member = nodeId ?? (inputs.slot ? '' : subject)
   return { ...(inputs.member && member !== '' && { member }), ...(inputs.slot && subject !== '' && { slot: subject }) }
+}
+
+export const memberNameOf = (alert: AlertState): string | undefined =>
+  alertMembersOf(alert).find(({ id }) => id === alert.nodeId)?.name
+
+interface Advised {
+  readonly clusterId: string
+  readonly advice: string
+  readonly alerts: readonly Pick<AlertState, 'clusterId' | 'advice' | 'nodeId' | 'sentence'>[]
+}
+
+/** Returns where advice is followed. Unless that is declared, it is the member concerned, or else the topology. */
+export function advisedPlace(
+  { clusterId, advice, alerts }: Advised,
+  rules: readonly Pick<EngineRule, 'code' | 'opens'>[],
+): { readonly target: AdviceTarget; readonly memberId: string | null } {
+  const own = alerts.filter((each) => each.clusterId === clusterId)
+  const alert = own.find((each) => each.advice === advice) ?? own.find(({ nodeId }) => nodeId !== null)
+  const memberId = alert?.nodeId ?? null
+  const declared =
+    adviceTargetOf(alert?.sentence.key ?? '') ??
+    adviceTargetOf(advice) ??
+    rules.find(({ code }) => `advice.${code}` === advice)?.opens
+  return { target: declared ?? (memberId === null ? 'topology' : 'member'), memberId }
 }

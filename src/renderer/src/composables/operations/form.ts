@@ -1,5 +1,11 @@
 /** The form of a verb, which is generated from its inputs. */
-import type { InputName, VerbDescription, VerbInput } from '../../../../contract/plans'
+import {
+  pauseRollsBack,
+  type InputName,
+  type Plan,
+  type VerbDescription,
+  type VerbInput,
+} from '../../../../contract/plans'
 import { parseDuration } from '../../../../core/base'
 import type { TopologyNode } from '../../../../core/observe/types'
 
@@ -64,7 +70,25 @@ interface Member {
   readonly role: TopologyNode['role'] | undefined
 }
 
-export const holdsData = ({ role }: Member): boolean => role !== 'watcher' && role !== 'witness'
+const holdsData = ({ role }: Member): boolean => role !== 'watcher' && role !== 'witness'
+
+/** With several groups, the leader of one may take over another. */
+export const canTakeOver = (member: Member & Pick<TopologyNode, 'reachability'>, hasOneGroup: boolean): boolean =>
+  holdsData(member) &&
+  member.reachability === 'ok' &&
+  !(hasOneGroup && (member.role === 'leader' || member.role === 'primary'))
+
+/** True if the pause budget has an effect: the console rolls back, the engine gets it, or a condition asks for more. */
+export const usesBudget = (plan: Plan): boolean =>
+  pauseRollsBack(plan) ||
+  plan.steps.some(({ command }) => /<(pause budget|seconds)/.test(command)) ||
+  plan.conditions.some(({ reason }) => reason?.advice?.en.includes('--max-pause'))
+
+/** Fills in the pause budget, which a driver does not know when it plans. */
+export const withBudget = (command: string, { pause }: Pick<Plan, 'pause'>): string =>
+  command.replaceAll(/<pause budget(?: \+ (\d+))?>/g, (placeholder, marginMs?: string) =>
+    pause ? String(pause.budgetMs + Number(marginMs ?? 0)) : placeholder,
+  )
 
 /**
  * Returns the preset for a member's menu, or null if the verb does not concern it. A leader is not its own successor.

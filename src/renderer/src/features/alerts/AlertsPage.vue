@@ -13,6 +13,7 @@ import {
   useTime,
   useToasts,
 } from '../../composables'
+import AdviceActions from '../../components/operations/AdviceActions.vue'
 import { useClusterIncidents } from '../../composables/incidents/useClusterIncidents'
 import { useIncidentText } from '../../composables/incidents/useIncidentText'
 import { Badge, Button, DataTable, EmptyState, FailureNotice, LoadingState, Panel, TextInput } from '../../ui'
@@ -84,6 +85,13 @@ async function acknowledge(alertId: string): Promise<void> {
         <template #cell-state="{ row }">
           <div class="q-toolbar">
             {{ t(`incidents.alert.${stateOf(row)}`) }}
+            <AdviceActions
+              v-if="time.isLive && row.phase === 'firing'"
+              primary
+              :cluster-id="row.clusterId"
+              :advice="row.advice"
+              :alerts="[row]"
+            />
             <Badge v-if="row.acknowledged">{{ t('fleet.states.acknowledged') }}</Badge>
             <Button
               v-else-if="time.isLive && row.phase === 'firing' && access.can('operate', row.clusterId)"

@@ -8,7 +8,7 @@ import { useClusters, useConsole, useFailureFormatter, useRequest, useTime, useT
 import { toDateTimeInput } from '../../composables/format/date-input'
 import { escapeMarkdown } from '../../composables/incidents/report'
 import { useIncidentText } from '../../composables/incidents/useIncidentText'
-import { Button, CopyButton, Dialog, FailureNotice, Field, TextInput } from '../../ui'
+import { Button, CopyButton, Dialog, FailureNotice, Field, DateTimeInput } from '../../ui'
 
 const props = defineProps<{ clusterId: string | null }>()
 const emit = defineEmits<{ close: [] }>()
@@ -70,9 +70,9 @@ async function save(): Promise<void> {
     @update:open="emit('close')"
   >
     <div class="q-fields">
-      <Field :label="t('silences.from')"><TextInput v-model="from" type="datetime-local" /></Field>
+      <Field :label="t('silences.from')"><DateTimeInput v-model="from" /></Field>
       <Field :label="t('silences.until')" :error="isValid ? null : t('fleet.report.badPeriod')"
-        ><TextInput v-model="until" type="datetime-local"
+        ><DateTimeInput v-model="until"
       /></Field>
       <FailureNotice v-if="failure" :words="describe(failure)" />
       <p v-else-if="isValid" role="status">{{ busy ? t('page.loading') : summary }}</p>

@@ -28,7 +28,7 @@ import {
   useTime,
 } from '../../composables'
 import { toDateTimeInput } from '../../composables/format/date-input'
-import { Button, FailureNotice, Field, IconButton, Panel, Segmented, TextInput } from '../../ui'
+import { Button, FailureNotice, Field, IconButton, Panel, Segmented, DateTimeInput, TextInput } from '../../ui'
 import { silenceRangeError, fullHourAfter, HOUR_MS, morningAfter, shortTime, unsilencedAlerts } from './silence-draft'
 import SilenceScope from './SilenceScope.vue'
 
@@ -176,7 +176,7 @@ function onKey(event: KeyboardEvent): void {
         <legend>{{ t('silences.what') }}</legend>
         <SilenceScope v-model="scope" :cluster-id="clusterId" />
       </fieldset>
-      <Field v-if="planned" :label="t('silences.from')"><TextInput v-model="from" type="datetime-local" /></Field>
+      <Field v-if="planned" :label="t('silences.from')"><DateTimeInput v-model="from" /></Field>
       <fieldset>
         <legend>{{ t('silences.until') }}</legend>
         <div class="line">
@@ -184,7 +184,7 @@ function onKey(event: KeyboardEvent): void {
           <small v-if="rangeError === null && typeof end !== 'number'">{{
             t('silences.lasts', { span: format.span(untilMs - fromMs) })
           }}</small>
-          <TextInput v-if="end === 'chosen'" v-model="until" type="datetime-local" :label="t('silences.endsAt')" />
+          <DateTimeInput v-if="end === 'chosen'" v-model="until" :label="t('silences.endsAt')" />
           <p v-if="rangeError" class="flaw" role="alert">{{ t(`silences.flaws.${rangeError}`) }}</p>
         </div>
       </fieldset>

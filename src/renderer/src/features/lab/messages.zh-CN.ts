@@ -49,7 +49,7 @@ export default {
       port: '端口',
       folder: '目录',
       restarts: '重启次数',
-      actions: '操作',
+      actions: '动作',
     },
     life: {
       label: '集群',

@@ -59,16 +59,30 @@ const columns = computed<readonly Column<AuditEntry>[]>(() => [
   { id: 'details', text: t('operate.details') },
   { id: 'outcome', text: t('operations.outcome') },
 ])
-/** Returns the words for `KIND.VERB` of a resource, and null for any other action. */
-function wordsOf({ action }: AuditEntry): string | null {
+/** Returns the first of these messages that exists. A code without one, as of another version, is split into words. */
+function labelOf(code: string, ...paths: string[]): string {
+  const path = paths.find((each) => i18n.te(each))
+  return path === undefined ? code.replaceAll(/[.-]|(?<=[a-z])(?=[A-Z])/g, ' ').toLowerCase() : t(path)
+}
+function actionOf({ action }: AuditEntry): string {
   const [, kind, verb] = /^([\w-]+)\.(add|change|remove)$/.exec(action) ?? []
   return i18n.te(`resources.kinds.${kind}`)
     ? t(`resources.actions.${verb}`, { kind: t(`resources.kinds.${kind}`) })
-    : null
+    : labelOf(action, `auditLog.actions.${action}`)
 }
+const outcomeOf = ({ outcome }: AuditEntry): string =>
+  outcome === 'ok' ? t('auditLog.ok') : labelOf(outcome, `operate.states.${outcome}`, `failures.${outcome}.text`)
 const detailsOf = ({ details }: AuditEntry): string =>
   Object.entries(details)
-    .map(([name, value]) => `${name}: ${String(value)}`)
+    .map(([name, value]) => {
+      const label = labelOf(
+        name,
+        `auditLog.fields.${name}`,
+        `resources.labels.${name}`,
+        `operate.form.labels.${name.replace('input.', '')}`,
+      )
+      return `${label}: ${typeof value === 'boolean' ? t(`auditLog.${String(value)}`) : value}`
+    })
     .join(' · ')
 </script>
 
@@ -91,12 +105,9 @@ const detailsOf = ({ details }: AuditEntry): string =>
       <template #cell-at="{ row }"><time>{{ format.when(row.atMs) }}</time></template>
       <template #cell-caller="{ row }"><span class="caller">{{ row.caller }}</span></template>
       <template #cell-cluster="{ row }">{{ row.clusterName ?? '–' }}</template>
-      <template #cell-action="{ row }"
-        ><span v-if="wordsOf(row)" :title="row.action">{{ wordsOf(row) }}</span
-        ><code v-else>{{ row.action }}</code></template
-      >
+      <template #cell-action="{ row }">{{ actionOf(row) }}</template>
       <template #cell-details="{ row }"><span class="details">{{ detailsOf(row) }}</span></template>
-      <template #cell-outcome="{ row }"><code>{{ row.outcome }}</code></template>
+      <template #cell-outcome="{ row }">{{ outcomeOf(row) }}</template>
     </DataTable>
     <EmptyState v-else-if="entries" :title="t('operations.audit.none')" />
     <LoadingState v-else-if="!failure" />

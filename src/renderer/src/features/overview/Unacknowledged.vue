@@ -5,6 +5,7 @@ import { useI18n } from 'vue-i18n'
 import type { AlertState } from '../../../../contract/health'
 import { useAccess, useAlerts, useClusters, useConsole, useIncidents, useTime, useToasts } from '../../composables'
 import IncidentMark from '../../components/incidents/IncidentMark.vue'
+import AdviceActions from '../../components/operations/AdviceActions.vue'
 import { partitionIncidents, standaloneAlertIncidents } from '../../composables/incidents/model'
 import { cardRoute, useIncidentText } from '../../composables/incidents/useIncidentText'
 import { Button, Panel } from '../../ui'
@@ -53,6 +54,7 @@ async function acknowledge(own: readonly AlertState[]): Promise<void> {
         <b>{{ clusters.nameOf(incident.clusterId) }}</b>
         <RouterLink :to="cardRoute(incident)">{{ incidentText.head(incident) }}</RouterLink>
         <small>{{ t('state.since', { when: incidentText.short(incident.sinceMs) }) }}</small>
+        <AdviceActions primary :cluster-id="incident.clusterId" :advice="incident.advice" :alerts="own" />
         <Button v-if="access.can('operate', incident.clusterId)" size="s" @press="acknowledge(own)">{{
           t('incidents.acknowledge')
         }}</Button>

@@ -5,9 +5,9 @@ import { Cpu, Play } from 'lucide-vue-next'
 import type { Scenario } from '../../../../theory'
 import { needsProcesses } from '../../../../theory/processes/offer'
 import { IconButton, Spinner } from '../../ui'
-import Formula from './Formula.vue'
 import { isSearch } from './model'
 import OutcomeMark from './OutcomeMark.vue'
+import { QUESTIONS } from './questions'
 import { isUnexpected, useResults } from './useResults'
 import { useTheoryMessages, type TheoryMessageKey } from './messages'
 
@@ -59,7 +59,7 @@ const seconds = computed(() => {
     <RouterLink :to="`/theory/${scenario.id}`" :data-card="scenario.id" :tabindex="isCurrent ? 0 : -1">{{
       localize(scenario.title)
     }}</RouterLink>
-    <Formula :text="scenario.formula" />
+    <span class="question">{{ localize(QUESTIONS[scenario.id] ?? scenario.title) }}</span>
     <p>
       <span v-for="{ half, mark, text, title } of halves" :key="half" class="half" :class="mark" :title="title"
         ><OutcomeMark :outcome="mark" :size-px="13" />{{ text }}</span
@@ -131,7 +131,7 @@ a:focus::after {
   outline: 2px solid var(--focus);
   outline-offset: -2px;
 }
-code {
+.question {
   grid-column: 2;
   color: var(--text-2);
   font-size: var(--text-s);

@@ -144,10 +144,11 @@ useKeys(
       <Button v-if="store.queue.length > 0" @press="store.stop"
         ><template #icon><Square :size="14" aria-hidden="true" /></template>{{ localize('stop') }}</Button
       >
-      <Button v-else variant="primary" @press="store.run(remaining.length > 0 ? remaining : SCENARIOS)">
+      <Button v-else @press="store.run(remaining.length > 0 ? remaining : SCENARIOS)">
         <template #icon><Play :size="14" aria-hidden="true" /></template
         >{{ localize(remaining.length % SCENARIOS.length === 0 ? 'runAll' : 'runLeft') }}
       </Button>
+      <Button variant="primary" @press="emit('choose', 'five-sets')">{{ localize('firstLesson') }}</Button>
     </header>
     <div class="line">
       <StateMark

@@ -11,6 +11,7 @@ const MESSAGES = {
   standing: { en: '{n} of {all} stand.', zh: '{all} 条中已验证 {n} 条。' },
   amiss: { en: 'Not as the theory says: {numbers}.', zh: '结果与理论不符：{numbers}。' },
   left: { en: 'Not run yet: {n}.', zh: '尚未运行：{n} 条。' },
+  firstLesson: { en: 'Start here', zh: '从这里开始' },
   runAll: { en: 'Run all', zh: '全部运行' },
   runLeft: { en: 'Run all that are left', zh: '运行其余全部' },
   runOne: { en: 'Run “{title}”', zh: '运行“{title}”' },

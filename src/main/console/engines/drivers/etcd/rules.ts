@@ -288,6 +288,7 @@ export const RULES: readonly EngineRule[] = [
   {
     code: 'etcd.no-metrics',
     ...NOTICE,
+    opens: 'credentials',
     translations: {
       en: {
         title: 'No metrics',

@@ -141,6 +141,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'patroni.db-password',
+    opens: 'credentials',
     severity: 'warning',
     limit: null,
     pendingForMs: 0,

@@ -759,6 +759,7 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 30_000,
     source: QUORATE_SOURCE,
+    opens: 'cluster-settings',
     translations: {
       en: {
         title: 'Possible members were not contacted',

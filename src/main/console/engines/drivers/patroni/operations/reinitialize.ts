@@ -29,7 +29,7 @@ export const REINITIALIZE: Verb<PatroniControl, Topology> = {
   id: 'reinitialize',
   title: text('Reinitialize', '重新初始化'),
   description: text(
-    'Has Patroni delete the data of a standby, and copy it again.',
+    'Deletes the data of a standby through Patroni, and copies it again.',
     '由 Patroni 删除一个备库的数据并重新复制。',
   ),
   risk: 'can-lose-data',

@@ -242,7 +242,7 @@ function verified({ steps, ...procedure }: Restart, members: readonly Member[]):
 export const RESTART: Verb<PatroniControl, Facts> = {
   ...RESTART_VERB,
   description: text(
-    'Has Patroni restart PostgreSQL on one member or on all, in the order that pending settings need.',
+    'Restarts PostgreSQL through Patroni on one member or on all, in the order that pending settings need.',
     '由 Patroni 按待生效设置所需的顺序，重启一个或全部成员上的 PostgreSQL。',
   ),
   async inspect(context, snapshot, { member, all }) {

@@ -23,7 +23,7 @@ export const SWITCHOVER: Verb<PatroniControl, Facts> = {
   id: 'switchover',
   title: text('Switch over', '主备切换'),
   description: text(
-    'Has Patroni promote a standby that streams and has caught up.',
+    'Promotes a standby through Patroni. It must stream and have caught up.',
     '由 Patroni 提升一个正在流复制且已追上的备库。',
   ),
   risk: 'pauses-writes',

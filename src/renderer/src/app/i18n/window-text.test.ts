@@ -1,0 +1,77 @@
+import { expect, it } from 'vitest'
+import { consoleContract } from '../../../../contract/console'
+import { ADVICE_TARGETS } from '../../../../core/observe/advice-targets'
+import { windowText } from '../../composables/message/window-text'
+import { advisedPlace } from '../../composables/operations/advice'
+import audit from '../../features/operations/audit.en'
+import english from './en'
+import chinese from './zh-CN'
+
+const leaves = (node: unknown, path: string): [string, string][] =>
+  typeof node === 'string'
+    ? [[path, node]]
+    : Object.entries(node as object).flatMap(([key, each]) => leaves(each, `${path}/${key}`))
+/** What only a server's command line does, and a restore, which needs Quorate to be stopped. */
+const ALLOWED = /quorate (serve( --config)?|token create|config check|restore)|--config FILE|zone quorate/g
+const RAW = /quorate [a-z]|(?<![\w-])--[a-z]|`|\bE(CONN|NOENT|ACCES)/
+
+it.each([
+  ['en', english],
+  ['zh-CN', chinese],
+] as const)('no message in %s names a flag, a command or a raw code', (language, catalogue) => {
+  const shown = leaves({ ...catalogue, failures: {} }, '').map(([path, text]) =>
+    path.startsWith('/sentences/') ? windowText(text, language) : text,
+  )
+  expect(shown.filter((text) => RAW.test(text.replace(ALLOWED, '')))).toEqual([])
+})
+
+it('no rule or plan of a driver names a flag or a command of Quorate', () => {
+  const sources = import.meta.glob<string>(
+    ['../../../../main/console/engines/drivers/*/{rules,describe,switchover,operations/*}.ts', '!**/*.test.ts'],
+    { eager: true, query: '?raw', import: 'default' },
+  )
+  const own = /quorate [a-z]|--(to|waive|max-pause|all|group|pgdata|db-password-file)\b/
+  const texts = Object.values(sources)
+    .flatMap((source) => source.replaceAll(/\$\{[^}]*\}/g, 'x').split('\n'))
+    .filter((line) => !/^\s*(\/?\*|\/\/|const command)/.test(line))
+    .flatMap((line) => [...line.matchAll(/(['`])(.*?)\1/g)].map(([, , text = '']) => text))
+    .filter((text) => own.test(text))
+  expect(texts.length).toBeGreaterThan(50)
+  const shown = texts.map((text) => windowText(text, /\p{Script=Han}/u.test(text) ? 'zh-CN' : 'en'))
+  expect(shown.filter((text) => own.test(text))).toEqual([])
+})
+
+it.each([
+  ['Or go on: --waive bystanders-respond', 'Or go on: select “Proceed without this check”.'],
+  ['Correct it with: quorate cluster operator', 'Correct it under Settings > Permissions and logins.'],
+  ['pg1: read ECONNRESET', 'pg1: connection reset'],
+  ['Run redis-cli --cluster fix.', 'Run redis-cli --cluster fix.'],
+])('rewrites %s', (text, shown) => expect(windowText(text, 'en')).toBe(shown))
+
+it('every audited call has a name', () => {
+  const named = leaves(audit.auditLog.actions, '').map(([path]) => path.slice(1).replace('/', '.'))
+  const audited = Object.entries(consoleContract).flatMap(([name, call]) =>
+    'isAudited' in call && call.isAudited && call.access !== 'read' && !name.startsWith('resources.') ? [name] : [],
+  )
+  expect(audited.filter((name) => !named.includes(name))).toEqual([])
+})
+
+it('every place of advice has a label, and only messages that exist', () => {
+  const paths = leaves(english, '').map(([path]) => `${path}.`)
+  const wanted = Object.entries(ADVICE_TARGETS).flatMap(([target, keys]) => [
+    `/operate/advice/${target}.`,
+    ...keys.map((key: string) => `/sentences/${key}.`),
+  ])
+  expect(wanted.filter((each) => !paths.some((path) => path.startsWith(each)))).toEqual([])
+})
+
+it.each([
+  ['advice.check-credentials', 'issue', 'n1', 'credentials'],
+  ['advice.check-node', 'issue', 'n1', 'member'],
+  ['advice.check-node', 'issue', null, 'topology'],
+  ['advice.console-fault', 'notice.receiver-fails', null, 'receivers'],
+  ['advice.some.rule', 'issue', 'n1', 'hosts'],
+])('%s of %s on %s leads to %s', (advice, key, nodeId, target) => {
+  const alerts = [{ clusterId: 'c', advice, nodeId, sentence: { key, parameters: {} } }]
+  expect(advisedPlace({ clusterId: 'c', advice, alerts }, [{ code: 'some.rule', opens: 'hosts' }]).target).toBe(target)
+})

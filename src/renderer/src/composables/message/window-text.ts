@@ -1,0 +1,141 @@
+/**
+ * The console words its texts once, for the command line and receivers too. Here its commands and flags become the
+ * window's pages and fields. Rewriting on display also covers stored runs, and sites with another version. Those of
+ * other programs stay as they are.
+ */
+type Rewrite = readonly [pattern: RegExp, replacement: string]
+
+const SETTING = String.raw`quorate cluster (?:operator|service)(?: CLUSTER --replication-user \S+ --replication-password-file FILE| --replication-user| .+? --start COMMAND)?`
+const ASIDE: Rewrite = [
+  / ?[(（](?:(?:to try now: |立即尝试：)?quorate [^)）]+|--(?:copy-key|max-pause|accept-loss|confirm 名称))[)）]/g,
+  '',
+]
+
+/** Applied in order. */
+const ENGLISH: readonly Rewrite[] = [
+  ASIDE,
+  [/in (?:its|the) Operations tab, or with: quorate cluster .+/g, 'under Settings > Permissions and logins.'],
+  [/--host, --pgdata, --bin-dir and --run-as/g, 'the SSH host, both directories and the system user'],
+  [/--pgdata and --run-as/g, 'the data directory and the system user'],
+  [/see --host and --pgdata of/g, 'set its SSH host and data directory with'],
+  [new RegExp(String.raw`(?: with)?:? ${SETTING}(?=,)`, 'g'), ' under Settings > Permissions and logins'],
+  [new RegExp(String.raw`(?: with)?:? ${SETTING}\.?`, 'g'), ' under Settings > Permissions and logins.'],
+  [/(?:, or with|\. See):? quorate (?:route list|operations)\.?/g, '.'],
+  [/See: quorate route list/g, 'See the Services page.'],
+  [/with quorate service list/g, 'on the Services page'],
+  [/See quorate operations show \w+/g, 'See the Operations tab'],
+  [/(?: with)?: quorate operations.*/g, ', in the Operations tab.'],
+  [/run: quorate approve \w+/g, 'approve it in the Operations tab.'],
+  [/: quorate plan CLUSTER \w+(?: --all)?\.?/g, ', from the Operate menu.'],
+  [/with quorate plan CLUSTER remove MEMBER/g, 'from the Operate menu'],
+  [/run quorate plan CLUSTER promote MEMBER/g, 'promote it'],
+  [/, in the Lab or with the command quorate cluster member refill/g, ''],
+  [/quorate cluster recover/g, 'the plan of a recovery'],
+  [/: quorate cluster forget CLUSTER MEMBER/g, ', forget it in its member panel'],
+  [/in the cluster’s menu, or run quorate cluster add-address.+/g, 'in the cluster’s Settings.'],
+  [
+    / with quorate cluster add-address|, or specify the addresses of both on the command line/g,
+    ' in the cluster’s Settings',
+  ],
+  [/under the credentials of the cluster, or give it with --db-password-file/g, 'under Edit connection'],
+  [/quorate function runs --failed/g, 'the failed runs on the Functions page'],
+  [/: quorate function runs --run \S+/g, ' on the Functions page.'],
+  [/`quorate function call`/g, 'the command line'],
+  [/Run quorate doctor to check the installation/g, 'Check the installation under Settings > System'],
+  [/with quorate alerts receivers add, in the window,/g, 'under Incidents > Receivers,'],
+  [/quorate alerts receivers test NAME/g, 'open Incidents > Receivers.'],
+  [/Raise historySize/g, 'Raise the size limit'],
+  [/(?:plan(?: again)? with|add|use) --waive [\w-]+\.?/g, 'select “Proceed without this check”.'],
+  [/with --waive [\w-]+/g, 'with “Proceed without this check”'],
+  [/--waive [\w-]+\.?/g, 'select “Proceed without this check”.'],
+  [/plan it with --accept-loss/g, 'select “Accept the loss of acknowledged writes”'],
+  [/with --to, or leave (?:it|that) out/g, 'under “Hand over to”, or “Best candidate”'],
+  [/Leave out --to/g, 'Choose “Best candidate”'],
+  [/with --to\b/g, 'under “Hand over to”'],
+  [/with --group\b/g, 'under “Group”'],
+  [/ with --file\b|: --confirm NAME/g, ''],
+  [/its --file\b/g, 'its file'],
+  [/(member or|chooses:) --all\b/g, '$1 “All members, one at a time”'],
+  [/--max-pause/g, '“Longest write pause”'],
+]
+
+const CHINESE: readonly Rewrite[] = [
+  ASIDE,
+  [/“操作”页中([^，]+)，或运行：quorate cluster .+/g, '“设置 > 权限与账号”中$1。'],
+  [/ --host、--pgdata、--bin-dir 和 --run-as/g, ' SSH 主机、数据目录、程序目录和系统用户'],
+  [/ --pgdata 和 --run-as/g, '数据目录和系统用户'],
+  [/的 --host 和 --pgdata/g, '中的 SSH 主机和数据目录'],
+  [new RegExp(`用此命令(.{2})：${SETTING} ?`, 'g'), '在“设置 > 权限与账号”中$1。'],
+  [new RegExp(`用 ${SETTING} `, 'g'), '在“设置 > 权限与账号”中'],
+  [new RegExp(` ?${SETTING} ?`, 'g'), '“设置 > 权限与账号”'],
+  [/，或运行：quorate route list/g, '。'],
+  [/：quorate route list/g, '“服务”页。'],
+  [/用 quorate service list /g, '在“服务”页'],
+  [/或用 quorate operations /g, ''],
+  [/运行 quorate operations /g, '在“操作”页'],
+  [/ quorate operations show \w+/g, '“操作”页'],
+  [/：quorate operations.*/g, '（见“操作”页）。'],
+  [/运行：quorate approve \w+/g, '在“操作”页批准。'],
+  [/：quorate plan CLUSTER \w+(?: --all)?。?/g, '（见“运维”菜单）。'],
+  [/用 quorate plan CLUSTER remove MEMBER /g, '在“运维”菜单中'],
+  [/运行 quorate plan CLUSTER promote MEMBER/g, '提升它'],
+  [/：在实验室中操作，或使用命令 quorate cluster member refill/g, ''],
+  [/quorate cluster recover /g, '恢复计划'],
+  [/运行 quorate cluster forget CLUSTER MEMBER/g, '在成员面板中将其移出列表'],
+  [/菜单(中选择“添加成员地址”)，或运行 quorate .+/g, '设置$1。'],
+  [/用 quorate cluster add-address /g, '在集群设置中'],
+  [/集群的凭据中重新输入，或通过 --db-password-file 提供/g, '“编辑连接”中重新输入'],
+  [/ quorate function runs --failed/g, '“函数”页中失败的运行'],
+  [/：quorate function runs --run \S+/g, '（见“函数”页）。'],
+  [/ quorate function call /g, '命令行'],
+  [/运行 quorate doctor /g, '在“设置 > 系统”中'],
+  [/用 quorate alerts receivers add、在窗口中/g, '在“事故 > 接收器”中'],
+  [/(?:命令)?：quorate alerts receivers test NAME/g, '：见“事故 > 接收器”。'],
+  [/ historySize/g, '大小上限'],
+  [/(?:加上 |使?用 )?--waive [\w-]+ ?/g, '勾选“豁免此项检查”'],
+  [/省略 --to/g, '让 Quorate 选择成员'],
+  [/用 --to /g, '在“切换到”中'],
+  [/用 --group /g, '在“组”中'],
+  [/用 --file /g, ''],
+  [/其 --file /g, '其文件'],
+  [/(成员或|：) ?--all\b/g, '$1全部成员'],
+  [/ ?--max-pause ?/g, '“写入暂停上限”'],
+]
+
+const ERRNO_WORDS: Readonly<Record<string, readonly [en: string, zh: string]>> = {
+  ECONNRESET: ['connection reset', '连接被重置'],
+  ECONNREFUSED: ['connection refused', '连接被拒绝'],
+  ECONNABORTED: ['connection aborted', '连接已中止'],
+  EPIPE: ['connection closed', '连接已关闭'],
+  ETIMEDOUT: ['timed out', '超时'],
+  EHOSTUNREACH: ['host unreachable', '主机不可达'],
+  ENETUNREACH: ['network unreachable', '网络不可达'],
+  ENOTFOUND: ['unknown host', '未知主机'],
+  EAI_AGAIN: ['name lookup failed', '域名解析失败'],
+  EADDRINUSE: ['address already in use', '地址已被占用'],
+  EADDRNOTAVAIL: ['address not available', '地址不可用'],
+  EACCES: ['permission denied', '没有权限'],
+  EPERM: ['operation not permitted', '操作不被允许'],
+  ENOENT: ['no such file or directory', '文件或目录不存在'],
+  ENOSPC: ['no space left on device', '磁盘空间不足'],
+  EROFS: ['read-only file system', '文件系统只读'],
+  EMFILE: ['too many open files', '打开的文件过多'],
+  EIO: ['i/o error', 'I/O 错误'],
+}
+/** Node puts the system call before the code, and may put the code's meaning after it. */
+const ERRNOS = Object.entries(ERRNO_WORDS).map(([code, words]) => ({
+  pattern: new RegExp(
+    String.raw`\b(?:(?:read|write|connect|listen|bind|getaddrinfo) )?${code}\b(?:: ${words[0]})?`,
+    'g',
+  ),
+  words,
+}))
+
+export function windowText(text: string, language: string): string {
+  if (!/quorate |--|\bE[A-Z]{2}|historySize|command line/.test(text)) return text
+  const isChinese = language === 'zh-CN'
+  return [
+    ...(isChinese ? CHINESE : ENGLISH),
+    ...ERRNOS.map(({ pattern, words }): Rewrite => [pattern, words[isChinese ? 1 : 0]]),
+  ].reduce((rewritten, [pattern, replacement]) => rewritten.replace(pattern, replacement), text)
+}
