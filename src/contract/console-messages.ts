@@ -280,6 +280,8 @@ export const CONSOLE_MESSAGES = {
     'Operation {id} on {cluster} was interrupted, and writes may be paused. Continue or undo it.',
   'notice.config-invalid':
     'The configuration file {file} has a mistake at line {line}. The previous configuration stays in force.',
+  'notice.config-incomplete':
+    'Since the last run, the configuration file {file} has lost its {section}, as if it was cut off. Restore it, or write "{section}: []", and reload it. The heartbeat waits until then.',
   'notice.config-cut-off':
     'The configuration file {file} has no {section} any more, as if it was cut off. The previous configuration stays in force. If that is intended, write "{section}: []".',
   'notice.secret-unavailable':

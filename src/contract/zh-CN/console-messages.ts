@@ -242,6 +242,8 @@ export default {
     '已忽略 {file} 中的无效条目：{entries}。它们仍保留在文件中。请先停止控制台，再修正或删除它们。',
   'notice.operation-interrupted': '{cluster} 上的操作 {id} 已中断，写入可能仍处于暂停状态。请继续或撤销该操作。',
   'notice.config-invalid': '配置文件 {file} 的第 {line} 行有错误。之前的配置仍然有效。',
+  'notice.config-incomplete':
+    '与上次运行相比，配置文件 {file} 缺少了 {section}，可能已被截断。请恢复该文件或写明“{section}: []”，然后重新加载。在此之前心跳将暂停。',
   'notice.config-cut-off':
     '配置文件 {file} 中不再有 {section}，可能已被截断。之前的配置仍然有效。如确有此意，请写明“{section}: []”。',
   'notice.secret-unavailable':

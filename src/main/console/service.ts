@@ -149,15 +149,6 @@ export async function createConsole(
   if (!directory.ok) return directory
   try {
     const service = new ConsoleService(options, directory.value)
-    const section = options.config && service.reloader.lostSection(options.config)
-    if (section) {
-      await service.stop()
-      return fail(
-        'invalid-config',
-        `${options.config.file} has no ${section} any more. It may have been cut off.`,
-        `Restore the file. To do without ${section}, write "${section}: []".`,
-      )
-    }
     await service.start()
     return ok(service)
   } catch (error) {
@@ -230,7 +221,7 @@ export class ConsoleService {
 
   /** Hands each module its sections, at the start and at each reload. It never waits for the network. */
   applyConfig(config: Config): Promise<void> {
-    return this.reloader.apply(config)
+    return this.reloader.start(config)
   }
 
   /** Sets the address of the page, without a token, for the links in notifications. */

@@ -144,8 +144,8 @@ export class Evaluator {
   }
 
   /** Also true if no cluster is being polled. */
-  hasPolledSince(atMs: number): boolean {
-    return this.polledAtMs > atMs || [...this.summaries.keys()].every((id) => this.ports.cluster(id)?.paused !== false)
+  hasPolledSince(atMs: number, clusters: readonly ClusterInfo[]): boolean {
+    return this.polledAtMs > atMs || clusters.every(({ paused }) => paused)
   }
 
   isJudged(clusterId: string): boolean {

@@ -130,7 +130,7 @@ export class AlertingModule implements Module {
         notices,
         nowMs: options.nowMs,
         pollIntervalMs: () => settings.get().pollIntervalMs,
-        hasPolledSince: (atMs) => this.evaluator.hasPolledSince(atMs),
+        hasPolledSince: (atMs) => this.evaluator.hasPolledSince(atMs, registry.list()),
       }),
     ]
   }
@@ -181,7 +181,9 @@ export class AlertingModule implements Module {
         const found = this.incidents.find(id)
         return found.ok ? found.value : null
       },
-      hasPolledSince: (atMs) => this.evaluator.hasPolledSince(atMs),
+      hasPolledSince: (atMs) =>
+        this.evaluator.hasPolledSince(atMs, this.#modules.clusters.registry.list()) &&
+        !notices.faults().some(({ sentence }) => sentence.key === 'notice.config-incomplete'),
       deliveries: directory.document(DELIVERIES_FILE, lastDeliveriesSchema, []),
       onFailure: ({ id, name }, reason, severity = 'warning') =>
         reason === null

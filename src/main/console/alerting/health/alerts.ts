@@ -46,7 +46,7 @@ export interface AlertStep {
   readonly atMs: number
   readonly issues: readonly HealthIssue[]
   /** Whether there is enough data to conclude that this alert's issue is gone. Missing data is not a recovery. */
-  readonly canEvaluate: (alert: Pick<AlertState, 'nodeId' | 'peerId' | 'phase'>) => boolean
+  readonly canEvaluate: (alert: Pick<AlertState, 'code' | 'nodeId' | 'peerId' | 'phase'>) => boolean
   /** The cluster was stopped on purpose: open alerts resolve, and none is raised. */
   readonly paused: boolean
   /** Whether an issue results from a user action. Its alert stays pending meanwhile. */

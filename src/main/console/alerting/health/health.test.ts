@@ -115,6 +115,16 @@ const list = (health: Health, resolvedSinceMs: number | null = null): string[] =
 }
 
 describe('alerts of a console', () => {
+  test('a full member that dies has not recovered', () => {
+    const here = world()
+    const health = here.start()
+    watch(here, health, 2, [{ ...failed('n1'), key: 'quota:n1', code: 'quota' }])
+    watch(here, health, 30, [failed('n1')])
+    expect(list(health)).toContain('quota:n1 firing')
+    watch(here, health, 30, [])
+    expect(list(health)).toEqual([])
+  })
+
   test('members that are still starting on their hosts raise no alert for not being observed', () => {
     const here = world()
     const health = here.start()

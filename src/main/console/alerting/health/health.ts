@@ -200,7 +200,15 @@ export class Health {
         code === 'node-failed'
           ? starting.includes(nodeId ?? '')
           : starting.length > 0 && sharedRule(code)?.isExpectedAtStart === true,
-      canEvaluate: ({ nodeId, peerId, phase }) => {
+      canEvaluate: ({ code, nodeId, peerId, phase }) => {
+        // A member that is down reports no metric, which is not a return below the limit.
+        if (
+          phase === 'firing' &&
+          peerId === null &&
+          this.rule(clusterId, code)?.limit &&
+          issues.some((each) => each.code === 'node-failed' && each.nodeId === nodeId)
+        )
+          return false
         // An unobserved member has not recovered, so a firing alert stays. A pending alert has lost its evidence.
         if (
           phase === 'firing' &&

@@ -46,7 +46,7 @@ export class Reloader {
   readonly reload = (): Promise<Config | null> => this.#inTurn(() => this.#reload())
 
   /** A file that was cut off is often still valid. Returns the list that it has lost, also since the last run. */
-  lostSection({ written }: Config): string | undefined {
+  #lostSection({ written }: Config): string | undefined {
     const { clusters, platform } = this.#modules
     const outboxes = platform.resources.of(declaredOutboxes).all()
     const isDeclared = {
@@ -57,7 +57,21 @@ export class Reloader {
     return (['clusters', 'receivers'] as const).find((section) => isDeclared[section] && !(section in written))
   }
 
-  async apply(config: Config): Promise<void> {
+  /** At the start there is no previous configuration to keep, so what is left of a cut-off file runs. */
+  async start(config: Config): Promise<void> {
+    const section = this.#lostSection(config)
+    if (section !== undefined)
+      this.#modules.platform.notices.raise(
+        NOTICE,
+        'critical',
+        'notice.config-incomplete',
+        { file: config.file, section },
+        false,
+      )
+    await this.#apply(config)
+  }
+
+  async #apply(config: Config): Promise<void> {
     const { engines, lifecycle, alerting, platform } = this.#modules
     await engines.loaded()
     if (lifecycle.isStopping()) return
@@ -96,13 +110,13 @@ export class Reloader {
     const { loadConfig } = await import('../../../config')
     const loaded = await loadConfig(file, process.env, this.#isKnown)
     if (!loaded.ok) return this.#refuse(file, loaded.mistakes)
-    const section = this.lostSection(loaded.value)
+    const section = this.#lostSection(loaded.value)
     if (section !== undefined) {
       options.log.error(`${file} has no ${section}, so the running configuration stays in force.`)
       notices.raise(NOTICE, 'critical', 'notice.config-cut-off', { file, section }, false)
       return null
     }
-    await this.apply(loaded.value)
+    await this.#apply(loaded.value)
     notices.withdraw(NOTICE)
     return loaded.value
   }
@@ -142,7 +156,7 @@ export class Reloader {
       const next = resolveConfig(config.written, config.file, process.env, this.#isKnown).config
       if (next === undefined) return
       version = found
-      if (next.unavailable?.length !== config.unavailable?.length) await this.apply(next)
+      if (next.unavailable?.length !== config.unavailable?.length) await this.#apply(next)
     }
     const retryInTurn = (): void => void runInBackground(options.log, 'the configuration', () => this.#inTurn(retry))
     this.#retry = setInterval(retryInTurn, RETRY_MS).unref()
