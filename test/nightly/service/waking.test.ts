@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
+import { WAKING_LIMITS } from '../../../src/main/console/alerting/waking'
 import { startRedis } from '../../integration/engines/support/lone-redis'
 import { PATIENCE_MS, Servers } from '../../integration/engines/support/servers'
 import { eventsOf, momentOf, startConsole, untilState } from '../../integration/support/console'
@@ -10,9 +11,7 @@ it('a member that is silent for 20 s after waking raises nothing, but its next f
   const servers = new Servers('waking')
   onTestFinished(() => servers.close())
   const [endpoint, folder] = [await startRedis(servers, 'redis'), temporaryFolder()]
-  let sleptMs = 0
-  const nowMs = (): number => Date.now() + sleptMs
-  const { client, notified } = await startConsole(folder, { nowMs })
+  const { client, notified } = await startConsole(folder)
   const { stdout } = await run('cluster', 'attach', `redis://${endpoint}`, 'cache', '--data', folder, '--json')
   const clusterId = (JSON.parse(stdout) as { cluster: { id: string } }).cluster.id
   const polled = (reachability: string, sinceMs: number) =>
@@ -24,11 +23,12 @@ it('a member that is silent for 20 s after waking raises nothing, but its next f
   await untilState(client, clusterId, 'quorate')
 
   servers.pause('redis')
-  sleptMs = 3_600_000
-  const fromMs = nowMs()
+  // The console runs in this thread, so this is its sleep.
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, WAKING_LIMITS.sleptMsMin)
+  const fromMs = Date.now()
   await polled('timeout', fromMs + 20_000)
   servers.resume('redis')
-  await polled('ok', nowMs() + 5_000)
+  await polled('ok', Date.now() + 5_000)
   expect([...(await eventsOf(client, { clusterId, fromMs })), ...notified]).toEqual([])
 
   await servers.kill('redis')
