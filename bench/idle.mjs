@@ -80,6 +80,12 @@ async function inMain(address, expression) {
   return result.value
 }
 
+const namesIn = (address) =>
+  inMain(
+    address,
+    'Object.fromEntries(require("electron").app.getAppMetrics().map(({ pid, type, name }) => [pid, name ?? { Browser: "main", Tab: "page" }[type] ?? type]))',
+  )
+
 /** Waits, then returns the address of the main process's debugger. */
 async function settle(child, afterSeconds) {
   let said = ''
@@ -97,10 +103,7 @@ async function measure(child, afterSeconds, seconds) {
       throw new Error(`In the page this does not hold: ${condition}`)
   }
   await expectInPage('!document.hidden && /an lose 1/.test(document.body.innerText)')
-  const names = await inMain(
-    address,
-    'Object.fromEntries(require("electron").app.getAppMetrics().map(({ pid, type, name }) => [pid, name ?? { Browser: "main", Tab: "page" }[type] ?? type]))',
-  )
+  const names = await namesIn(address)
   const open = await costOf(child.pid, names, seconds)
   await inMain(address, `${WINDOW}.hide()`)
   await sleep(HIDING_MS)
@@ -145,29 +148,48 @@ async function withApp(switches, environment, work) {
   }
 }
 
-/** Closes the window, and measures the app and `serve` at the same time, each with its own sandbox. */
-async function measureTray(switches, afterSeconds, seconds) {
-  await requireNeeds(NEEDS.desktopSession, 'A tray')
-  const { module } = await runnerImport(inRoot('test', 'e2e', 'support', 'desktop-session.ts'))
-  const session = await module.startDesktopSession()
+const support = async (file) => (await runnerImport(inRoot('test', file))).module
+
+/** Closes the window, and measures the app and `serve` at the same time. Without `address`, each runs a sandbox. */
+async function besideServe(address, switches, afterSeconds, seconds) {
+  const session = await (await support('e2e/support/desktop-session.ts')).startDesktopSession()
   const panel = await session.startTray()
-  return withApp(switches, session.environment, async (child, data) => {
-    const server = session.start(process.execPath, inRoot('out', 'main', 'serve.js'), '--data', `${data}/serve`)
-    const address = await settle(child, afterSeconds / 2)
-    await inMain(
-      address,
-      `require("electron").dialog.showMessageBox = async () => ({ response: 0 }); ${WINDOW}.close()`,
-    )
-    await sleep((afterSeconds / 2) * 1000)
+  const flags = address ? ['--no-sandbox-cluster'] : []
+  const quorate = (...args) => session.start(process.execPath, inRoot('out', 'main', 'cli.js'), ...args)
+  return withApp([...switches, ...flags], session.environment, async (child, data) => {
+    const server = quorate('serve', ...flags, '--data', `${data}/serve`)
+    const main = await settle(child, afterSeconds / 3)
+    for (const folder of address ? [data, `${data}/serve`] : []) {
+      const [code] = await once(quorate('cluster', 'attach', address, 'orders', '--data', folder), 'exit')
+      if (code !== 0) throw new Error(`${address} was not attached.`)
+    }
+    await inMain(main, `require("electron").dialog.showMessageBox = async () => ({ response: 0 }); ${WINDOW}.close()`)
+    const names = await namesIn(main)
+    await sleep((afterSeconds * 2000) / 3)
+    const [app, serve] = await Promise.all([
+      costOf(child.pid, names, seconds),
+      costOf(server.pid, { [server.pid]: 'console' }, seconds),
+    ])
     const shown = await panel.toolTip()
-    if ((await inMain(address, `Boolean(${WINDOW})`)) || !shown.includes('Local cluster') || server.exitCode !== null)
+    if ((await inMain(main, `Boolean(${WINDOW})`)) || !/Local cluster|orders/.test(shown) || server.exitCode !== null)
       throw new Error(`The app is not in the tray, or serve has ended: ${shown}`)
-    const [app, serve] = await Promise.all([child, server].map(async ({ pid }) => (await costOf(pid, {}, seconds)).all))
     server.kill()
     await once(server, 'exit')
-    const extraCpuPercent = Number((app.cpuPercent - serve.cpuPercent).toFixed(2))
-    return { tray: { app, serve, extraCpuPercent, budget: TRAY_BUDGET } }
+    return { extraCpuPercent: Number((app.all.cpuPercent - serve.all.cpuPercent).toFixed(2)), app, serve }
   }).finally(session.close)
+}
+
+async function measureTray(...options) {
+  await requireNeeds(
+    [...NEEDS.desktopSession, ...NEEDS.tests.filter(({ name }) => name.startsWith('etcd'))],
+    'The tray',
+  )
+  const etcd = await (await support('integration/support/etcd-cluster.ts')).EtcdTestCluster.start({ isCalm: true })
+  const rows = [`etcd://${etcd.endpoints.join()}`, null].map((address) => besideServe(address, ...options))
+  await Promise.allSettled(rows)
+  await etcd.close()
+  const [attached, sandbox] = await Promise.all(rows)
+  return { tray: { attached, sandbox, budget: TRAY_BUDGET } }
 }
 
 function measureShards(options) {
