@@ -102,7 +102,7 @@ async function measure(child, afterSeconds, seconds) {
     if (!(await inMain(address, `${WINDOW}.webContents.executeJavaScript(${JSON.stringify(condition)})`)))
       throw new Error(`In the page this does not hold: ${condition}`)
   }
-  await expectInPage('!document.hidden && /an lose 1/.test(document.body.innerText)')
+  await expectInPage('!document.hidden && /Healthy/.test(document.body.innerText)')
   const names = await namesIn(address)
   const open = await costOf(child.pid, names, seconds)
   await inMain(address, `${WINDOW}.hide()`)

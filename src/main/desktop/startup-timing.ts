@@ -3,7 +3,7 @@ import type { WebContents } from 'electron'
 import { output } from '../terminal/output'
 
 /**
- * Runs in the page, on the page's clock. The app counts as usable once the overview has drawn a quorate cluster, whose
+ * Runs in the page, on the page's clock. The app counts as usable once the overview has drawn a healthy cluster, whose
  * row names the leader.
  */
 const TIMING_SCRIPT = `new Promise((resolve) => {
@@ -11,7 +11,7 @@ const TIMING_SCRIPT = `new Promise((resolve) => {
   const look = () => {
     const [paint] = performance.getEntriesByName('first-contentful-paint')
     if (document.querySelector('main')) shellAtMs ??= Date.now()
-    if (!paint || !document.querySelector('main .quorate')) return setTimeout(look, 10)
+    if (!paint || !document.querySelector('main .healthy')) return setTimeout(look, 10)
     requestAnimationFrame(() => resolve({ firstPaintAtMs: Math.round(performance.timeOrigin + paint.startTime), shellAtMs, usableAtMs: Date.now() }))
   }
   look()
