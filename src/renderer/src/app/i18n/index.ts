@@ -1,5 +1,6 @@
 /** Supported UI languages. English is bundled; the others are loaded on demand. */
 import { createI18n, type I18n } from 'vue-i18n'
+import { loadChineseConsoleText } from '../../composables'
 import type { UiMessages } from '../../ui'
 import english from './en'
 import { escapeMessageKeys } from './message-keys'
@@ -33,7 +34,7 @@ export function createAppI18n(): AppI18n {
 
 export async function setLanguage(i18n: AppI18n, language: Language): Promise<void> {
   if (language === 'zh-CN' && !i18n.global.availableLocales.includes('zh-CN')) {
-    const { default: chinese } = await import('./zh-CN')
+    const [{ default: chinese }] = await Promise.all([import('./zh-CN'), loadChineseConsoleText()])
     i18n.global.setLocaleMessage('zh-CN', prepareCatalogue(chinese as Catalogue))
   }
   i18n.global.locale.value = language

@@ -19,7 +19,7 @@ it.each([
   ['en', english],
   ['zh-CN', chinese],
 ] as const)('no message in %s names a flag, a command or a raw code', (language, catalogue) => {
-  const shown = leaves({ ...catalogue, failures: {} }, '').map(([path, text]) =>
+  const shown = leaves(catalogue, '').map(([path, text]) =>
     path.startsWith('/sentences/') ? windowText(text, language) : text,
   )
   expect(shown.filter((text) => RAW.test(text.replace(ALLOWED, '')))).toEqual([])

@@ -1,23 +1,23 @@
 <script setup lang="ts">
-/**
- * Shows why a member is unreachable and how to fix it. The console's English hint is shown in every language and can be
- * copied, since it may contain a command.
- */
+/** Shows why a member is unreachable and how to fix it. The hint can be copied, since it may contain a command. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Failure } from '../../../../core/base'
 import { CopyButton } from '../../ui'
 import { useFailureFormatter } from '../../composables/failure/useFailureFormatter'
+import { useConsoleText } from '../../composables'
 
 const props = defineProps<{ failure: Failure }>()
 const { t } = useI18n()
+const consoleText = useConsoleText()
 const formatFailure = useFailureFormatter()
 const formatted = computed(() => formatFailure(props.failure))
-const isTranslated = computed(() => formatted.value.text !== props.failure.message)
+const message = computed(() => consoleText(props.failure.message))
+const isGeneric = computed(() => formatted.value.text !== message.value)
 /** In a `no-rights` hint, the command that grants the privilege follows the first colon. */
 const hint = computed(() => {
-  const { code, hint: whole = '' } = props.failure
-  const [, advice = whole, command = null] = (code === 'no-rights' && /^(.*?:) (.+)$/s.exec(whole)) || []
+  const [code, whole] = [props.failure.code, consoleText(props.failure.hint)]
+  const [, advice = whole, command = null] = (code === 'no-rights' && /^(.*?(?::(?= )|：)) ?(.+)$/s.exec(whole)) || []
   return { advice, command }
 })
 </script>
@@ -25,9 +25,9 @@ const hint = computed(() => {
 <template>
   <div class="remedy">
     <p class="what">{{ formatted.text }}</p>
-    <p v-if="isTranslated">{{ formatted.hint }}</p>
-    <p :class="{ faint: isTranslated }" lang="en">
-      {{ isTranslated ? failure.message : '' }} {{ hint.advice }}
+    <p v-if="isGeneric">{{ formatted.hint }}</p>
+    <p :class="{ faint: isGeneric }" :lang="isGeneric ? 'en' : undefined">
+      {{ isGeneric ? message : '' }} {{ hint.advice }}
       <CopyButton
         v-if="hint.advice && hint.command === null"
         bare

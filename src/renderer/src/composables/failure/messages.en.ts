@@ -1,4 +1,4 @@
-/** Generic failure messages by code. Other languages show them first, since the console's own are in English only. */
+/** Generic failure messages by code. Other languages show them if the console's own has no translation. */
 export default {
   failures: {
     'invalid-input': { text: 'The input is invalid.', hint: 'Check the values and try again.' },
@@ -22,10 +22,7 @@ export default {
       hint: "They approve it in the cluster's Operations tab. Then repeat it.",
     },
     'site-not-connected': { text: 'The site of this cluster is not connected.', hint: 'See its state under Settings.' },
-    'not-approved': {
-      text: 'The host commands were not approved.',
-      hint: 'Allow them in the system dialog, or set them in a terminal with quorate cluster service.',
-    },
+    'not-approved': { text: 'The host commands were not approved.', hint: 'Allow them in the system dialog.' },
     'too-large': {
       text: 'The content is too large, or too many requests are in progress.',
       hint: 'Reduce its size, or try again shortly.',

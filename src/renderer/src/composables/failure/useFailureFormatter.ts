@@ -1,15 +1,20 @@
 import { useI18n } from 'vue-i18n'
 import type { Failure } from '../../../../core/base'
+import { translateConsoleText } from '../message/console-text'
+import { useConsoleText } from '../message/useConsoleText'
 import { failureDetailOf, type FailureMessage } from './messages'
 
 /**
- * Returns a function that formats a failure in the user's language. English uses the service's own message; other
- * languages use one message per code, plus the English text if it contains specifics.
+ * Returns a function that formats a failure in the user's language. A message without a translation, as from another
+ * version, gets the text of its code, plus the English text if it contains specifics.
  */
 export function useFailureFormatter(): (failure: Failure) => FailureMessage {
   const i18n = useI18n({ useScope: 'global' })
-  return (failure) => {
-    if (i18n.locale.value === 'en') return { text: failure.message, hint: failure.hint ?? '', detail: null }
+  const consoleText = useConsoleText()
+  return ({ code, message, hint }) => {
+    const failure = { code, message: consoleText(message), hint: consoleText(hint) }
+    if (i18n.locale.value === 'en' || translateConsoleText(message, i18n.locale.value) !== message)
+      return { text: failure.message, hint: failure.hint, detail: null }
     if (!i18n.te(`failures.${failure.code}.text`)) {
       return {
         text: i18n.t('failures.other.text'),

@@ -3,6 +3,8 @@
  * window's pages and fields. Rewriting on display also covers stored runs, and sites with another version. Those of
  * other programs stay as they are.
  */
+import { translateConsoleText } from './console-text'
+
 type Rewrite = readonly [pattern: RegExp, replacement: string]
 
 const SETTING = String.raw`quorate cluster (?:operator|service)(?: CLUSTER --replication-user \S+ --replication-password-file FILE| --replication-user| .+? --start COMMAND)?`
@@ -120,6 +122,20 @@ const ERRNO_WORDS: Readonly<Record<string, readonly [en: string, zh: string]>> =
   ENOSPC: ['no space left on device', '磁盘空间不足'],
   EROFS: ['read-only file system', '文件系统只读'],
   EMFILE: ['too many open files', '打开的文件过多'],
+  EHOSTDOWN: ['host is down', '主机已宕机'],
+  ENETDOWN: ['network is down', '网络已断开'],
+  EPROTO: ['protocol error', '协议错误'],
+  EISDIR: ['illegal operation on a directory', '这是一个目录'],
+  ENOTDIR: ['not a directory', '不是目录'],
+  EEXIST: ['file already exists', '文件已存在'],
+  EBUSY: ['resource busy or locked', '资源被占用'],
+  EDQUOT: ['disk quota exceeded', '超出磁盘配额'],
+  ENOMEM: ['not enough memory', '内存不足'],
+  CERT_HAS_EXPIRED: ['certificate has expired', '证书已过期'],
+  DEPTH_ZERO_SELF_SIGNED_CERT: ['self-signed certificate', '自签名证书'],
+  SELF_SIGNED_CERT_IN_CHAIN: ['unknown authority', '未知的 CA'],
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: ['unknown authority', '未知的 CA'],
+  ERR_TLS_CERT_ALTNAME_INVALID: ['issued for another name', '证书名称不符'],
   EIO: ['i/o error', 'I/O 错误'],
 }
 /** Node puts the system call before the code, and may put the code's meaning after it. */
@@ -131,11 +147,20 @@ const ERRNOS = Object.entries(ERRNO_WORDS).map(([code, words]) => ({
   words,
 }))
 
+export function withErrnoWords(text: string, language: string): string {
+  if (!/[A-Z]{3}/.test(text)) return text
+  return ERRNOS.reduce(
+    (worded, { pattern, words }) => worded.replace(pattern, words[language === 'zh-CN' ? 1 : 0]),
+    text,
+  )
+}
+
 export function windowText(text: string, language: string): string {
-  if (!/quorate |--|\bE[A-Z]{2}|historySize|command line/.test(text)) return text
   const isChinese = language === 'zh-CN'
-  return [
-    ...(isChinese ? CHINESE : ENGLISH),
-    ...ERRNOS.map(({ pattern, words }): Rewrite => [pattern, words[isChinese ? 1 : 0]]),
-  ].reduce((rewritten, [pattern, replacement]) => rewritten.replace(pattern, replacement), text)
+  const rewritten = /quorate |--|historySize|command line/.test(text)
+    ? (isChinese ? CHINESE : ENGLISH).reduce((each, [pattern, replacement]) => each.replace(pattern, replacement), text)
+    : text
+  // A Chinese text may quote an error or a reason of the console. A single word is a name.
+  const translateQuoted = (run: string): string => (run.includes(' ') ? translateConsoleText(run, language) : run)
+  return withErrnoWords(isChinese ? rewritten.replace(/[!-~][ -~’…]*[!-~]/g, translateQuoted) : rewritten, language)
 }

@@ -4,13 +4,14 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Check, X } from 'lucide-vue-next'
 import type { EngineDescription, ConnectionTestReport, ConnectionTestStep } from '../../../../contract/engines'
-import { useMessageFormatter } from '../../composables'
+import { useConsoleText, useMessageFormatter } from '../../composables'
 import FailureAdvice from '../../components/engines/FailureAdvice.vue'
 import { Button, Notice } from '../../ui'
 
 const props = defineProps<{ report: ConnectionTestReport; engines: readonly EngineDescription[] }>()
 const emit = defineEmits<{ instead: [found: NonNullable<ConnectionTestStep['instead']>] }>()
 const { t } = useI18n()
+const consoleText = useConsoleText()
 const formatMessage = useMessageFormatter()
 const endpoints = computed(() => {
   const byEndpoint = new Map<string, ConnectionTestStep[]>()
@@ -41,7 +42,7 @@ const summary = computed(() =>
           <span class="what">{{ t(`attach.steps.${step.step}`) }}</span>
           <FailureAdvice v-if="step.code" :failure="{ code: step.code, message: step.text, hint: step.hint ?? '' }" />
           <span v-else-if="step.sentence" class="text">{{ formatMessage(step.sentence) }}</span>
-          <span v-else class="text" lang="en">{{ step.text }} {{ step.hint }}</span>
+          <span v-else class="text">{{ consoleText(step.text) }} {{ consoleText(step.hint) }}</span>
           <Button v-if="step.instead" class="instead" size="s" @press="emit('instead', step.instead)">{{
             t('attach.report.instead', { name: engines.find(({ id }) => id === step.instead?.engine)?.name })
           }}</Button>

@@ -4,11 +4,12 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ConnectionTestReport } from '../../../../contract/engines'
 import { knownOr } from '../../../../core/observation'
-import { useFormat } from '../../composables'
+import { useConsoleText, useFormat } from '../../composables'
 
 const props = defineProps<{ report: ConnectionTestReport }>()
 const COLUMNS = ['member', 'address', 'role', 'version', 'time'] as const
 const { t } = useI18n()
+const consoleText = useConsoleText()
 const format = useFormat()
 const rows = computed(() =>
   props.report.membersFound.map((member) => {
@@ -43,7 +44,7 @@ const rows = computed(() =>
         >
         <td v-else colspan="3">
           <span class="silent">{{ t(`topology.reachability.${row.said?.reachability ?? 'timeout'}`) }}</span
-          ><small lang="en">{{ row.said?.reason }}</small>
+          ><small>{{ consoleText(row.said?.reason) }}</small>
         </td>
       </tr>
     </tbody>

@@ -5,8 +5,9 @@ import { RouterLink } from 'vue-router'
 import { CopyButton } from '../../ui'
 import { anchorOf, resolveLink } from './manual'
 
-function render(tokens: readonly Token[], page: string): VNodeChild[] {
-  const children = (parent: { readonly tokens: readonly Token[] }): VNodeChild[] => render(parent.tokens, page)
+function render(tokens: readonly Token[], page: string, language?: string): VNodeChild[] {
+  const children = (parent: { readonly tokens: readonly Token[] }): VNodeChild[] =>
+    render(parent.tokens, page, language)
   const row = (tag: 'th' | 'td', cells: readonly Tokens.TableCell[]): VNodeChild =>
     h(
       'tr',
@@ -25,7 +26,7 @@ function render(tokens: readonly Token[], page: string): VNodeChild[] {
       case 'blockquote':
         return h(token.type, children(token))
       case 'list':
-        return h(token.ordered ? 'ol' : 'ul', render(token.items, page))
+        return h(token.ordered ? 'ol' : 'ul', render(token.items, page, language))
       case 'list_item':
         return h('li', children(token))
       case 'table':
@@ -41,13 +42,13 @@ function render(tokens: readonly Token[], page: string): VNodeChild[] {
       case 'codespan':
         return h('code', token.text)
       case 'link': {
-        const link = resolveLink(page, token.href)
+        const link = resolveLink(page, token.href, language)
         if (link === null) return children(token)
         const to = { name: 'guide', params: { page: link.page }, hash: link.hash }
         return h(RouterLink, { to }, () => children(token))
       }
       case 'text':
-        return token.tokens === undefined ? token.text : render(token.tokens, page)
+        return token.tokens === undefined ? token.text : render(token.tokens, page, language)
       case 'escape':
         return token.text
       case 'br':
@@ -64,5 +65,8 @@ function render(tokens: readonly Token[], page: string): VNodeChild[] {
   })
 }
 
-export const MarkdownContent: FunctionalComponent<{ tokens: readonly Token[]; page: string }> = ({ tokens, page }) =>
-  render(tokens, page)
+export const MarkdownContent: FunctionalComponent<{ tokens: readonly Token[]; page: string; language?: string }> = ({
+  tokens,
+  page,
+  language,
+}) => render(tokens, page, language)

@@ -1,34 +1,41 @@
 <script setup lang="ts">
 /** The manual in the window: the guide's contents beside one page of the guide or the reference. */
 import type { Token } from 'marked'
-import { nextTick, onMounted, shallowRef, useTemplateRef, watch } from 'vue'
+import { nextTick, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink, useRoute } from 'vue-router'
 import { EmptyState, LoadingState } from '../../ui'
-import { CONTENTS_PAGE, loadContents, loadPage, type ContentsEntry } from './manual'
+import { CONTENTS_PAGE, headingIndexOf, languageOf, loadContents, loadPage, type ContentsEntry } from './manual'
 import { MarkdownContent } from './MarkdownContent'
 
 const props = defineProps<{ page?: string }>()
-const { t } = useI18n()
+const { t, locale } = useI18n()
 const route = useRoute()
 const article = useTemplateRef<HTMLElement>('article')
 const contents = shallowRef<readonly ContentsEntry[]>([])
 /** `tokens` is null if the page does not exist. */
-const shown = shallowRef<{ readonly page: string; readonly tokens: readonly Token[] | null } | null>(null)
+const shown = shallowRef<{
+  readonly page: string
+  readonly language: string
+  readonly tokens: readonly Token[] | null
+} | null>(null)
 
-onMounted(async () => (contents.value = await loadContents()))
 watch(
-  () => [props.page || CONTENTS_PAGE, route.hash] as const,
-  async ([page, hash], _previous, onCleanup) => {
+  () => [props.page || CONTENTS_PAGE, route.hash, locale.value] as const,
+  async ([page, hash, language], _previous, onCleanup) => {
     const superseded = new AbortController()
     onCleanup(() => superseded.abort())
-    const tokens = await loadPage(page)
+    const [entries, tokens, index] = await Promise.all([
+      loadContents(language),
+      loadPage(page, language),
+      headingIndexOf(page, hash),
+    ])
     if (superseded.signal.aborted) return
-    shown.value = { page, tokens }
+    contents.value = entries
+    shown.value = { page, language: languageOf(page, language), tokens }
     await nextTick()
     // The focus follows the link, so that the keyboard scrolls the page and continues from the heading.
-    const headings = [...(article.value?.querySelectorAll<HTMLElement>('[data-anchor]') ?? [])]
-    const heading = headings.find(({ dataset }) => dataset['anchor'] === hash) ?? headings[0]
+    const heading = article.value?.querySelectorAll<HTMLElement>('[data-anchor]')[index]
     heading?.focus({ preventScroll: true })
     heading?.scrollIntoView()
   },
@@ -40,17 +47,15 @@ watch(
   <div class="guide">
     <nav :aria-label="t('guide.title')">
       <RouterLink class="title" :to="{ name: 'guide', params: { page: '' } }">{{ t('guide.title') }}</RouterLink>
-      <RouterLink
-        v-for="entry in contents"
-        :key="entry.page"
-        lang="en"
-        :to="{ name: 'guide', params: { page: entry.page } }"
-        >{{ entry.title }}</RouterLink
-      >
+      <RouterLink v-for="entry in contents" :key="entry.page" :to="{ name: 'guide', params: { page: entry.page } }">{{
+        entry.title
+      }}</RouterLink>
     </nav>
     <LoadingState v-if="shown === null" :rows="6" />
     <EmptyState v-else-if="shown.tokens === null" :title="t('guide.missing')" />
-    <article v-else ref="article" lang="en"><MarkdownContent :tokens="shown.tokens" :page="shown.page" /></article>
+    <article v-else ref="article" :lang="shown.language">
+      <MarkdownContent :tokens="shown.tokens" :page="shown.page" :language="shown.language" />
+    </article>
   </div>
 </template>
 

@@ -6,12 +6,12 @@ import { useCommands } from '../../composables'
 import type { Section } from './manual'
 
 export function useGuideCommands(isPaletteOpen: Ref<boolean>): void {
-  const [{ t }, router] = [useI18n(), useRouter()]
+  const [{ t, locale }, router] = [useI18n(), useRouter()]
   const sections = shallowRef<readonly Section[]>([])
   watch(
     isPaletteOpen,
     async (isOpen) => {
-      if (isOpen) sections.value = await (await import('./manual')).loadSections()
+      if (isOpen) sections.value = await (await import('./manual')).loadSections(locale.value)
     },
     { immediate: true },
   )

@@ -2,20 +2,27 @@
 import { lexer, type Token, type Tokens } from 'marked'
 
 /** Loaders by path below docs/. Each page is a chunk of its own. */
-const SOURCES = import.meta.glob<string>(['./guide/*.md', './reference/**/*.md'], {
+const SOURCES = import.meta.glob<string>(['./guide/**/*.md', './reference/**/*.md'], {
   base: '../../../../../docs',
   query: '?raw',
   import: 'default',
 })
 
 /** A page is named by its path without `.md`: below docs/guide, or below docs for the reference. */
-const fileOf = (page: string): string => `./${page.startsWith('reference/') ? '' : 'guide/'}${page}.md`
+function fileOf(page: string, language: string): string {
+  if (languageOf(page, language) !== 'en') return `./guide/${language}/${page}.md`
+  return `./${page.startsWith('reference/') ? '' : 'guide/'}${page}.md`
+}
+
+/** Returns the language in which a page is shown: the reference exists only in English. */
+export const languageOf = (page: string, wanted: string): string =>
+  `./guide/${wanted}/${page}.md` in SOURCES ? wanted : 'en'
 
 export const CONTENTS_PAGE = 'README'
 
 /** Returns null if there is no such page. */
-export async function loadPage(page: string): Promise<readonly Token[] | null> {
-  const load = SOURCES[fileOf(page)]
+export async function loadPage(page: string, language = 'en'): Promise<readonly Token[] | null> {
+  const load = SOURCES[fileOf(page, language)]
   return load === undefined ? null : lexer(await load())
 }
 
@@ -26,10 +33,10 @@ export interface PageLink {
 }
 
 /** Returns null if the link leads out of the bundled pages, as into the source code. */
-export function resolveLink(fromPage: string, href: string): PageLink | null {
-  const { protocol, pathname, hash } = new URL(href, `manual://docs/${fileOf(fromPage)}`)
+export function resolveLink(fromPage: string, href: string, language = 'en'): PageLink | null {
+  const { protocol, pathname, hash } = new URL(href, `manual://docs/${fileOf(fromPage, language)}`)
   if (protocol !== 'manual:' || !(`.${pathname}` in SOURCES)) return null
-  return { page: pathname.replace(/^\/(guide\/)?|\.md$/g, ''), hash }
+  return { page: pathname.replace(/^\/(guide\/(zh-CN\/)?)?|\.md$/g, ''), hash: decodeURIComponent(hash) }
 }
 
 /** Returns the anchor that GitHub gives a heading. */
@@ -39,21 +46,33 @@ export const anchorOf = (heading: string): string =>
     .replace(/[^\p{L}\p{N}_ -]/gu, '')
     .replaceAll(' ', '-')
 
+/** Returns the position of the heading with this anchor in either language, or 0. Both have the same headings. */
+export async function headingIndexOf(page: string, hash: string): Promise<number> {
+  for (const language of hash === '' ? [] : ['en', 'zh-CN']) {
+    const headings = ((await loadPage(page, language)) ?? []).filter(
+      ({ type }) => type === 'heading',
+    ) as Tokens.Heading[]
+    const index = headings.findIndex(({ text }) => `#${anchorOf(text)}` === hash)
+    if (index >= 0) return index
+  }
+  return 0
+}
+
 export interface ContentsEntry {
   readonly page: string
   readonly title: string
 }
 
 /** Returns the pages that the guide's first page links to, in its order. */
-export async function loadContents(): Promise<readonly ContentsEntry[]> {
+export async function loadContents(language = 'en'): Promise<readonly ContentsEntry[]> {
   const linksIn = (tokens: readonly Token[]): Tokens.Link[] =>
     tokens.flatMap((token) => {
       if (token.type === 'link') return [token as Tokens.Link]
       const { items, tokens: children } = token as Partial<Tokens.List & Tokens.Text>
       return linksIn(items ?? children ?? [])
     })
-  return linksIn((await loadPage(CONTENTS_PAGE)) ?? []).flatMap(({ href, text }) => {
-    const link = resolveLink(CONTENTS_PAGE, href)
+  return linksIn((await loadPage(CONTENTS_PAGE, language)) ?? []).flatMap(({ href, text }) => {
+    const link = resolveLink(CONTENTS_PAGE, href, language)
     return link === null ? [] : [{ page: link.page, title: text }]
   })
 }
@@ -65,11 +84,11 @@ export interface Section extends PageLink {
 }
 
 /** Returns the guide's pages, split at their headings. */
-export async function loadSections(): Promise<readonly Section[]> {
+export async function loadSections(language = 'en'): Promise<readonly Section[]> {
   const sectionsOf = async ({ page, title }: ContentsEntry): Promise<Section[]> => {
     let section: Section = { page, hash: '', title, body: '' }
     const sections = [section]
-    for (const token of (await loadPage(page)) ?? []) {
+    for (const token of (await loadPage(page, language)) ?? []) {
       const { depth = 1, text } = token as Partial<Tokens.Heading>
       if (depth > 1 && text) {
         section = { page, hash: `#${anchorOf(text)}`, title: `${title} › ${text.replaceAll('`', '')}`, body: '' }
@@ -78,6 +97,6 @@ export async function loadSections(): Promise<readonly Section[]> {
     }
     return sections
   }
-  const pages = (await loadContents()).filter(({ page }) => !page.startsWith('reference/'))
+  const pages = (await loadContents(language)).filter(({ page }) => !page.startsWith('reference/'))
   return (await Promise.all(pages.map(sectionsOf))).flat()
 }

@@ -7,13 +7,14 @@ import { useI18n } from 'vue-i18n'
 import { CircleCheck, RotateCw, SquareX, TriangleAlert } from 'lucide-vue-next'
 import type { UsedHost } from '../../../../contract/hosts'
 import { ZONE_CHARACTERS_MAX } from '../../../../contract/system'
-import { useAccess, useConsole, useFailureFormatter, useSystem, useToasts } from '../../composables'
+import { useConsoleText, useAccess, useConsole, useFailureFormatter, useSystem, useToasts } from '../../composables'
 import { Button, CopyButton, TextInput } from '../../ui'
 import { failureOf, reportOf, type Hop, type HostState } from './model'
 
 const props = defineProps<{ host: UsedHost; hops: readonly Hop[]; state: HostState }>()
 const access = useAccess()
 const { t } = useI18n()
+const consoleText = useConsoleText()
 const client = useConsole()
 const describeFailure = useFailureFormatter()
 const toasts = useToasts()
@@ -64,12 +65,10 @@ async function retry(): Promise<void> {
         <tr v-for="{ step, at } of steps" :key="step">
           <th scope="row">{{ t(`hosts.steps.${step}`) }}</th>
           <td v-for="hop of hops" :key="hop.name" :class="hop.cells[at]?.state">
-            <!-- Step results, in the original text of the component that reported them. -->
             <ul>
               <li
                 v-for="(said, each) of hop.cells[at]?.said"
                 :key="each"
-                :lang="said.keyChange ? undefined : 'en'"
                 :class="{ warning: !said.ok && said.code === null && said.hint !== null }"
               >
                 <component
@@ -77,8 +76,8 @@ async function retry(): Promise<void> {
                   v-if="said.ok || said.code !== null || said.hint !== null"
                   :size="13"
                   aria-hidden="true"
-                />{{ said.keyChange ? t('hosts.page.keys.changed') : said.text }}
-                <template v-if="said.code === null">{{ said.hint }}</template>
+                />{{ said.keyChange ? t('hosts.page.keys.changed') : consoleText(said.text) }}
+                <template v-if="said.code === null">{{ consoleText(said.hint) }}</template>
               </li>
             </ul>
             <span v-if="hop.cells[at]?.state === 'untried'" class="faint">{{ t('hosts.page.untried') }}</span>

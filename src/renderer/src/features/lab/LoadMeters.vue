@@ -2,7 +2,7 @@
 /** Throughput, p99 latency and errors for the minute before the selected time, with a marker at each fault. */
 import { computed, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useFormat, useMessageFormatter, useTime } from '../../composables'
+import { useConsoleText, useFormat, useMessageFormatter, useTime } from '../../composables'
 import { pointAt, type ChartPoint } from '../../composables/charts/points'
 import TimeChart from '../../components/charts/TimeChart.vue'
 import { provideCrosshair } from '../../composables/charts/useCrosshair'
@@ -20,6 +20,7 @@ const props = defineProps<{
   disabled: boolean
 }>()
 const { t, locale } = useI18n()
+const consoleText = useConsoleText()
 const time = useTime()
 const format = useFormat()
 const formatMessage = useMessageFormatter()
@@ -107,7 +108,7 @@ const marks = computed(() =>
 
 <template>
   <section class="meters" :aria-label="t('cockpit.meters')">
-    <Notice v-if="time.isLive && state?.reason" severity="warning"><span lang="en">{{ state.reason }}</span></Notice>
+    <Notice v-if="time.isLive && state?.reason" severity="warning">{{ consoleText(state.reason) }}</Notice>
     <p v-if="isIdle" class="idle">
       {{ t('cockpit.needsLoad')
       }}<Button size="s" :disabled="disabled" :busy="load.busy.value" @press="load.start()">{{

@@ -8,6 +8,7 @@ import type { MemberAction } from '../../composables/managed/membership'
 import { Badge, Button, CopyButton, DropdownMenu } from '../../ui'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
+import { useConsoleText } from '../../composables'
 
 const props = defineProps<{
   nodes: readonly ManagedNode[]
@@ -22,6 +23,7 @@ const emit = defineEmits<{
   member: [nodeId: string, action: MemberAction]
 }>()
 const { t } = useI18n()
+const consoleText = useConsoleText()
 /** Columns that yield to the actions when there is no room for both. */
 const OPTIONAL_COLUMNS = new Set(['pid', 'port', 'folder', 'restarts'])
 const drawnOf = (id: string): DrawingNode | undefined => props.drawn.find((one) => one.id === id)
@@ -58,7 +60,7 @@ const drawnOf = (id: string): DrawingNode | undefined => props.drawn.find((one) 
           </th>
           <td :class="node.state" :title="node.reason">
             {{ t(`lab.states.${node.state}`)
-            }}<small v-if="node.reason" class="reason" lang="en">{{ node.reason }}</small>
+            }}<small v-if="node.reason" class="reason">{{ consoleText(node.reason) }}</small>
           </td>
           <td class="mono minor">{{ node.pid ?? '–' }}</td>
           <td class="mono minor" :title="`${node.address}:${node.port}`">

@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { BellRing, HeartPulse, Mail, MessageSquare, SquareTerminal, Webhook } from 'lucide-vue-next'
 import type { Receiver, ReceiverKind } from '../../../../contract/receivers'
 import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
-import { useClusters, useConsole, useFormat, useStream, useToasts } from '../../composables'
+import { useConsoleText, useClusters, useConsole, useFormat, useStream, useToasts } from '../../composables'
 import { Badge, Button, LoadingState, Panel } from '../../ui'
 import AddButton from '../../components/editing/AddButton.vue'
 import DisabledBadge from '../../components/editing/DisabledBadge.vue'
@@ -14,6 +14,7 @@ import { kindKey } from './receiver-draft'
 import ReceiverForm from './ReceiverForm.vue'
 
 const { t } = useI18n()
+const consoleText = useConsoleText()
 const [client, clusters, format, toasts] = [useConsole(), useClusters(), useFormat(), useToasts()]
 const all = shallowRef<readonly Receiver[] | null>(null)
 useStream('receivers.watch', {}, (receivers) => (all.value = receivers))
@@ -99,7 +100,9 @@ async function test(receiverId: string): Promise<void> {
               <template v-if="receiver.failure"
                 ><Badge tone="lost">{{
                   t('receivers.failedAt', { when: format.when(receiver.failure.atMs) })
-                }}</Badge> <span lang="en">{{ receiver.failure.reason }} {{ receiver.failure.hint }}</span></template
+                }}</Badge> <span
+                  >{{ consoleText(receiver.failure.reason) }} {{ consoleText(receiver.failure.hint) }}</span
+                ></template
               >
               <Badge v-else-if="receiver.deliveredAtMs !== null" tone="ok">{{
                 t('receivers.deliveredAt', { when: format.when(receiver.deliveredAtMs) })

@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { isUnknown, type GroupObservation, type NodeObservation } from '../../../../core/observation'
 import type { TopologyLink, TopologyNode } from '../../../../core/observe/types'
 import type { NodeProcessState } from '../../../../contract/managed'
-import { useFormat } from '../../composables'
+import { useConsoleText, useFormat } from '../../composables'
 import { kindText, ratesOf, roleTextOf, rttText } from '../../composables/drawing/drawing'
 import { actionsFor, isDestructive, type NodeAction } from '../../composables/managed/actions'
 import { AgeText, Badge, Button, ReportedValue, CopyButton, StaleBadge } from '../../ui'
@@ -34,6 +34,7 @@ const props = defineProps<{
 }>()
 const emit = defineEmits<{ act: [action: NodeAction]; selectLink: [from: string, to: string] }>()
 const i18n = useI18n()
+const consoleText = useConsoleText()
 const { t, locale } = i18n
 const format = useFormat()
 
@@ -148,7 +149,7 @@ const extras = computed(() => [
     </header>
     <p v-if="observation && observation.reachability !== 'ok'" class="reason">
       {{ t(`topology.reachability.${observation.reachability}`)
-      }}<span v-if="observation.reason" class="said" lang="en">{{ observation.reason }}</span>
+      }}<span v-if="observation.reason" class="said">{{ consoleText(observation.reason) }}</span>
     </p>
     <p v-if="!observation" class="reason">{{ t('topology.neverHeard') }}</p>
     <OperateMenu v-if="viewMs === null" :cluster-id="clusterId" :member="node" />
@@ -238,7 +239,7 @@ const extras = computed(() => [
         </template>
       </dl>
       <p v-for="alarm of report.alarms" :key="`${alarm.code} ${alarm.about ?? ''}`" class="reason">
-        <b>{{ alarm.code }}</b> {{ alarm.text }}
+        <b>{{ alarm.code }}</b> {{ consoleText(alarm.text) }}
       </p>
     </section>
   </div>

@@ -7,7 +7,7 @@ import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { CircleCheck, CircleDashed, CircleX, MessageCircleQuestion, Plus, X } from 'lucide-vue-next'
 import { PORT_MAX, PORT_MIN } from '../../../../contract/fields'
-import { useConsole, useHosts, useRequest } from '../../composables'
+import { useConsoleText, useConsole, useHosts, useRequest } from '../../composables'
 import { Button, Field, IconButton, Spinner, TextInput } from '../../ui'
 import { colocatedVoterCount, membersAt, withHosts, type ChosenHost } from './hosts'
 
@@ -33,6 +33,7 @@ const ICONS = {
   failed: CircleX,
 } as const
 const { t } = useI18n()
+const consoleText = useConsoleText()
 const client = useConsole()
 const hosts = useHosts()
 const typed = ref('')
@@ -149,7 +150,7 @@ defineExpose({ take })
         class="path"
         :label="t('hosts.form.path')"
         :hint="t('hosts.form.configHint')"
-        :error="known.failure.value?.message ?? null"
+        :error="consoleText(known.failure.value?.message) || null"
         ><TextInput v-model="config" mono placeholder="~/.ssh/config" :maxlength="1024"
       /></Field>
     </details>

@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { ScanSearch } from 'lucide-vue-next'
 import { checkCommandOf, verdictOf } from '../../../../../contract/consistency-test'
 import { LEVELS } from '../../../../../core/machine'
-import { useFormat, useTime } from '../../../composables'
+import { useConsoleText, useFormat, useTime } from '../../../composables'
 import { CopyButton, EmptyState, Notice, Panel, Progress } from '../../../ui'
 import TestTimeline from './TestTimeline.vue'
 import TestVerdict from './TestVerdict.vue'
@@ -15,6 +15,7 @@ import type { ConsistencyTestControls } from './useConsistencyTest'
 const props = defineProps<{ probe: ConsistencyTestControls }>()
 defineEmits<{ moment: [] }>()
 const { t } = useI18n()
+const consoleText = useConsoleText()
 const [format, time] = [useFormat(), useTime()]
 /** The latest run, unless it started after the selected time. */
 const run = computed(() =>
@@ -70,7 +71,7 @@ const command = computed(() =>
 <template>
   <span class="visually-hidden" role="status">{{ status }}</span>
   <Notice v-if="run?.trouble" severity="warning" :title="t('probe.trouble')"
-    ><span lang="en">{{ run.trouble }}</span></Notice
+    ><span>{{ consoleText(run.trouble) }}</span></Notice
   >
   <Notice v-if="done && done.keysLeft !== 0" severity="warning">{{
     t('probe.keysLeft', { prefix: done.prefix })

@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { Download, History, StepForward } from 'lucide-vue-next'
 import { verdictOf, type ConsistencyTestRun } from '../../../../../contract/consistency-test'
 import { saveFile } from '../../../bridge/desktop'
-import { useFormat, useTime, useToasts } from '../../../composables'
+import { useConsoleText, useFormat, useTime, useToasts } from '../../../composables'
 import { Button, Panel } from '../../../ui'
 import HistoryDrawing from '../../../components/history/HistoryDrawing.vue'
 import VerdictMark from './VerdictMark.vue'
@@ -13,6 +13,7 @@ import VerdictMark from './VerdictMark.vue'
 const props = defineProps<{ run: ConsistencyTestRun }>()
 const emit = defineEmits<{ moment: [] }>()
 const { t } = useI18n()
+const consoleText = useConsoleText()
 const [format, time, toasts] = [useFormat(), useTime(), useToasts()]
 const step = ref<number | null>(null)
 const verdict = computed(() => verdictOf(props.run))
@@ -90,7 +91,7 @@ async function save(): Promise<void> {
         <VerdictMark :verdict="verdict" />
         <p>
           <strong>{{ summary[0] }}</strong> {{ summary[1]
-          }}<small v-if="run.finding?.sentence" lang="en">{{ run.finding.sentence }}</small>
+          }}<small v-if="run.finding?.sentence" lang="en">{{ consoleText(run.finding.sentence) }}</small>
         </p>
       </div>
     </div>
