@@ -53,7 +53,7 @@ const labels = computed(() => ({ goTo: t('events.goTo'), severity: t(`alerts.sev
       }}</span></span
     >
     <span class="who">{{ name ?? '' }}</span>
-    <span class="what">{{ what }}</span>
+    <span class="what" :title="what">{{ what }}</span>
     <span class="kind">{{ kindText }}</span>
   </button>
 </template>
@@ -122,12 +122,16 @@ const labels = computed(() => ({ goTo: t('events.goTo'), severity: t(`alerts.sev
 .critical .what {
   color: var(--state-lost);
 }
+@media (max-width: 1200px) {
+  .kind {
+    display: none;
+  }
+}
 @media (max-width: 760px) {
   .event {
     grid-template-columns: 58px 72px 16px minmax(0, 1fr);
   }
   .who,
-  .kind,
   .at small {
     display: none;
   }

@@ -20,7 +20,7 @@ const incidentText = useIncidentText()
       <IncidentMark
         :standing="incidentStatusAt(incident, viewMs === null ? null : Math.max(viewMs, incident.sinceMs))"
       />
-      <span class="said">{{ incidentText.line(incident) }}</span>
+      <span class="said" :title="incidentText.line(incident)">{{ incidentText.line(incident) }}</span>
     </button>
     <RouterLink :to="cardRoute(incident)">{{ t('incidents.openCard') }}</RouterLink>
   </div>

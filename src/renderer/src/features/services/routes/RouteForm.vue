@@ -6,6 +6,7 @@ import { parseLagLimit, type DiscoveryName } from '../../../../../contract/disco
 import { isIdentity } from '../../../../../contract/mesh'
 import { isRouteName, parseListen, parseSplit, ROUTE_LIMITS, type Route } from '../../../../../contract/routes'
 import { SERVICE_ROLES } from '../../../../../core/observe'
+import PathInput from '../../../components/editing/PathInput.vue'
 import { useClusters, useConsole, useFailureFormatter, useRequest } from '../../../composables'
 import { Button, Checkbox, FailureNotice, Field, Select, TextInput } from '../../../ui'
 
@@ -24,7 +25,7 @@ void client.call('discovery.names', {}).then((listed) => {
 })
 const subject = computed(() => names.value.find((each) => each.label === label.value))
 const to = ref<Route['to']>('primary')
-const texts = reactive({ listen: '', name: '', group: '', maxLag: '', split: '', host: '' })
+const texts = reactive({ listen: '', name: '', group: '', maxLag: '', split: '', host: '', sshConfig: '' })
 const switches = reactive({ fallback: false, http: false, check: true, copyKey: false })
 const mesh = reactive<{ role: (typeof MESH_ROLES)[number]; identity: string; callee: string }>({
   role: 'none',
@@ -43,6 +44,7 @@ const given = computed((): Partial<typeof texts> => {
     isService.value && !isCalling.value ? '' : 'split',
     isService.value || to.value === 'primary' ? 'maxLag' : '',
     subject.value?.needsGroup && !isCalling.value ? '' : 'group',
+    texts.host.trim() === '' ? 'sshConfig' : '',
   ]
   const entries = Object.entries(texts).map(([key, text]) => [key, text.trim()] as const)
   return Object.fromEntries(entries.filter(([key, text]) => text !== '' && !hidden.includes(key)))
@@ -120,6 +122,9 @@ async function submit(): Promise<void> {
     <Checkbox v-if="!isService && to === 'replica'" v-model="switches.fallback" :label="t('routes.form.fallback')" />
     <Field :label="t('routes.form.host')" :hint="t('routes.form.hostHint')"
       ><TextInput v-model="texts.host" mono
+    /></Field>
+    <Field v-if="texts.host.trim() !== ''" :label="t('hosts.form.config')" :hint="t('hosts.form.configHint')"
+      ><PathInput v-model="texts.sshConfig" :maxlength="1024"
     /></Field>
     <Field v-if="subject?.needsGroup && !isCalling" :label="t('routes.form.group')" :hint="t('routes.form.groupHint')"
       ><TextInput v-model="texts.group" mono
