@@ -87,7 +87,7 @@ describe('the docs', () => {
   })
 
   it('have a short README, and a guide whose contents list every page', () => {
-    const guide = pages.filter((page) => page.startsWith('docs/guide/'))
+    const guide = pages.filter((page) => path.posix.dirname(page) === 'docs/guide')
     expect(['docs/guide/README.md', ...GUIDE_PAGES].sort()).toEqual(guide.sort())
     expect(wordCount('README.md')).toBeLessThanOrEqual(600)
   })

@@ -2,7 +2,7 @@ import { mount } from '@vue/test-utils'
 import { lexer } from 'marked'
 import { expect, it } from 'vitest'
 import { createMemoryHistory, createRouter } from 'vue-router'
-import { loadContents, loadPage, resolveLink } from './manual'
+import { headingIndexOf, loadContents, loadPage, loadSections, resolveLink } from './manual'
 import { MarkdownContent } from './MarkdownContent'
 
 it.each([
@@ -31,4 +31,12 @@ it('renders text literally, links pages, and drops HTML', () => {
   expect(paragraph.text()).toBe("Run a > b && c, don't wait.  Alerts Code")
   expect(paragraph.findAll('a').map((link) => link.attributes('href'))).toEqual(['/alerts#tune'])
   expect(paragraph.find('img').exists()).toBe(false)
+})
+
+it('links and searches the Chinese pages, and finds a heading by its anchor in either language', async () => {
+  expect(resolveLink('attach', 'alerts.md#调整规则', 'zh-CN')).toEqual({ page: 'alerts', hash: '#调整规则' })
+  expect(resolveLink('attach', '../../reference/json.md', 'zh-CN')?.page).toBe('reference/json')
+  expect(await loadPage('reference/json', 'zh-CN')).not.toBeNull()
+  expect((await loadSections('zh-CN')).map(({ title }) => title)).toContain('配置告警 › 调整规则')
+  for (const hash of ['#调整规则', '#tune-the-rules']) expect(await headingIndexOf('alerts', hash)).toBe(3)
 })
