@@ -3,8 +3,7 @@
  * reference"; field numbers as in api/etcdserverpb/rpc.proto). It is an inline descriptor, so that no file is read at
  * run time.
  */
-import { fromJSON, type ServiceDefinition } from '@grpc/proto-loader'
-import type { MethodDefinition } from '@grpc/grpc-js'
+import { fromJSON, type MethodDefinition, type ServiceDefinition } from '@grpc/proto-loader'
 import * as v from 'valibot'
 import { present } from '../../../../../core/base'
 
@@ -107,9 +106,11 @@ const DESCRIPTOR: Parameters<typeof fromJSON>[0] = {
 
 export const LOAD_OPTIONS = { keepCase: true, longs: String, enums: String, defaults: true, arrays: true }
 
+export type Method = MethodDefinition<object, object>
+
 export const methodOf =
   (services: ReturnType<typeof fromJSON>) =>
-  (service: string, name: string): MethodDefinition<object, object> => {
+  (service: string, name: string): Method => {
     const definition = services[`etcdserverpb.${service}`] as ServiceDefinition | undefined
     return present(definition?.[name], `the descriptor has ${service}.${name}`)
   }
