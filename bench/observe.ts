@@ -1,16 +1,22 @@
 /**
- * npm run bench -- observe [--only clusters,queues,members,server] [--clusters 100] [--rounds 12] [--deaths 11]
- * [--members 1000] [--profile]: what observing costs. `--rounds` of 5 s are measured with all clusters (12 hold each
- * page that is read rarely), then a member dies in `--deaths` of them within one round. `--profile` writes a profile of
- * that console into out/bench/profiles. `server` runs `quorate serve` for `--minutes` with the last of `--sizes`
- * 100,1000 clusters, and for a minute with the others. Exit code 1 if a budget of `clusters` or `server` is missed.
+ * npm run bench -- observe [--only clusters,queues,members,redis,etcd,server] [--profile]: what observing costs.
+ * - clusters: `--rounds` of 5 s with `--clusters` (12 hold each page that is read rarely), then a member dies in
+ *   `--deaths` of them within one round.
+ * - members: derives one cluster of `--members`.
+ * - redis, etcd: `--real` real clusters beside Prometheus, for `--minutes`.
+ * - server: `quorate serve` with viewers, for `--minutes` with the last of `--sizes` and for a minute with the others.
+ *   Each ends with a restart.
+ * `--profile` writes CPU profiles into out/bench/profiles. `--built` measures out/ as it is.
+ * Exit code 1 if a budget is missed.
  */
 import { parseArgs } from 'node:util'
 import { say } from './commit/clients'
 import { asJson, judged } from './fleet/stage'
 import { manyClusters } from './observe/clusters'
 import { largeCluster } from './observe/large-cluster'
+import { besidePrometheus } from './observe/prometheus'
 import { manyQueues } from './observe/queues'
+import { buildApp } from './observe/serve-process'
 import { sharedServer } from './observe/server'
 
 const { values } = parseArgs({
@@ -20,8 +26,10 @@ const { values } = parseArgs({
     rounds: { type: 'string', default: '12' },
     deaths: { type: 'string', default: '11' },
     members: { type: 'string', default: '1000' },
+    real: { type: 'string', default: '20' },
     sizes: { type: 'string', default: '100,1000' },
     minutes: { type: 'string', default: '10' },
+    built: { type: 'boolean', default: false },
     profile: { type: 'boolean', default: false },
   },
 })
@@ -40,6 +48,8 @@ const PARTS = new Map<string, () => unknown>([
   ],
   ['queues', manyQueues],
   ['members', () => largeCluster(Number(values.members))],
+  ['redis', () => judged(() => besidePrometheus('redis', Number(values.real), Number(values.minutes), values.profile))],
+  ['etcd', () => judged(() => besidePrometheus('etcd', Number(values.real), Number(values.minutes), values.profile))],
   [
     'server',
     () => judged(() => sharedServer(values.sizes.split(',').map(Number), Number(values.minutes), values.profile)),
@@ -51,6 +61,7 @@ if (!asked.every((name) => PARTS.has(name))) {
   say(`Parts: ${[...PARTS.keys()].join(', ')}`)
   process.exit(2)
 }
+if (!values.built && asked.some((name) => ['redis', 'etcd', 'server'].includes(name))) buildApp()
 const results: Record<string, unknown> = {}
 for (const [name, measure] of PARTS) if (asked.includes(name)) results[name] = await measure()
 console.log(asJson(results))

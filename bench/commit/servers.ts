@@ -12,6 +12,7 @@ const POLL_MS = 100
 
 export interface EtcdCluster {
   readonly version: string
+  readonly endpoints: readonly string[]
   leaderEndpoint(): Promise<string>
   stop(): Promise<void>
 }
@@ -38,7 +39,7 @@ export async function startQuorate(
 }
 
 /** Undefined where etcd is not installed. */
-export async function startEtcd(folder: string): Promise<EtcdCluster | undefined> {
+export async function startEtcd(folder: string, flags: readonly string[] = []): Promise<EtcdCluster | undefined> {
   if (spawnSync('etcd', ['--version']).status !== 0) return undefined
   const ports = await freePorts(MEMBERS * 2)
   const url = (index: number): string => `http://127.0.0.1:${ports[index] ?? 0}`
@@ -65,6 +66,7 @@ export async function startEtcd(folder: string): Promise<EtcdCluster | undefined
         'new',
         '--initial-cluster-token',
         'bench',
+        ...flags,
       ],
       { stdio: 'ignore' },
     ),
@@ -86,11 +88,11 @@ export async function startEtcd(folder: string): Promise<EtcdCluster | undefined
       ),
     )
   }
+  const endpoints = ports.slice(0, MEMBERS).map((port) => `127.0.0.1:${port}`)
   const leaderEndpoint = async (): Promise<string> => {
     const deadline = performance.now() + START_TIMEOUT_MS
     while (performance.now() < deadline) {
-      for (let i = 0; i < MEMBERS; i += 1) {
-        const endpoint = `127.0.0.1:${ports[i] ?? 0}`
+      for (const endpoint of endpoints) {
         const status = await etcdStatus(endpoint).catch(() => null)
         if (status && status.leader !== '0' && status.leader === status.header.member_id) return endpoint
       }
@@ -100,7 +102,7 @@ export async function startEtcd(folder: string): Promise<EtcdCluster | undefined
   }
   try {
     const { version } = await etcdStatus(await leaderEndpoint())
-    return { version, leaderEndpoint, stop }
+    return { version, endpoints, leaderEndpoint, stop }
   } catch (error) {
     await stop()
     throw error

@@ -1,9 +1,7 @@
 /** One console observes 100 clusters of 3 to 5 members, while a window's client follows them all. */
-import { execFileSync, spawn, type ChildProcess } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
 import type { Socket } from 'node:net'
-import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ClusterView } from '../../src/contract/clusters'
@@ -14,10 +12,11 @@ import { clientOver } from '../../src/wire/client'
 import { freePorts } from '../../test/integration/support/ports'
 import { until } from '../../test/integration/support/until'
 import { say } from '../commit/clients'
-import { startEtcd } from '../commit/servers'
 import { atEnd, percentile, startNode, TIMEOUT_MS, value, type Figure } from '../fleet/stage'
 import type { Detectors, Usage } from './console-process'
 import type { Deaths, Plan, Rounds } from './members-process'
+import { REAL, redisInfo } from './real'
+import { profileFlags, temporaryFolder } from './serve-process'
 
 export const INTERVAL_MS = 5_000
 const ATTACHING_INTERVAL_MS = 60_000
@@ -48,44 +47,20 @@ export async function ask<Answer>(child: ChildProcess, order: Plan | Deaths | Ro
 export async function startReal(
   folder: string,
 ): Promise<{ readonly places: readonly Place[]; readonly recording: Plan['recording'] }> {
-  const places: Place[] = []
-  for (const name of ['one', 'other']) {
-    const etcd = await startEtcd(path.join(folder, name))
-    if (etcd === undefined)
-      throw new Error('The part "clusters" needs etcd and Redis. On Debian: apt-get install etcd-server redis-server')
-    atEnd(() => etcd.stop())
-    places.push({ engine: 'etcd', endpoint: await etcd.leaderEndpoint(), members: 3 })
+  const [one, other, redis] = [await REAL.etcd(folder), await REAL.etcd(folder), await REAL.redis(folder)]
+  const page = async (at: string): Promise<string> => (await fetch(`http://${one.leader}${at}`)).text()
+  return {
+    places: [one, other, redis].map((each) => ({
+      engine: each === redis ? 'redis' : 'etcd',
+      endpoint: each.leader,
+      members: 3,
+    })),
+    recording: {
+      etcdMetrics: await page('/metrics'),
+      etcdVars: await page('/debug/vars'),
+      redisInfo: redisInfo(redis.leader),
+    },
   }
-  execFileSync('redis-server', ['--version'])
-  const [primary = '', ...replicas] = (await freePorts(3)).map(String)
-  for (const port of [primary, ...replicas]) {
-    const settings = [
-      '--port',
-      port,
-      '--bind',
-      '127.0.0.1',
-      '--dir',
-      folder,
-      '--dbfilename',
-      `${port}.rdb`,
-      '--save',
-      '',
-      '--repl-diskless-sync-delay',
-      '0',
-    ]
-    const server = spawn(
-      'redis-server',
-      [...settings, ...(port === primary ? [] : ['--replicaof', '127.0.0.1', primary])],
-      { stdio: 'ignore' },
-    )
-    atEnd(() => server.kill('SIGKILL'))
-  }
-  const info = (): string =>
-    execFileSync('sh', ['-c', `redis-cli -p ${primary} info 2>&1 || true`], { encoding: 'utf8' })
-  await until('the replicas of Redis', TIMEOUT_MS, () => info().match(/state=online/g)?.length === replicas.length)
-  const page = async (at: string): Promise<string> => (await fetch(`http://${places[0]?.endpoint ?? ''}${at}`)).text()
-  const recording = { etcdMetrics: await page('/metrics'), etcdVars: await page('/debug/vars'), redisInfo: info() }
-  return { places: [...places, { engine: 'redis', endpoint: `127.0.0.1:${primary}`, members: 3 }], recording }
 }
 
 /** The console in a process of its own, and a window's client of it. */
@@ -162,8 +137,7 @@ async function startWindow(folder: string, flags: readonly string[]) {
 
 /** Starts the real clusters, the stand-ins for the rest, and a console that has attached none yet. */
 export async function startClusters(count: number, isProfiled: boolean) {
-  const folder = mkdtempSync(path.join(tmpdir(), 'quorate-observe-'))
-  atEnd(() => rmSync(folder, { recursive: true, force: true }))
+  const folder = temporaryFolder()
   const { places: real, recording } = await startReal(folder)
   const clusters: Plan['clusters'][number][] = []
   for (let at = 0; at < count - real.length; at += 1)
@@ -176,10 +150,7 @@ export async function startClusters(count: number, isProfiled: boolean) {
     members: ports.length,
   }))
 
-  const window = await startWindow(
-    folder,
-    isProfiled ? ['--cpu-prof', '--cpu-prof-dir=out/bench/profiles', '--cpu-prof-name=console.cpuprofile'] : [],
-  )
+  const window = await startWindow(folder, profileFlags('console', isProfiled))
   return { window, real, played, members }
 }
 

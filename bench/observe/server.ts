@@ -1,22 +1,16 @@
-/** `quorate serve` observes the clusters of its configuration file, while 20 viewers follow them all. */
-import { execFileSync } from 'node:child_process'
-import { randomBytes } from 'node:crypto'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import path from 'node:path'
+/** `quorate serve` observes the clusters of its configuration file, while 20 viewers follow them all. Then it restarts. */
 import { setTimeout as pause } from 'node:timers/promises'
-import { WebSocket } from 'ws'
-import { LOOPBACK_SOCKET_PATH, loopbackProtocols } from '../../src/contract/loopback'
+import type { ClusterView } from '../../src/contract/clusters'
+import { applyPatch } from '../../src/core/base'
 import { isFree, LOOPBACK } from '../../src/main/console/hosts/local/ports'
-import { dialServer } from '../../src/main/remote'
-import { clientOver } from '../../src/wire/client'
+import { formatInEnglish } from '../../src/main/console/platform/messages'
 import { WIRE_LIMITS } from '../../src/wire/messages'
-import { freePorts } from '../../test/integration/support/ports'
 import { until } from '../../test/integration/support/until'
 import { say } from '../commit/clients'
 import { atEnd, cleanUp, percentile, startNode, TIMEOUT_MS, value, type Figure } from '../fleet/stage'
 import { ask, ENGINES, INTERVAL_MS, startReal } from './clusters'
 import type { Plan, RoundsSeen } from './members-process'
+import { openPageSocket, profileFlags, startServe, temporaryFolder, usageOf, type Serve } from './serve-process'
 
 const VIEWERS = 20
 /** What a window on the overview follows. */
@@ -31,7 +25,6 @@ const STREAMS = [
 /** The range of `freePorts` is too small. This one ends below the ports of outgoing connections. */
 const FIRST_PORT = 21_000
 const WARM_UP_MS = 30_000
-const [CLOCK_TICK_MS, PAGE_BYTES] = [10, 4_096]
 
 async function planClusters(count: number): Promise<Plan['clusters']> {
   const clusters: Plan['clusters'][number][] = []
@@ -43,21 +36,12 @@ async function planClusters(count: number): Promise<Plan['clusters']> {
   return clusters
 }
 
-/** Reads proc(5). */
-function usageOf(pid = 0): { readonly cpuMs: number; readonly residentMb: number } {
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').replace(/.*\) /, '').split(' ').map(Number)
-  const [user = 0, system = 0, pages = 0] = [fields[11], fields[12], fields[21]]
-  return { cpuMs: CLOCK_TICK_MS * (user + system), residentMb: (PAGE_BYTES * pages) / 1e6 }
-}
-
 /** Confirms items as a window does, but does not parse them, which would take the processor from the server. */
 function startViewer(port: number, token: string): { items: number; interruptions: number } {
   const seen = { items: 0, interruptions: 0 }
   const counts = STREAMS.map(() => 0)
   const items = WIRE_LIMITS.streamItemsPerAcknowledgement
-  const socket = new WebSocket(`ws://${LOOPBACK}:${port}${LOOPBACK_SOCKET_PATH}`, [...loopbackProtocols(token)], {
-    skipUTF8Validation: true,
-  })
+  const socket = openPageSocket(port, token)
   atEnd(() => socket.terminate())
   socket
     .on('open', () => STREAMS.forEach((name, id) => socket.send(JSON.stringify({ t: 'open', id, name, input: {} }))))
@@ -74,50 +58,58 @@ function startViewer(port: number, token: string): { items: number; interruption
   return seen
 }
 
+/** All members are healthy, so a summary may say only that, or that they have not been observed yet. */
+const isFalse = ({ moment, derivation: { state, issues, writes } }: ClusterView): boolean =>
+  !(moment.observations.length === 0 ? ['unknown', 'starting'] : ['quorate', 'behind']).includes(state) ||
+  writes === 'refused' ||
+  issues.length > 0
+
+/** From the start of the process until every member has responded. The viewers come back at once. */
+async function restart(start: () => Promise<Serve>, clusters: Plan['clusters']): Promise<Figure[]> {
+  const beganMs = performance.now()
+  const { client, port, token } = await start()
+  const listeningS = (performance.now() - beganMs) / 1_000
+  const [views, observed, misreported] = [new Map<string, ClusterView>(), new Set<string>(), new Map<string, string>()]
+  client.open('clusters.views', {}, ({ clusterId, patch }) => {
+    const view = applyPatch(views.get(clusterId), patch) as ClusterView
+    const { moment, derivation } = view
+    views.set(clusterId, view)
+    if (isFalse(view)) misreported.set(clusterId, formatInEnglish(derivation.sentence))
+    const responding = moment.observations.filter(({ reachability }) => reachability === 'ok')
+    if (derivation.state === 'quorate' && responding.length === moment.expected.length) observed.add(clusterId)
+  })
+  for (let viewer = 1; viewer < VIEWERS; viewer += 1) startViewer(port, token)
+  await until('all clusters', TIMEOUT_MS, () => observed.size === clusters.length).catch(() =>
+    say(`Only ${observed.size} clusters were observed.`),
+  )
+  const tookS = (performance.now() - beganMs) / 1_000
+  await pause(INTERVAL_MS)
+  for (const [id, summary] of [...misreported].slice(-5)) say(`False summary of ${id}: ${summary}`)
+  return [
+    { what: 'restart until all are observed, s', value: tookS, atMost: 15, from: { listeningS } },
+    { what: 'clusters with a false summary after the restart', value: misreported.size, atMost: 0 },
+  ]
+}
+
 async function measure(recording: Plan['recording'], count: number, minutes: number, isProfiled: boolean) {
-  const folder = mkdtempSync(path.join(tmpdir(), 'quorate-server-'))
-  atEnd(() => rmSync(folder, { recursive: true, force: true }))
+  const folder = temporaryFolder()
   const clusters = await planClusters(count)
   const members = startNode(['out/bench/observe-members.mjs'], ['ignore', 'inherit', 'inherit', 'ipc']).child
   await ask(members, { recording, clusters })
-  const [file, token, [port = 0]] = [
-    path.join(folder, 'quorate.yaml'),
-    randomBytes(32).toString('hex'),
-    await freePorts(1),
-  ]
-  writeFileSync(path.join(folder, 'token'), token, { mode: 0o600 })
-  writeFileSync(
-    file,
-    JSON.stringify({
-      settings: { pollInterval: `${INTERVAL_MS / 1_000}s` },
-      users: [{ name: 'viewer', role: 'viewer', tokenFile: 'token' }],
-      clusters: clusters.map(({ engine, ports }, at) => ({
-        name: `${engine} ${at}`,
-        address: `${engine}://${LOOPBACK}:${ports[0] ?? 0}`,
-      })),
-    }),
-  )
-  const profile = isProfiled
-    ? ['--cpu-prof', '--cpu-prof-dir=out/bench/profiles', '--cpu-prof-name=server.cpuprofile']
-    : []
-  const flags = ['--config', file, '--data', path.join(folder, 'data'), '--port', String(port)]
-  const { pid } = startNode([...profile, 'out/main/cli.js', 'serve', ...flags], ['ignore', 'ignore', 'inherit']).child
-  const { channel } = await until('the server', TIMEOUT_MS, async () => {
-    const dialed = await dialServer({ url: `http://${LOOPBACK}:${port}/`, token, version: '0.0.0' })
-    return dialed.ok && dialed.value
-  })
-  const client = clientOver(channel)
-  atEnd(() => channel.close())
-  const countWell = async (): Promise<number> => {
-    const others = value(await client.call('clusters.status', {})).clusters.filter(({ section }) => section !== 'well')
-    if (others[0]) say(`${others.length} not well, such as ${others[0].cluster.name}: ${others[0].summary.sentence}`)
-    return count - others.length
-  }
+  const addresses = clusters.map(({ engine, ports }) => `${engine}://${LOOPBACK}:${ports[0] ?? 0}`)
+  const start = (name: string): Promise<Serve> =>
+    startServe(folder, addresses, INTERVAL_MS, [
+      '--import=./bench/observe/pauses.mjs',
+      ...profileFlags(name, isProfiled),
+    ])
+  const { child, stop, port, token, client, countWell } = await start('server')
+  const { pid } = child
   const viewers = Array.from({ length: VIEWERS }, () => startViewer(port, token))
   await pause(WARM_UP_MS)
   await countWell()
 
   await ask(members, { intervalMs: INTERVAL_MS })
+  await ask(child, 0)
   const [before, beganMs, residentMb] = [usageOf(pid), performance.now(), [] as number[]]
   for (let round = 1; round <= (minutes * 60_000) / INTERVAL_MS; round += 1) {
     await pause(beganMs + round * INTERVAL_MS - performance.now())
@@ -125,16 +117,18 @@ async function measure(recording: Plan['recording'], count: number, minutes: num
   }
   const coreShare = (usageOf(pid).cpuMs - before.cpuMs) / (performance.now() - beganMs)
   const rounds = await ask<RoundsSeen>(members, { intervalMs: INTERVAL_MS })
+  const pauses = await ask<Record<'wallMs' | 'cpuMs', number>>(child, 0)
   const alerts = value(await client.call('health.list', { clusterId: null, resolvedSinceMs: 0, limit: 500 }))
   for (const [code, { length }] of Map.groupBy(alerts, (alert) => `${alert.code} ${alert.phase}`))
     say(`Alerts ${code}: ${length}`)
   const fifth = Math.ceil(residentMb.length / 5)
   const fifthsMb = [0, 1, 2, 3, 4].map((at) => percentile(residentMb.slice(at * fifth, (at + 1) * fifth), 0.5))
   say(`Median memory in each fifth of the run, MB: ${fifthsMb.map(Math.round).join(' ')}`)
-  const figures: readonly Figure[] = [
+  const figures: Figure[] = [
     { what: 'clusters that are well', value: await countWell(), atLeast: count },
     { what: 'processor time, % of a core', value: 100 * coreShare, atMost: 100 },
-    { what: 'most memory, MB', value: Math.max(...residentMb), atMost: 1_000 },
+    { what: 'most memory, MB', value: usageOf(pid).peakMb, atMost: 1_000 },
+    { what: 'longest pause, ms', value: pauses.wallMs, atMost: 250, from: { inCpuTimeMs: pauses.cpuMs } },
     {
       what: 'growth of memory from the second to the last fifth, %',
       value: 100 * (percentile(residentMb.slice(-fifth), 0.5) / (fifthsMb[1] ?? Number.NaN) - 1),
@@ -148,6 +142,8 @@ async function measure(recording: Plan['recording'], count: number, minutes: num
       from: { fewestItems: Math.min(...viewers.map(({ items }) => items)) },
     },
   ]
+  await stop()
+  figures.push(...(await restart(() => start('restart'), clusters)))
   return figures.map((figure) => ({ ...figure, what: `${count} clusters: ${figure.what}` }))
 }
 
@@ -157,10 +153,7 @@ export async function sharedServer(
   minutes: number,
   isProfiled: boolean,
 ): Promise<readonly Figure[]> {
-  execFileSync(process.execPath, ['scripts/build.mjs'], { stdio: ['ignore', 2, 2] })
-  const folder = mkdtempSync(path.join(tmpdir(), 'quorate-observe-'))
-  atEnd(() => rmSync(folder, { recursive: true, force: true }))
-  const { recording } = await startReal(folder)
+  const { recording } = await startReal(temporaryFolder())
   const figures: Figure[] = []
   for (const [at, count] of sizes.entries()) {
     await cleanUp()

@@ -5,12 +5,11 @@
  */
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { createServer, type RequestListener } from 'node:http'
+import { createServer, type ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
-import { Duplex } from 'node:stream'
 import { gzipSync } from 'node:zlib'
-import { Server, ServerCredentials, type sendUnaryData } from '@grpc/grpc-js'
-import { SERVICES } from '../../src/main/console/engines/drivers/etcd/protocol'
+import { METHODS } from '../../src/main/console/engines/drivers/etcd/protocol'
+import { frame } from '../../src/main/outgoing/grpc-messages'
 
 export interface Seat {
   /** Of the cluster, and of the member in it. */
@@ -36,10 +35,15 @@ const startedMs = Date.now()
 const position = (): number => 1_000 + Math.floor((Date.now() - startedMs) / 10)
 const endpointAt = (port = 0): string => `127.0.0.1:${port}`
 
-function http(listener: RequestListener): (socket: Duplex) => void {
-  const server = createServer({ keepAliveTimeout: 0 }, listener)
-  return (socket) => void server.emit('connection', socket)
-}
+/** By hand: the stand-ins share the machine with what is measured, and servers of Node would need as much of it. */
+const page = (body: string | Buffer, headers = ''): Buffer =>
+  Buffer.concat([
+    Buffer.from(
+      `HTTP/1.1 200 OK\r\nDate: ${new Date().toUTCString()}\r\n${headers}Content-Length: ${Buffer.byteLength(body)}\r\n\r\n`,
+    ),
+    Buffer.from(body),
+  ])
+const pathOf = (request: Buffer): string | undefined => String(request).split(' ', 2)[1]
 
 const packed = new Map<string, Buffer>()
 const pack = (text: string): Buffer => packed.get(text) ?? packed.set(text, gzipSync(text)).get(text) ?? Buffer.of()
@@ -53,49 +57,45 @@ const etcd: StandIn = ({ cluster, member, ports, onAsked }, { etcdMetrics, etcdV
     peerURLs: [`http://${endpointAt(at + 1)}`],
     clientURLs: [`http://${endpointAt(port)}`],
   }))
-  const grpc = new Server()
-  grpc.addService(SERVICES.cluster, {
-    MemberList: (_call: unknown, done: sendUnaryData<object>) => done(null, { header, members }),
+  const status = (): object => {
+    onAsked()
+    return {
+      header,
+      version: '3.4.23',
+      dbSize: 20_480,
+      dbSizeInUse: 16_384,
+      leader: String(idOf(0)),
+      raftIndex: position(),
+      raftTerm: 2,
+      raftAppliedIndex: position(),
+    }
+  }
+  const list = METHODS.memberList.responseSerialize({ header, members })
+  const calls = createServer().on('stream', (stream: ServerHttp2Stream, { ':path': path }) => {
+    stream.on('error', () => undefined).resume()
+    if (stream.closed || stream.destroyed) return
+    stream.respond({ 'content-type': 'application/grpc' }, { waitForTrailers: true })
+    stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': 0 }))
+    stream.end(frame(path === METHODS.status.path ? METHODS.status.responseSerialize(status()) : list))
   })
-  grpc.addService(SERVICES.maintenance, {
-    Status: (_call: unknown, done: sendUnaryData<object>) => {
-      onAsked()
-      done(null, {
-        header,
-        version: '3.4.23',
-        dbSize: 20_480,
-        dbSizeInUse: 16_384,
-        leader: String(idOf(0)),
-        raftIndex: position(),
-        raftTerm: 2,
-        raftAppliedIndex: position(),
-      })
-    },
-  })
-  const calls = grpc.createConnectionInjector(ServerCredentials.createInsecure())
-  const pages = http(({ url }, response) => {
+  const pageAt = (path = ''): Buffer => {
+    if (path === '/metrics') return page(pack(etcdMetrics), 'Content-Encoding: gzip\r\n')
+    if (path !== '/debug/vars') return page('{"etcdserver":"3.4.23","etcdcluster":"3.4.0"}')
     const progress = Object.fromEntries(
       ports.map((_, at) => [
         idOf(at).toString(16),
         { match: position(), next: position() + 1, state: 'StateReplicate' },
       ]),
     )
-    if (url === '/metrics') response.setHeader('content-encoding', 'gzip').end(pack(etcdMetrics))
-    else if (url === '/debug/vars')
-      response.end(
-        etcdVars.replace(
-          /"raft\.status": .*/,
-          `"raft.status": ${JSON.stringify({ term: 2, raftState: 'StateLeader', progress })}`,
-        ),
-      )
-    else response.end('{"etcdserver":"3.4.23","etcdcluster":"3.4.0"}')
-  })
+    const raft = JSON.stringify({ term: 2, raftState: 'StateLeader', progress })
+    return page(etcdVars.replace(/"raft\.status": .*/, `"raft.status": ${raft}`))
+  }
   // As etcd does, it tells gRPC from HTTP/1 by the first bytes.
   return (socket) =>
     void socket.once('data', (first: Buffer) => {
       socket.pause().unshift(first)
-      if (first.toString('latin1', 0, 3) === 'PRI') calls.injectConnection(socket)
-      else pages(Duplex.from({ readable: socket, writable: socket }))
+      if (first.toString('latin1', 0, 3) === 'PRI') calls.emit('connection', socket)
+      else socket.on('data', (request: Buffer) => socket.write(pageAt(pathOf(request)))).resume()
     })
 }
 
@@ -136,7 +136,7 @@ const redis: StandIn = ({ cluster, member, ports, onAsked }, { redisInfo }) => {
   return (socket) =>
     void socket.on('data', (asked: Buffer) => {
       if (!/info/i.test(String(asked))) return void socket.write('+PONG\r\n')
-      onAsked()
+      if (String(asked).startsWith('*1')) onAsked()
       const text = info()
       socket.write(`$${Buffer.byteLength(text)}\r\n${text}\r\n`)
     })
@@ -202,20 +202,12 @@ const patroni: StandIn = ({ cluster, member, ports, onAsked }) => {
     }
   }
   // Patroni speaks HTTP/1.0, so each page takes a new connection.
-  return http(
-    ({ url }, response) =>
-      void response
-        .setHeader('connection', 'close')
-        .end(
-          JSON.stringify(
-            url === '/cluster'
-              ? { members }
-              : url === '/config'
-                ? { ttl: 30, loop_wait: 10, retry_timeout: 10 }
-                : own(),
-          ),
-        ),
-  )
+  const bodyAt = (path = ''): object =>
+    path === '/cluster' ? { members } : path === '/config' ? { ttl: 30, loop_wait: 10, retry_timeout: 10 } : own()
+  return (socket) =>
+    void socket.once('data', (request: Buffer) =>
+      socket.end(page(JSON.stringify(bodyAt(pathOf(request))), 'Connection: close\r\n')),
+    )
 }
 
 export const STAND_INS = { etcd, redis, zookeeper, patroni } as const
