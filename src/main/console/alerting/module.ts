@@ -130,7 +130,7 @@ export class AlertingModule implements Module {
         notices,
         nowMs: options.nowMs,
         pollIntervalMs: () => settings.get().pollIntervalMs,
-        hasPolledSince: (atMs) => this.evaluator.hasPolledSince(atMs, registry.list()),
+        hasPolledSince: (atMs) => this.evaluator.hasPolledSince(atMs, this.#modules.clusters.registry.list()),
       }),
     ]
   }
