@@ -1,13 +1,24 @@
 /** The gRPC channel to one member. Every call has its own deadline, so a dead member does not block the others. */
-import { connect, type Socket } from 'node:net'
-import { connect as connectTls } from 'node:tls'
+import type { Socket } from 'node:net'
+import {
+  Client,
+  connectivityState,
+  credentials,
+  Metadata,
+  status as Code,
+  type ChannelCredentials,
+  type ChannelOptions,
+  type MethodDefinition,
+  type ServiceError,
+} from '@grpc/grpc-js'
 import * as v from 'valibot'
+import { fail, ok, type Result } from '../../../../../core/base'
 import { resetOnDestroy } from '../../../../ssh/reset'
-import { GrpcConnection, type GrpcCall } from '../../../../outgoing/grpc'
-import { GrpcCode, GrpcError } from '../../../../outgoing/grpc-messages'
+import { secureContextOf } from '../../../../outgoing'
+import { HANDSHAKE_TIMEOUT_MS, KEEPALIVE_MS, KEEPALIVE_TIMEOUT_MS, RECONNECT_BACKOFF_MS_MAX } from './limits'
 import type { ConnectionConfig } from '../../engine'
 import { POLL_RESPONSE_BYTES_MAX } from '../../limits'
-import { tlsOptionsOf, type TlsMaterial } from '../../connection/tls'
+import type { TlsMaterial } from '../../connection/tls'
 import type { Tunnel } from '../../ports'
 import { splitEndpoint } from '../../connection/transport'
 import {
@@ -19,24 +30,73 @@ import {
   statusSchema,
   type EtcdStatus,
   type MemberList,
-  type Method,
 } from './protocol'
 import { assertMaySend } from '../../connection/read-only'
 
 export type CallOutcome<Value> =
   | { readonly ok: true; readonly value: Value }
-  | { readonly ok: false; readonly error: GrpcError }
+  | { readonly ok: false; readonly error: ServiceError }
 
 /** True if a new token may help. */
-export const isStaleToken = ({ details }: GrpcError): boolean =>
+export const isStaleToken = ({ details }: ServiceError): boolean =>
   /invalid auth token|revision (?:of auth store|in header) is old/.test(details)
-export const isAuthDisabled = ({ details }: GrpcError): boolean => details.includes('authentication is not enabled')
+export const isAuthDisabled = ({ details }: ServiceError): boolean => details.includes('authentication is not enabled')
 
-export const isLearnerRejection = ({ details }: GrpcError): boolean => details.includes('not supported for learner')
+export const isLearnerRejection = ({ details }: ServiceError): boolean => details.includes('not supported for learner')
 
 const READS = new Set(
   [METHODS.status, METHODS.memberList, METHODS.authenticate, METHODS.range, METHODS.roleList].map(({ path }) => path),
 )
+
+const CHANNEL_OPTIONS: ChannelOptions = {
+  // Connect directly: no proxy from the environment, no shared subchannels, no implicit retries.
+  'grpc.enable_http_proxy': 0,
+  'grpc.use_local_subchannel_pool': 1,
+  'grpc.enable_retries': 0,
+  'grpc.enable_channelz': 0,
+  'grpc.service_config_disable_resolution': 1,
+  'grpc.initial_reconnect_backoff_ms': 200,
+  'grpc.max_reconnect_backoff_ms': RECONNECT_BACKOFF_MS_MAX,
+  'grpc.keepalive_time_ms': KEEPALIVE_MS,
+  'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
+  'grpc.max_receive_message_length': POLL_RESPONSE_BYTES_MAX,
+}
+
+function channelCredentials(tls: TlsMaterial | null) {
+  if (tls === null) return credentials.createInsecure()
+  const [ca, cert, key] = [tls.ca, tls.certificate, tls.key].map((pem) => pem ?? undefined)
+  return credentials.createFromSecureContext(secureContextOf({ ca, cert, key }))
+}
+
+/** gRPC shows its sockets only to the credentials. Without TLS, both are the same. */
+function reportingSockets(
+  inner: ChannelCredentials,
+  report: (plain: Socket, secure: Socket) => void,
+): ChannelCredentials {
+  const create = inner._createSecureConnector.bind(inner)
+  inner._createSecureConnector = (...args) => {
+    const connector = create(...args)
+    const connect = connector.connect.bind(connector)
+    connector.connect = async (plain) => {
+      // gRPC never gives up a handshake, not even when its channel closes.
+      const timer = setTimeout(
+        () => plain.destroy(new Error('the TLS handshake timed out')),
+        HANDSHAKE_TIMEOUT_MS,
+      ).unref()
+      const connected = await connect(plain).finally(() => clearTimeout(timer))
+      report(plain, connected.socket)
+      return connected
+    }
+    return connector
+  }
+  return inner
+}
+
+function metadataOf(token: string | null): Metadata {
+  const metadata = new Metadata()
+  if (token !== null) metadata.set('token', token)
+  return metadata
+}
 
 export class EtcdEndpoint {
   readonly endpoint: string
@@ -45,7 +105,8 @@ export class EtcdEndpoint {
   readonly #mayChange: boolean
   /** It then sends no keepalives, whose failure would close the socket without a reset. */
   readonly #resetsOnClose: boolean
-  #connection: GrpcConnection | undefined
+  #client: Client
+  #isWatched = false
   #isClosed = false
   /** The calls that may still be delivered. */
   #unanswered = 0
@@ -61,51 +122,59 @@ export class EtcdEndpoint {
     this.#tunnel = tunnel
     this.#mayChange = mayChange
     this.#resetsOnClose = resetsOnClose
+    this.#client = this.#createClient()
   }
 
-  #dial(): Socket {
-    const { host, port } = splitEndpoint(this.endpoint)
-    const plain = connect(this.#tunnel === null ? { host, port } : { path: this.#tunnel.file }).setNoDelay()
-    const socket = this.#tls
-      ? connectTls({ ...tlsOptionsOf(this.#tls, host), socket: plain.on('error', () => {}), ALPNProtocols: ['h2'] })
-      : plain
-    this.#reset = () => {
-      if (!socket.writableEnded) resetOnDestroy(plain)
-      socket.destroy()
-      this.#tunnel?.discardUnsent?.()
-    }
-    return socket
+  #createClient(): Client {
+    const serverName = this.#tls?.serverName ?? null
+    // gRPC assumes "localhost" for every UNIX socket. Override that, so that the member's own host name is verified and
+    // sent as the authority.
+    const name = serverName ?? (this.#tunnel === null ? null : splitEndpoint(this.endpoint).host)
+    const options =
+      name === null
+        ? CHANNEL_OPTIONS
+        : {
+            ...CHANNEL_OPTIONS,
+            'grpc.ssl_target_name_override': name,
+            'grpc.default_authority': serverName ?? this.endpoint,
+          }
+    return new Client(
+      this.#tunnel === null ? this.endpoint : `unix:${this.#tunnel.file}`,
+      reportingSockets(channelCredentials(this.#tls), (plain, secure) => {
+        this.#reset = () => {
+          if (!secure.writableEnded) resetOnDestroy(plain)
+          secure.destroy()
+          this.#tunnel?.discardUnsent?.()
+        }
+      }),
+      { ...options, ...(this.#resetsOnClose && { 'grpc.keepalive_time_ms': -1 }) },
+    )
   }
 
-  #connect(): GrpcConnection {
-    // A poll may outlive its endpoint.
-    if (this.#isClosed) throw new GrpcError(GrpcCode.CANCELLED, 'the connection was closed')
-    if (this.#connection && this.#connection.state !== 'closed') return this.#connection
-    this.#connection?.close()
-    return (this.#connection = new GrpcConnection({
-      authority: this.#tls?.serverName ?? this.endpoint,
-      isSecure: this.#tls !== null,
-      dial: () => this.#dial(),
-      messageBytesMax: POLL_RESPONSE_BYTES_MAX,
-      sendsKeepalives: !this.#resetsOnClose,
-    }))
-  }
-
-  /** With `needsLeader`, a member without a leader fails the call immediately instead of waiting for an election. */
-  #callOf({ path, requestSerialize }: Method, request: object, token: string | null, needsLeader = false): GrpcCall {
+  #clientFor(path: string): Client {
     assertMaySend({ mayChange: this.#mayChange }, READS.has(path), path)
-    const metadata = { ...(token !== null && { token }), ...(needsLeader && { hasleader: 'true' }) }
-    return { path, message: requestSerialize(request), metadata }
+    return this.#client
   }
 
   /** True if the connection is established, so that a call's duration is an RTT and includes no handshake. */
   get connected(): boolean {
-    return this.#connection?.state === 'ready'
+    return this.#client.getChannel().getConnectivityState(false) === connectivityState.READY
+  }
+
+  /** True after a failed attempt to connect. Until one succeeds, calls fail at once with that earlier error. */
+  get hasFailed(): boolean {
+    return this.#client.getChannel().getConnectivityState(false) === connectivityState.TRANSIENT_FAILURE
   }
 
   /** Calls `onClosed` once, when the established connection is lost. */
   watchConnection(onClosed: () => void): void {
-    if (this.#connection) this.#connection.onLost = onClosed
+    if (this.#isWatched || !this.connected) return
+    this.#isWatched = true
+    const channel = this.#client.getChannel()
+    channel.watchConnectivityState(connectivityState.READY, Infinity, () => {
+      this.#isWatched = false
+      if (channel.getConnectivityState(false) !== connectivityState.SHUTDOWN) onClosed()
+    })
   }
 
   async status(token: string | null, deadlineMs: number): Promise<CallOutcome<EtcdStatus>> {
@@ -141,51 +210,100 @@ export class EtcdEndpoint {
     return this.call(METHODS.put, { key: Buffer.from(key), value: Buffer.from(value) }, v.unknown(), token, Infinity)
   }
 
-  /** Streams the member's database, followed by its SHA-256. Throws a GrpcError if the call fails. */
+  /** Streams the member's database, followed by its SHA-256. Throws a ServiceError if the call fails. */
   async *snapshot(token: string | null): AsyncGenerator<Buffer> {
-    const call = this.#callOf(METHODS.snapshot, {}, token)
-    for await (const message of this.#connect().stream(call))
-      yield v.parse(snapshotSchema, METHODS.snapshot.responseDeserialize(message)).blob
+    const { path, requestSerialize, responseDeserialize } = METHODS.snapshot
+    const stream = this.#clientFor(path).makeServerStreamRequest(
+      path,
+      requestSerialize,
+      responseDeserialize,
+      {},
+      metadataOf(token),
+    )
+    try {
+      for await (const message of stream) yield v.parse(snapshotSchema, message).blob
+    } finally {
+      stream.on('error', () => undefined).cancel()
+    }
   }
 
   /** Opens a bidirectional stream with one request. Throws if the member loses its leader, or the signal aborts. */
-  async *stream(method: Method, request: object, token: string | null, signal: AbortSignal): AsyncGenerator<unknown> {
-    const call = this.#callOf(method, request, token, true)
-    for await (const message of this.#connect().stream(call, signal)) yield method.responseDeserialize(message)
+  async *stream(
+    { path, requestSerialize, responseDeserialize }: MethodDefinition<object, object>,
+    request: object,
+    token: string | null,
+    signal: AbortSignal,
+  ): AsyncGenerator<unknown> {
+    const metadata = metadataOf(token)
+    metadata.set('hasleader', 'true')
+    const stream = this.#clientFor(path).makeBidiStreamRequest(path, requestSerialize, responseDeserialize, metadata)
+    const cancel = (): void => stream.on('error', () => undefined).cancel()
+    signal.addEventListener('abort', cancel)
+    stream.write(request)
+    try {
+      yield* stream
+    } finally {
+      cancel()
+    }
   }
 
-  /** Makes the next call open a new connection, because a half-open one would block calls for minutes. */
+  /** Replaces the connection, because a half-open one would block calls for minutes. Calls in flight are cancelled. */
   reconnect(): void {
-    this.#connection?.close()
+    if (this.#isClosed) return
+    const old = this.#client
+    this.#client = this.#createClient()
+    old.close()
   }
 
   close(): void {
     this.#isClosed = true
     if (this.#resetsOnClose && this.#unanswered > 0) this.#reset?.()
-    this.#connection?.close()
+    this.#client.close()
   }
 
   async call<Schema extends v.GenericSchema>(
-    method: Method,
+    method: MethodDefinition<object, object>,
     request: object,
     schema: Schema,
     token: string | null,
     deadlineMs: number,
   ): Promise<CallOutcome<v.InferOutput<Schema>>> {
-    const call = this.#callOf(method, request, token, method === METHODS.authenticate)
-    let response: object
+    // A poll may outlive its endpoint, and gRPC would throw.
+    if (this.#isClosed) return { ok: false, error: serviceError(Code.CANCELLED, 'the connection was closed') }
+    const metadata = metadataOf(token)
+    // With this header, a member without a leader fails the call immediately instead of waiting for an election.
+    if (method === METHODS.authenticate) metadata.set('hasleader', 'true')
     this.#unanswered += 1
-    try {
-      response = method.responseDeserialize(await this.#connect().unary(call, deadlineMs - Date.now()))
-    } catch (thrown) {
-      const error = thrown instanceof GrpcError ? thrown : new GrpcError(GrpcCode.INTERNAL, (thrown as Error).message)
-      if (error.code !== GrpcCode.DEADLINE_EXCEEDED) this.#unanswered -= 1
-      return { ok: false, error }
-    }
-    this.#unanswered -= 1
-    const parsed = v.safeParse(schema, response)
-    if (parsed.success) return { ok: true, value: parsed.output }
-    const details = `the response is not etcd's: ${parsed.issues[0].message}`
-    return { ok: false, error: new GrpcError(GrpcCode.UNIMPLEMENTED, details) }
+    const outcome = await new Promise<CallOutcome<object>>((resolve) => {
+      this.#clientFor(method.path).makeUnaryRequest(
+        method.path,
+        method.requestSerialize,
+        method.responseDeserialize,
+        request,
+        metadata,
+        { deadline: deadlineMs },
+        (error, value) => {
+          if (error?.code !== Code.DEADLINE_EXCEEDED) this.#unanswered -= 1
+          if (error !== null) resolve({ ok: false, error })
+          else resolve({ ok: true, value: value ?? {} })
+        },
+      )
+    })
+    if (!outcome.ok) return outcome
+    const parsed = parse(schema, outcome.value)
+    return parsed.ok
+      ? parsed
+      : { ok: false, error: serviceError(Code.UNIMPLEMENTED, `the response is not etcd's: ${parsed.error.message}`) }
   }
 }
+
+function parse<Schema extends v.GenericSchema>(
+  schema: Schema,
+  value: unknown,
+): Result<v.InferOutput<Schema>, 'strange'> {
+  const result = v.safeParse(schema, value)
+  return result.success ? ok(result.output) : fail('strange', result.issues[0].message)
+}
+
+const serviceError = (code: Code, details: string): ServiceError =>
+  Object.assign(new Error(details), { code, details, metadata: new Metadata() })

@@ -1,5 +1,5 @@
 /** Classifies the errors of gRPC calls to etcd. */
-import { GrpcCode, type GrpcError } from '../../../../outgoing/grpc-messages'
+import { status as Code, type ServiceError } from '@grpc/grpc-js'
 import type { ConnectionTestStep } from '../../../../../contract/engines'
 import {
   connectionRefusedError,
@@ -13,7 +13,7 @@ import type { StatusAuthFailure } from './response'
 import { ETCD, HTTP_PORT } from './description'
 
 /** Returns null unless authentication rejected Status for a reason that does not imply a wrong password. */
-export function statusAuthFailureOf(error: GrpcError, hasPassword: boolean): StatusAuthFailure | null {
+export function statusAuthFailureOf(error: ServiceError, hasPassword: boolean): StatusAuthFailure | null {
   if (error.details.includes('permission denied')) return 'status-denied'
   return hasPassword && (isStaleToken(error) || error.details.includes('user name is empty')) ? 'no-token' : null
 }
@@ -48,12 +48,12 @@ const rejected = (message: string, hint: string): GrpcConnectionError =>
 /** Converts the error of a failed gRPC call to a connection error. */
 export function classifyGrpcError(
   endpoint: string,
-  error: GrpcError,
+  error: ServiceError,
   step: ConnectionTestStep['step'],
   timeoutMs: number,
 ): GrpcConnectionError {
   const { code, details } = error
-  if (code === GrpcCode.DEADLINE_EXCEEDED) return definite(timeoutError(endpoint, step, timeoutMs))
+  if (code === Code.DEADLINE_EXCEEDED) return definite(timeoutError(endpoint, step, timeoutMs))
   if (/authentication failed, invalid user ID or password/i.test(details)) {
     return rejected(
       `${endpoint} does not accept the user name or the password.`,
@@ -63,13 +63,13 @@ export function classifyGrpcError(
   if (isAuthDisabled(error)) {
     return rejected(`${endpoint} has no authentication enabled.`, 'Attach the cluster without user and password.')
   }
-  if (code === GrpcCode.UNAUTHENTICATED || code === GrpcCode.PERMISSION_DENIED || /user name is empty/i.test(details)) {
+  if (code === Code.UNAUTHENTICATED || code === Code.PERMISSION_DENIED || /user name is empty/i.test(details)) {
     return rejected(
       `${endpoint} rejects the request: ${details}.`,
       'Specify the user and password of a monitoring user.',
     )
   }
-  if (code === GrpcCode.UNIMPLEMENTED)
+  if (code === Code.UNIMPLEMENTED)
     return ambiguous(wrongEngineError(endpoint, ETCD, 'it does not support the etcd v3 API'))
   if (/ECONNREFUSED/.test(details)) return definite(connectionRefusedError(endpoint))
   const failed = (message: string, hint: string): ConnectionError =>

@@ -1,5 +1,5 @@
 /** The linearizable reads at one member. Unlike Status, they pass through Raft. */
-import { GrpcCode } from '../../../../outgoing/grpc-messages'
+import { status as Code } from '@grpc/grpc-js'
 import { withTimeoutOr } from '../../../platform/time/with-timeout'
 import type { Requests } from '../../polling/requests'
 import { isLeader } from './availability'
@@ -65,7 +65,7 @@ export class HealthChecks {
     this.#isReading = false
     if (
       read.ok ||
-      (read.error.code !== GrpcCode.DEADLINE_EXCEEDED && !/timed out|deadline exceeded/.test(read.error.details))
+      (read.error.code !== Code.DEADLINE_EXCEEDED && !/timed out|deadline exceeded/.test(read.error.details))
     )
       this.#clearedFailures = failures
   }

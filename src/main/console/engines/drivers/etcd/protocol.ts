@@ -3,7 +3,8 @@
  * reference"; field numbers as in api/etcdserverpb/rpc.proto). It is an inline descriptor, so that no file is read at
  * run time.
  */
-import { fromJSON, type MethodDefinition, type ServiceDefinition } from '@grpc/proto-loader'
+import { fromJSON, type ServiceDefinition } from '@grpc/proto-loader'
+import type { MethodDefinition } from '@grpc/grpc-js'
 import * as v from 'valibot'
 import { present } from '../../../../../core/base'
 
@@ -106,11 +107,9 @@ const DESCRIPTOR: Parameters<typeof fromJSON>[0] = {
 
 export const LOAD_OPTIONS = { keepCase: true, longs: String, enums: String, defaults: true, arrays: true }
 
-export type Method = MethodDefinition<object, object>
-
 export const methodOf =
   (services: ReturnType<typeof fromJSON>) =>
-  (service: string, name: string): Method => {
+  (service: string, name: string): MethodDefinition<object, object> => {
     const definition = services[`etcdserverpb.${service}`] as ServiceDefinition | undefined
     return present(definition?.[name], `the descriptor has ${service}.${name}`)
   }

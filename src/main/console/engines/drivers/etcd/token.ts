@@ -1,5 +1,5 @@
 /** The auth token of one endpoint: requested once and cached until the member rejects it. Never logged. */
-import { GrpcCode } from '../../../../outgoing/grpc-messages'
+import { status as Code } from '@grpc/grpc-js'
 import type { ConnectionConfig } from '../../engine'
 import type { KnownMember } from '../../polling/membership'
 import { withTunnel } from '../../connection/tunnel'
@@ -79,7 +79,7 @@ export class TokenHolder {
       endpoint.authenticate(user, password, Date.now() + AUTHENTICATE_TIMEOUT_MS)
     const direct = await authenticate(this.#endpoint)
     if (direct.ok) this.#backoff.reset()
-    else if (direct.error.code === GrpcCode.DEADLINE_EXCEEDED && this.#endpoint.connected)
+    else if (direct.error.code === Code.DEADLINE_EXCEEDED && this.#endpoint.connected)
       this.#backoff.recordTimeout(AUTHENTICATE_TIMEOUT_MS)
     const response =
       !direct.ok && isLearnerRejection(direct.error)

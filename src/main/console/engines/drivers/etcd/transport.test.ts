@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer, type AddressInfo } from 'node:net'
+import { status as Code, Metadata, type ServiceError } from '@grpc/grpc-js'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { GrpcCode, GrpcError } from '../../../../outgoing/grpc-messages'
 import { diagnoseFailure, classifyGreeting, splitEndpoint } from '../../connection/transport'
 import { fromSocketError, fromTlsError } from '../../connection/errors'
 import { ETCD } from './description'
@@ -30,25 +30,26 @@ describe('who answers', () => {
   })
 })
 
-const grpc = (code: number, details: string): GrpcError => new GrpcError(code, details)
+const grpc = (code: Code, details: string): ServiceError =>
+  Object.assign(new Error(details), { code, details, metadata: new Metadata() })
 
 describe('why it failed', () => {
   test.each([
-    [grpc(GrpcCode.DEADLINE_EXCEEDED, 'Deadline exceeded'), 'unreachable', 'timeout'],
+    [grpc(Code.DEADLINE_EXCEEDED, 'Deadline exceeded'), 'unreachable', 'timeout'],
     [
-      grpc(GrpcCode.UNAVAILABLE, 'No connection established. Last error: connect ECONNREFUSED 127.0.0.1:1'),
+      grpc(Code.UNAVAILABLE, 'No connection established. Last error: connect ECONNREFUSED 127.0.0.1:1'),
       'unreachable',
       'refused',
     ],
     [
-      grpc(GrpcCode.INVALID_ARGUMENT, 'etcdserver: authentication failed, invalid user ID or password'),
+      grpc(Code.INVALID_ARGUMENT, 'etcdserver: authentication failed, invalid user ID or password'),
       'auth-failed',
       'auth-failed',
     ],
-    [grpc(GrpcCode.INVALID_ARGUMENT, 'etcdserver: user name is empty'), 'auth-failed', 'auth-failed'],
-    [grpc(GrpcCode.PERMISSION_DENIED, 'etcdserver: permission denied'), 'auth-failed', 'auth-failed'],
-    [grpc(GrpcCode.FAILED_PRECONDITION, 'etcdserver: authentication is not enabled'), 'auth-failed', 'auth-failed'],
-    [grpc(GrpcCode.UNIMPLEMENTED, 'unknown service'), 'wrong-engine', 'unknown'],
+    [grpc(Code.INVALID_ARGUMENT, 'etcdserver: user name is empty'), 'auth-failed', 'auth-failed'],
+    [grpc(Code.PERMISSION_DENIED, 'etcdserver: permission denied'), 'auth-failed', 'auth-failed'],
+    [grpc(Code.FAILED_PRECONDITION, 'etcdserver: authentication is not enabled'), 'auth-failed', 'auth-failed'],
+    [grpc(Code.UNIMPLEMENTED, 'unknown service'), 'wrong-engine', 'unknown'],
   ])('%s', (error, code, reachability) => {
     expect(classifyGrpcError('a:1', error, 'status', 1_000)).toMatchObject({ code, reachability })
   })
@@ -99,7 +100,7 @@ describe('why it failed', () => {
   })
 
   test('a port that speaks HTTP explains a failed question', () => {
-    const failure = classifyGrpcError('a:1', grpc(GrpcCode.UNAVAILABLE, 'Connection dropped'), 'status', 1_000)
+    const failure = classifyGrpcError('a:1', grpc(Code.UNAVAILABLE, 'Connection dropped'), 'status', 1_000)
     expect(
       diagnoseFailure(
         ETCD,

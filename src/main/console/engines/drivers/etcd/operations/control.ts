@@ -1,6 +1,6 @@
 /** The connection of an operation to one voter. A learner rejects all of these calls but Status. */
+import { status as Code, type ServiceError } from '@grpc/grpc-js'
 import * as v from 'valibot'
-import { GrpcCode, type GrpcError } from '../../../../../outgoing/grpc-messages'
 import type { Explanation } from '../../../../../../contract/plans'
 import { OperationError, text, type Context } from '../../../../operations/verb'
 import type { ConnectionConfig } from '../../../engine'
@@ -16,12 +16,12 @@ const COMMAND_TIMEOUT_MS = 10_000
 const ANY_KEY = { key: Buffer.from('quorate') }
 const DENIED = /permission denied|user name is empty/
 /** Errors with which etcd declines a request, as opposed to losing track of it. */
-const DECLINED: readonly number[] = [
-  GrpcCode.INVALID_ARGUMENT,
-  GrpcCode.FAILED_PRECONDITION,
-  GrpcCode.NOT_FOUND,
-  GrpcCode.OUT_OF_RANGE,
-  GrpcCode.UNIMPLEMENTED,
+const DECLINED = [
+  Code.INVALID_ARGUMENT,
+  Code.FAILED_PRECONDITION,
+  Code.NOT_FOUND,
+  Code.OUT_OF_RANGE,
+  Code.UNIMPLEMENTED,
 ]
 const DECLINED_CHANGE = /unhealthy cluster|not enough started members/
 
@@ -124,7 +124,7 @@ export class EtcdControl {
     throw this.#explain(response.error)
   }
 
-  #explain({ code, details }: GrpcError): Error {
+  #explain({ code, details }: ServiceError): Error {
     const [{ endpoint }, user] = [this.#channel, this.#auth?.user]
     if (details.includes('authentication failed'))
       return new Rejection(details, {
