@@ -1,4 +1,6 @@
-/** `quorate serve` observes the clusters of its configuration file, while 20 viewers follow them all. Then it restarts. */
+/**
+ * `quorate serve` observes the clusters of its configuration file, while 20 viewers follow them all. Then it restarts.
+ */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ClusterView } from '../../src/contract/clusters'
 import { applyPatch } from '../../src/core/base'

@@ -22,7 +22,7 @@ export const DOCTOR_MESSAGES = {
     'Stop Quorate. Run quorate restore with a backup, or move the file away to start a new history.',
   'doctor.database-unchecked': '{file} could not be checked ({reason}).',
   'doctor.restore': 'To get its contents back, stop Quorate, and repair the file or run quorate restore with a backup.',
-  'doctor.ha': 'Check that the etcd under ha has a quorum, and that this server can reach it and log in.',
+  'doctor.ha': 'Check that the store under ha has a quorum, and that this server can reach it and log in.',
   'doctor.clock': "The members' clocks show no fault in this one.",
   'doctor.clock-unchecked': 'No member reports a time to compare the clock with.',
   'doctor.clock-ahead': "The clock is {offMs} ahead of most members' clocks.",

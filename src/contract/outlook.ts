@@ -49,7 +49,9 @@ export interface OutlookItem {
 
 const AHEAD_MS_MAX = 90 * 86_400_000
 
-/** Whether somebody can act on it. A forecast whose range includes "never" is no finding, nor is a replica's recovery. */
+/**
+ * Whether somebody can act on it. A forecast whose range includes "never" is no finding, nor is a replica's recovery.
+ */
 export function isFinding({ kind, forecast }: Pick<OutlookItem, 'kind' | 'forecast'>, nowMs: number): boolean {
   if (kind === 'catches-up') return forecast.kind === 'not-in-sight'
   if (forecast.kind !== 'expected') return forecast.kind === 'reached'

@@ -7,10 +7,10 @@ const FOLDER = 'src/main/console/engines/drivers'
 const IDS = ENGINES.map(({ id }) => id).filter((id) => id !== 'k8s')
 const NAMES = new RegExp(`(?<![a-z])(${IDS.join('|')})`, 'i')
 /**
- * Words of published formats: the kind of an epoch, a field of old files, an option of HAProxy, a network interface,
- * a host's container client, and the library whose specification the simulator follows.
+ * Words of published formats: an alert's code, the kind of an epoch, a field of old files, an option of HAProxy, a
+ * network interface, a host's container client, and the library whose specification the simulator follows.
  */
-const FORMATS = /redis-epoch|veth\|docker|docker\|podman|etcdClusterId|etcd-io\/raft|redispatch/g
+const FORMATS = /discovery-consul|redis-epoch|veth\|docker|docker\|podman|etcdClusterId|etcd-io\/raft|redispatch/g
 /** Comments may cite an engine as a source. */
 const COMMENTS = /\/\*[^]*?\*\/|(?<=^|\s)\/\/.*|<!--[^]*?-->/gm
 /** The tables of engines and of their managers, tests, and the made-up console, which plays a user's clusters. */

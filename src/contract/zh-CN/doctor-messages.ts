@@ -22,7 +22,7 @@ export default {
   'doctor.database-damaged.remedy': '请停止 Quorate，用 quorate restore 恢复备份，或移走该文件以新建历史记录。',
   'doctor.database-unchecked': '无法检查 {file}（{reason}）。',
   'doctor.restore': '如需找回内容，请停止 Quorate，修复该文件或用 quorate restore 恢复备份。',
-  'doctor.ha': '请检查 ha 所用的 etcd 是否有法定人数，以及本服务器能否连接并登录。',
+  'doctor.ha': '请检查 ha 所用的存储是否有法定人数，以及本服务器能否连接并登录。',
   'doctor.clock': '与成员的时钟相比，未发现本机时钟有误。',
   'doctor.clock-unchecked': '没有成员报告可供比对的时间。',
   'doctor.clock-ahead': '本机时钟比多数成员快 {offMs}。',

@@ -1,4 +1,6 @@
-/** Where in the window advice is followed. A rule names a plan with `verb`, and an engine's rule its place with `opens`. */
+/**
+ * Where in the window advice is followed. A rule names a plan with `verb`, and an engine's rule its place with `opens`.
+ */
 
 /** By place: the message keys of the advice and notices that lead there. A key also covers those below it. */
 export const ADVICE_TARGETS = {

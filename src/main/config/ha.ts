@@ -87,3 +87,6 @@ export function haSection(source: Source) {
     }),
   )
 }
+
+/** Returns the section as it is written, with nothing but its address. */
+export const withoutCredentials = ({ etcd }: Readonly<Record<string, unknown>>): object => ({ etcd })

@@ -1,4 +1,7 @@
-/** Lets a server start while a secret or a certificate of its file cannot be read: only what needs that one stays off. */
+/**
+ * Lets a server start while a secret or a certificate of its file cannot be read: only what needs that one stays off.
+ */
+import { withoutCredentials } from './ha'
 import { isMapping } from './keys'
 import type { Finding, KeyPath } from './mistakes'
 
@@ -71,10 +74,10 @@ export function withoutUnavailable(written: Mapping, unavailable: readonly Unava
         lockedOut.add(entry)
         break
       case 'ha':
-        sections[section] = { etcd: mappingAt(sections, [section])['etcd'] }
+        sections[section] = withoutCredentials(mappingAt(sections, [section]))
         break
       case 'discovery':
-        delete mappingAt(sections, [section])['consul']
+        Reflect.deleteProperty(mappingAt(sections, [section]), String(path[1]))
         break
       case 'oidc':
       case 'drainGuard':

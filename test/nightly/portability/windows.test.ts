@@ -1,4 +1,6 @@
-/** The command line with Node for Windows, under Wine. Engines and the SSH server run on Linux, at the same loopback. */
+/**
+ * The command line with Node for Windows, under Wine. Engines and the SSH server run on Linux, at the same loopback.
+ */
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
 import { once } from 'node:events'

@@ -1,4 +1,5 @@
 /** Attaches clusters of other engines, and polls the members of all clusters. */
+import { isRunning } from '../../../contract/plans'
 import { consoleEvent } from '../clusters'
 import { canaryCollection } from '../clusters/canary'
 import { prometheusCollection } from '../clusters/prometheus'
@@ -21,7 +22,18 @@ export class EnginesModule implements Module {
     const { secrets, nowMs, log } = platform.options
     const { registry, placements, canaries, dependencies, live, recorder } = clusters
     this.#modules = modules
-    this.sharedIds = new SharedIds(modules)
+    this.sharedIds = new SharedIds({
+      ha: platform.ha,
+      engines: () => this.engines,
+      declaredIds: () => registry.list().flatMap(({ id, isDeclared }) => (isDeclared ? id : [])),
+      isOperating: (clusterId) => [modules.alerting.evaluator.runOf(clusterId)].some((run) => run && isRunning(run)),
+      observationsOf: (clusterId) => live.lastPublishedView(clusterId)?.moment.observations ?? [],
+      // The primary's new id is no failover.
+      beforeChange: (clusterId) => {
+        live.remove(clusterId)
+        modules.alerting.incidents.recordPlannedChange(clusterId, nowMs())
+      },
+    })
     this.engines = new Engines({
       secrets,
       nowMs,

@@ -2,9 +2,9 @@
 import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
 import { nodeId } from '../../../contract/fields'
-import type { SharedList } from '../../../contract/ha'
-import { isRunning } from '../../../contract/plans'
-import type { Modules } from '../module'
+import type { OpenSharedList, SharedList } from '../../../contract/ha'
+import type { NodeObservation } from '../../../core/observation'
+import type { Engines } from '.'
 import { AGREED_MAX, withAgreedIds, withOwnIds, type AgreedIds } from './attach/member-ids'
 
 const SYNC_MS = 1_000
@@ -16,25 +16,35 @@ const entrySchema = v.object({
 })
 type Entry = v.InferOutput<typeof entrySchema>
 
+interface SharedIdsPorts {
+  readonly ha: { readonly openList: OpenSharedList; role(): string | null }
+  readonly engines: () => Engines
+  readonly declaredIds: () => readonly string[]
+  readonly isOperating: (clusterId: string) => boolean
+  readonly observationsOf: (clusterId: string) => readonly NodeObservation[]
+  /** Called before the ids of a cluster's members change. */
+  readonly beforeChange: (clusterId: string) => void
+}
+
 export class SharedIds {
-  readonly #modules: Modules
+  readonly #ports: SharedIdsPorts
   readonly #list: SharedList<Entry>
   readonly #timer = setInterval(() => this.#sync(), SYNC_MS).unref()
 
-  constructor(modules: Modules) {
-    this.#modules = modules
-    this.#list = modules.platform.ha.openList('member-ids', v.array(entrySchema))
+  constructor(ports: SharedIdsPorts) {
+    this.#ports = ports
+    this.#list = ports.ha.openList('member-ids', v.array(entrySchema))
   }
 
   /** The members that only other servers have seen. */
   unseenIn(clusterId: string): string[] {
-    const own = this.#modules.engines.engines.attached(clusterId)?.observed.expected ?? []
+    const own = this.#ports.engines().attached(clusterId)?.observed.expected ?? []
     const agreed = this.#list.get().find((each) => each.clusterId === clusterId)?.members ?? []
     return agreed.flatMap(([, id]) => (own.some((each) => each.id === id) ? [] : id))
   }
 
   forget(clusterId: string): void {
-    if (this.#modules.platform.ha.role() === 'active')
+    if (this.#ports.ha.role() === 'active')
       this.#list.set(this.#list.get().filter((each) => each.clusterId !== clusterId))
   }
 
@@ -43,15 +53,15 @@ export class SharedIds {
   }
 
   #sync(): void {
-    const { platform, clusters, engines } = this.#modules
-    const role = platform.ha.role()
+    const { ha, declaredIds, engines } = this.#ports
+    const role = ha.role()
     if (role === null) return
     const entries = new Map(this.#list.get().map((each) => [each.clusterId, each]))
     let hasChanged = false
-    for (const { id: clusterId } of clusters.registry.list().filter(({ isDeclared }) => isDeclared)) {
+    for (const clusterId of declaredIds()) {
       const { id = clusterId, members: agreed = [] } = entries.get(clusterId) ?? {}
       if (agreed.length > 0) this.#adopt(clusterId, agreed)
-      const record = role === 'active' ? engines.engines.recordOf(clusterId) : null
+      const record = role === 'active' ? engines().recordOf(clusterId) : null
       const members = record ? withOwnIds(agreed, record.membership) : agreed
       if (isDeepStrictEqual(members, agreed)) continue
       entries.set(clusterId, { id, clusterId, members })
@@ -61,17 +71,14 @@ export class SharedIds {
   }
 
   #adopt(clusterId: string, agreed: AgreedIds): void {
-    const { platform, clusters, engines, alerting } = this.#modules
-    const [before, run] = [engines.engines.recordOf(clusterId)?.membership, alerting.evaluator.runOf(clusterId)]
+    const { ha, engines, isOperating, observationsOf, beforeChange } = this.#ports
+    const before = engines().recordOf(clusterId)?.membership
     // The steps of a run name its members.
-    if (before === undefined || (run && isRunning(run) && platform.ha.role() !== 'standby')) return
-    const observations = clusters.live.lastPublishedView(clusterId)?.moment.observations ?? []
-    const silent = observations.flatMap((each) => (each.reachability === 'ok' ? [] : each.nodeId))
+    if (before === undefined || (isOperating(clusterId) && ha.role() !== 'standby')) return
+    const silent = observationsOf(clusterId).flatMap((each) => (each.reachability === 'ok' ? [] : each.nodeId))
     const membership = withAgreedIds(before, agreed, silent)
     if (membership === before) return
-    // The primary's new id is no failover.
-    clusters.live.remove(clusterId)
-    alerting.incidents.recordPlannedChange(clusterId, platform.options.nowMs())
-    engines.engines.replaceMembership(clusterId, membership)
+    beforeChange(clusterId)
+    engines().replaceMembership(clusterId, membership)
   }
 }

@@ -300,7 +300,9 @@ export function createLive(options: LiveOptions) {
     },
     /** Derives the view from everything received so far. Subscribers get the same view when its batch is flushed. */
     view: (clusterId: string): ClusterView => viewOf(currentFullMoment(clusterId), options.nowMs()),
-    /** Like `view`, but its ages may be seconds old if nothing else can differ. For callers that visit every cluster. */
+    /**
+     * Like `view`, but its ages may be seconds old if nothing else can differ. For callers that visit every cluster.
+     */
     recentView: (clusterId: string): ClusterView => {
       const entry = entries.get(clusterId)
       return (entry && reusableView(entry, options)) ?? viewOf(currentFullMoment(clusterId), options.nowMs())

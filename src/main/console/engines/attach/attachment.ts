@@ -139,7 +139,10 @@ export class Attachment {
     this.#ports.clusters.add(this.#info, this.#record)
   }
 
-  /** Switches to the certificates that are in the files now, and to a password file that is back. Unusable ones are ignored. */
+  /**
+   * Switches to the certificates that are in the files now, and to a password file that is back. Unusable ones are
+   * ignored.
+   */
   async reloadCertificates(): Promise<void> {
     const { tls } = this.#record.target
     const now = this.#ports.nowMs()

@@ -1,4 +1,6 @@
-/** Keeps the configuration file in force. An invalid one changes nothing, and is a fault until a valid one is loaded. */
+/**
+ * Keeps the configuration file in force. An invalid one changes nothing, and is a fault until a valid one is loaded.
+ */
 import { statSync } from 'node:fs'
 import path from 'node:path'
 import { createTopic } from '../../../../wire/topic'
@@ -59,7 +61,7 @@ export class Reloader {
 
   /** At the start there is no previous configuration to keep, so what is left of a cut-off file runs. */
   async start(config: Config): Promise<void> {
-    const section = this.#lostSection(config)
+    const section = this.#current ? undefined : this.#lostSection(config)
     if (section !== undefined)
       this.#modules.platform.notices.raise(
         NOTICE,

@@ -1,6 +1,6 @@
 /**
- * Answers datagrams from the address that was asked, since resolvers drop any other reply (RFC 2181, 4.1). Node does not
- * tell a wildcard socket that address, so each address of the machine gets a socket of its own beside it.
+ * Answers datagrams from the address that was asked, since resolvers drop any other reply (RFC 2181, 4.1). Node does
+ * not tell a wildcard socket that address, so each address of the machine gets a socket of its own beside it.
  */
 import { createSocket, type Socket } from 'node:dgram'
 import { once } from 'node:events'

@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** The state of a cluster, its headline with the evidence, then its fields. The headline's tooltip has the whole summary. */
+/**
+ * The state of a cluster, its headline with the evidence, then its fields. The headline's tooltip has the whole
+ * summary.
+ */
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ClusterInfo } from '../../../../contract/clusters'

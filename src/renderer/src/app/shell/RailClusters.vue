@@ -1,5 +1,7 @@
 <script setup lang="ts">
-/** The clusters by group, in the user's order, which dragging or Alt+arrows changes. Folding hides only healthy ones. */
+/**
+ * The clusters by group, in the user's order, which dragging or Alt+arrows changes. Folding hides only healthy ones.
+ */
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /**
- * Lists the active and scheduled silences of a cluster, or of all, at the selected time. `withPast` adds the expired ones, and the
- * alerts that each silence currently mutes.
+ * Lists the active and scheduled silences of a cluster, or of all, at the selected time. `withPast` adds the expired
+ * ones, and the alerts that each silence currently mutes.
  */
 import { computed, nextTick, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'

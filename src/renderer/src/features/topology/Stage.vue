@@ -1,5 +1,7 @@
 <script setup lang="ts">
-/** Surrounds the diagram with the routes, the open incidents, the store and the watchers. What is absent takes no space. */
+/**
+ * Surrounds the diagram with the routes, the open incidents, the store and the watchers. What is absent takes no space.
+ */
 import { computed } from 'vue'
 import { useClusterMoment, useClusters } from '../../composables'
 import { useClusterIncidents } from '../../composables/incidents/useClusterIncidents'

@@ -76,7 +76,7 @@ export async function sendMail(endpoint: Endpoint, page: Page, stop: AbortSignal
   // Mail programs show the end of an incident in the thread of its start.
   const threadId = `<${page.key}.${page.startsAtMs}@quorate.invalid>`
   try {
-    const sent: SmtpError = await createTransport({ ...transportOptions(endpoint), socket }).sendMail({
+    const sent: unknown = await createTransport({ ...transportOptions(endpoint), socket }).sendMail({
       from: endpoint.from,
       to: endpoint.to,
       subject: page.title,
@@ -84,7 +84,7 @@ export async function sendMail(endpoint: Endpoint, page: Page, stop: AbortSignal
       references: threadId,
       headers: { 'Auto-Submitted': 'auto-generated' },
     })
-    const { rejectedErrors = [] } = sent
+    const { rejectedErrors = [] } = sent as SmtpError
     if (rejectedErrors.length === 0) return null
     return { ...rejectionOf(rejectedErrors), missed: rejectedErrors.flatMap(({ recipient }) => recipient ?? []) }
   } catch (error) {

@@ -4,7 +4,9 @@ import { SEVERITIES } from '../../../../../contract/receivers'
 import { severityOf, type Letter } from './message'
 
 export interface Evidence {
-  /** The cluster has been observed for long enough that each of its faults has an alert. Also true once it is removed. */
+  /**
+   * The cluster has been observed for long enough that each of its faults has an alert. Also true once it is removed.
+   */
   isJudged(clusterId: string): boolean
   /** The alert was closed without a recovery. */
   wasAbandoned(alertId: string): boolean
