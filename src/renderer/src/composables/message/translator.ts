@@ -33,12 +33,12 @@ export function createTranslator(catalogue: TextCatalogue): (text: string) => st
   const exact = new Map(Object.entries(catalogue))
   const patterns = [...exact]
     .filter(([key]) => key.includes('{0}'))
-    .sort(([one], [other]) => other.length - one.length)
     .map(([key, translation]) => ({
       parts: key.split(/\{\d\}/),
       isVague: key.length < DISTINCTIVE_LENGTH && !key.includes(': '),
       translation,
     }))
+    .sort((one, other) => other.parts.join('').length - one.parts.join('').length)
 
   /** A clause may be an engine's own text: it matches only if its subject is a name, or is known. */
   function lookUp(text: string, depth: number, isClause: boolean, isSentence = text.endsWith('.')): string | undefined {
@@ -50,6 +50,7 @@ export function createTranslator(catalogue: TextCatalogue): (text: string) => st
       if (SENTENCE_END.test(subject) || subject.includes(': ')) continue
       const translated = values.map((value) => translate(value.trim(), depth + 1))
       if (isClause && subject.includes(' ') && translated[0] === subject) return undefined
+      if (isClause && isVague && subject !== '') return undefined
       if (isVague && translated.some((value) => PROSE.test(value))) return undefined
       // `The cluster {0}` is a subject, not a sentence.
       if (isVague && isSentence && parts.at(-1) === '' && translated.at(-1) === values.at(-1)) continue
