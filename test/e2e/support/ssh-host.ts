@@ -5,7 +5,7 @@
 import { execFile, spawn } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
 import { appendFileSync, cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
-import { connect, type AddressInfo } from 'node:net'
+import { connect, type AddressInfo, type NetConnectOpts } from 'node:net'
 import path from 'node:path'
 import { promisify } from 'node:util'
 import ssh2 from 'ssh2'
@@ -35,7 +35,8 @@ export async function startSshHost(password: string): Promise<SshHost> {
     publicKeyEncoding: { type: 'pkcs1', format: 'pem' },
   })
   const clients = new Set<ssh2.Connection>()
-  const server = new ssh2.Server({ hostKeys: [privateKey] }, (client) => {
+  // Clients ask only OpenSSH to forward UNIX sockets.
+  const server = new ssh2.Server({ hostKeys: [privateKey], ident: 'OpenSSH_9.2' }, (client) => {
     clients.add(client)
     client.on('error', () => undefined).on('close', () => clients.delete(client))
     client.on('authentication', (login) =>
@@ -43,15 +44,19 @@ export async function startSshHost(password: string): Promise<SshHost> {
         ? login.accept()
         : login.reject(['password']),
     )
-    client.on('tcpip', (accept, reject, { destIP, destPort }) => {
-      const socket = connect(destPort, destIP, () =>
+    const forward = (to: NetConnectOpts, accept: () => ssh2.ServerChannel, reject: () => void): void => {
+      const socket = connect(to, () =>
         socket
           .off('error', reject)
           .pipe(accept().once('close', () => socket.destroy()))
           .pipe(socket),
       )
       socket.on('error', () => undefined).once('error', reject)
-    })
+    }
+    client.on('tcpip', (accept, reject, { destIP, destPort }) =>
+      forward({ host: destIP, port: destPort }, accept, reject),
+    )
+    client.on('openssh.streamlocal', (accept, reject, { socketPath }) => forward({ path: socketPath }, accept, reject))
     client.on('session', (accept) =>
       accept().on('exec', (start, _reject, { command }) => {
         const channel = start()
