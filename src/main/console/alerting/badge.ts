@@ -24,13 +24,14 @@ export function badgeOf(alerts: readonly AlertState[], clusters: readonly BadgeC
  */
 export class BadgePublisher {
   private readonly compute: () => Badge
-  private readonly publish: (badge: Badge) => void
+  private readonly publish: ((badge: Badge) => void) | undefined
   /** The badge-relevant part of the last derivation, by cluster ID. */
   private readonly lastStates = new Map<string, string>()
   private lastPublished: Badge | null = null
   private isDue = false
 
-  constructor(compute: () => Badge, publish: (badge: Badge) => void) {
+  /** Without `publish`, as in a server, nothing is computed. */
+  constructor(compute: () => Badge, publish?: (badge: Badge) => void) {
     this.compute = compute
     this.publish = publish
   }
@@ -55,6 +56,7 @@ export class BadgePublisher {
 
   private publishIfChanged(): void {
     this.isDue = false
+    if (this.publish === undefined) return
     const badge = this.compute()
     if (diff(this.lastPublished, badge) !== undefined) this.publish((this.lastPublished = badge))
   }

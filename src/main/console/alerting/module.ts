@@ -76,7 +76,7 @@ export class AlertingModule implements Module {
             ...modules.sites.sites.statuses(),
           ],
         ),
-      (badge) => options.onBadge?.(badge),
+      options.onBadge,
     )
     this.health.onChange(() => this.badge.refresh())
   }

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import type { EngineRule } from '../../../../contract/engines'
 import type { AlertState } from '../../../../contract/health'
 import { isMaintenance, isSilenceActive, SILENCE_LIMITS, type NewSilence } from '../../../../contract/silences'
 import type { ClusterDerivation, HealthIssue, TopologyNode } from '../../../../core/observe'
@@ -36,9 +37,9 @@ function world(files = new Map<string, unknown[]>()): {
     transitions,
     paused,
     saved,
-    start: () =>
+    start: (engineRules: (clusterId: string | null) => readonly EngineRule[] = () => []) =>
       new Health({
-        engineRules: () => [],
+        engineRules,
         alerts,
         collections: inMemoryCollections(files),
         isKnown: (id) => id !== 'gone',
@@ -414,4 +415,14 @@ test('a cluster has its own changes over its set, and its set over the defaults 
   expect(limits()).toEqual([700, 40])
   handlers['health.resetRule']({ clusterId: 'c1', code: rule.code })
   expect(limits()).toEqual([500, 40])
+})
+
+test('clusters share thresholds only while their engine, preset and overrides agree', () => {
+  const health = world().start((id) => [{ code: id === 'other' ? 'b.full' : 'a.full', limit: null } as EngineRule])
+  expect(health.thresholds('c2')).toBe(health.thresholds('c1'))
+  expect(Object.keys(health.thresholds('other').engineRules ?? {})).toEqual(['b.full'])
+  health.rules.change(null, 'high-latency', { limit: 40 })
+  health.rules.change('c1', 'high-latency', { limit: 700 })
+  health.rules.useSet('c2', 'wan')
+  expect(['c1', 'c2', 'c3'].map((id) => health.thresholds(id).highLatencyMs)).toEqual([700, 500, 40])
 })

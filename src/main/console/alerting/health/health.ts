@@ -102,10 +102,10 @@ export class Health {
   private readonly members = new Map<string, readonly AlertMember[]>()
   /** The silences that the open alerts were last matched against. */
   private activeSilences: readonly Silence[]
-  /** A cache keyed by a cluster's rule map, which is replaced on each change. */
+  /** A cache keyed by a rule map, which is replaced on each change. Clusters that share one may differ in `base`. */
   private readonly lastThresholds = new WeakMap<
     object,
-    { readonly base: Thresholds; readonly thresholds: Thresholds }
+    readonly { readonly base: Thresholds; readonly thresholds: Thresholds }[]
   >()
   private isBatching = false
   private hasUnpublishedChanges = false
@@ -346,11 +346,12 @@ export class Health {
    */
   thresholds(clusterId: string, base = DEFAULT_THRESHOLDS): Thresholds {
     const byCode = this.rules.rulesFor(clusterId)
-    const last = this.lastThresholds.get(byCode)
-    if (last !== undefined && diff(last.base, base) === undefined) return last.thresholds
+    const known = this.lastThresholds.get(byCode) ?? []
+    const last = known.find((each) => diff(each.base, base) === undefined)
+    if (last !== undefined) return last.thresholds
     const rules = [...byCode.values()]
     const thresholds = { ...thresholdsOf(rules, base), ...engineLimits(this.ports.engineRules(clusterId), rules) }
-    this.lastThresholds.set(byCode, { base, thresholds })
+    this.lastThresholds.set(byCode, [{ base, thresholds }, ...known])
     return thresholds
   }
 

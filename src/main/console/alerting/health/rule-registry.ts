@@ -7,7 +7,7 @@ import { declaredError } from '../../../../contract/declared'
 import type { CommonErrorCode } from '../../../../contract/define'
 import type { EngineRule } from '../../../../contract/engines'
 import type { AlertRule, RuleSetName } from '../../../../contract/health'
-import { fail, ok, type Result } from '../../../../core/base'
+import { diff, fail, ok, type Result } from '../../../../core/base'
 import { sharedRule } from '../../../../core/observe'
 import type { Collection } from '../../platform/resources'
 import {
@@ -51,12 +51,13 @@ export class RuleRegistry {
   private readonly entries: Collection<RuleEntry>
   private readonly engineRules: (clusterId: string | null) => readonly EngineRule[]
   private readonly resolved = new Map<string | null, ReadonlyMap<string, AlertRule>>()
+  private shared: { readonly from: unknown; readonly rules: ReadonlyMap<string, AlertRule> }[] = []
   private file = ''
 
   constructor(entries: Collection<RuleEntry>, engineRules: RuleRegistry['engineRules']) {
     this.entries = entries
     this.engineRules = engineRules
-    entries.watch(() => this.resolved.clear())
+    entries.watch(() => this.invalidate())
   }
 
   /** `clusters` has each declared cluster, by id. */
@@ -70,11 +71,11 @@ export class RuleRegistry {
       [...clusters.keys()].map((clusterId) => ruleKey(clusterId)),
     )
     // A cluster's engine may have changed.
-    this.resolved.clear()
+    this.invalidate()
   }
 
   rulesFor(clusterId: string | null): ReadonlyMap<string, AlertRule> {
-    const rules = this.resolved.get(clusterId) ?? this.resolve(clusterId)
+    const rules = this.resolved.get(clusterId) ?? this.resolveShared(clusterId)
     this.resolved.set(clusterId, rules)
     return rules
   }
@@ -115,6 +116,25 @@ export class RuleRegistry {
 
   forget(clusterId: string): void {
     this.resolved.delete(clusterId)
+  }
+
+  private invalidate(): void {
+    this.resolved.clear()
+    this.shared = []
+  }
+
+  /** The clusters of one engine and preset share their rules, unless they override one. */
+  private resolveShared(clusterId: string | null): ReadonlyMap<string, AlertRule> {
+    const engineRules = this.engineRules(clusterId)
+    const isTuned = overridesOf(this.entries, clusterId).some(({ code }) => code !== undefined)
+    // Without engine rules, the cluster's engine may not be known yet.
+    if (clusterId === null || isTuned || engineRules.length === 0) return this.resolve(clusterId)
+    const from = [engineRules, this.setOf(clusterId), isDeclaredIn(this.entries, clusterId)]
+    const known = this.shared.find((each) => diff(each.from, from) === undefined)
+    if (known !== undefined) return known.rules
+    const rules = this.resolve(clusterId)
+    this.shared.push({ from, rules })
+    return rules
   }
 
   private resolve(clusterId: string | null): ReadonlyMap<string, AlertRule> {
