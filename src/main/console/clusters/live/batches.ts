@@ -10,10 +10,12 @@
 const DEBOUNCE_MS = 40
 /** Clusters can join a batch for this long. */
 const JOIN_WINDOW_MS = 110
+/** A flush yields to the event loop after this long. At the start, one batch holds every cluster. */
+const SLICE_MS = 50
 
 interface Batch {
   readonly sinceMs: number
-  readonly timer: NodeJS.Timeout
+  timer: NodeJS.Timeout
 }
 
 export class Batches<Item> {
@@ -59,6 +61,13 @@ export class Batches<Item> {
 
   #end(batch: Batch): void {
     if (this.#open === batch) this.#open = null
-    for (const [item, own] of [...this.#waiting]) if (own === batch && this.#waiting.delete(item)) this.#onDue(item)
+    const startedAtMs = this.#nowMs()
+    for (const [item, own] of [...this.#waiting]) {
+      if (own !== batch || !this.#waiting.delete(item)) continue
+      this.#onDue(item)
+      if (this.#nowMs() - startedAtMs < SLICE_MS) continue
+      batch.timer = setTimeout(() => this.#end(batch))
+      return
+    }
   }
 }
