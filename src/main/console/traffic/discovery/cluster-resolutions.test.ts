@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import type { Run } from '../../../../contract/plans'
 import { fail } from '../../../../core/base'
 import { renderMessage } from '../../../../core/observe'
@@ -113,6 +113,17 @@ describe('the memory', () => {
     const { see, disk } = await open()
     see(history)
     expect((await open({ ...newDisk(), moments: disk.moments })).see(now)).toBe('b')
+  })
+
+  it('reads no history for a cluster that awaits its first poll, until it is queried', async () => {
+    const { see, disk } = await open()
+    see('aaa xaa xbb')
+    const past = vi.fn<DiscoveryPorts['past']>(() => fail('not-found', 'No history.'))
+    const { discovery, observe } = await startDiscovery({ nowMs: () => nowMs, past }, disk)
+    for (const stepMs of [1_000, 60_000]) observe(momentOf([], expectedMembers(IDS), (nowMs += stepMs)))
+    expect(past).not.toHaveBeenCalled()
+    expect(valueOf(discovery.resolve(PRIMARY))).toMatchObject({ isStale: true, endpoints: [{ id: 'b' }] })
+    expect(past).toHaveBeenCalled()
   })
 
   it('answers for the past as it did then', async () => {

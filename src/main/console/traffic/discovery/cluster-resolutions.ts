@@ -116,6 +116,8 @@ export class ClusterResolutions {
     if (whole === null || !isDue || this.#isAdopting(entry, { ...whole, moment })) return false
     // The update's own moment is the one whose group state is cached.
     const input = (entry.input = { ...whole, moment })
+    // Only history can answer before the first poll. Reading it unasked would delay the polls of a large fleet further.
+    if (moment.observations.length === 0 && entry.resolutions.size === 0) return true
     for (const group of new Set([null, ...entry.resolutions.keys()])) this.#advance(entry, input, group)
     return true
   }
@@ -169,6 +171,7 @@ export class ClusterResolutions {
         ? NO_CLUSTER
         : ok(emptyAnswer('resolve.none.unobserved', true))
     const { resolutions } = entry
+    if (resolutions.size === 0) this.#advance(entry, entry.input, null)
     const group = this.#meansCluster(entry.input, query)
       ? ok(null)
       : query.group !== undefined && resolutions.has(query.group)
