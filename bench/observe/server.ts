@@ -28,6 +28,13 @@ const STREAMS = [
 const FIRST_PORT = 21_000
 const WARM_UP_MS = 30_000
 
+/** An overloaded server may fail a step, which must not cost the other figures of a long run. */
+const orElse = <Value>(step: Promise<Value>, fallback: Value): Promise<Value> =>
+  step.catch((error: unknown) => {
+    say(`A step failed: ${String(error)}`)
+    return fallback
+  })
+
 async function planClusters(count: number): Promise<Plan['clusters']> {
   const clusters: Plan['clusters'][number][] = []
   for (let at = 0, port = FIRST_PORT; at < count; at += 1) {
@@ -108,7 +115,7 @@ async function measure(recording: Plan['recording'], count: number, minutes: num
   const { pid } = child
   const viewers = Array.from({ length: VIEWERS }, () => startViewer(port, token))
   await pause(WARM_UP_MS)
-  await countWell()
+  await orElse(countWell(), Number.NaN)
 
   await ask(members, { intervalMs: INTERVAL_MS })
   await ask(child, 0)
@@ -119,15 +126,21 @@ async function measure(recording: Plan['recording'], count: number, minutes: num
   }
   const coreShare = (usageOf(pid).cpuMs - before.cpuMs) / (performance.now() - beganMs)
   const rounds = await ask<RoundsSeen>(members, { intervalMs: INTERVAL_MS })
-  const pauses = await ask<Record<'wallMs' | 'cpuMs', number>>(child, 0)
-  const alerts = value(await client.call('health.list', { clusterId: null, resolvedSinceMs: 0, limit: 500 }))
+  const pauses = await orElse(ask<Record<'wallMs' | 'cpuMs', number>>(child, 0), {
+    wallMs: Number.NaN,
+    cpuMs: Number.NaN,
+  })
+  const alerts = await orElse(
+    client.call('health.list', { clusterId: null, resolvedSinceMs: 0, limit: 500 }).then((listed) => value(listed)),
+    [],
+  )
   for (const [code, { length }] of Map.groupBy(alerts, (alert) => `${alert.code} ${alert.phase}`))
     say(`Alerts ${code}: ${length}`)
   const fifth = Math.ceil(residentMb.length / 5)
   const fifthsMb = [0, 1, 2, 3, 4].map((at) => percentile(residentMb.slice(at * fifth, (at + 1) * fifth), 0.5))
   say(`Median memory in each fifth of the run, MB: ${fifthsMb.map(Math.round).join(' ')}`)
   const figures: Figure[] = [
-    { what: 'clusters that are well', value: await countWell(), atLeast: count },
+    { what: 'clusters that are well', value: await orElse(countWell(), Number.NaN), atLeast: count },
     { what: 'processor time, % of a core', value: 100 * coreShare, atMost: 100 },
     { what: 'most memory, MB', value: usageOf(pid).peakMb, atMost: 1_000 },
     { what: 'longest pause, ms', value: pauses.wallMs, atMost: 250, from: { inCpuTimeMs: pauses.cpuMs } },
@@ -144,8 +157,15 @@ async function measure(recording: Plan['recording'], count: number, minutes: num
       from: { fewestItems: Math.min(...viewers.map(({ items }) => items)) },
     },
   ]
+  say(`Before the restart: ${JSON.stringify(figures)}`)
   await stop()
-  figures.push(...(await restart(() => start('restart'), clusters)))
+  const failed: Figure[] = [{ what: 'failed restarts', value: 1, atMost: 0 }]
+  figures.push(
+    ...(await orElse(
+      restart(() => start('restart'), clusters),
+      failed,
+    )),
+  )
   return figures.map((figure) => ({ ...figure, what: `${count} clusters: ${figure.what}` }))
 }
 
