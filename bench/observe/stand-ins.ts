@@ -9,7 +9,6 @@ import { createServer, type ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
 import { gzipSync } from 'node:zlib'
 import { METHODS } from '../../src/main/console/engines/drivers/etcd/protocol'
-import { frame } from '../../src/main/outgoing/grpc-messages'
 
 export interface Seat {
   /** Of the cluster, and of the member in it. */
@@ -44,6 +43,13 @@ const page = (body: string | Buffer, headers = ''): Buffer =>
     Buffer.from(body),
   ])
 const pathOf = (request: Buffer): string | undefined => String(request).split(' ', 2)[1]
+
+/** A gRPC message follows a flag for compression and its length. */
+function frame(message: Buffer): Buffer {
+  const prefix = Buffer.alloc(5)
+  prefix.writeUInt32BE(message.length, 1)
+  return Buffer.concat([prefix, message])
+}
 
 const packed = new Map<string, Buffer>()
 const pack = (text: string): Buffer => packed.get(text) ?? packed.set(text, gzipSync(text)).get(text) ?? Buffer.of()
