@@ -1,7 +1,7 @@
 /** `quorate incidents add-note` and `quorate incidents handover`: what the next shift needs to know. */
 import type { Command } from 'commander'
 import { INCIDENTS_LISTED_MAX, NOTE_LIMITS } from '../../../contract/incidents'
-import { fail, ok, parseTime, type Result } from '../../../core/base'
+import { fail, isSameName, ok, parseTime, type Result } from '../../../core/base'
 import { publicIncident } from '../../public-json/records'
 import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
 import { printed, type Finish, type Outcome } from '../outcome'
@@ -52,23 +52,49 @@ async function report(
   )
 }
 
-export const noteCommand = (dataDirectory: string, finish: Finish): Command =>
+type ListIncidents = (command: Command, records: HistoryContext) => Promise<Result<Outcome>>
+
+/** `quorate incidents NAME` is older than these subcommands, so a cluster of the same name wins. Null if none does. */
+async function listNamesake(
+  self: Command,
+  records: HistoryContext,
+  list: ListIncidents,
+): Promise<Result<Outcome> | null> {
+  if (self.args.length > 0 || records.clusterId !== null || 'until' in self.opts()) return null
+  const clusters = await records.client.call('clusters.list', {})
+  const found = clusters.ok && clusters.value.find(({ name }) => isSameName(name, self.name()))
+  return found ? list(self, { ...records, clusterId: found.id }) : null
+}
+
+export const noteCommand = (dataDirectory: string, finish: Finish, list: ListIncidents): Command =>
   historyCommand('add-note', 'add a note to an incident, under your name', dataDirectory)
-    .argument('<id>', 'as `quorate incidents` lists it')
-    .argument('<text>', 'what the others should know')
-    .action(async (id: string, text: string, _flags: object, self: Command) =>
-      finish(await withHistory(self, (records) => addNote(id, text, records))),
+    .usage('[options] <id> <text>')
+    .argument('[id]', 'as `quorate incidents` lists it')
+    .argument('[text]', 'what the others should know')
+    .action(async (id: string | undefined, text: string | undefined, _flags: object, self: Command) =>
+      finish(
+        await withHistory(self, async (records) =>
+          id !== undefined && text !== undefined
+            ? addNote(id, text, records)
+            : ((await listNamesake(self, records, list)) ?? fail('usage', 'Give the ID of an incident, and the note.')),
+        ),
+      ),
     )
     .addHelpText('after', `\nExamples:\n  $ quorate incidents add-note ID "the disk is replaced"\n${EXIT_CODES_HELP}`)
 
-export const reportCommand = (dataDirectory: string, finish: Finish): Command =>
+export const reportCommand = (dataDirectory: string, finish: Finish, list: ListIncidents): Command =>
   historyCommand('handover', 'report the incidents of a period in full, with their notes', dataDirectory)
     .argument('[cluster]', 'name or id; without it, all clusters')
     .option('--since <time>', 'how far back (8h, 7d), or from when (10:00)', '24h')
     .option('--until <time>', 'until when, in the same forms; without it, now')
     .action(async (cluster: string | undefined, _flags: object, self: Command) =>
       finish(
-        await withHistory(self, (records) => report(self.optsWithGlobals<Period>(), records), { argument: cluster }),
+        await withHistory(
+          self,
+          async (records) =>
+            (await listNamesake(self, records, list)) ?? report(self.optsWithGlobals<Period>(), records),
+          { argument: cluster },
+        ),
       ),
     )
     .addHelpText('after', `\nExamples:\n  $ quorate incidents handover --since 8h\n${EXIT_CODES_HELP}`)

@@ -191,12 +191,15 @@ export function alertsCommand(dataDirectory: string, finish: Finish): Command {
   return command
 }
 
+const listIncidents = (command: Command, records: HistoryContext): Promise<Result<Outcome>> =>
+  listSince('incidents', readIncidents, command.optsWithGlobals<Flags>(), records)
+
 export const incidentsCommand = (dataDirectory: string, finish: Finish): Command =>
   listCommand('incidents', 'list incidents, with their cause and impact', readIncidents, dataDirectory, finish)
     .addCommand(showIncidentCommand(dataDirectory, finish))
     .addCommand(acknowledgeCommand(dataDirectory, finish))
-    .addCommand(noteCommand(dataDirectory, finish))
-    .addCommand(reportCommand(dataDirectory, finish))
+    .addCommand(noteCommand(dataDirectory, finish, listIncidents))
+    .addCommand(reportCommand(dataDirectory, finish, listIncidents))
 
 export const eventsCommand = (dataDirectory: string, finish: Finish): Command =>
   listCommand('events', 'list elections, failures, faults and changes', readEvents, dataDirectory, finish)
