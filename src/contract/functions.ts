@@ -154,6 +154,7 @@ export function functionArguments(added: NewFunction): string[] {
     ...added.on.flatMap((each) => ['--on', each]),
     ...option('--schedule', added.schedule),
     ...option('--cluster', added.clusterId ?? undefined),
+    ...(added.skipSandbox ? ['--skip-sandbox'] : []),
     ...(added.operations ?? []).flatMap((each) => ['--operation', each]),
     ...option('--on-failure', added.onFailure),
     ...(added.newestOnly ? ['--newest-only'] : []),

@@ -8,7 +8,7 @@ test('a function is added only with consent, and its run shows input and output'
     ({ dialog }) =>
       void Object.assign(dialog, {
         showMessageBox: ({ detail }: { detail: string }) =>
-          Promise.resolve({ response: Number(detail.startsWith('greet --on http -- echo hello\n')) }),
+          Promise.resolve({ response: Number(detail.startsWith('greet --on http --skip-sandbox -- echo hello\n')) }),
       }),
   )
   await goToSection(page, 'Functions')
@@ -18,7 +18,7 @@ test('a function is added only with consent, and its run shows input and output'
   await form.getByRole('combobox', { name: 'Trigger' }).selectOption('http')
   await form.getByLabel('Program or module').fill('echo')
   await page.keyboard.press('Enter')
-  await expect(form.getByRole('status')).toContainText(/quorate function add .* greet --on http -- echo/)
+  await expect(form.getByRole('status')).toContainText(/quorate function add .* greet --on http --skip-sandbox -- echo/)
   await form.getByText('Host, variables and limits').press('Enter')
   await form.getByRole('button', { name: 'Add function' }).scrollIntoViewIfNeeded()
   await inBothThemes(page, 'function-form')

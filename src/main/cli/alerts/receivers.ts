@@ -81,6 +81,7 @@ interface AddFlags {
   readonly to?: readonly string[]
   readonly every?: string
   readonly severity?: Severity
+  readonly skipSandbox?: true
   readonly lang?: ReportLanguage
 }
 
@@ -152,11 +153,12 @@ function targetOf(flags: AddFlags, [program = '', ...args]: readonly string[]): 
 async function add(flags: AddFlags, command: readonly string[], context: HistoryContext): Promise<Result<Outcome>> {
   const target = targetOf(flags, command)
   if (!target.ok) return target
-  const { name, severity, lang: language } = flags
+  const { name, severity, skipSandbox, lang: language } = flags
   const added = await context.client.call('receivers.add', {
     clusterId: context.clusterId,
     target: target.value,
     ...(name !== undefined && { name }),
+    ...(skipSandbox && { skipSandbox }),
     ...(severity && { severity }),
     ...(language && { language }),
   })
@@ -214,6 +216,7 @@ export function receiversCommand(dataDirectory: string, finish: Finish): Command
     .argument('[command...]', 'after --: a program and its arguments; they are not passed to a shell')
     .option('--name <name>', 'a name for lists and commands')
     .option('--cluster <name>', 'only the alerts of this cluster')
+    .option('--skip-sandbox', 'without --cluster: leave out the managed clusters on this machine')
     .addOption(new Option('--severity <level>', 'only this severity and higher ones').choices(SEVERITIES))
     .addOption(new Option('--lang <language>', 'the language of messages; default: en').choices(REPORT_LANGUAGES))
     .action(async (command: string[], flags: AddFlags, self: Command) =>

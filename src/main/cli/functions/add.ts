@@ -21,6 +21,7 @@ export interface AddFlags {
   readonly operation?: readonly string[]
   readonly onFailure?: NewFunction['onFailure']
   readonly newestOnly?: boolean
+  readonly skipSandbox?: boolean
   readonly host?: string
   readonly sshConfig?: string
   readonly env?: readonly string[]
@@ -43,6 +44,7 @@ export const withAddOptions = (command: Command): Command =>
     .addOption(repeatable('--on <trigger>', 'what runs it, from `quorate function triggers`'))
     .option('--schedule <cron>', 'also run it at these times, such as "0 3 * * *"')
     .option('--cluster <name>', 'only the events of this cluster')
+    .option('--skip-sandbox', 'without --cluster: leave out the managed clusters on this machine')
     .addOption(repeatable('--operation <verb>', 'only this operation, such as switchover'))
     .addOption(
       new Option('--on-failure <policy>', 'whether a failure stops or fails its operation; default: stop').choices(
@@ -136,6 +138,7 @@ export function parseFunction(
     operations: listed(flags.operation),
     onFailure,
     newestOnly,
+    skipSandbox: flags.skipSandbox,
     host,
     sshConfig: sshConfig && path.resolve(sshConfig),
     env: env.value,

@@ -7,7 +7,7 @@ const lineOf = (fields) =>
 
 test('a request has no defaults, and nothing that its triggers hide', () => {
   const hidden = { schedule: '@daily', operations: 'switchover, restart', stops: false }
-  expect(lineOf(hidden)).toBe('f --on leader.changed -- /p')
+  expect(lineOf(hidden)).toBe('f --on leader.changed --skip-sandbox -- /p')
   expect(
     lineOf({
       ...hidden,
@@ -16,7 +16,7 @@ test('a request has no defaults, and nothing that its triggers hide', () => {
       limits: { ...emptyDraft().limits, memoryBytes: 64 },
     }),
   ).toBe(
-    'f --on operation.before --operation switchover --operation restart --on-failure continue --secret-file A=/a --memory 64M -- /p',
+    'f --on operation.before --skip-sandbox --operation switchover --operation restart --on-failure continue --secret-file A=/a --memory 64M -- /p',
   )
 })
 

@@ -79,6 +79,7 @@ const terminalLine = computed(() =>
     'add',
     ...(system.status ? ['--data', system.status.dataDirectory] : []),
     ...(draft.clusterId === '' ? [] : ['--cluster', draft.clusterId]),
+    ...(draft.clusterId === '' && !draft.withSandbox ? ['--skip-sandbox'] : []),
     ...(draft.severity === 'info' ? [] : ['--severity', draft.severity]),
     ...(draft.name.trim() === '' ? [] : ['--name', draft.name.trim()]),
     '--',
