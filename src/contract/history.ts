@@ -76,6 +76,8 @@ export type EventFilter = v.InferOutput<typeof eventFilterSchema>
 export interface HistoryExtent {
   readonly fromMs: number | null
   readonly toMs: number | null
+  /** Only in the extent of all clusters, once any of them is downsampled. */
+  readonly downsampled?: { readonly fromMs: number; readonly toMs: number }
 }
 
 export const historyContract = {

@@ -189,8 +189,12 @@ export class History {
   }
 
   extent(clusterId: string | null): Result<HistoryExtent, 'unavailable'> {
-    // A clock that was ahead for a while has left records in the future.
-    return this.writer.read((stores) => stores.observations.extent(clusterId, this.options.now() + UNIT_MS.h))
+    return this.writer.read((stores) => {
+      const downsampled = clusterId === null && this.upkeep?.downsampledSpan()
+      // A clock that was ahead for a while has left records in the future.
+      const extent = stores.observations.extent(clusterId, this.options.now() + UNIT_MS.h)
+      return downsampled ? { ...extent, downsampled } : extent
+    })
   }
 
   series(query: SeriesQuery): Result<readonly SeriesPoints[], 'unavailable'> {

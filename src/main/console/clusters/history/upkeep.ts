@@ -60,6 +60,11 @@ export class Upkeep {
     }
   }
 
+  downsampledSpan(): { fromMs: number; toMs: number } | null {
+    const toMs = Math.max(0, ...[...this.stores.clusterIds()].map((id) => this.stores.downsampledUntilMs(id)))
+    return toMs > 0 ? { fromMs: this.state.upgradedAtMs, toMs } : null
+  }
+
   /** Tells that metrics are deleted before the retention is over. */
   notice({ days, bytesMax }: Retention): LocalizedMessage | null {
     if (this.state.trimmed === null) return null

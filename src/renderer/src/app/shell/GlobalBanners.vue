@@ -102,6 +102,7 @@ async function dismiss(id: string): Promise<void> {
     <div v-if="!time.isLive" class="past" role="status">
       <History :size="14" aria-hidden="true" />
       <span>{{ viewing }}</span>
+      <span v-if="time.isDownsampled">{{ t('shell.past.downsampled') }}</span>
       <span v-if="time.playing" class="speed">{{ t('shell.past.playing', { speed: time.speed }) }}</span>
       <button type="button" class="to-live" @click="time.goLive()">{{ t('shell.past.toLive') }}</button>
     </div>

@@ -93,7 +93,12 @@ export default {
         },
       },
     },
-    past: { viewing: 'Viewing {time}, {age} ago', toLive: 'Back to live', playing: 'Playing at {speed}x' },
+    past: {
+      viewing: 'Viewing {time}, {age} ago',
+      downsampled: 'Downsampled: the state is exact, and numbers may be a minute old',
+      toLive: 'Back to live',
+      playing: 'Playing at {speed}x',
+    },
     time: {
       label: 'Time bar',
       track: 'Selected time',

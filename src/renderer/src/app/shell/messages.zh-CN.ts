@@ -79,7 +79,12 @@ export default {
         'desktop-gone': { title: '控制台服务响应超时。', hint: '它会自动重新启动；若一直没有恢复，请重启 Quorate。' },
       },
     },
-    past: { viewing: '正在查看 {time}，{age}前', toLive: '回到实时', playing: '以 {speed} 倍速播放' },
+    past: {
+      viewing: '正在查看 {time}，{age}前',
+      downsampled: '已降采样：状态准确，数值最多滞后一分钟',
+      toLive: '回到实时',
+      playing: '以 {speed} 倍速播放',
+    },
     time: {
       label: '时间条',
       track: '所选时间',

@@ -4,6 +4,7 @@
  */
 import { defineStore } from 'pinia'
 import { computed, shallowRef, watch } from 'vue'
+import type { HistoryExtent } from '../../../../contract/history'
 import { useConsole } from '../connection/console'
 import { useInterval, useNow } from '../../ui/clock'
 
@@ -29,6 +30,7 @@ export const useTime = defineStore('time', () => {
   /** The length of the time bar, and of every chart. */
   const rangeMs = shallowRef(30 * 60_000)
   const extentFromMs = shallowRef<number | null>(null)
+  const downsampled = shallowRef<HistoryExtent['downsampled']>()
 
   const isLive = computed(() => mode.value === 'live')
   /** The moment shown. While live, the current time, updated every second. */
@@ -37,6 +39,10 @@ export const useTime = defineStore('time', () => {
   const viewMs = computed(() => (isLive.value ? null : selectedAtMs.value))
   /** The oldest moment that can be shown. */
   const fromMs = computed(() => Math.min(extentFromMs.value ?? nowMs.value, nowMs.value))
+  const isDownsampled = computed(() => {
+    const span = downsampled.value
+    return span !== undefined && atMs.value >= span.fromMs && atMs.value < span.toMs
+  })
 
   function goLive(): void {
     mode.value = 'live'
@@ -56,7 +62,9 @@ export const useTime = defineStore('time', () => {
   }
   async function readExtent(): Promise<void> {
     const result = await client.call('history.extent', { clusterId: null })
-    if (result.ok) extentFromMs.value = result.value.fromMs
+    if (!result.ok) return
+    extentFromMs.value = result.value.fromMs
+    downsampled.value = result.value.downsampled
   }
   let lastFrameMs = 0
   function advancePlayback(): void {
@@ -84,6 +92,7 @@ export const useTime = defineStore('time', () => {
     nowMs,
     mode,
     isLive,
+    isDownsampled,
     atMs,
     viewMs,
     fromMs,
