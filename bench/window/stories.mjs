@@ -23,7 +23,7 @@ const until = (page, selector) =>
 
 async function overview(page, open) {
   await open('hundred', '/')
-  await page.locator('tr.row.healthy').first().focus()
+  await page.locator('tr.row').first().focus()
   await sleep(SETTLE_MS)
   const trace = await tracedWithKeys(page, ['ArrowDown'], () => sleep(WATCH_MS))
   // A machine that is too busy for two rounds a second must not look thrifty.
@@ -46,11 +46,13 @@ async function topology(page, open) {
     await painted(page)
   })
   await sleep(SETTLE_MS)
-  await page.mouse.move(500, 400)
+  const box = await page.locator('.stage canvas[width]').first().boundingBox()
+  const [x, y] = [box.x + box.width / 2, box.y + box.height / 2]
+  await page.mouse.move(x, y)
   await page.mouse.down()
   const trace = await tracedWithKeys(page, ['ArrowRight', 'ArrowDown'], async () => {
     for (let i = 0, endMs = Date.now() + WATCH_MS; Date.now() < endMs; i++)
-      await page.mouse.move(500 + 40 * Math.sin(i / 9), 400)
+      await page.mouse.move(x + 40 * Math.sin(i / 9), y)
   })
   const frames = trace.scriptByFrame
   return {
