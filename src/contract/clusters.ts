@@ -50,6 +50,8 @@ export interface ClusterStatus {
   readonly section: Section
   /** Omitted by older servers. */
   readonly condition?: Condition
+  /** The summary in the engine's own terms. Omitted by older servers. */
+  readonly text?: string
   readonly hasOpenIncident: boolean
   readonly summary: Pick<ClusterDerivation, 'state' | 'writes' | 'need'> & {
     /** In English. */

@@ -88,7 +88,14 @@ export interface EngineOption {
   readonly isPath?: true
 }
 
-/** How the window presents an engine. The general term applies for whatever is omitted. */
+/** The word before it tells the noun from a member's name. */
+const STANDBY = /(?<=(?:^| )(?:\d+|[Aa]|[Nn]o|the|few|known|remaining|synchronous) )standby(?=s?(?:[ ,]|\.(?!\S)|$))/g
+
+/** Shared sentences say "standby". This rewords one, in either language, for an engine that has replicas instead. */
+export const inTermsOf = ({ roles }: EngineTerms, text: string): string =>
+  roles?.replica && !roles.standby ? text.replace(STANDBY, 'replica').replaceAll('备库', roles.replica['zh-CN']) : text
+
+/** How an engine is presented. The general term applies for whatever is omitted. */
 export interface EngineTerms {
   /** A bar separates singular from plural. */
   readonly roles?: { readonly [Each in Role]?: Translations }

@@ -74,6 +74,7 @@ describe.skipIf(!etcdInstalled())('with a real etcd', () => {
     expect(await succeed('status')).toMatch(/^orders +etcd \S+ +healthy +\S.*\ndemo +Raft +healthy +\S/m)
     expect(await succeed('cluster', 'list')).toMatch(/^orders .* attached .*\ndemo .* managed /m)
     expect(await succeed('cluster', 'status', 'orders')).toContain(etcd.member('n3').endpoint)
+    expect((await command('status', 'orders')).stdout).toMatch(/^Leader: n\d.* · Followers: .* · Tolerates: /m)
 
     const id = reportOf(await command('status', 'demo', '--json')).clusters[0]?.id ?? ''
     await succeed('data', 'put', 'demo', 'key', 'value')

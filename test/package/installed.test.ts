@@ -194,7 +194,7 @@ it.skipIf(!hasMariadb())('speaks to MariaDB', async () => {
         ).stdout,
       PATIENCE,
     )
-    .toContain('2 standbys follow')
+    .toContain('2 replicas follow')
   writeFileSync(file, 'wrong')
   expect(
     (

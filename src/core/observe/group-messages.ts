@@ -78,5 +78,5 @@ export const GROUP_MESSAGES_EN = {
   'group.noun.consumer': 'Consumer',
   'group.nouns.consumer': 'consumers',
   'group.noun.meta': 'Meta group',
-  'group.noun.watchers': 'Watchers',
+  'group.noun.watchers': 'Sentinels',
 } satisfies Readonly<Record<keyof typeof GROUP_MESSAGE_PARAMETERS, string>>

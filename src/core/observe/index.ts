@@ -15,6 +15,7 @@ export { domainsOf, impactOf, lossOf, type ClusterDomain, type ClusterImpact, ty
 export { locationOf, sshHostOf, withLocation, withReportedLocations, type FailureDomain } from './location'
 export { IMPACT_OUTCOMES, type ImpactOutcome } from './loss'
 export { NO_LEADER } from './matrix'
+export * from './member-condition'
 export { METRICS, type MetricName } from './metrics'
 export { failuresTolerated, quorumSizeOf } from './quorum-rule'
 export { differsOnlyInPositions, createSignatureEncoder, reportFactoryOfSignature } from './report-signature'

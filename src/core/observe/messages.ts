@@ -177,7 +177,7 @@ export const ENGLISH_MESSAGES = {
   'role.learner': 'learner',
   'role.observer': 'observer',
   'role.witness': 'witness',
-  'role.watcher': 'watcher',
+  'role.watcher': 'sentinel',
   'role.primary': 'primary',
   'role.standby': 'standby',
   'role.replica': 'replica',

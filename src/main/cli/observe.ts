@@ -123,6 +123,7 @@ async function observeMembers(
         id: cluster.membership.engineClusterId ?? 'unknown',
         name: displayAddress,
         engine: cluster.engine,
+        kind: engine.id,
       }
       const moment = withReportedLocations(cluster.moment(), target.via)
       const isUnreachable = !moment.observations.some((each) => each.reachability === 'ok')
@@ -193,7 +194,14 @@ async function observeNamed(
       if (!view.ok) return view
       const { moment, derivation, thresholds } = view.value
       return ok({
-        cluster: { target: name, id: found.id, name: found.name, engine: found.engine, isManaged: found.isManaged },
+        cluster: {
+          target: name,
+          id: found.id,
+          name: found.name,
+          engine: found.engine,
+          kind: found.kind,
+          isManaged: found.isManaged,
+        },
         moment,
         derivation: withStaleness(derivation, nowMs(), thresholds),
         failure: null,

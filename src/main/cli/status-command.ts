@@ -1,4 +1,4 @@
-/** `quorate status` and `quorate cluster list`. Against a running console they load no engine and no catalog. */
+/** `quorate status` and `quorate cluster list`. Against a running console their lists load no engine or catalog. */
 import { existsSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { Command } from 'commander'
@@ -38,25 +38,44 @@ function formatState({ condition, section, summary }: ClusterStatus): string {
 export const requestStatus = (client: ConsoleClient): Promise<Result<StatusReport>> =>
   client.call('clusters.status', {}, { timeoutMs: RESPONSE_TIMEOUT_MS })
 
-type Status = StatusReport & { readonly faults: ReturnType<typeof publicFaults>; readonly ha?: HaStatus | undefined }
+type Status = StatusReport & {
+  readonly faults: ReturnType<typeof publicFaults>
+  readonly ha?: HaStatus | undefined
+  readonly fields?: readonly string[]
+}
 
-/** Requests the status, with the console's own faults. */
-async function requestWithWarnings(client: ConsoleClient): Promise<Result<Status>> {
+const clusterNamed = (all: readonly ClusterStatus[], name: string) =>
+  findCluster(
+    all.map(({ cluster }) => ({ ...cluster, name: fullNameOf(cluster) })),
+    name,
+  )
+
+async function requestFields(client: ConsoleClient, all: readonly ClusterStatus[], name: string): Promise<string[]> {
+  const named = clusterNamed(all, name)
+  const { cluster, condition = 'unknown' } = all.find((each) => named.ok && each.cluster.id === named.value.id) ?? {}
+  if (cluster === undefined || condition === 'unknown') return []
+  const view = await client.call('clusters.view', { clusterId: cluster.id }, { timeoutMs: RESPONSE_TIMEOUT_MS })
+  return view.ok ? (await import('./state-fields')).fieldLines(cluster.kind, view.value.derivation, condition) : []
+}
+
+/** Requests the status, with the console's own faults and the fields of the cluster `detailed`. */
+async function requestWithWarnings(client: ConsoleClient, detailed?: string): Promise<Result<Status>> {
   const report = await requestStatus(client)
   if (!report.ok) return report
   const system = await client.call('system.status', {}, { timeoutMs: RESPONSE_TIMEOUT_MS })
   const notices = system.ok ? system.value.notices : []
   const faults = notices.length === 0 ? [] : (await import('../public-json/doctor')).publicFaults(notices)
-  return ok({ ...report.value, faults, ha: system.ok ? system.value.ha : undefined })
+  const fields = detailed === undefined ? [] : await requestFields(client, report.value.clusters, detailed)
+  return ok({ ...report.value, faults, fields, ha: system.ok ? system.value.ha : undefined })
 }
 
 /** Queries the running console. If there is none, a read-only console polls every cluster once. */
-async function readStatus(dataDirectory: string): Promise<Result<Status>> {
+async function readStatus(dataDirectory: string, detailed?: string): Promise<Result<Status>> {
   const connected = await connectToRunning(dataDirectory)
   if (connected?.ok === false) return connected
   if (connected !== null) {
     const running = connected.value
-    const report = await requestWithWarnings(running)
+    const report = await requestWithWarnings(running, detailed)
     // The console of another command may exit at any time.
     const hasExited = running.state === 'disconnected'
     running.close()
@@ -67,7 +86,7 @@ async function readStatus(dataDirectory: string): Promise<Result<Status>> {
   const { acquireConsole, noConsoleFailure } = await import('./console-connection')
   const acquired = await acquireConsole(dataDirectory, { isNeeded: true, isReadOnly: true })
   if (acquired?.ok !== true) return acquired ?? { ok: false, error: noConsoleFailure(dataDirectory) }
-  return requestWithWarnings(acquired.value.client).finally(acquired.value.release)
+  return requestWithWarnings(acquired.value.client, detailed).finally(acquired.value.release)
 }
 
 /** A silence mutes notifications only, so a silenced cluster counts. */
@@ -85,11 +104,11 @@ interface Listing {
 
 const STATUS: Listing = {
   headings: ['CLUSTER', 'ENGINE', 'STATUS', 'SUMMARY'],
-  rowOf: ({ cluster, hasOpenIncident, summary }, state) => [
+  rowOf: ({ cluster, hasOpenIncident, summary, text }, state) => [
     fullNameOf(cluster),
     cluster.engine,
     state,
-    `${summary.sentence}${hasOpenIncident && summary.state === 'quorate' ? ' An incident is open.' : ''}`,
+    `${text ?? summary.sentence}${hasOpenIncident && summary.state === 'quorate' ? ' An incident is open.' : ''}`,
   ],
   exitCodeOf: statusExitCode,
 }
@@ -112,21 +131,15 @@ function formatServers({ name, role, peers }: HaStatus): string {
   return peers === null ? `${table}\nThe other servers are unknown.` : table
 }
 
-async function listClusters(listing: Listing, dataDirectory: string, name?: string): Promise<Outcome> {
-  const report = await readStatus(dataDirectory)
+async function listClusters(listing: Listing, dataDirectory: string, name?: string, isJson = false): Promise<Outcome> {
+  const report = await readStatus(dataDirectory, isJson ? undefined : name)
   if (!report.ok) return failed(report.error)
-  const { atMs, isLive, faults, clusters: all } = report.value
+  const { atMs, isLive, faults, fields = [], clusters: all } = report.value
   const omitsDeclared = !isLive && hasDeclaredClusters(dataDirectory)
   // A server that has died must not pass for one without clusters.
   if (omitsDeclared && all.length === 0)
     return failed({ code: 'no-console', message: DECLARED_UNKNOWN, hint: 'Start it: quorate serve --config FILE' })
-  const named =
-    name === undefined
-      ? null
-      : findCluster(
-          all.map(({ cluster }) => ({ ...cluster, name: fullNameOf(cluster) })),
-          name,
-        )
+  const named = name === undefined ? null : clusterNamed(all, name)
   if (named?.ok === false) return failed(named.error)
   const clusters = all.filter(({ cluster }) => named === null || cluster.id === named.value.id)
   const text =
@@ -145,7 +158,7 @@ async function listClusters(listing: Listing, dataDirectory: string, name?: stri
     ...(omitsDeclared ? [DECLARED_UNKNOWN] : []),
   ]
   return {
-    ...printed(ha ? `${text}\n\n${formatServers(ha)}` : text, listing.exitCodeOf(clusters), {
+    ...printed([text, ...fields, ...(ha ? [formatServers(ha)] : [])].join('\n\n'), listing.exitCodeOf(clusters), {
       atMs,
       isLive,
       clusters: clusters.map(publicClusterStatus),
@@ -169,7 +182,7 @@ export const statusCommand = (defaultDirectory: string, finish: Finish): Command
     .argument('[cluster]', 'name, SITE/NAME or id (default: all clusters)')
     .addOption(jsonOption())
     .addOption(dataOption(defaultDirectory))
-    .action(async (name: string | undefined, { data }: { data: string }, command: Command) =>
+    .action(async (name: string | undefined, { data, json }: { data: string; json?: boolean }, command: Command) =>
       finish(
         // A mistyped directory must not pass for healthy clusters.
         command.getOptionValueSource('data') === 'cli' && !existsSync(data)
@@ -178,7 +191,7 @@ export const statusCommand = (defaultDirectory: string, finish: Finish): Command
               message: `No data directory was found at ${data}.`,
               hint: 'Check the path after --data.',
             })
-          : await listClusters(STATUS, data, name),
+          : await listClusters(STATUS, data, name, json),
       ),
     )
     .addHelpText(

@@ -1,6 +1,6 @@
 /** Formats one round of observations as text tables. */
 import { oneLine } from '../../core/base'
-import type { EngineMetric } from '../../contract/engines'
+import { inTermsOf, type EngineMetric } from '../../contract/engines'
 import {
   isUnknown,
   positionLabel,
@@ -23,9 +23,10 @@ import {
 } from '../../core/observe'
 import { ENGINES } from '../console/engines'
 import { CONDITION_NAMES, conditionOf } from '../../core/observe/condition'
-import { formatInEnglish } from '../console/platform/messages'
+import { formatInEnglish, termsOf } from '../console/platform/messages'
 import type { ClusterIdentity } from '../public-json/observation'
 import { columnLines } from './columns'
+import { fieldLines } from './state-fields'
 
 /** The placeholder for an unknown value. */
 const UNKNOWN = '?'
@@ -69,7 +70,7 @@ function rowOf(
       ? 'rebuilding'
       : node?.role === 'witness'
         ? node.role
-        : (node?.place ?? formatMeasured(group.role, String))
+        : (node?.place ?? formatMeasured(group.role, (own) => formatInEnglish({ key: `role.${own}`, parameters: {} })))
   const ofLog = [
     formatMeasured(group.leaderId, (id) => (id === null ? 'none' : nameOf(id))),
     formatMeasured(
@@ -102,7 +103,7 @@ function groupLines({ groups, totals }: ClusterDerivation, nameOf: (id: string) 
     .slice(0, GROUP_LINES_MAX)
     .map(({ groupId, kind, state, leader, margin, ailment }) => [
       groupId,
-      kind,
+      kind === 'watchers' ? 'sentinels' : kind,
       state,
       'value' in leader ? nameOf(leader.value ?? 'none') : UNKNOWN,
       margin.canLose === null ? UNKNOWN : String(Math.max(0, margin.canLose)),
@@ -299,6 +300,7 @@ export function observationTable(
     `${cluster.name} (${cluster.engine})${derivation.totals ? '' : ofGroup}: ${CONDITION_NAMES[conditionOf(derivation)].en}`,
     formatInEnglish(derivation.sentence),
     ...(derivation.evidence?.sentence ? [formatInEnglish(derivation.evidence.sentence)] : []),
+    ...fieldLines(cluster.kind, derivation, conditionOf(derivation)),
     '',
     ...groupLines(derivation, nameOf),
   ]
@@ -346,5 +348,5 @@ export function observationTable(
     }
   }
   if (derivation.issues.length > 0) lines.push('', 'Issues', ...derivation.issues.flatMap(issueLines))
-  return lines.map(oneLine).join('\n')
+  return inTermsOf(termsOf(cluster.kind), lines.map(oneLine).join('\n'))
 }

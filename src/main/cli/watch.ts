@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { oneLine, type Failure, type Result } from '../../core/base'
 import type { ClusterMoment } from '../../core/observation'
 import { formatTimeOfDay, type ClusterDerivation } from '../../core/observe'
-import { formatInEnglish } from '../console/platform/messages'
+import { formatFor } from '../console/platform/messages'
 import { EXIT } from './exit-codes'
 import { exitCodeOf, failed, type Outcome } from './outcome'
 import { observationJson, type ClusterIdentity } from '../public-json/observation'
@@ -49,7 +49,7 @@ const changeKey = ({ state, writes, need, margin, sentence, totals }: ClusterDer
 const lineOf = ({ cluster, moment, derivation }: Observed, isJson: boolean): string =>
   isJson
     ? observationJson(cluster, moment, derivation, 0)
-    : `${formatTimeOfDay(derivation.atMs)} ${oneLine(formatInEnglish(derivation.sentence))}`
+    : `${formatTimeOfDay(derivation.atMs)} ${oneLine(formatFor(cluster, derivation.sentence))}`
 
 /**
  * Keeps polling while members are unreachable. Returns when it is stopped, the first observation is rejected, or the

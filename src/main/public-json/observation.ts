@@ -29,6 +29,8 @@ export interface ClusterIdentity {
   readonly name: string
   /** "etcd 3.4.23", "Raft". */
   readonly engine: string
+  /** The id of its engine. */
+  readonly kind?: string
   readonly isManaged?: boolean
 }
 

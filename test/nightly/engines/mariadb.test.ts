@@ -110,7 +110,7 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
       )
     const before = await aborted()
     const { stdout, code } = await observe(cluster, cluster.endpoint(2))
-    expect([code, stdout]).toEqual([0, expect.stringContaining('2 standbys follow')])
+    expect([code, stdout]).toEqual([0, expect.stringContaining('2 replicas follow')])
     expect(await aborted()).toEqual(before)
   })
 
@@ -391,7 +391,7 @@ test.skipIf(!hasGalera())(
       (({ code, stdout, stderr }) => [code, stdout + stderr])(await observe(cluster, cluster.endpoint(n)))
     expect(await said(2)).toEqual([
       0,
-      expect.stringMatching(/Writes go on\..*1 standby follows.*is also a node of a Galera cluster/s),
+      expect.stringMatching(/Writes go on\..*1 replica follows.*is also a node of a Galera cluster/s),
     ])
     expect(await said(1)).toEqual([
       0,

@@ -14,7 +14,7 @@ import { withStaleness } from '../../../core/observe'
 import type { Health } from '../alerting/health'
 import type { Incidents } from '../alerting/incidents'
 import type { Live } from './live'
-import { formatInEnglish } from '../platform/messages'
+import { formatFor, formatInEnglish } from '../platform/messages'
 import type { Registry } from './registry'
 import type { Recorder } from './recorder'
 
@@ -105,7 +105,14 @@ export async function reportStatus(sources: StatusSources): Promise<StatusReport
     const { cluster, canLose, evidence, hasOpenIncident, status } = each
     const { state, writes, need } = status
     const summary = { state, writes, need, sentence: formatInEnglish(status.sentence), canLose, evidence }
-    return { cluster, section: sectionOf(each), condition: each.condition, hasOpenIncident, summary }
+    return {
+      cluster,
+      section: sectionOf(each),
+      condition: each.condition,
+      text: formatFor(cluster, status.sentence),
+      hasOpenIncident,
+      summary,
+    }
   })
   return { atMs, isLive, clusters }
 }

@@ -9,7 +9,7 @@ import { diff, ok, type Result } from '../../../core/base'
 import { compareConditions, conditionOf } from '../../../core/observe'
 import type { StreamSink, Handlers } from '../../../wire/handlers'
 import type { Topic } from '../../../wire/topic'
-import { formatInEnglish } from '../platform/messages'
+import { formatFor, formatInEnglish } from '../platform/messages'
 import type { Mirror } from './mirror'
 import type { OpenSite, Sites } from './sites'
 
@@ -46,6 +46,7 @@ function statusRowsOf(sites: Sites, site: OpenSite, atMs: number): ClusterStatus
       cluster,
       section: sectionOf({ ...rankOf(status), cluster, isSilenced }),
       condition: conditionOf(status),
+      text: formatFor(cluster, status.sentence),
       hasOpenIncident: open.incidents.length > 0,
       summary: { state, writes, need, sentence: formatInEnglish(status.sentence), canLose, evidence },
     }
@@ -136,8 +137,8 @@ export function mergedHandlers(sites: Sites, own: Handlers<ConsoleContract>): Pa
         historyFromMs === null ? clusters.map(({ createdAtMs }) => createdAtMs) : [historyFromMs],
       )
       if (query.clusterId !== null || starts.length === 0) return extent
-      const { fromMs, toMs } = extent.ok ? extent.value : { fromMs: null, toMs: null }
-      return ok({ fromMs: starts.reduce((one, other) => Math.min(one, other), fromMs ?? Infinity), toMs })
+      const { fromMs, ...rest } = extent.ok ? extent.value : { fromMs: null, toMs: null }
+      return ok({ fromMs: starts.reduce((one, other) => Math.min(one, other), fromMs ?? Infinity), ...rest })
     },
   }
 }

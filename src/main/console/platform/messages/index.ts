@@ -1,5 +1,5 @@
 import { CONSOLE_MESSAGES } from '../../../../contract/console-messages'
-import { messagesOfRules } from '../../../../contract/engines'
+import { inTermsOf, messagesOfRules, type EngineTerms } from '../../../../contract/engines'
 import type { Settings } from '../../../../contract/system'
 import { CHINESE } from '../../../../contract/zh-CN'
 import { renderMessage, type LocalizedMessage } from '../../../../core/observe'
@@ -11,6 +11,12 @@ const CHINESE_CATALOG = { ...CHINESE.sentences, ...messagesOfRules(RULES, 'zh-CN
 
 /** Formats a message in English, for the CLI, receivers, search and exports. */
 export const formatInEnglish = (message: LocalizedMessage): string => renderMessage(message, ENGLISH_CATALOG)
+
+export const termsOf = (kind: string | undefined): EngineTerms => ENGINES.find(({ id }) => id === kind)?.terms ?? {}
+
+/** Formats a message in English, in the terms of a cluster's engine. */
+export const formatFor = ({ kind }: { readonly kind?: string }, message: LocalizedMessage): string =>
+  inTermsOf(termsOf(kind), formatInEnglish(message))
 
 /** Returns the text of a notification in the user's language. `locale` is the system locale. */
 export function notificationText(

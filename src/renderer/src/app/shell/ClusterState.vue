@@ -14,11 +14,11 @@ import {
   useClusters,
   useConsole,
   useDerivation,
-  useMessageFormatter,
   useRanking,
   useRequest,
   useToasts,
 } from '../../composables'
+import { useOwnMessageFormatter } from '../../composables/state/useTerms'
 import { useClusterRoutes } from '../../composables/state/useClusterRoutes'
 import { useClusterState } from '../../composables/state/useClusterState'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
@@ -33,7 +33,7 @@ const [access, client, clusters, toasts, ranking] = [
   useToasts(),
   useRanking(),
 ]
-const formatMessage = useMessageFormatter()
+const formatMessage = useOwnMessageFormatter(() => props.cluster.id)
 const { moment } = useClusterMoment(() => props.cluster.id)
 const derivation = useDerivation(() => props.cluster.id)
 const { state, fields } = useClusterState(() => props.cluster.id)

@@ -9,15 +9,7 @@ import type { Incident, IncidentPart } from '../../../../contract/incidents'
 import { CONSOLE } from '../../../../core/observe'
 import { saveFile } from '../../bridge/desktop'
 import { Badge, Button, CopyButton, TextInput } from '../../ui'
-import {
-  useAlerts,
-  useClusters,
-  useConsole,
-  useFormat,
-  useMessageFormatter,
-  useTime,
-  useToasts,
-} from '../../composables/index'
+import { useAlerts, useClusters, useConsole, useFormat, useTime, useToasts } from '../../composables/index'
 import AdviceActions from '../operations/AdviceActions.vue'
 import TriggeredRuns from '../functions/TriggeredRuns.vue'
 import IncidentMark from './IncidentMark.vue'
@@ -26,6 +18,7 @@ import IncidentEntries from './IncidentEntries.vue'
 import { isNewPrimary, omittedPartCount, incidentStatusAt, visibleAtMs } from '../../composables/incidents/model'
 import { useIncidentText } from '../../composables/incidents/useIncidentText'
 import { useAccess } from '../../composables'
+import { useOwnMessageFormatter } from '../../composables/state/useTerms'
 
 /**
  * `alerts` are the cluster's alerts at the moment shown. The `leading` card has the primary button and starts expanded.
@@ -45,7 +38,7 @@ const router = useRouter()
 const client = useConsole()
 const time = useTime()
 const toasts = useToasts()
-const formatMessage = useMessageFormatter()
+const formatMessage = useOwnMessageFormatter(() => props.incident.clusterId)
 const format = useFormat()
 const incidentText = useIncidentText()
 const clusters = useClusters()

@@ -50,7 +50,6 @@ const links = computed((): readonly DrawingLink[] => {
           state: isCut ? ('down' as const) : ('up' as const),
           weight: 1,
           rttText: null,
-          rateText: null,
           faulted: isCut,
           description: t('drawing.linkTitle', { from, to }),
         }

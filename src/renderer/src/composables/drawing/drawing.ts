@@ -3,8 +3,11 @@ import { epochNumber, formatEpoch } from '../epoch/epoch'
 import { isUnknown, type GroupObservation, type Measured, type NodeObservation } from '../../../../core/observation'
 import type { ClusterDerivation, ChainPosition, TopologyLink, TopologyNode } from '../../../../core/observe/types'
 import type { ActiveFault, NodeProcessState } from '../../../../contract/managed'
+import { faultTextOf } from '../../../../contract/state-fields'
 import type { DrawingLink, DrawingNode, Glyph } from '../../ui/drawing/glyphs'
 import { numberFormat } from '../../ui/intl'
+
+export { faultTextOf }
 
 export type TranslateFn = (key: string, parameters?: Readonly<Record<string, string | number>>) => string
 
@@ -90,11 +93,6 @@ export function roleKeyOf(
   if (node.place !== undefined && glyph === node.role) return node.place
   return glyph === 'learner' && node.isRefilling ? 'refilling' : glyph
 }
-
-/** Returns the label of the fault that keeps a responding member from taking over, such as "Not applying". */
-export const faultTextOf = ({ fault }: Pick<TopologyNode, 'fault'>, t: TranslateFn): string | undefined =>
-  fault &&
-  t(`drawing.faults.${fault.isStalled && fault.reason !== 'replay-stopped' ? `stalled-${fault.reason}` : fault.reason}`)
 
 /** Returns the label of a member's role, such as "Follower" or "Leader · Proven Byzantine". */
 export function roleTextOf(node: DrawnMember, processes: ProcessStates, t: TranslateFn): string {
@@ -222,7 +220,6 @@ export function drawingLinks(
       state: link.state,
       weight: weightOf(link.rttMs),
       rttText: rtt,
-      rateText: rates,
       faulted: isFaulted,
       ...(isUnstable && { unstableText: stateText }),
       description: [title, stateText, rtt, rates, isFaulted ? t('drawing.faulted') : null]

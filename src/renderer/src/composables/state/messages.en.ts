@@ -1,17 +1,9 @@
+import { FIELD_MESSAGES } from '../../../../contract/field-messages'
+
 export default {
   state: {
-    plurals: { follower: 'Followers', standby: 'Standbys', replica: 'Replicas', watcher: 'Watchers' },
-    members: { up: 'up', degraded: 'degraded', down: 'down', unknown: 'not observed', stopped: 'stopped' },
-    count: '{n} {what}',
-    comma: ', ',
-    none: 'None',
-    others: 'Other members',
-    for: 'for {span}',
-    since: 'since {when}',
+    ...FIELD_MESSAGES.state,
     index: 'Index',
-    tolerates: 'Tolerates',
-    failures: '{n} failure | {n} failures',
-    atLeast: 'at least {n} failure | at least {n} failures',
     connect: 'Connect',
     silenced: 'Silenced',
     protected: 'Protected',

@@ -11,6 +11,8 @@ export default {
     others: '其他成员',
     for: '已有 {span}',
     since: '自 {when} 起',
+    all: '成员',
+    unknown: '未知',
     index: '索引',
     tolerates: '可容忍',
     failures: '{n} 个节点故障',

@@ -1,21 +1,35 @@
 /** The words of a cluster's engine, in the user's language. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { EngineTerms, Translations } from '../../../../contract/engines'
+import { inTermsOf, type EngineTerms, type Translations } from '../../../../contract/engines'
 import type { Epoch, Role } from '../../../../core/observation'
+import type { LocalizedMessage } from '../../../../core/observe'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../../../../core/protocols'
 import { useClusters } from '../clusters/clusters'
 import { useEngines } from '../clusters/useEngines'
 import type { TranslateFn } from '../drawing/drawing'
+import { useMessageFormatter } from '../message/useMessageFormatter'
 import { useTranslation } from '../message/useTranslation'
 import { useClusterMoment } from '../moments/moments'
 
+function useOwnTerms(clusterId: () => string) {
+  const [clusters, engines] = [useClusters(), useEngines()]
+  return computed((): EngineTerms => {
+    const kind = clusters.byId(clusterId())?.kind
+    return engines.value.find(({ id }) => id === kind)?.terms ?? {}
+  })
+}
+
+export function useOwnMessageFormatter(clusterId: () => string): (message: LocalizedMessage) => string {
+  const [own, formatMessage] = [useOwnTerms(clusterId), useMessageFormatter()]
+  return (message) => inTermsOf(own.value, formatMessage(message))
+}
+
 export function useTerms(clusterId: () => string) {
   const { t } = useI18n({ useScope: 'global' })
-  const [clusters, engines, translate] = [useClusters(), useEngines(), useTranslation()]
+  const [clusters, own, translate] = [useClusters(), useOwnTerms(clusterId), useTranslation()]
   const { moment } = useClusterMoment(clusterId)
   const cluster = computed(() => clusters.byId(clusterId()))
-  const own = computed((): EngineTerms => engines.value.find(({ id }) => id === cluster.value?.kind)?.terms ?? {})
   const formsOf = (text: Translations | undefined): string[] => (text ? translate(text).split(' | ') : [])
   const inOwnTerms: TranslateFn = (key, parameters = {}) =>
     formsOf(own.value.roles?.[key.replace('drawing.roles.', '') as Role])[0] ?? t(key, parameters)

@@ -56,7 +56,6 @@ export default {
       fullAfter: 'full in {from} or later',
     },
     ofQuota: '{share} of {quota} quota; {forecast}',
-    unknown: 'unknown',
     endless: 'never',
     expired: 'expired',
     old: '{span} old',

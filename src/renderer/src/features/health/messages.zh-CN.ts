@@ -59,7 +59,6 @@ export default {
       fullAfter: '最早 {from}后写满',
     },
     ofQuota: '占配额 {quota} 的 {share}；{forecast}',
-    unknown: '未知',
     endless: '永久',
     expired: '已到期',
     old: '{span}前',

@@ -8,7 +8,6 @@ export default {
     none: 'No slot table is available at this time',
     noneHint: 'Only a cluster created with shards has one, and at least one member must be responding.',
     roles: 'Roles and terms are those of the configuration group. The Shards page shows the other groups.',
-    rolesInBrief: 'Roles in the configuration group',
     create: {
       nodes: 'Nodes',
       shards: 'Shards',

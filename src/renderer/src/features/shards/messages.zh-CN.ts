@@ -9,7 +9,6 @@ export default {
     none: '此刻没有已知的槽位表',
     noneHint: '只有创建时启用了分片的集群才有槽位表，并且至少要有一个成员响应。',
     roles: '角色和任期均指配置组。其他各组见“分片”页面。',
-    rolesInBrief: '配置组中的角色',
     create: {
       nodes: '节点',
       shards: '分片',

@@ -109,14 +109,7 @@ export default {
     keys: { tables: 'Diagram or tables', clear: 'Close details' },
   },
   member: {
-    location: {
-      title: 'Failure domains',
-      host: 'Host',
-      rack: 'Rack',
-      zone: 'Zone',
-      region: 'Region',
-      hint: 'Members that share one fail together. An empty field shows what the address or the engine gives.',
-    },
+    location: { host: 'Host', zone: 'Zone' },
     id: 'Member ID',
     copy: 'Copy: {what}',
     yes: 'yes',

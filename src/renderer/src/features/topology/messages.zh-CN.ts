@@ -102,14 +102,7 @@ export default {
     keys: { tables: '切换图形与表格', clear: '关闭详情' },
   },
   member: {
-    location: {
-      title: '故障域',
-      host: '主机',
-      rack: '机架',
-      zone: '区域',
-      region: '地域',
-      hint: '同一故障域的成员会同时故障。留空的字段显示由地址或引擎得出的值。',
-    },
+    location: { host: '主机', zone: '区域' },
     id: '成员 ID',
     copy: '复制：{what}',
     yes: '是',

@@ -13,7 +13,13 @@ import { useClusterMoment, useDerivation, useFormat, useMessageFormatter, useTra
 import { faultTextOf, replicationEdgesOf, roleKeyOf, type ProcessStates } from '../../composables/drawing/drawing'
 import { formatEpoch } from '../../composables/epoch/epoch'
 import { useStable } from '../../composables/moments/useStable'
-import { isLeaderless, issueOf, leads, memberConditionOf, watcherIdsOf } from '../../composables/state/member'
+import {
+  isLeaderless,
+  issueOf,
+  leads,
+  memberConditionOf,
+  watcherIdsOf,
+} from '../../../../core/observe/member-condition'
 import { useTerms } from '../../composables/state/useTerms'
 import type { Member } from './layout'
 

@@ -21,7 +21,6 @@ const link = (from: string, to: string, state: DrawingLink['state']): DrawingLin
   state,
   weight: 2,
   rttText: '1 ms',
-  rateText: null,
   faulted: false,
   description: `${from} to ${to}, ${state}`,
 })

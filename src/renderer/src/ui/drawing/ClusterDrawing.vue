@@ -22,23 +22,12 @@ const props = withDefaults(
     selectedNode?: string | null
     selectedLink?: { readonly from: string; readonly to: string } | null
     showRtt?: boolean
-    showRates?: boolean
-    /** Replication sources of the members, drawn faintly if no links are known. */
-    follows?: readonly { readonly from: string; readonly to: string }[]
     /** In-flight messages, which are known individually only in a simulation. */
     messages?: readonly DrawingMessage[]
     /** Dragging draws a partition line instead of panning. */
     drawsLine?: boolean
   }>(),
-  {
-    selectedNode: null,
-    selectedLink: null,
-    showRtt: false,
-    showRates: false,
-    follows: () => [],
-    messages: () => [],
-    drawsLine: false,
-  },
+  { selectedNode: null, selectedLink: null, showRtt: false, messages: () => [], drawsLine: false },
 )
 const emit = defineEmits<{
   select: [nodeId: string]
@@ -77,20 +66,6 @@ const placed = computed(() =>
   props.nodes.flatMap((node) => {
     const point = layout.value.points.get(node.id)
     return point ? [{ node, point }] : []
-  }),
-)
-const followLines = computed(() =>
-  props.follows.flatMap(({ from, to }) => {
-    const [a, b] = [layout.value.points.get(from), layout.value.points.get(to)]
-    if (!a || !b) return []
-    const trim = (start: Point, end: Point): Point => {
-      const length = Math.max(1, Math.hypot(end.x - start.x, end.y - start.y))
-      return {
-        x: start.x + ((end.x - start.x) * (RADIUS + 10)) / length,
-        y: start.y + ((end.y - start.y) * (RADIUS + 10)) / length,
-      }
-    }
-    return [{ key: `${from}>${to}`, start: trim(a, b), end: trim(b, a) }]
   }),
 )
 const inspectedNode = ref<string | null>(null)
@@ -181,15 +156,6 @@ defineExpose({
           {{ region.domain }}
         </text>
       </g>
-      <line
-        v-for="one of followLines"
-        :key="one.key"
-        class="follows"
-        :x1="one.start.x"
-        :y1="one.start.y"
-        :x2="one.end.x"
-        :y2="one.end.y"
-      />
       <DrawingLinks
         :links="links"
         :nodes="nodes"
@@ -198,7 +164,6 @@ defineExpose({
         :centre="{ x: layout.width / 2, y: layout.height / 2 }"
         :node-radius="RADIUS"
         :show-rtt="showRtt && readable"
-        :show-rates="showRates && readable"
         :selected="selectedLink"
         @select="(from, to) => emit('selectLink', from, to)"
         @menu="(from, to) => emit('linkMenu', from, to)"
@@ -338,12 +303,6 @@ defineExpose({
   font-weight: var(--weight-strong);
   fill: var(--hue);
   font-variant-numeric: tabular-nums;
-}
-.follows {
-  stroke: var(--line-control);
-  stroke-width: 1.5;
-  stroke-dasharray: 1 6;
-  stroke-linecap: round;
 }
 .cut {
   stroke: var(--state-lost);

@@ -15,14 +15,13 @@ const props = defineProps<{
   centre: Point
   nodeRadius: number
   showRtt: boolean
-  showRates: boolean
   selected: { readonly from: string; readonly to: string } | null
 }>()
 const emit = defineEmits<{ select: [from: string, to: string]; menu: [from: string, to: string] }>()
 
 const FOLLOWERS_WEIGHT_PX = 1.2
-/** Label positions: an RTT belongs to the whole link, message rates to the sender's half. */
-const SHARES = { link: [1, 0.75, 1.25, 0.5, 1.5], half: [0.6, 0.8, 0.4, 1] } as const
+/** Label positions, best first, as shares of the sender's half of the link. */
+const SHARES = [1, 0.75, 1.25, 0.5, 1.5] as const
 const hovered = ref<string | null>(null)
 const idsOf = (...glyphs: Glyph[]): ReadonlySet<string> =>
   new Set(props.nodes.filter(({ glyph }) => glyphs.includes(glyph)).map(({ id }) => id))
@@ -76,11 +75,8 @@ const texts = computed(() => {
       link.unstableText ?? null,
       state === 'up' ? (link.lagText ?? null) : null,
       props.showRtt && rank > 0 && state === 'up' ? link.rttText : null,
-      props.showRates ? link.rateText : null,
     ].filter((text) => text !== null)
-    return lines.length === 0 || state === 'gone'
-      ? []
-      : [{ key, from, to, lines, rank, shares: props.showRates ? SHARES.half : SHARES.link }]
+    return lines.length === 0 || state === 'gone' ? [] : [{ key, from, to, lines, rank, shares: SHARES }]
   })
   return placeLabels(
     candidates.sort((one, other) => other.rank - one.rank),

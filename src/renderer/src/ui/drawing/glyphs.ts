@@ -47,7 +47,6 @@ export interface DrawingLink {
   /** Stroke width in pixels. */
   readonly weight: number
   readonly rttText: string | null
-  readonly rateText: string | null
   /** Set only for links along a replication route. */
   readonly lagText?: string
   /** Set only for a link that loses messages, or comes and goes. */

@@ -1,5 +1,6 @@
-/** The one judgement of a member that the header, the overview and the topology show. Pure. */
-import type { ClusterDerivation, Condition, HealthIssue, TopologyNode } from '../../../../core/observe'
+/** The one judgement of a member that the header, the overview and the topology show. */
+import type { Condition } from './condition'
+import type { ClusterDerivation, HealthIssue, TopologyNode } from './types'
 
 export const leads = ({ role, isDeposed }: TopologyNode): boolean =>
   (role === 'leader' || role === 'primary') && !isDeposed

@@ -1,0 +1,149 @@
+/** A cluster's leader, replicas and fault tolerance, as the window's header and the command line show them. */
+import {
+  isLeaderless,
+  isOrderedEpoch,
+  isWritableKind,
+  leaderOf,
+  memberConditionOf,
+  watcherIdsOf,
+  type ClusterDerivation,
+  type Condition,
+  type LocalizedMessage,
+  type TopologyNode,
+} from '../core/observe'
+import type { EngineTerms } from './engines'
+
+export interface Words {
+  /** Translates a key of field-messages.ts. The parameter `n` selects the plural. */
+  readonly t: (key: string, parameters?: Record<string, string | number>) => string
+  readonly role: (role: string) => string
+  readonly roles: (role: 'follower' | 'standby' | 'replica' | 'watcher') => string
+  readonly terms: EngineTerms
+  readonly format: Readonly<Record<'duration' | 'clock' | 'number', (value: number) => string>>
+  readonly formatMessage: (message: LocalizedMessage) => string
+}
+
+export interface Field {
+  readonly id: string
+  readonly label: string
+  readonly value: string
+  readonly note?: string
+  /** Shown after the value, in amber. */
+  readonly trouble?: string
+}
+
+const NAME_CHARACTERS_MAX = 12
+
+/** Returns the label of the fault that keeps a responding member from taking over, such as "Not applying". */
+export const faultTextOf = ({ fault }: Pick<TopologyNode, 'fault'>, t: (key: string) => string): string | undefined =>
+  fault &&
+  t(`drawing.faults.${fault.isStalled && fault.reason !== 'replay-stopped' ? `stalled-${fault.reason}` : fault.reason}`)
+
+function countOf(
+  nodes: readonly TopologyNode[],
+  now: ClusterDerivation,
+  { t }: Words,
+): Pick<Field, 'value' | 'trouble'> {
+  const byTrouble = new Map<string | undefined, TopologyNode[]>()
+  for (const node of nodes) {
+    const condition = memberConditionOf(node, now)
+    const what =
+      condition === 'healthy' ? undefined : (faultTextOf(node, t)?.toLowerCase() ?? t(`state.members.${condition}`))
+    const alike = byTrouble.get(what)
+    if (alike) alike.push(node)
+    else byTrouble.set(what, [node])
+  }
+  const up = byTrouble.get(undefined)?.length ?? 0
+  const troubles = [...byTrouble].flatMap(([what, own]) => {
+    const name = own.length === 1 ? own[0]?.name : undefined
+    return what === undefined
+      ? []
+      : name && name.length <= NAME_CHARACTERS_MAX
+        ? `${name} ${what}`
+        : t('state.count', { n: own.length, what })
+  })
+  return {
+    value:
+      nodes.length === 0 ? t('state.none') : up === 0 ? '' : t('state.count', { n: up, what: t('state.members.up') }),
+    trouble: troubles.join(t('state.comma')),
+  }
+}
+
+function leaderFields(members: readonly TopologyNode[], now: ClusterDerivation, words: Words): Field[] {
+  const { t, format } = words
+  const leader = members.find(({ id }) => id === leaderOf(now))
+  const hasPrimary = now.rule === 'primary'
+  const { sinceAtMs: since, forMs } = now.sentence.rest?.find(({ key }) => key.startsWith('leads.'))?.parameters ?? {}
+  const epoch = 'value' in now.fence && isOrderedEpoch(now.fence.value) ? now.fence.value : null
+  const others = members.filter((each) => each !== leader)
+  const role =
+    hasPrimary && words.terms.roles?.standby ? 'standby' : hasPrimary || now.configuration ? 'replica' : 'follower'
+  return [
+    {
+      id: 'leader',
+      label: words.role(leader?.place ?? (hasPrimary ? 'primary' : 'leader')),
+      value: leader?.name ?? (now.state === 'no-quorum' ? t('state.none') : t('state.unknown')),
+      ...(typeof forMs === 'number' && { note: t('state.for', { span: format.duration(forMs) }) }),
+      ...(typeof since === 'number' && { note: t('state.since', { when: format.clock(since) }) }),
+    },
+    {
+      id: 'members',
+      label:
+        leader && !others.some((each) => each.role === 'primary' || each.role === 'witness')
+          ? words.roles(role)
+          : t(leader ? 'state.others' : 'state.all'),
+      ...countOf(others, now, words),
+    },
+    ...(epoch
+      ? [
+          {
+            id: 'epoch',
+            label: t(`drawing.epochs.${epoch.kind}`, { value: '' }).trim(),
+            value: epoch.label ?? String(epoch.value),
+          },
+        ]
+      : []),
+  ]
+}
+
+export function fieldsOf(now: ClusterDerivation | null, condition: Condition, words: Words): readonly Field[] {
+  if (now === null || condition === 'unknown' || condition === 'stopped') return []
+  const { t, format, formatMessage } = words
+  const watcherIds = watcherIdsOf(now)
+  const members = now.topology.nodes.filter(({ id }) => !watcherIds.has(id))
+  const watchers = now.topology.nodes.filter(({ id }) => watcherIds.has(id))
+  const kinds = now.totals?.kinds.filter(({ kind }) => isWritableKind(kind))
+  const hasOneLeader =
+    !isLeaderless(now) &&
+    (kinds === undefined || (kinds.length === 1 && kinds[0]?.kind === 'data' && kinds[0].total === 1))
+  const { canLose } = now.margin
+  const isLowerBound = members.some(({ isUnobserved }) => isUnobserved)
+  const tolerated =
+    canLose === null ? t('state.unknown') : t(isLowerBound ? 'state.atLeast' : 'state.failures', { n: canLose })
+  return [
+    ...(hasOneLeader
+      ? leaderFields(members, now, words)
+      : [
+          { id: 'members', label: t('state.all'), ...countOf(members, now, words) },
+          ...(kinds ?? []).map(({ kind, total }) => ({
+            id: kind,
+            label: formatMessage({ key: `group.nouns.${kind}`, parameters: {} }).replace(/^./, (first) =>
+              first.toUpperCase(),
+            ),
+            value: format.number(total),
+          })),
+        ]),
+    ...(watchers.length > 0
+      ? [{ id: 'watchers', label: words.roles('watcher'), ...countOf(watchers, now, words) }]
+      : []),
+    ...((canLose ?? 0) < 0 || condition === 'down'
+      ? []
+      : [
+          {
+            id: 'tolerates',
+            label: t('state.tolerates'),
+            ...(condition === 'at-risk' ? { value: '', trouble: tolerated } : { value: tolerated }),
+          },
+        ]),
+  ]
+}
