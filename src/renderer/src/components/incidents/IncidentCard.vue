@@ -399,4 +399,10 @@ dt {
     display: none;
   }
 }
+.life .badge {
+  height: auto;
+  padding-block: 2px;
+  white-space: normal;
+  overflow-wrap: anywhere;
+}
 </style>

@@ -248,6 +248,9 @@ small {
   align-items: center;
   gap: 6px;
 }
+.stage {
+  white-space: nowrap;
+}
 .name {
   font-weight: var(--weight-strong);
 }
@@ -302,7 +305,7 @@ thead .track {
   font-size: var(--text-s);
   font-variant-numeric: tabular-nums;
 }
-@media (max-width: 1180px) {
+@media (max-width: 1320px) {
   .who {
     width: 170px;
   }
@@ -313,13 +316,20 @@ thead .track {
     width: 150px;
   }
 }
-@media (max-width: 960px) {
+@media (max-width: 1160px) {
   .drawn {
     display: none;
   }
-  .who,
+  .who {
+    width: 24%;
+  }
   .end {
     width: auto;
+  }
+  .stage {
+    flex-wrap: wrap;
+    justify-content: end;
+    white-space: normal;
   }
   td :deep(.figure) {
     white-space: normal;
