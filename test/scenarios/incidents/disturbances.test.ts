@@ -305,7 +305,7 @@ test('leadership that is handed over again and again is no frequent change, whet
 test('the badge counts clusters that need you, not their alerts', () => {
   const cluster = new Cluster(5)
   const count = ({ evaluator, live }: Cluster): number =>
-    badgeOf(evaluator.health.open(), [live.lastPublished('c1')]).firing
+    badgeOf(evaluator.health.open(), [{ id: 'c1', name: 'c1', status: live.lastPublished('c1') }]).firing
   expect(count(cluster.pass(10, { down: { n1: 'refused' } }))).toBe(0)
   expect(count(cluster.pass(10, { down: { n1: 'refused', n4: 'refused' } }))).toBe(1)
 })

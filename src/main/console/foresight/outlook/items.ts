@@ -36,7 +36,7 @@ export function itemAt({ forecast: made, ...prediction }: Prediction, nowMs: num
   const parameters = { name, ...(slot !== null && { slot }), ...whenOf(forecast, nowMs) }
   const key =
     forecast.kind === 'expected' && kind !== 'certificate'
-      ? (`outlook.${kind}.expected` as const)
+      ? (`outlook.may.${kind}` as const)
       : (`outlook.${kind}` as const)
   return { ...prediction, forecast, sentence: { key, parameters } }
 }

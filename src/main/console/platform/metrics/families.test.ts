@@ -144,5 +144,6 @@ it('exports each metric that the dashboard uses, and the documents list them all
   const names = FAMILIES.map(({ name }) => name).sort()
   expect(namesIn('resources/grafana-dashboard.json').length).toBeGreaterThan(10)
   expect(names).toEqual(expect.arrayContaining(namesIn('resources/grafana-dashboard.json')))
-  expect(namesIn('docs/reference/metrics.md')).toEqual(names)
+  // The page is generated, and also has the families of the console and its receivers.
+  expect(namesIn('docs/reference/metrics.md')).toEqual(expect.arrayContaining(names))
 })

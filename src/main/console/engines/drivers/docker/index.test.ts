@@ -97,7 +97,14 @@ async function mockSwarm(names: readonly string[], isTcp = false) {
     stop: (name: string) => servers[names.indexOf(name)]?.close(),
     async observe() {
       await cluster.discover()
-      const moment = cluster.moment()
+      // The mock shares this process, so its response times measure only the machine.
+      const polled = cluster.moment()
+      const moment = {
+        ...polled,
+        observations: polled.observations.map((each) =>
+          typeof each.rttMs === 'number' ? { ...each, rttMs: 1 } : each,
+        ),
+      }
       const derivation = derive(moment, 0, { ...DEFAULT_THRESHOLDS, engineRules })
       const text = renderMessage(derivation.sentence, messagesOfRules(engine.rules, 'en'))
       return { ...derivation, moment, text, codes: derivation.issues.map(({ code }) => code) }

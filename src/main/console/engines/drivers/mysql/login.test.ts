@@ -124,8 +124,14 @@ test('a MariaDB that a file has declared at mysql:// stays one while it is down'
     membership: { ...newMembership(target.endpoints), members },
   }
   const declared = [{ id: 'mariadb-1', name: 'shop', kind: 'mariadb', engine: 'MariaDB', createdAtMs: 0, record }]
-  const clusters = ['shop', 'new'].map((name) => ({ name, target, critical: false, group: null, certificates: [] }))
+  const clusters = ['shop', 'renamed', 'new'].map((name) => ({
+    name,
+    target: name === 'new' ? targetAt('mysql', '127.0.0.1:2') : target,
+    critical: false,
+    group: null,
+    certificates: [],
+  }))
   const list = { known: () => ({ stored: [], declared }), declare: () => undefined }
   const resolved = await withKnownEngines(clusters, list, async (each) => ({ ...each, engine: 'detected' }))
-  expect(resolved.map((each) => each.target.engine)).toEqual(['mariadb', 'detected'])
+  expect(resolved.map((each) => each.target.engine)).toEqual(['mariadb', 'mariadb', 'detected'])
 })
