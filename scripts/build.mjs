@@ -52,6 +52,9 @@ async function buildInto(next) {
   // The bundler says "production" to this whole process; what runs after the build, tests above all, must not inherit
   // that.
   const environment = process.env.NODE_ENV
+  // It reads the packages that must stay outside the bundle from the package.json of the working directory.
+  const directory = process.cwd()
+  process.chdir(root)
   try {
     // The bundler announces each chunk; only what goes wrong is of interest here.
     await build({ root, logLevel: 'warn', ignoreConfigWarning: true, build: { outDir: next } })
@@ -61,6 +64,7 @@ async function buildInto(next) {
       'mend the source that it names; the output of the last build is still in place.',
     )
   } finally {
+    process.chdir(directory)
     if (environment === undefined) delete process.env.NODE_ENV
     else process.env.NODE_ENV = environment
   }

@@ -11,9 +11,15 @@ import { inRoot } from './setup/places.mjs'
 console.log = console.error
 // As in src/main/cli/exit-codes.ts: 0, 1 and 2 are answers of commands.
 const FAILED = 6
+const LAUNCHER_POLL_MS = 100
+
+// As in src/main/cli/main.ts, each process ends with the one that launched it. An old Node launches this script again.
+const launcherPid = Number(process.env.QUORATE_LAUNCHER_PID)
+if (launcherPid > 0) setInterval(() => process.ppid === launcherPid || process.exit(FAILED), LAUNCHER_POLL_MS).unref()
 
 await runStep(async () => {
   await ensureDependencies()
+  process.env.QUORATE_LAUNCHER_PID = String(process.pid)
   await ensureNode(import.meta.url)
   const { prepareBuild } = await import('./setup/steps.mjs')
   await prepareBuild()
@@ -21,7 +27,6 @@ await runStep(async () => {
   // A command that runs under a lock may take its time to end, and the lock must not go before it. A probe undoes its
   // faults first, and a scenario removes its scratch folder.
   const isPatient = ['data', 'probe', 'theory'].includes(args[0])
-  process.exit(
-    await runInForeground(process.execPath, [inRoot('out', 'main', 'cli.js'), ...args], { isCommand: true, isPatient }),
-  )
+  const options = { isCommand: true, isPatient, reloads: args[0] === 'serve' }
+  process.exit(await runInForeground(process.execPath, [inRoot('out', 'main', 'cli.js'), ...args], options))
 }, FAILED)
