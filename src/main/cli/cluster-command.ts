@@ -268,8 +268,8 @@ export function clusterCommand(options: ClusterCommandOptions, finish: Finish): 
         : Promise.resolve(
             failed({
               code: 'usage',
-              message: `All data of ${name ?? ''} would be lost.`,
-              hint: 'Repeat this with --yes to confirm.',
+              message: `If Quorate runs ${name ?? ''}, all its data would be lost.`,
+              hint: 'Repeat this with --yes to confirm. For an attached cluster, use `quorate cluster detach`, which changes nothing in it.',
             }),
           ),
   ).option('--yes', 'confirm that its data is deleted')

@@ -96,7 +96,7 @@ export class ResourceCalls {
 
   remove(target: Target): Promise<Result<ResourceItem>> {
     return this.#write('remove', this.#find(target.name), null, async (entry) => {
-      const item = this.#itemOf(entry)
+      const { unsavedSecrets: _gone, ...item } = this.#itemOf(entry)
       const removed = this.#whyUnchangeable(entry, target) ?? (await this.#controller.remove(entry, this.#context))
       return removed.ok ? ok(item) : removed
     })

@@ -36,6 +36,12 @@ it.each([
   expect(asked).toEqual(prompts)
 })
 
+it('refuses to remove a misspelt key, but not one that is merely unset', async () => {
+  expect(await edit(SEALED, { pasword: null })).toBe('invalid-input')
+  expect(await edit(SEALED, { second: { ulr: null } })).toBe('invalid-input')
+  expect(await edit(SEALED, { note: null, passwordFile: null })).toMatchObject({ password: { value: 'hunter2' } })
+})
+
 describe('a stored secret', () => {
   it.each([{ note: 'x' }, { url: 'a', password: STORED, script: '/run' }, { second: { url: 'c' } }])(
     'stays through %j',

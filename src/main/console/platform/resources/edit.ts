@@ -7,7 +7,8 @@ import { STORED, type Spec } from '../../../../contract/resources'
 import { fail, ok, type Result } from '../../../../core/base'
 import type { Caller } from '../../../../wire/handlers'
 import { parseKeys } from '../../../config/parse'
-import { isPlainKey } from '../../../config/keys'
+import { isMapping, isPlainKey, withKnownKeys } from '../../../config/keys'
+import type { Finding } from '../../../config/mistakes'
 import type { Resource } from './define'
 import { difference, KeptSecret, masked, patched, replaceKeys, valueAt } from './spec'
 
@@ -25,6 +26,16 @@ const labelsOf = (fields: readonly Field[]): string => fields.map(({ path }) => 
 function receives(address: Field, secret: Field): boolean {
   const depth = address.path.findLastIndex((key) => !/^\d+$/.test(key))
   return address.path.slice(0, depth).every((key, index) => secret.path[index] === key)
+}
+
+/** Puts in a placeholder for each key that a patch removes although it is absent, since it may be misspelt. */
+function withAbsentKeys(after: Spec, before: unknown, patch: Spec): Spec {
+  const added = Object.entries(patch).flatMap(([key, value]) => {
+    const [old, now] = [valueAt(before, [key]), valueAt(after, [key])]
+    if (isMapping(value) && isMapping(now)) return [[key, withAbsentKeys(now, old, value)] as const]
+    return value === null && old === undefined ? [[key, undefined] as const] : []
+  })
+  return { ...after, ...Object.fromEntries(added) }
 }
 
 export class Edit<Parsed> {
@@ -59,11 +70,20 @@ export class Edit<Parsed> {
     const spec = (await this.#refusal(caller, keepsSecrets, mayRead)) ?? (await this.#unsealed(secrets))
     if (!spec.ok) return spec
     const { output, findings } = parseKeys(this.#schema, spec.value)
-    if (output !== undefined) return ok(output)
-    const lines = findings
+    const mistakes = output === undefined ? findings : this.#unknownRemovals()
+    if (output !== undefined && mistakes.length === 0) return ok(output)
+    const lines = mistakes
       .slice(0, MISTAKES_MAX)
       .map(({ path, message, hidesKey }) => (path.length === 0 || hidesKey ? message : `${labelOf(path)}: ${message}`))
     return fail('invalid-input', lines.join('\n'), 'Correct that, and try again. Nothing was saved.')
+  }
+
+  #unknownRemovals(): Finding[] {
+    const findings: Finding[] = []
+    withKnownKeys(this.#schema, withAbsentKeys(this.#after, this.#before, this.#patch), findings)
+    return findings.filter(
+      ({ path, message }) => message.startsWith('Unknown key') && valueAt(this.#patch, path.map(String)) === null,
+    )
   }
 
   /** A page may be hostile, so the window names a secret's file only past a native prompt with files and addresses. */
