@@ -1,5 +1,5 @@
 /** `quorate incidents`, `quorate alerts` and `quorate events`: recorded history, newest first. */
-import type { Command } from 'commander'
+import { Option, type Command } from 'commander'
 import type { RecordedEvent } from '../../../contract/history'
 import { awaitsAcknowledgement } from '../../../contract/health'
 import { INCIDENTS_LISTED_MAX, type Incident } from '../../../contract/incidents'
@@ -7,8 +7,8 @@ import { fail, ok, parseDuration, parseTime, type Result } from '../../../core/b
 import { formatDuration } from '../../../core/observe'
 import { formatInEnglish } from '../../console/platform/messages'
 import { publicAlert, publicIncident } from '../../public-json/records'
-import { EXIT_CODES_HELP } from '../exit-codes'
-import type { Outcome, Finish } from '../outcome'
+import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
+import { printed, type Outcome, type Finish } from '../outcome'
 import { acknowledgeCommand } from './acknowledge'
 import { noteCommand, reportCommand } from './handover'
 import { receiversCommand } from './receivers'
@@ -24,6 +24,7 @@ const EVENTS_LISTED_MAX = 50_000
 interface Flags {
   readonly since: string
   readonly json?: boolean
+  readonly csv?: boolean
 }
 
 interface List {
@@ -103,8 +104,19 @@ const ALERT_EVENT_PREFIXES = new Map([
   ['alert-unsilenced', 'No longer silenced: '],
 ])
 
+const ALL_EVENTS = { nodeIds: [], kinds: [], severities: [], text: '', toMs: null }
+
+async function exportEvents({ client, clusterId }: HistoryContext, fromMs: number): Promise<Result<Outcome>> {
+  const filter = { ...ALL_EVENTS, clusterId, fromMs }
+  const exported = await client.call('history.exportEvents', { filter, format: 'csv' })
+  if (!exported.ok) return exported
+  const { text, rows, truncated } = exported.value
+  const stderr = truncated ? `Only the newest ${rows} are listed.\n` : ''
+  return ok({ ...printed(text.replaceAll('\r\n', '\n'), EXIT.ok, {}), stderr })
+}
+
 const readEvents: ListReader = async ({ client, clusterId, nameOf }, fromMs) => {
-  const filter = { clusterId, nodeIds: [], kinds: [], severities: [], text: '', fromMs, toMs: null }
+  const filter = { ...ALL_EVENTS, clusterId, fromMs }
   const found: RecordedEvent[] = []
   let truncated = true
   for (let requested = 0; truncated && requested < EVENTS_LISTED_MAX; requested += PAGE_ROWS) {
@@ -131,7 +143,7 @@ const readEvents: ListReader = async ({ client, clusterId, nameOf }, fromMs) => 
 export async function listSince(
   name: string,
   read: ListReader,
-  { since, json }: Flags,
+  { since, json, csv }: Flags,
   records: HistoryContext,
 ): Promise<Result<Outcome>> {
   const nowMs = Date.now()
@@ -139,6 +151,7 @@ export async function listSince(
   if (!start.ok) return start
   if (start.value > nowMs)
     return fail('usage', `${localTime(start.value)} is in the future.`, 'Give --since a past time, or a duration.')
+  if (csv) return exportEvents(records, start.value)
   const period = parseDuration(since).ok ? `in the last ${since}` : `since ${localTime(start.value)}`
   const listed = await read(records, start.value)
   if (!listed.ok) return listed
@@ -202,4 +215,6 @@ export const incidentsCommand = (dataDirectory: string, finish: Finish): Command
     .addCommand(reportCommand(dataDirectory, finish, listIncidents))
 
 export const eventsCommand = (dataDirectory: string, finish: Finish): Command =>
-  listCommand('events', 'list elections, failures, faults and changes', readEvents, dataDirectory, finish)
+  listCommand('events', 'list elections, failures, faults and changes', readEvents, dataDirectory, finish).addOption(
+    new Option('--csv', 'print CSV, as the window exports it').conflicts('json'),
+  )
