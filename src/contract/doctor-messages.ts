@@ -35,6 +35,9 @@ export const DOCTOR_MESSAGES = {
   'doctor.certificate-ends': 'The server certificate in {file} has the expiry date {date}.',
   'doctor.certificate-ends.remedy': 'Renew it. The new file is used without a restart.',
   'doctor.secrets': 'No secret for polling or for receivers is missing.',
+  'doctor.secret-key': 'No secret can be stored or decrypted. {reason}',
+  'doctor.secret-key.remedy':
+    'Restore the file that QUORATE_SECRET_KEY_FILE names. The stored secrets then work again.',
   'doctor.secrets-in-memory': 'Some passwords or keys are not stored, and a restart loses them.',
   'doctor.secrets-in-memory.remedy':
     "Give them as files, or provide a secret store: the system's keyring, or QUORATE_SECRET_KEY_FILE on a server.",

@@ -12,6 +12,8 @@ export interface SecretStore {
   seal(text: string): Promise<string | null>
   /** Returns null if the secret can no longer be decrypted. */
   unseal(sealed: string): Promise<string | null>
+  /** Only a store with a key file has this. It never prompts, so it may be tried again and again. */
+  whyUnusable?(): Promise<string | null>
 }
 
 /** For systems without a secret store. */

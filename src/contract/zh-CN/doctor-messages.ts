@@ -35,6 +35,8 @@ export default {
   'doctor.certificate-ends': '{file} 中的服务器证书到期时间为 {date}。',
   'doctor.certificate-ends.remedy': '请续期。新文件无需重启即可生效。',
   'doctor.secrets': '轮询和接收器所需的密钥均未缺失。',
+  'doctor.secret-key': '无法保存或解密任何机密。{reason}',
+  'doctor.secret-key.remedy': '请恢复 QUORATE_SECRET_KEY_FILE 指定的文件，已保存的机密随后即可使用。',
   'doctor.secrets-in-memory': '部分密码或密钥未保存，重启后会丢失。',
   'doctor.secrets-in-memory.remedy':
     '请以文件形式提供，或配置密钥存储：系统钥匙串，或服务器上的 QUORATE_SECRET_KEY_FILE。',

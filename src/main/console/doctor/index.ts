@@ -116,7 +116,9 @@ export async function examine(modules: Modules): Promise<DoctorReport> {
     checkCertificate(modules.platform),
     checkReceivers(modules, isLive),
   ])
+  const keyFault = await options.secrets.whyUnusable?.()
   const findings = [
+    ...(keyFault ? [finding('secrets', 'critical', 'doctor.secret-key', { reason: keyFault })] : []),
     ...faults.filter((each) => each !== damage).map(findingOfFault),
     ...checked.flat(),
     ...(isLive ? checkSecrets(modules) : []),

@@ -149,7 +149,9 @@ export class Attachment {
     const fromFiles =
       tls !== null && [tls.ca, tls.certificate, tls.key].some((part) => part !== null && !isPemText(part))
     const lacksFile =
-      this.#secrets === null && !this.#info.isDeclared && Object.keys(passwordFilesOf(this.#record)).length > 0
+      this.#secrets === null &&
+      !this.#info.isDeclared &&
+      ('whyUnusable' in this.#ports.secrets || Object.keys(passwordFilesOf(this.#record)).length > 0)
     if ((!fromFiles && !lacksFile) || Math.abs(now - this.#certificatesReadMs) < CERTIFICATE_RELOAD_INTERVAL_MS) return
     this.#certificatesReadMs = now
     const secrets = lacksFile ? await unsealSecrets(this.#ports.secrets, this.#record) : this.#secrets

@@ -47,6 +47,7 @@ export function headlessSecretStore(warn: (text: string) => void, file = process
     return read.ok ? read.value : []
   }
   return {
+    whyUnusable: () => readKeys(file).then((read) => (read.ok ? null : read.error.message)),
     seal: (text) => keys().then(([key]) => (key ? encrypt(key, text) : null)),
     unseal: async (sealed) => (await keys()).map((key) => decrypt(key, sealed)).find((text) => text !== null) ?? null,
   }
