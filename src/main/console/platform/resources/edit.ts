@@ -30,10 +30,10 @@ function receives(address: Field, secret: Field): boolean {
 
 /** Puts in a placeholder for each key that a patch removes although it is absent, since it may be misspelt. */
 function withAbsentKeys(after: Spec, before: unknown, patch: Spec): Spec {
-  const added = Object.entries(patch).flatMap(([key, value]) => {
+  const added = Object.entries(patch).flatMap(([key, value]): [string, unknown][] => {
     const [old, now] = [valueAt(before, [key]), valueAt(after, [key])]
-    if (isMapping(value) && isMapping(now)) return [[key, withAbsentKeys(now, old, value)] as const]
-    return value === null && old === undefined ? [[key, undefined] as const] : []
+    if (isMapping(value) && isMapping(now)) return [[key, withAbsentKeys(now, old, value)]]
+    return value === null && old === undefined ? [[key, undefined]] : []
   })
   return { ...after, ...Object.fromEntries(added) }
 }
