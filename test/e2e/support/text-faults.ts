@@ -67,7 +67,7 @@ export function findLayoutFaults(root: Element): string[] {
 
 /**
  * Finds message keys, unfilled parameters and text in the other language, also in labels, titles and placeholders.
- * Code is left out. `names` are the same in both languages.
+ * Code and `translate="no"` are left out. `names` are the same in both languages.
  */
 export function findUntranslated(root: Element, names: readonly string[]): string[] {
   const HAN = /\p{Script=Han}/u
@@ -82,7 +82,8 @@ export function findUntranslated(root: Element, names: readonly string[]): strin
   return [...root.querySelectorAll('*')]
     .filter(
       (element) =>
-        (element.closest('select') ?? element).checkVisibility() && !element.closest('code, pre, kbd, .mono'),
+        (element.closest('select') ?? element).checkVisibility() &&
+        !element.closest('code, pre, kbd, .mono, [translate=no]'),
     )
     .flatMap((element) =>
       [

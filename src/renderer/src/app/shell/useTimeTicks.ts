@@ -1,4 +1,5 @@
 import { onScopeDispose, shallowRef, watch, type Ref } from 'vue'
+import type { RecordedEvent } from '../../../../contract/history'
 import { useConsole, useMessageFormatter } from '../../composables'
 import { useStable } from '../../composables/moments/useStable'
 import { useInterval } from '../../ui/clock'
@@ -11,7 +12,7 @@ const POLL_INTERVAL_MS = 4_000
 export function useTimeTicks(window: Ref<TimeWindow>, clusterId: Ref<string | null>): Ref<readonly TimeTick[]> {
   const client = useConsole()
   const formatMessage = useMessageFormatter()
-  const ticks = shallowRef<readonly TimeTick[]>([])
+  const elections = shallowRef<readonly RecordedEvent[]>([])
   let current: AbortController | null = null
   async function load(): Promise<void> {
     current?.abort()
@@ -32,9 +33,7 @@ export function useTimeTicks(window: Ref<TimeWindow>, clusterId: Ref<string | nu
       { signal: controller.signal },
     )
     if (controller !== current || !result.ok) return
-    ticks.value = result.value.events
-      .map((event) => ({ atMs: event.atMs, text: formatMessage(event.sentence) }))
-      .toReversed()
+    elections.value = result.value.events.toReversed()
   }
   // While history is short the window grows every second; reload only when its length has doubled.
   watch([clusterId, () => Math.round(Math.log2(window.value.toMs - window.value.fromMs))], () => void load(), {
@@ -42,5 +41,5 @@ export function useTimeTicks(window: Ref<TimeWindow>, clusterId: Ref<string | nu
   })
   useInterval(POLL_INTERVAL_MS, () => void load())
   onScopeDispose(() => current?.abort())
-  return useStable(() => ticks.value)
+  return useStable(() => elections.value.map(({ atMs, sentence }) => ({ atMs, text: formatMessage(sentence) })))
 }

@@ -78,7 +78,7 @@ const detailsOf = ({ details }: AuditEntry): string =>
       const label = labelOf(
         name,
         `auditLog.fields.${name}`,
-        `resources.labels.${name}`,
+        `resources.labels.any.${name}`,
         `operate.form.labels.${name.replace('input.', '')}`,
       )
       return `${label}: ${typeof value === 'boolean' ? t(`auditLog.${String(value)}`) : value}`
@@ -103,7 +103,7 @@ const detailsOf = ({ details }: AuditEntry): string =>
     >
       <template #cell-sequence="{ row }"><span :title="row.hash">{{ row.sequence }}</span></template>
       <template #cell-at="{ row }"><time>{{ format.when(row.atMs) }}</time></template>
-      <template #cell-caller="{ row }"><span class="caller">{{ row.caller }}</span></template>
+      <template #cell-caller="{ row }"><span class="caller" translate="no">{{ row.caller }}</span></template>
       <template #cell-cluster="{ row }">{{ row.clusterName ?? '–' }}</template>
       <template #cell-action="{ row }">{{ actionOf(row) }}</template>
       <template #cell-details="{ row }"><span class="details">{{ detailsOf(row) }}</span></template>

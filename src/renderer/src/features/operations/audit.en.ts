@@ -12,6 +12,9 @@ export default {
       nodeId: 'Member',
       alertId: 'Alert',
       note: 'Note',
+      action: 'Action',
+      nodes: 'Members',
+      protocol: 'Protocol',
     },
     actions: {
       tokens: { create: 'Create token', revoke: 'Revoke token' },

@@ -12,6 +12,9 @@ export default {
       nodeId: '成员',
       alertId: '告警',
       note: '备注',
+      action: '动作',
+      nodes: '成员数',
+      protocol: '协议',
     },
     actions: {
       tokens: { create: '创建令牌', revoke: '吊销令牌' },
