@@ -20,6 +20,8 @@ export interface Entry extends StoredEntry {
   heldUntilMs: number
   /** Why its message was refused or given up. Cleared by a delivery. */
   lostTo?: DeliveryFailure | undefined
+  /** Its end was lost, and has had its one further chance. */
+  isEndRetried?: true
 }
 
 /** One entry's part of a message. `to`: only for these recipients of an e-mail. */

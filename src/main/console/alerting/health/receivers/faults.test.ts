@@ -74,6 +74,22 @@ test('a fault outlasts its page and a restart, until a probe arrives', async () 
   ])
 })
 
+test.each([
+  ['is sent when the receiver works again', /nothing/, [], ['webhook disk resolved']],
+  ['is retried only once', /disk/, [], ['webhook disk resolved']],
+  ['does not close a newer page', /nothing/, [own('disk', { id: 'again' })], ['webhook disk firing']],
+])('a refused resolution %s', async (_name, stillRefused, open, expected) => {
+  const { observe } = serverOf(['webhook'])
+  observe([own('disk')])
+  await after(1_000)
+  refuse(/webhook/)
+  observe([])
+  expect(await after(1_000)).toEqual(['webhook disk resolved'])
+  refuse(stillRefused)
+  observe(open)
+  expect((await after(300_000)).filter((line) => line.includes('disk'))).toEqual(expected)
+})
+
 test('a receiver is not told of its own fault', async () => {
   const { observe, ids } = serverOf(['slack', 'webhook'])
   observe([own('receiver-fails', { issueKey: faultIdOf(ids[0] ?? '') })])

@@ -308,7 +308,7 @@ export class Outbox {
     for (const entry of this.entries.values()) {
       if (this.isDue(entry))
         firstByFingerprint.set(entry.letter.fingerprint, firstByFingerprint.get(entry.letter.fingerprint) ?? entry)
-      else if (entry.resolvedAtMs !== null) this.entries.delete(entry.id)
+      else if (entry.resolvedAtMs !== null && !(this.isDown && hasLostEnd(entry))) this.entries.delete(entry.id)
     }
     return [...firstByFingerprint.values()]
       .filter((entry) => this.maySend(entry))
@@ -407,6 +407,7 @@ export class Outbox {
     const atMs = this.ports.nowMs()
     this.recentSendsAtMs.push(performance.now())
     this.counts[failure === null ? 'delivered' : 'failed'] += 1
+    if (failure === null && this.isDown) this.retryLostEnds()
     if (failure === null || outgoing[0]?.to === undefined) this.isDown = failure !== null && !failure.missed
     this.consecutiveFailures = !this.isDown || failure?.isRefusal ? 0 : this.consecutiveFailures + 1
     this.failure = failure && {
@@ -425,6 +426,14 @@ export class Outbox {
     return failure
   }
 
+  /** Those pages would otherwise stay open. An old end must not close a newer page of the same cause. */
+  private retryLostEnds(): void {
+    const newest = new Map([...this.entries.values()].map((each) => [each.letter.fingerprint, each]))
+    for (const entry of [...this.entries.values()].filter(hasLostEnd))
+      if (newest.get(entry.letter.fingerprint) === entry) Object.assign(entry, { attempts: 0, isEndRetried: true })
+      else this.entries.delete(entry.id)
+  }
+
   private makeRoom(): boolean {
     if (this.entries.size < OUTBOX_LIMITS.entriesMax) return true
     const oldest = [...this.entries.values()].find(({ resolvedAtMs }) => resolvedAtMs !== null)
@@ -438,6 +447,9 @@ export class Outbox {
     return this.entries.delete(oldest.id)
   }
 }
+
+const hasLostEnd = ({ resolvedAtMs, heard, lostTo, isEndRetried }: Entry): boolean =>
+  resolvedAtMs !== null && heard !== null && lostTo !== undefined && !isEndRetried
 
 /** An entry's severity only rises, and its keys only grow. */
 function update(entry: Entry, { state, severity, keys = [] }: Subject): void {
