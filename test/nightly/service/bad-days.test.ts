@@ -126,6 +126,20 @@ describe.skipIf(!redisInstalled())('a server', () => {
     await bed.observing(2)
   })
 
+  test.each(['clusters', 'receivers'])('misses its %s at every start with a cut-off file', async (section) => {
+    const bed = await setUp()
+    await bed.start()
+    bed.write({ [section]: undefined })
+    for (let restarts = 0; restarts < 2; restarts++) {
+      await bed.stop('SIGTERM')
+      await bed.start()
+      await bed.logged(`has lost its ${section}`)
+    }
+    bed.reload({ [section]: undefined })
+    await bed.logged('stays in force')
+    expect((await run('status', '--data', bed.data)).stderr).toContain('The heartbeat waits')
+  })
+
   test('keeps a page open through a loss of history, a cut-off file and a rename', async () => {
     const bed = await setUp()
     await bed.start()
@@ -134,9 +148,6 @@ describe.skipIf(!redisInstalled())('a server', () => {
     await bed.wait('the page', () => fs.readFileSync(path.join(bed.data, 'outboxes.json'), 'utf8').includes('cache'))
     await bed.stop('SIGKILL')
     for (const name of ['history.db', 'history.db-wal']) fs.writeFileSync(path.join(bed.data, name), 'x'.repeat(8_192))
-    bed.write({ clusters: undefined })
-    expect(await run(...bed.argv)).toMatchObject({ code: 2 })
-    bed.write()
     await bed.start()
     const { failure } = await bed.observing(1)
     const alert = await bed.wait('the alert', failure)

@@ -110,7 +110,11 @@ export class AlertingModule implements Module {
   }
 
   configure(config: Config): void {
-    this.receivers.configure(config.server, config.ha ? this.#modules.platform.ha : null)
+    this.receivers.configure(
+      config.server,
+      config.ha ? this.#modules.platform.ha : null,
+      !('receivers' in config.written),
+    )
   }
 
   start(): void {

@@ -83,13 +83,14 @@ function checkSecrets({ clusters, engines, operations }: Modules): Finding[] {
   ]
 }
 
-function polledClusters({ registry, live }: Modules['clusters'], isLive: boolean): PolledCluster[] {
+function polledClusters({ clusters: { registry, live }, engines }: Modules, isLive: boolean): PolledCluster[] {
   return registry.list().flatMap(({ id, name, kind, paused, isManaged }) => {
     // Local members stop with their console.
     if (paused || (isManaged && !isLive)) return []
     const { moment, derivation } = live.view(id)
     const grantCodes = engineOf({ engine: kind })?.rules.flatMap((each) => (each.isMissingGrant ? each.code : [])) ?? []
-    return { name, observations: moment.observations, issues: derivation.issues, grantCodes }
+    const observations = [...moment.observations, ...engines.engines.refusedHints(id)]
+    return { name, observations, issues: derivation.issues, grantCodes }
   })
 }
 
@@ -99,7 +100,7 @@ export async function examine(modules: Modules): Promise<DoctorReport> {
   const [isLive, file] = [!runsForCommand(options.mode), directory.file(HISTORY_FILE)]
   await modules.engines.loaded()
   await modules.clusters.polled()
-  const clusters = polledClusters(modules.clusters, isLive)
+  const clusters = polledClusters(modules, isLive)
   const faults = notices.faults().filter((each) => !CHECKED_FAULTS.test(faultCode(each)))
   // Without a running console a copy is opened, and replaced if it is damaged.
   const damage = faults.find(

@@ -230,6 +230,7 @@ export class Engines {
   async prepareDeclared(
     file: string,
     targets: readonly DeclaredTarget[],
+    keepsRecords = false,
   ): Promise<{ readonly ids: ReadonlyMap<string, string>; readonly commit: () => void }> {
     const { clusters, nowMs, onAttached, onDetached, onExpected } = this.#ports
     const resolved = await withKnownEngines(targets, clusters, (target) =>
@@ -264,6 +265,7 @@ export class Engines {
             record: this.#attached.get(info.id)?.record ?? record,
           }),
         ),
+        keepsRecords,
       )
       const uncovered = removed.filter((id) => clusters.recordOf(id) !== null)
       for (const id of removed) if (!uncovered.includes(id)) onDetached(id, true)
@@ -356,6 +358,10 @@ export class Engines {
   /** Returns a cluster's connection target, without its secrets. */
   targetOf(clusterId: string): Target | null {
     return this.#attached.get(clusterId)?.record.target ?? null
+  }
+
+  refusedHints(clusterId: string): readonly NodeObservation[] {
+    return this.#attached.get(clusterId)?.observed.refusedHints ?? []
   }
 
   /** True if some secret is held in memory only, or is missing. */

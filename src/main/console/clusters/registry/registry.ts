@@ -99,9 +99,9 @@ export function createRegistry(
       discoveries.of(id) ?? detachedDocument.get().find((each) => each.id === id),
     known: () => ({ stored: clusters.stored(), declared: discoveries.all }),
     /** Replaces the clusters of the configuration file. One with the id of a stored cluster hides that. */
-    declare: (file: string, declared: readonly StoredCluster[]): void => {
+    declare: (file: string, declared: readonly StoredCluster[], keepsRecords = false): void => {
       declaredNames = new Set(declared.map(({ name }) => nameKey(name)))
-      discoveries.replace(declared)
+      if (!keepsRecords) discoveries.replace(declared)
       clusters.declare(file, declared)
     },
     /** Saves what was discovered about the declared clusters. */

@@ -32,6 +32,8 @@ export interface DeclaredList {
   declare(
     file: string,
     clusters: readonly (KnownCluster & Pick<DeclaredTarget, 'critical' | 'approval' | 'group'>)[],
+    /** The file has no such list, and may be cut off: what is known of its former clusters stays. */
+    keepsRecords?: boolean,
   ): void
 }
 

@@ -94,6 +94,7 @@ export class ObservedCluster {
   >()
   /** By member: its last membership report, if that changed nothing. An identical report can be skipped. */
   readonly #unchangedReports = new Map<string, MembershipReport>()
+  readonly #refusedHints = new Map<string, NodeObservation>()
   /** When each hinted endpoint was last tried. */
   readonly #hintTriedAtMs = new Map<string, number>()
   /** The `moreToTell` promises already awaited. An unreachable member still has its last one. */
@@ -319,6 +320,7 @@ export class ObservedCluster {
       [...this.#responseMetadata.values()].flatMap(({ hints = [] }) => hints).slice(0, MEMBERS_MAX),
     )
     for (const endpoint of this.#hintTriedAtMs.keys()) if (!hinted.has(endpoint)) this.#hintTriedAtMs.delete(endpoint)
+    for (const endpoint of this.#refusedHints.keys()) if (!hinted.has(endpoint)) this.#refusedHints.delete(endpoint)
     const isNew = (endpoint: string): boolean =>
       findMemberByAddress(this.#roster.known, endpoint) === undefined &&
       !this.#membership.given.map(canonicalEndpoint).includes(canonicalEndpoint(endpoint))
@@ -368,6 +370,8 @@ export class ObservedCluster {
     )
     // An unidentified endpoint that does not respond counts as a member only while no member is known.
     const counts = this.expected.some((member) => member.id === polled.nodeId)
+    if (!counts && polled.reachability === 'auth-failed') this.#refusedHints.set(target.endpoint, polled)
+    else this.#refusedHints.delete(target.endpoint)
     if (this.#closed || !counts || !isEvidence) return polled
     const facts = outcome.ok ? outcome.response.progress : undefined
     this.#options.onPoll?.(polled, facts)
@@ -389,6 +393,11 @@ export class ObservedCluster {
     const [own = ''] = members.find(({ id }) => id === memberId)?.addresses ?? []
     if (own !== endpoint && podAtEndpoint(this.#options.tunnels, own)?.uid === pod.uid)
       this.#setMembership(applyBootstrapResponse(this.#membership, { endpoint, clusterId: null, members }))
+  }
+
+  /** The servers that a member lists, but that cannot become members because they refuse the login. */
+  get refusedHints(): readonly NodeObservation[] {
+    return [...this.#refusedHints.values()]
   }
 
   #timeoutOf(endpoint: string): PollTimeout {

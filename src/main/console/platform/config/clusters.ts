@@ -11,7 +11,7 @@ import type { Modules } from '../../module'
 export async function prepareClusters(config: Config, modules: Modules): Promise<() => void> {
   const { file, settings = {} } = config
   const clusters = declaredClusters(config)
-  const prepared = await modules.engines.engines.prepareDeclared(file, clusters)
+  const prepared = await modules.engines.engines.prepareDeclared(file, clusters, !('clusters' in config.written))
   const idOf = (name: string): string => prepared.ids.get(nameKey(name)) ?? ''
   const byId = <Value>(pick: (cluster: DeclaredCluster) => Value): ReadonlyMap<string, Value> =>
     new Map(clusters.map((each) => [idOf(each.name), pick(each)]))

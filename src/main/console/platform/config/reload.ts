@@ -34,6 +34,8 @@ export class Reloader {
   readonly #modules: Modules
   readonly #configure: (config: Config) => void
   #current: { readonly config: Config; readonly inventory: Inventory } | undefined
+  /** What runs is the rest of a cut-off file. That notice stops the heartbeat, so no other may replace it. */
+  #isIncomplete = false
   #noticeIds: readonly string[] = []
   #retry: NodeJS.Timeout | undefined
   #last: Promise<unknown> = Promise.resolve()
@@ -62,6 +64,7 @@ export class Reloader {
   /** At the start there is no previous configuration to keep, so what is left of a cut-off file runs. */
   async start(config: Config): Promise<void> {
     const section = this.#current ? undefined : this.#lostSection(config)
+    this.#isIncomplete ||= section !== undefined
     if (section !== undefined)
       this.#modules.platform.notices.raise(
         NOTICE,
@@ -115,10 +118,11 @@ export class Reloader {
     const section = this.#lostSection(loaded.value)
     if (section !== undefined) {
       options.log.error(`${file} has no ${section}, so the running configuration stays in force.`)
-      notices.raise(NOTICE, 'critical', 'notice.config-cut-off', { file, section }, false)
+      if (!this.#isIncomplete) notices.raise(NOTICE, 'critical', 'notice.config-cut-off', { file, section }, false)
       return null
     }
     await this.#apply(loaded.value)
+    this.#isIncomplete = false
     notices.withdraw(NOTICE)
     return loaded.value
   }
@@ -127,6 +131,7 @@ export class Reloader {
     const [{ formatMistake }, { options, notices }] = [await import('../../../config'), this.#modules.platform]
     options.log.error(`${file} is invalid, so the running configuration stays in force.`)
     for (const mistake of mistakes.slice(0, MISTAKES_LOGGED_MAX)) options.log.error(formatMistake(file, mistake))
+    if (this.#isIncomplete) return null
     // The mistakes themselves may name clusters that a viewer or a receiver must not see.
     const line = mistakes[0]?.line ?? null
     if (line === null) notices.raise(NOTICE, 'critical', 'notice.config-unreadable', { file }, false)

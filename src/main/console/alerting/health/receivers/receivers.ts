@@ -62,6 +62,8 @@ export class Receivers {
   private readonly listeners = new Set<() => void>()
   private all: readonly ActiveReceiver[]
   private isConfigured = false
+  /** The file lists no receivers, and may be cut off: the queues of its former ones stay. */
+  private keepsQueues = false
   /** Undefined until `sync` is called. Nothing is sent before that. */
   private ticker: NodeJS.Timeout | undefined
   private isStale = false
@@ -129,8 +131,13 @@ export class Receivers {
   }
 
   /** Call it once the collection has the file's entries. One that keeps its name and kind keeps its queue. */
-  configure(server: { readonly url?: string; readonly name?: string } | undefined, election: Election | null): void {
+  configure(
+    server: { readonly url?: string; readonly name?: string } | undefined,
+    election: Election | null,
+    keepsQueues = false,
+  ): void {
     this.isConfigured = true
+    this.keepsQueues = keepsQueues
     Object.assign(this.dispatcher.server, { url: server?.url, name: server?.name })
     if (election !== null) this.dispatcher.join(election, () => this.advance())
     this.reconcile()
@@ -296,9 +303,10 @@ export class Receivers {
     const declared = this.all.filter(({ settings }) => isDeclared(settings))
     // A console without the configuration file leaves the queues of its receivers alone.
     if (this.isConfigured)
-      this.outboxes.update(() =>
-        declared.map((each) => ({ id: each.settings.id, kind: each.settings.target.kind, alerts: queueOf(each) })),
-      )
+      this.outboxes.update((stored) => [
+        ...stored.filter(({ kind }) => this.keepsQueues && kind !== 'heartbeat'),
+        ...declared.map((each) => ({ id: each.settings.id, kind: each.settings.target.kind, alerts: queueOf(each) })),
+      ])
     this.collection.update((stored) =>
       stored.map((settings) => {
         const active = this.all.find((each) => each.settings.id === settings.id)
