@@ -65,7 +65,7 @@ test('what runs on a host is offered, and attached through that host', async ({ 
     await expect(page.getByLabel('端点')).toHaveValue(postgres.endpoint('p1'))
     await page.getByLabel('用户名').fill(MONITOR.user)
     await page.getByRole('button', { name: '测试连接' }).click()
-    await expect(page.getByText('认证失败')).toBeVisible()
+    await expect(page.getByText(`${postgres.endpoint('p1')} 要求用户名和密码。`)).toBeVisible()
     await page.screenshot({ path: screenshotPath('attach-host-zh') })
     await page.getByLabel('密码', { exact: true }).fill(MONITOR.password)
     await page.getByRole('button', { name: '接入', exact: true }).click()

@@ -79,6 +79,8 @@ test('the leader is killed at night: one notification, one card, the moment and 
   await expect(card).toContainText(/n\d took over after .+ in term \d+\./)
   await expect(card).toContainText(`${leader} is not responding`)
   await lookAt(page, 'card-en')
+  await page.keyboard.press('Tab')
+  await expect(card.getByRole('button', { name: 'Open the Lab' })).toBeFocused()
   for (const key of ['Tab', 'Tab', 'Enter']) await page.keyboard.press(key)
   await expect
     .poll(copied)

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import type { DesktopApi } from '../../src/contract/desktop-api'
 import { expect, openQuorate, processTree, test } from './support'
-import { goTo, startLocalCluster } from './support/story'
+import { goToSection, startLocalCluster } from './support/story'
 
 declare global {
   interface Window {
@@ -142,10 +142,11 @@ test('each load has a nonce of its own', async () => {
 test('a command gets alerts only after a yes in a dialog that the page cannot answer', async () => {
   const { page, app } = quorate
   await startLocalCluster(page)
-  await goTo(page, 'Incidents')
-  await page.getByRole('link', { name: 'Alert receivers' }).click()
+  await goToSection(page, 'Incidents', 'Receivers')
+  await page.getByRole('button', { name: 'Add receiver' }).click()
+  const form = page.getByRole('dialog')
   const receivers = page.getByRole('region', { name: 'Alert receivers' })
-  await receivers.getByRole('radio', { name: 'Command' }).click()
+  await form.getByRole('radio', { name: 'Command' }).click()
   await app!.evaluate(
     ({ dialog }) =>
       void Object.assign(dialog, {
@@ -154,12 +155,12 @@ test('a command gets alerts only after a yes in a dialog that the page cannot an
       }),
   )
   for (const [program, told] of [
-    ['false', /run this in a terminal/],
-    ['cat', /^cat$/],
+    ['false', form.getByText(/run this in a terminal/)],
+    ['cat', receivers.getByText(/^cat$/)],
   ] as const) {
-    await receivers.getByLabel('Program').fill(program)
+    await form.getByLabel('Program').fill(program)
     await page.keyboard.press('Enter')
-    await expect(receivers.getByText(told)).toBeVisible()
+    await expect(told).toBeVisible()
   }
   await receivers.getByRole('button', { name: /^Test/ }).click()
   await expect(receivers.getByText(/^delivered/)).toBeVisible()
