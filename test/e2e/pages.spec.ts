@@ -1,65 +1,112 @@
-/** Every page, in each language and each theme: without accessibility violations, and photographed. */
-import { expect, screenshotPath, test } from './support'
+/** Every page: its text is whole and translated, and it is accessible. */
+import { expect, test, type Quorate } from './support'
+import { command } from './support/command'
 import {
-  accessibilityOf,
-  chooseLanguage,
-  chooseTheme,
-  sentence,
-  startLocalCluster,
-  type Language,
-} from './support/story'
-import { visit } from './support/visit'
+  accessibilityFaultsOf,
+  openClusterId,
+  openPage,
+  pagesOf,
+  photograph,
+  resize,
+  textFaultsOf,
+  WIDTHS,
+} from './support/inspection'
+import { chooseLanguage, openCluster, sentence, startLocalCluster } from './support/story'
 
-const CLUSTER_PAGES = [
-  'topology',
-  'health',
-  'consensus',
-  'replication',
-  'incidents',
-  'events',
-  'lab',
-  'operations',
-] as const
-/** Colours are those of the theme, names those of the language: no need to look at each pair. */
-const LOOKS = [
-  ['en', 'light'],
-  ['zh-CN', 'dark'],
-] as const satisfies readonly (readonly [Language, string])[]
+const LONG_NAME = 'orders-eu-west-production'
+const CLUSTERS = { shop: ['--shards', '2'], carts: ['--protocol', 'multi-primary'], [LONG_NAME]: [] }
+/** Of the clusters, and the id of the group that holds the shard map. */
+const NAMES = [...Object.keys(CLUSTERS), 'configuration']
+/** Pages that only one kind of cluster has. */
+const CLUSTER_OF: Readonly<Record<string, string>> = {
+  shards: 'shop',
+  transactions: 'shop',
+  groups: 'shop',
+  conflicts: 'carts',
+}
 
-test('no page has an accessibility violation, in any language or theme', async ({ quorate }) => {
-  test.setTimeout(600_000)
-  const { page, transport } = quorate
-  await startLocalCluster(page)
-  await expect(sentence(page)).toContainText('3 of 3')
-  const base = /#(\/clusters\/[^/]+)/.exec(page.url())?.[1] ?? ''
-  const places = [
-    '/',
-    '/welcome',
-    '/attach',
-    '/hosts',
-    '/settings',
-    '/simulator',
-    ...CLUSTER_PAGES.map((name) => `${base}/${name}`),
-  ]
-  const violations = new Set<string>()
-  for (const [language, theme] of LOOKS) {
-    await chooseTheme(page, theme)
+const LOOKS = (['en', 'zh-CN'] as const).flatMap((language) =>
+  (['light', 'dark'] as const).flatMap((colorScheme) =>
+    WIDTHS.map((width) => ({ language, colorScheme, width, look: `${language}-${colorScheme}-${width}` })),
+  ),
+)
+/** The look that gives every detector something to find. */
+const isInCi = ({ look }: (typeof LOOKS)[number]): boolean => look === 'zh-CN-dark-1024'
+
+/** Returns the clusters' ids by name. One has lost a member, so that there are incidents, alerts and advice. */
+async function createClusters(quorate: Quorate): Promise<Map<string, string>> {
+  const { page } = quorate
+  const ids = new Map<string, string>()
+  for (const [name, flags] of Object.entries(CLUSTERS)) {
+    await command(quorate, 'cluster', 'create', name, ...flags)
+    await openCluster(page, name)
+    await expect(page.getByRole('heading', { level: 1 })).toHaveText(name)
+    await expect(sentence(page)).toContainText('Writes go on')
+    ids.set(name, openClusterId(page))
+  }
+  await command(quorate, 'cluster', 'fault', 'kill', LONG_NAME, 'n3')
+  await openPage(page, 'incidents', ids.get(LONG_NAME))
+  await expect(page.getByRole('article').filter({ hasText: 'n3' }).first()).toBeVisible()
+  return ids
+}
+
+async function inspectEveryPage(quorate: Quorate, looks: typeof LOOKS): Promise<void> {
+  test.setTimeout(900_000)
+  const { page } = quorate
+  const ids = await createClusters(quorate)
+  const pages = await pagesOf(page)
+  expect(pages.map(({ name }) => name)).toEqual(expect.arrayContaining(['overview', 'receivers', 'topology']))
+  /** Where each was last seen. */
+  const faults = new Map<string, string>()
+  for (const { language, colorScheme, width, look } of looks) {
     await chooseLanguage(page, language)
-    for (const place of places) {
-      await visit(page, place)
-      await expect(page.locator('main')).not.toBeEmpty()
-      await expect(page.locator('main [aria-busy="true"]')).toHaveCount(0)
-      const name = place.split('/').at(-1) || 'overview'
-      await page.screenshot({ path: screenshotPath(`${name}-${theme}-${language}-${transport}`) })
-      const report = await accessibilityOf(page)
-      for (const { id, nodes } of report.violations)
-        for (const node of nodes)
-          violations.add(`${name}, ${theme}, ${language}: ${id}: ${node.html}: ${node.failureSummary ?? ''}`)
+    await page.emulateMedia({ colorScheme })
+    await page.mouse.move(0, 0)
+    for (const { name, isOfCluster } of pages) {
+      const place = `page-${look}-${name}`
+      await openPage(page, name, isOfCluster ? ids.get(CLUSTER_OF[name] ?? LONG_NAME) : undefined)
+      await resize(page, width)
+      const found = [...(await textFaultsOf(page, NAMES)), ...(await accessibilityFaultsOf(page))]
+      for (const fault of found) faults.set(fault, place)
+      await photograph(page, place)
     }
   }
-  expect([...violations]).toEqual([])
+  expect([...faults].map(([fault, place]) => `${place}: ${fault}`)).toEqual([])
   expect(quorate.complaints).toEqual([])
+}
+
+test('the inspection finds planted faults', async ({ quorate: { page } }) => {
+  await chooseLanguage(page, 'zh-CN')
+  await page.getByRole('main').evaluate((main) => {
+    const planted = {
+      太宽的文字: 'width: 2em; overflow: hidden; white-space: nowrap; text-overflow: ellipsis',
+      太高的文字: 'height: 8px; overflow: hidden',
+      下层: 'height: 0',
+      上层: '',
+      Save: '',
+      '失败：connection was refused': '',
+      'shell.tabs.missing': '',
+      太浅的文字: 'color: #ddd; background: #fff',
+    }
+    const box = document.createElement('div')
+    for (const [textContent, style] of Object.entries(planted))
+      box.appendChild(Object.assign(document.createElement('p'), { textContent, className: 'planted' })).style.cssText =
+        style
+    main.replaceChildren(box)
+  })
+  expect(await textFaultsOf(page)).toEqual([
+    'clipped: "太宽的文字" (.planted)',
+    'clipped: "太高的文字" (.planted)',
+    'overlapping: "下层" (.planted) and "上层" (.planted)',
+    'untranslated: "Save" (.planted)',
+    'untranslated: "失败：connection was refused" (.planted)',
+    'untranslated: "shell.tabs.missing" (.planted)',
+  ])
+  expect(await accessibilityFaultsOf(page)).toContainEqual(expect.stringMatching(/^color-contrast: .*太浅的文字/))
 })
+
+test('every page is legible, translated and accessible', ({ quorate }) =>
+  inspectEveryPage(quorate, LOOKS.filter(isInCi)))
 
 test('the keyboard reaches the commands, a cluster, its pages, and the keys', async ({ quorate }) => {
   const { page } = quorate
