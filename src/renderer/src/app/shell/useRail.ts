@@ -1,18 +1,25 @@
 import { defineStore } from 'pinia'
-import { ref } from 'vue'
+import { onScopeDispose, ref } from 'vue'
 
 const STORAGE_KEY = 'quorate.rail'
 const EXPANDED_FROM_PX = 900
 
+function wasCollapsed(): boolean {
+  try {
+    return localStorage.getItem(STORAGE_KEY) === 'collapsed'
+  } catch {
+    // Local storage may be unavailable.
+    return false
+  }
+}
+
 /** Whether the rail shows names beside its icons. Saved in the browser, so that the first paint has the right width. */
 export const useRail = defineStore('rail', () => {
-  const isExpanded = ref(window.innerWidth >= EXPANDED_FROM_PX)
-  try {
-    const saved = localStorage.getItem(STORAGE_KEY)
-    if (saved !== null) isExpanded.value = saved === 'expanded'
-  } catch {
-    // Local storage may be unavailable; the default then applies.
-  }
+  const wide = window.matchMedia(`(min-width: ${EXPANDED_FROM_PX}px)`)
+  const isExpanded = ref(wide.matches && !wasCollapsed())
+  const followWidth = (): void => void (isExpanded.value = wide.matches && !wasCollapsed())
+  wide.addEventListener('change', followWidth)
+  onScopeDispose(() => wide.removeEventListener('change', followWidth))
   function toggle(): void {
     isExpanded.value = !isExpanded.value
     try {
