@@ -11,6 +11,7 @@ import { FORECAST_ROWS, recentRows, unitOf, type Percentile } from '../../compos
 import { useEngineRows } from '../../composables/metrics/useEngineRows'
 import { useMemberMetrics, useMetricFormatter, useReportedRows } from '../../composables/metrics/useMemberMetrics'
 import { isLeaderless } from '../../../../core/observe/member-condition'
+import ChartSource from '../../components/charts/ChartSource.vue'
 import MemberLegend from '../../components/charts/MemberLegend.vue'
 import MetricChart from '../../components/charts/MetricChart.vue'
 import { EmptyState, FailureNotice, LoadingState, Segmented, Tooltip } from '../../ui'
@@ -77,6 +78,7 @@ watch(grid, () => grid.value?.querySelector<HTMLElement>('.asked button')?.focus
       <small v-if="charted.length < members.length">{{
         t('many.charted', { n: charted.length, all: members.length })
       }}</small>
+      <ChartSource :cluster-id="clusterId" />
       <MemberLegend v-if="scope === 'members'" v-model="highlighted" :members="charted" />
     </div>
     <FailureNotice
