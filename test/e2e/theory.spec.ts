@@ -93,7 +93,10 @@ test('bad links say so, a search is cancelled, and a chapter is presented, in Ch
   await expect(page.getByText(/已搜索 \d+ 次/)).toBeVisible()
   // A search that has ended before the press is begun again.
   await expect(async () => {
-    await page.getByRole('button', { name: /^(取消|搜索)$/ }).click()
+    await page
+      .getByRole('main')
+      .getByRole('button', { name: /^(取消|搜索)$/ })
+      .click()
     await expect(page.getByText('已取消。')).toBeVisible({ timeout: 1_000 })
   }).toPass()
   expect((await accessibilityOf(page)).violations).toEqual([])
