@@ -148,7 +148,8 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
 }
 .head {
   display: grid;
-  grid-template-columns: minmax(0, 1fr) 220px auto;
+  grid-template-columns: minmax(0, 1fr) 180px;
+  grid-auto-flow: column;
   align-items: center;
   gap: 2px var(--space-3);
 }
@@ -169,7 +170,7 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
   font-weight: var(--weight-strong);
 }
 .filter,
-.head > :last-child:not(h1) {
+.head > button {
   grid-row: 1 / 3;
 }
 table {
@@ -223,6 +224,7 @@ small {
 @media (max-width: 700px) {
   .head {
     grid-template-columns: minmax(0, 1fr);
+    grid-auto-flow: row;
   }
   .head > * {
     grid-area: auto !important;
