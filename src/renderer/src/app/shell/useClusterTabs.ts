@@ -18,6 +18,12 @@ export function useClusterTabs(clusterId: () => string): ComputedRef<readonly Cl
   const clusters = useClusters()
   const incidents = useIncidents()
   const moments = useMoments()
+  const observed = computed<{ id: string; derivation: ClusterContext['derivation'] }>((before) => {
+    const id = clusterId()
+    const derivation = moments.derivationOf(id).value
+    if (derivation && derivation.margin.answering > 0) return { id, derivation }
+    return before?.id === id ? before : { id, derivation: null }
+  })
 
   function linkTo(page: ClusterPage, cluster: ClusterContext): PageLink {
     const { group } = route.query
@@ -38,6 +44,7 @@ export function useClusterTabs(clusterId: () => string): ComputedRef<readonly Cl
     const cluster: ClusterContext = {
       isManaged: clusters.byId(clusterId())?.isManaged === true,
       derivation: moments.derivationOf(clusterId()).value,
+      lastObserved: observed.value.derivation,
       openIncidents: incidents.countOf(clusterId()),
     }
     const pages = CLUSTER_PAGES.filter((page) => page.name === route.name || page.appliesTo?.(cluster) !== false)

@@ -20,6 +20,8 @@ declare module 'vue-router' {
 export interface ClusterContext {
   readonly isManaged: boolean
   readonly derivation: ClusterDerivation | null
+  /** The last derivation shown in which a voter responded. Only responses tell how a cluster replicates. */
+  readonly lastObserved: ClusterDerivation | null
   readonly openIncidents: number
 }
 

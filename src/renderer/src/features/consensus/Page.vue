@@ -11,6 +11,7 @@ import MatrixTable from '../../components/consensus/MatrixTable.vue'
 import PositionBars from '../../components/consensus/PositionBars.vue'
 import { countElections, lanesOf, countLeaderChanges } from '../../composables/consensus/lanes'
 import { positionScale, type Scope } from '../../composables/consensus/positions'
+import { useTerms } from '../../composables/state/useTerms'
 import Convergence from './Convergence.vue'
 import { useTimeline } from './useTimeline'
 
@@ -18,10 +19,12 @@ const props = defineProps<{ clusterId: string }>()
 const { t, locale } = useI18n()
 const describeFailure = useFailureFormatter()
 const time = useTime()
+const terms = useTerms(() => props.clusterId)
 const formatMessage = useMessageFormatter()
 const derivation = useDerivation(() => props.clusterId)
 const { moment, status, failure } = useClusterMoment(() => props.clusterId)
 
+const LEGEND_ROLES = { leading: ['leader', 'primary'], following: ['follower', 'replica', 'standby'] } as const
 /** The timeline replays every change, which takes too long for more. */
 const SPAN_MS_MAX = 3_600_000
 const range = useTimeRange(() => Math.min(time.rangeMs, SPAN_MS_MAX), props.clusterId, false)
@@ -39,9 +42,13 @@ const lanes = computed(() =>
 )
 const route = computed(() => derivation.value?.configuration?.route)
 const hasPrimary = computed(() => derivation.value?.rule === 'primary')
-const roleKeyPrefix = computed(() =>
-  route.value ? `route.${route.value}.roles` : hasPrimary.value ? 'standbys.roles' : 'consensus.kinds',
-)
+/** Names a kind of span by the role that the members reported in it, in the engine's terms. */
+function legendOf(kind: 'leading' | 'following'): string {
+  if (route.value) return t(`route.${route.value}.roles.${kind}`)
+  const roles = LEGEND_ROLES[kind]
+  const reported = roles.find((role) => lanes.value.some(({ spans }) => spans.some((span) => span.role === role)))
+  return terms.role(reported ?? roles[hasPrimary.value ? 1 : 0]).toLowerCase()
+}
 const changes = computed(() => (route.value ? countLeaderChanges : countElections)(lanes.value))
 
 const leaderless = computed(() => derivation.value?.store)
@@ -92,8 +99,8 @@ const stateText = computed(() => (derivation.value ? formatMessage(derivation.va
     >
       <template #tools>
         <ul class="key" aria-hidden="true">
-          <li v-if="!isLeaderless"><i class="lead" />{{ t(`${roleKeyPrefix}.leading`) }}</li>
-          <li v-if="!isLeaderless"><i class="follow" />{{ t(`${roleKeyPrefix}.following`) }}</li>
+          <li v-if="!isLeaderless"><i class="lead" />{{ legendOf('leading') }}</li>
+          <li v-if="!isLeaderless"><i class="follow" />{{ legendOf('following') }}</li>
           <li v-if="!isLeaderless && !hasPrimary && !configurationGroup">
             <i class="stand" />{{ t('consensus.kinds.candidate') }}
           </li>

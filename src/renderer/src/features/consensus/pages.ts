@@ -1,8 +1,9 @@
+import { watcherIdsOf } from '../../../../core/observe/member-condition'
 import type { ClusterContext, FeaturePages } from '../../composables'
 
 /** Where the members elect no leader, the page shows who had which role, as a view of Replication. */
-const elects = ({ derivation }: ClusterContext): boolean =>
-  derivation !== null && derivation.rule === undefined && derivation.store === undefined
+const elects = ({ lastObserved: seen, isManaged }: ClusterContext): boolean =>
+  seen === null ? isManaged : seen.rule === undefined && seen.store === undefined && watcherIdsOf(seen).size === 0
 
 export default {
   clusterPages: [

@@ -124,7 +124,6 @@ export default {
     trend: 'Trend',
     newest: 'latest write {position}',
     reached: 'at {position}',
-    roles: { leading: 'primary', following: 'standby' },
     newPrimary: 'new primary',
     stages: { sent: 'Sent', written: 'Written', flushed: 'Flushed', applied: 'Replayed' },
     unasked: 'standby, cannot be polled',

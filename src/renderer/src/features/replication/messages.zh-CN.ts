@@ -119,7 +119,6 @@ export default {
     trend: '趋势',
     newest: '最新写入 {position}',
     reached: '已到达 {position}',
-    roles: { leading: '主节点', following: '备库' },
     newPrimary: '新的主节点',
     stages: { sent: '已发送', written: '已写入', flushed: '已刷盘', applied: '已重放' },
     unasked: '备库，无法轮询',

@@ -190,7 +190,7 @@ export function useCards(
           ? t('topology.modes.logical')
           : lag?.sync
             ? t(`topology.modes.${lag.sync}`)
-            : source && (group ?? now).rule === undefined && !now.configuration
+            : source && (group ?? now).rule === undefined && own?.rule !== 'primary' && !now.configuration
               ? t(node.voter ? 'topology.modes.voter' : 'drawing.nonVoter')
               : '',
         lag: lag && !isOld ? lagText(lag) : '',
