@@ -136,6 +136,7 @@ async function changePassword(page: Page, redis: RedisSentinel): Promise<void> {
   }
   await expect(page.locator('main header').first()).toContainText('Unknown', PATIENT)
   await inspect(page, 'password-outdated')
+  await expect(page.getByRole('main')).not.toContainText(/Consensus|voter/)
   await goTo(page, 'Settings')
   await page.getByRole('button', { name: 'Edit connection' }).last().click()
   const dialog = page.getByRole('dialog')
