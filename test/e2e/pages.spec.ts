@@ -1,4 +1,4 @@
-/** Every page: its text is whole and translated, and it is accessible. */
+/** Every page, at two widths, in both themes and languages: its text is whole and translated, and it is accessible. */
 import { expect, test, type Quorate } from './support'
 import { command } from './support/command'
 import {
@@ -107,6 +107,13 @@ test('the inspection finds planted faults', async ({ quorate: { page } }) => {
 
 test('every page is legible, translated and accessible', ({ quorate }) =>
   inspectEveryPage(quorate, LOOKS.filter(isInCi)))
+
+test('every page is so in the remaining combinations', { tag: '@variant' }, ({ quorate }) =>
+  inspectEveryPage(
+    quorate,
+    LOOKS.filter((look) => !isInCi(look)),
+  ),
+)
 
 test('the keyboard reaches the commands, a cluster, its pages, and the keys', async ({ quorate }) => {
   const { page } = quorate
