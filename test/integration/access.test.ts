@@ -60,9 +60,10 @@ describe.skipIf(!installed('redis-server', 'redis-server'))('the whole contract'
   /** The ids of a cluster in the scope, and of the hidden one that it depends on. */
   let own: Ids, hidden: Ids
   let hiddenWords: string[]
+  const WRITTEN_BY_DELIVERIES = ['notifications.json', 'receivers.json', 'deliveries.json']
   const storedText = (): string =>
     readdirSync(running.service.dataDirectory)
-      .filter((name) => name.endsWith('.json') && name !== 'notifications.json' && name !== 'receivers.json')
+      .filter((name) => name.endsWith('.json') && !WRITTEN_BY_DELIVERIES.includes(name))
       .map((name) => readFileSync(path.join(running.service.dataDirectory, name), 'utf8'))
       .join()
 

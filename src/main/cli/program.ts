@@ -187,15 +187,16 @@ class RefusedCommand extends Error {
 
 /**
  * Throws for a server that the command cannot use, and for a newer data directory. `observe` needs none for an address,
- * and checks it when it looks up a name. `serve` can do without it, and checks for itself.
+ * and checks it when it looks up a name. `serve` may do without a damaged one.
  */
 function selectConsole(command: Command, options: ProgramOptions): void {
   const server = selectServer(command, options)
   if (!server.ok) throw new RefusedCommand(server.error)
   if (server.value !== null) return
   const { data } = command.optsWithGlobals<{ data?: string }>()
-  const format = data === undefined || ['observe', 'serve'].includes(command.name()) ? null : checkFormat(data)
-  if (format?.ok === false) throw new RefusedCommand(format.error)
+  const format = data === undefined || command.name() === 'observe' ? null : checkFormat(data)
+  if (format?.ok === false && (format.error.code === 'newer-format' || command.name() !== 'serve'))
+    throw new RefusedCommand(format.error)
 }
 
 export async function runProgram(given: readonly string[], options: ProgramOptions): Promise<number> {

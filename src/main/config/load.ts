@@ -46,9 +46,11 @@ export function resolveConfig(
   const source = {
     directory: path.dirname(file),
     environment,
-    clusterNames: sections['clusters']
-      ? new Map(namesIn(sections['clusters']).map(([, name]) => [nameKey(name), name]))
-      : null,
+    // A file that declares no cluster may name attached ones.
+    clusterNames:
+      namesIn(sections['clusters']).length > 0
+        ? new Map(namesIn(sections['clusters']).map(([, name]) => [nameKey(name), name]))
+        : null,
   }
   const schema = configSchema(source)
   // A section whose entries are all commented out is null.
