@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Something that stands beside the members: a route, the store or the watchers. The slot is its first line. */
+import type { Field } from '../../../../contract/state-fields'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
-import type { Field } from '../../composables/state/useClusterState'
 import type { Card } from './useCards'
 
 defineProps<{ heading: string; members?: readonly Card[]; fields?: readonly Omit<Field, 'id'>[] }>()
