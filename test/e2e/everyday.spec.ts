@@ -212,7 +212,7 @@ function closedAfterwards<T extends { close(): unknown }>(server: T): T {
   return server
 }
 
-test('everyday tasks need no command line', async ({ quorate: { page, complaints } }) => {
+test('everyday tasks need no command line', { tag: '@variant' }, async ({ quorate: { page, complaints } }) => {
   test.skip(!patroniInstalled() || !redisInstalled())
   test.setTimeout(400_000)
   const [patroni, redis, host] = await Promise.all([
