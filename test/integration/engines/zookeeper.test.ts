@@ -48,7 +48,7 @@ describe.skipIf(!zooKeeperInstalled())('ZooKeeper', () => {
     const printed = await runHere('observe', `zookeeper://${cluster.endpointOf('server.2')}`, '--timeout', '30000')
     expect(printed).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/\(ZooKeeper 3\.\d+\.\d+\)\n.*3 of 3 voters agree/) as string,
+      stdout: expect.stringMatching(/\(ZooKeeper 3\.\d+\.\d+\): [A-Z][a-z ]+\n.*3 of 3 voters agree/) as string,
     })
 
     const [follower = ''] = await cluster.followers()
