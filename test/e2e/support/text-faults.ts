@@ -41,7 +41,8 @@ export function findLayoutFaults(root: Element): string[] {
   for (let node = walker.nextNode(); node; node = walker.nextNode()) {
     const [parent, text] = [node.parentElement, node.textContent?.trim()]
     if (!text || !parent?.checkVisibility({ checkOpacity: true, checkVisibilityCSS: true })) continue
-    if (parent.closest('.visually-hidden, .skip')) continue
+    // Text for screen readers alone. A toast's announcement is hidden by an inline style.
+    if (parent.closest('.visually-hidden, .skip, [style*="clip-path: inset(50%)"]')) continue
     const ancestors = ancestorsOf(parent)
     const layer = ancestors.find(isLayer) ?? root
     const name = `"${text.slice(0, 60)}" (.${parent.closest('[class]')?.classList[0]})`
