@@ -14,7 +14,7 @@ const PENDING_MS: Readonly<Record<string, number>> = {
   'ha-isolated': 10_000,
   'discovery-consul': 10_000,
 }
-/** An alert that has fired so many times resolves only once its fault has stayed away for `quietMs`. */
+/** Flap damping: after this many firings, an alert resolves once its fault is absent for `quietMs`. */
 const FLAPPING = { firings: 3, quietMs: 5 * 60_000 } as const
 /** Further faults of one code share an alert. */
 const ALERTS_PER_CODE_MAX = 5

@@ -43,7 +43,7 @@ const STORED_CLUSTERS_MAX = 200
 /** The first polls are spread by this much per cluster, since each opens connections. */
 const FIRST_POLL_SLOT_MS = 5
 /**
- * Within so many, clusters are grouped by engine, which uses less CPU time. More would make a burst of the costliest.
+ * The batch size for grouping clusters by engine, which saves CPU time. Larger batches cause load spikes.
  */
 const GROUPED_MAX = 100
 /** How long a new declared cluster may delay the others, while its engine is told from a fork. */

@@ -106,7 +106,7 @@ export class SampleStore {
     return [...this.clusters.keys()]
   }
 
-  /** Buffers samples until `flush`. Returns true if there are so many that it should come at once. */
+  /** Buffers samples until `flush`. Returns true if the buffer is full, and needs one now. */
   append(clusterId: string, samples: readonly Sample[]): boolean {
     const cluster = this.clusterOf(clusterId)
     for (const { nodeId, metric, peerId = '', atMs, value } of samples) {

@@ -36,7 +36,7 @@ async function readKeys(file: string): Promise<Result<Buffer[]>> {
     : fail('invalid-input', `Each line of ${file} needs at least ${KEY_CHARACTERS_MIN} random characters.`)
 }
 
-/** The file is read at each use. While it is unusable, only the stored secrets are lacking; `warn` is told once. */
+/** The file is read at each use. While it is unusable, only the stored secrets are lacking. Warns once. */
 export function headlessSecretStore(warn: (text: string) => void, file = process.env[VARIABLE]): SecretStore {
   if (!file) return MEMORY_ONLY_SECRET_STORE
   let wasUsable = true

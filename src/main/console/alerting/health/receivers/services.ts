@@ -12,7 +12,7 @@ import { escaped, plainText, toPage, type Page } from './page'
 /** A firing alert has no `endsAt`: Alertmanager ends it by its own clock, `resolve_timeout` after the last repeat. */
 export const ALERTMANAGER = { repeatMs: 30_000 } as const
 
-/** At most so many messages are sent to a chat within so long, to stay below its rate limit. */
+/** The rate limit of each chat, as messages per time window. */
 export const PACES: Readonly<Partial<Record<ReceiverKind, { readonly count: number; readonly perMs: number }>>> = {
   slack: { count: 3, perMs: 3_000 },
   teams: { count: 3, perMs: 2_000 },
