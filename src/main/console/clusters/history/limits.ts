@@ -2,7 +2,7 @@
 export const HISTORY_LIMITS = {
   /** Flush interval of a cluster whose state does not change: the most metrics that a crash can lose. */
   flushEveryMs: 30_000,
-  /** The number of clusters that one transaction flushes. */
+  /** Flushes are staggered: the interval between batches, and the clusters in one transaction. */
   turnMs: 1_000,
   clustersPerTurn: 16,
   /** A cluster that buffers this many does not wait for its turn. */
