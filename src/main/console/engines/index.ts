@@ -338,6 +338,10 @@ export class Engines {
     this.#attached.get(clusterId)?.replaceMembership(membership)
   }
 
+  attachment(clusterId: string): Attachment | undefined {
+    return this.#attached.get(clusterId)
+  }
+
   has(clusterId: string): boolean {
     return this.#attached.has(clusterId)
   }

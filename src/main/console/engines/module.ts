@@ -8,6 +8,8 @@ import { operationSettingsCollection } from '../operations/settings'
 import { runInBackground } from '../platform/background'
 import { hasSecret, isMissing } from '../platform/stored-secret/held'
 import { Engines } from '.'
+import { inspect, type Inspection } from './control'
+import type { Engine } from './engine'
 import { SharedIds } from './shared-ids'
 
 export class EnginesModule implements Module {
@@ -109,6 +111,26 @@ export class EnginesModule implements Module {
     this.sharedIds.close()
     clearTimeout(this.#pollTimer)
     this.engines.close()
+  }
+
+  /** Null unless the cluster is attached. */
+  engineOf(clusterId: string): Engine | null {
+    return this.engines.attachment(clusterId)?.engine ?? null
+  }
+
+  /** Reads from a member outside of polling, or throws. A rejected login is not repeated: it could lock the account. */
+  async inspect<Control, Value>(
+    clusterId: string,
+    nodeId: string,
+    signal: AbortSignal,
+    read: Inspection<Control, Value>,
+  ): Promise<Value> {
+    const attachment = this.engines.attachment(clusterId)
+    if (attachment === undefined) throw new Error('There is no such cluster.')
+    const observations = this.#modules.clusters.live.lastPublishedView(clusterId)?.moment.observations
+    if (observations?.some((each) => each.nodeId === nodeId && each.reachability === 'auth-failed'))
+      throw new Error('The member rejects the monitoring login.')
+    return inspect(attachment, nodeId, signal, read)
   }
 
   /** Resolves once the attached clusters are loaded. Before the start it resolves at once. */

@@ -3,7 +3,7 @@ import type { ClusterView } from '../../../contract/clusters'
 import type { OperableCluster } from '../operations/ports'
 import { restartVerb } from '../operations/restart'
 import type { Attachment } from './attach/attachment'
-import { untrustedHostError } from './connection/errors'
+import { openControl } from './control'
 import { untestedVersionWarnings } from './versions'
 
 export interface ViewSource {
@@ -26,27 +26,7 @@ export async function operableCluster(current: () => Attachment, source: ViewSou
     warnings: (snapshot) => untestedVersionWarnings(engine, snapshot),
     view: source.view,
     observe: () => source.pollAll().then(source.view),
-    openControl: (memberId, { operator, replication }, mayChange) => {
-      const { observed, target } = current()
-      const endpoint = observed.expected.find(({ id }) => id === memberId)?.endpoint
-      if (operations === undefined || !endpoint) throw new Error('The member has no address for commands.')
-      const monitoringAuth = target?.auth ?? null
-      const access = observed.connectionConfigFor(endpoint, operator ?? monitoringAuth)
-      if (access === null) throw new Error(untrustedHostError(endpoint).message)
-      const control = operations.openControl(endpoint, {
-        ...access,
-        dbAuth: target?.dbAuth,
-        monitoringAuth,
-        replication,
-        mayChange,
-      })
-      const close = control.close.bind(control)
-      return Object.assign(control, {
-        close: () => {
-          close()
-          access.tunnel?.close()
-        },
-      })
-    },
+    openControl: (memberId, logins, mayChange) =>
+      openControl(current(), operations, memberId, logins, mayChange).control,
   }
 }
