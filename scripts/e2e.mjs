@@ -11,6 +11,8 @@ import { inRoot } from './setup/places.mjs'
 import { say } from './setup/say.mjs'
 
 const RESULTS = inRoot('test-results', 'e2e')
+/** The further pages of managed clusters, which are tested at night. */
+export const MANAGED_STORIES = String.raw`\b(conflicts|create-kinds|members|options|probe|shards|theory-quantum)\.spec\.ts`
 
 function projectsFor(electron, missing) {
   const projects = []

@@ -3,6 +3,7 @@
 // passed, failed and were skipped. With CI set, what cannot be set up is a failure.
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import path from 'node:path'
+import { MANAGED_STORIES, runEndToEnd } from './e2e.mjs'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { CI_ENGINES, ensureCurrentEngines } from './setup/engines.mjs'
 import { runStep, warn } from './setup/failure.mjs'
@@ -109,6 +110,10 @@ const STATIC_CHECKS = {
   'Format, lint and types': () =>
     Promise.all(['house', 'types', 'lint'].map((name) => check(name, 'npm', ['run', '--silent', name]))),
 }
+/** Vue's tools take several minutes on one core, which is free only while real clusters are waited for. */
+const COMPONENTS = {
+  'Types and lint of the window': () => check('components', 'npm', ['run', '--silent', 'components']),
+}
 const SIMULATOR = { Simulator: () => vitest('simulation', ['simulation'], NICE.computing) }
 const quickTests = ({ endToEnd, electron }) => ({
   'A real local cluster': () => vitest('cluster', ['cluster']),
@@ -121,7 +126,7 @@ const longTests = ({ endToEnd, canTestPackage }) => ({
   'Real engines': () => vitest('engines', ['engines']),
   'Integration tests, one at a time': () => vitest('integration', ['integration']),
   'The installed package': () => (canTestPackage() ? vitest('package', ['package']) : SKIPPED),
-  'End-to-end tests': () => endToEnd(`--grep-invert=@pictures|@variant|${MAIN_JOB}`),
+  'End-to-end tests': () => endToEnd(`--grep-invert=@pictures|@variant|${MAIN_JOB}|${MANAGED_STORIES}`),
 })
 
 /**
@@ -132,8 +137,8 @@ const QUICK = {
   needs: NEEDS.quickTests,
   engines: [],
   lanes: (tools) => [
-    STATIC_CHECKS,
-    { ...quickTests(tools), 'Short simulations': () => campaigns([0, CAMPAIGN.quickShare]) },
+    { ...STATIC_CHECKS, 'Short simulations': () => campaigns([0, CAMPAIGN.quickShare]) },
+    quickTests(tools),
   ],
 }
 const FULL = {
@@ -141,14 +146,13 @@ const FULL = {
   engines: CI_ENGINES,
   lanes: (tools) => [
     { 'Campaigns of the simulator': () => campaigns([CAMPAIGN.quickShare, 1]) },
-    SIMULATOR,
+    { ...SIMULATOR, ...COMPONENTS },
     longTests(tools),
   ],
 }
 
 async function runSuite({ needs, engines, lanes }) {
   const { canTestPackage, prepareBuild, prepareDesktop, prepareTests } = await import('./setup/steps.mjs')
-  const { runEndToEnd } = await import('./e2e.mjs')
   const missing = [...(await prepareTests(needs)), ...(await ensureCurrentEngines(engines))]
   const electron = await prepareDesktop().catch((error) => (warn(error), null))
   await prepareBuild()

@@ -1,5 +1,6 @@
 // The parts of `npm run nightly`. Each is one entry of the ledger, or one for each of its engines.
 import { readdirSync, readFileSync } from 'node:fs'
+import { MANAGED_STORIES } from '../e2e.mjs'
 import { ensureCurrentEngines, requirePreviousEngines } from '../setup/engines.mjs'
 import { NEEDS, requireNeeds } from '../setup/packages.mjs'
 import { inRoot } from '../setup/places.mjs'
@@ -99,10 +100,11 @@ const PARTS = {
   },
   explore: { argv: vitest('test/simulation/explore.test.ts'), env: { ...VARIANTS, EXPLORE: 'whole' } },
   'window-variants': {
-    argv: [inRoot('scripts', 'e2e.mjs'), '--grep=@variant'],
+    argv: [inRoot('scripts', 'e2e.mjs'), '--grep=@variant', `--grep-invert=${MANAGED_STORIES}`],
     env: {},
     before: () => requireNeeds(NEEDS.desktopSession, 'A desktop session'),
   },
+  'window-managed': { argv: [inRoot('scripts', 'e2e.mjs'), `--grep=${MANAGED_STORIES}`], env: {} },
   portability: {
     argv: vitest('--project=nightly', 'test/nightly/portability'),
     env: {},

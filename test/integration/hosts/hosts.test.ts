@@ -22,6 +22,7 @@ import { run } from '../support/quorate'
 import { startServe } from '../support/serve-process'
 import { mayHaveHosts, startHosts } from '../support/ssh-hosts'
 import { until } from '../support/until'
+import { ALL_VARIANTS } from '../../variants'
 
 const HOSTS = ['host1', 'host2', 'host3']
 const TIMEOUT_MS = 20_000
@@ -188,7 +189,7 @@ it.skipIf(!mayHaveHosts())(
   },
 )
 
-it.skipIf(!mayHaveHosts())(
+it.runIf(ALL_VARIANTS && mayHaveHosts())(
   'a console that was never here takes up a cluster whose own console is lost, though a host is out of reach',
   async () => {
     const hosts = startHosts(4, 1)
@@ -233,7 +234,7 @@ it.skipIf(!mayHaveHosts())(
   },
 )
 
-it.skipIf(!mayHaveHosts())(
+it.runIf(ALL_VARIANTS && mayHaveHosts())(
   'two consoles have one cluster: each sees what the other does, and one at a time changes it',
   async () => {
     const hosts = startHosts(3, 0)
@@ -376,7 +377,7 @@ describe.skipIf(!mayHaveHosts())('without any console', () => {
   })
 })
 
-it.skipIf(!mayHaveHosts())('a host that has no Node gets one, and keeps nothing of it', async () => {
+it.runIf(ALL_VARIANTS && mayHaveHosts())('a host that has no Node gets one, and keeps nothing of it', async () => {
   const hosts = startHosts(1, 0)
   const data = temporaryFolder()
   hosts.inside('host1', 'for each in $(which -a node); do mount --bind /dev/null "$(readlink -f "$each")"; done')
