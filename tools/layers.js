@@ -185,6 +185,7 @@ export const LAYERS = [
     ['better-sqlite3', 'croner'],
   ),
   moduleRow('operations', [], ['src/main/ssh']),
+  moduleRow('diagnosis', ['engines', 'hosts'], ['src/main/kubernetes', 'src/main/ssh']),
   // It tries its advice in the simulator.
   moduleRow('foresight', [], ['src/sim']),
   // The one client for outgoing HTTP and WebSockets.

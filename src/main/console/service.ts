@@ -11,6 +11,7 @@ import { AccessModule } from './access/module'
 import { AlertingModule } from './alerting/module'
 import { ClustersModule } from './clusters/module'
 import { openCommandSocket, type CommandSocket } from './command-socket'
+import { DiagnosisModule } from './diagnosis/module'
 import { dutiesOf } from './duties'
 import { doctorHandlers } from './doctor/handlers'
 import { EnginesModule } from './engines/module'
@@ -59,6 +60,7 @@ declare module './module' {
     readonly functions: FunctionsModule
     readonly operations: OperationsModule
     readonly foresight: ForesightModule
+    readonly diagnosis: DiagnosisModule
   }
 }
 
@@ -85,6 +87,7 @@ const FIRST: { readonly [Step in keyof Module]?: readonly ModuleName[] } = {
     'traffic',
     'platform',
     'foresight',
+    'diagnosis',
     'hosts',
     'sites',
     'clusters',
@@ -108,6 +111,7 @@ function openModules(options: ConsoleOptions, directory: DataDirectory, lifecycl
   modules.functions = new FunctionsModule(modules)
   modules.operations = new OperationsModule(modules)
   modules.foresight = new ForesightModule(modules)
+  modules.diagnosis = new DiagnosisModule(modules)
   return modules
 }
 
@@ -124,6 +128,7 @@ const handlersOf = (modules: Modules): Handlers<ConsoleContract> => ({
   ...modules.functions.handlers(),
   ...modules.operations.handlers(),
   ...modules.foresight.handlers(),
+  ...modules.diagnosis.handlers(),
   ...doctorHandlers(modules),
 })
 

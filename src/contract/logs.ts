@@ -1,0 +1,73 @@
+/** The logs of a cluster's members, read on demand. No call names a file: the members' hosts do. */
+
+export const LOG_SEVERITIES = ['debug', 'info', 'warning', 'error', 'fatal'] as const
+export type LogSeverity = (typeof LOG_SEVERITIES)[number]
+
+/** `host` stands for all sources of a host that is not set up or not reached. */
+export type LogSourceKind = 'file' | 'journal' | 'kernel' | 'container' | 'pod' | 'engine' | 'host'
+
+/** All texts are redacted and bounded, and have no control characters but the line breaks of `detail`. */
+export interface LogEntry {
+  /** The same in every read, unlike the corrected time. */
+  readonly id: string
+  /** On the console's clock: corrected for the host's time zone and clock offset. */
+  readonly atMs: number
+  /** The line has no time of its own, so this is that of a neighbour or of the file. */
+  readonly isTimeEstimated: boolean
+  readonly clusterId: string
+  readonly nodeId: string
+  readonly source: LogSourceKind
+  /** The id of the engine whose format the line has, else the member's; or `kernel`, `systemd` or `runtime`. */
+  readonly program: string
+  readonly pid: number | null
+  /** Null: the line states none. */
+  readonly severity: LogSeverity | null
+  /** The engine's id of the message, or an SQLSTATE. */
+  readonly code: string | null
+  /** The first line, without its prefix. It may quote a client, so evidence is matched from its start. */
+  readonly message: string
+  /** The attributes of a structured line. Nested ones have dotted names. */
+  readonly fields: Readonly<Record<string, string>>
+  /** Continuation lines, such as a statement or a stack trace. Clients can write them, so they are no evidence. */
+  readonly detail: string
+  /** A client may have chosen the whole message, as a stored procedure can. It is no evidence. */
+  readonly isClientText: boolean
+}
+
+export interface LogProblem {
+  readonly code: 'no-host' | 'no-source' | 'unreachable' | 'permission' | 'missing' | 'failed'
+  readonly message: string
+  readonly hint?: string
+}
+
+export interface LogSource {
+  readonly clusterId: string
+  readonly nodeId: string
+  readonly kind: LogSourceKind
+  /** The path, unit, container or host. May be empty. */
+  readonly name: string
+  /** Why it is unreadable. Null: it was read, so no entries means that nothing was logged. */
+  readonly problem: LogProblem | null
+  /** A limit left out older entries of the range. */
+  readonly isTruncated: boolean
+}
+
+export interface LogExcerpt {
+  /** Oldest first. */
+  readonly entries: readonly LogEntry[]
+  /** At least one for each member. */
+  readonly sources: readonly LogSource[]
+}
+
+export interface LogQuery {
+  readonly clusterId: string
+  /** Default: all members, and those of the cluster's store. */
+  readonly nodeId?: string
+  readonly sinceMs: number
+  /** Default: now. */
+  readonly untilMs?: number
+  /** Plain text in any case, sought after redaction. */
+  readonly grep?: string
+  /** The newest entries are kept. */
+  readonly limit?: number
+}
