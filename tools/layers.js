@@ -186,6 +186,7 @@ export const LAYERS = [
   ),
   moduleRow('operations', [], ['src/main/ssh']),
   moduleRow('diagnosis', ['engines', 'hosts'], ['src/main/kubernetes', 'src/main/ssh']),
+  moduleRow('readiness', ['clusters/events', 'engines', 'operations'], ['src/main/ssh']),
   // It tries its advice in the simulator.
   moduleRow('foresight', [], ['src/sim']),
   // The one client for outgoing HTTP and WebSockets.

@@ -38,6 +38,7 @@ import type { MetricsEndpoint } from './platform/metrics'
 import { PlatformModule } from './platform/module'
 import type { Notices } from './platform/system'
 import type { ServerCertificate } from './platform/system/certificate'
+import { ReadinessModule } from './readiness/module'
 import { ownsSites, withSites } from './sites'
 import { SitesModule } from './sites/module'
 import type { Discovery } from './traffic/discovery/handlers'
@@ -60,6 +61,7 @@ declare module './module' {
     readonly functions: FunctionsModule
     readonly operations: OperationsModule
     readonly foresight: ForesightModule
+    readonly readiness: ReadinessModule
     readonly diagnosis: DiagnosisModule
   }
 }
@@ -112,6 +114,7 @@ function openModules(options: ConsoleOptions, directory: DataDirectory, lifecycl
   modules.operations = new OperationsModule(modules)
   modules.foresight = new ForesightModule(modules)
   modules.diagnosis = new DiagnosisModule(modules)
+  modules.readiness = new ReadinessModule(modules)
   return modules
 }
 
@@ -129,6 +132,7 @@ const handlersOf = (modules: Modules): Handlers<ConsoleContract> => ({
   ...modules.operations.handlers(),
   ...modules.foresight.handlers(),
   ...modules.diagnosis.handlers(),
+  ...modules.readiness.handlers(),
   ...doctorHandlers(modules),
 })
 

@@ -1,0 +1,142 @@
+/** Readiness: what the next failover or restart would do, and the members' parameters. */
+import * as v from 'valibot'
+import type { Severity } from '../core/observe'
+import { call, visibleEntries } from './define'
+import type { Translations } from './engines'
+import { clusterId } from './fields'
+
+export type FindingArea =
+  | 'durability'
+  | 'capacity'
+  | 'logins'
+  | 'failover'
+  | 'drift'
+  | 'restart'
+  | 'versions'
+  | 'placement'
+  | 'backups'
+
+export interface FindingValue {
+  /** The member's name; empty for a value of the whole cluster. */
+  readonly member: string
+  readonly name: string
+  /** Null if the member has none. It holds no secret, and nothing that changes by itself, such as an age. */
+  readonly value: string | null
+  /** Where it is set. */
+  readonly origin?: string
+}
+
+/** A fault that does no harm yet. */
+export interface Finding {
+  /** Unique in its cluster. */
+  readonly code: string
+  readonly severity: Severity
+  readonly area: FindingArea
+  /** The names of the members at fault; empty for the whole cluster. */
+  readonly members: readonly string[]
+  /** What is so, without a full stop. */
+  readonly title: Translations
+  /** What follows from it, likewise. */
+  readonly consequence: Translations
+  /** An acceptance lasts until these change. */
+  readonly values: readonly FindingValue[]
+  /** In the engine's own commands, one to a line. */
+  readonly fix: string
+  /** The URL of the documentation on which it rests. */
+  readonly source: string | null
+  /** What promoting one of `members` does: clients notice a change, it fails, or it certainly destroys data. */
+  readonly onPromotion?: 'differs' | 'fails' | 'destroys'
+  readonly accepted?: { readonly reason: string; readonly by: string; readonly atMs: number }
+}
+
+export interface Unchecked {
+  readonly code: string
+  readonly members: readonly string[]
+  readonly title: Translations
+  readonly reason: string
+  /** The command that grants what is missing. */
+  readonly grant: string | null
+  /** None of these members' settings could be read. */
+  readonly isUnread?: true
+}
+
+export interface Candidate {
+  readonly nodeId: string
+  readonly name: string
+  /** Its host and zone, as far as they are known. */
+  readonly place: string
+  /** `excluded`: the engine would not promote it. `unknown`: its settings could not be read. */
+  readonly verdict: 'works' | 'unsafe' | 'excluded' | 'unknown'
+  /** The setting or state that excludes it, in the engine's spelling. */
+  readonly excludedBy: string | null
+  /** The engine may choose it. Without automatic failover: an operator may. */
+  readonly mayBeChosen: boolean
+  readonly loss: Translations
+  /** The codes of the findings that its promotion brings to bear. */
+  readonly differences: readonly string[]
+}
+
+/** What would happen if the leader of one group failed now. */
+export interface Failover {
+  readonly leader: string
+  readonly outcome: 'works' | 'unsafe' | 'manual' | 'fails' | 'unknown'
+  readonly headline: Translations
+  /** From the failure until a successor leads. Null if it is unknown, or depends on an operator. */
+  readonly duration: { readonly minMs: number; readonly maxMs: number; readonly basis: string } | null
+  readonly candidates: readonly Candidate[]
+}
+
+export interface Readiness {
+  readonly clusterId: string
+  /** Null before the first check. */
+  readonly checkedAtMs: number | null
+  /** One for each leader; none for a cluster without one. */
+  readonly failovers: readonly Failover[]
+  /** The open ones first, by severity. */
+  readonly findings: readonly Finding[]
+  readonly unchecked: readonly Unchecked[]
+  readonly passed: number
+}
+
+/** For lists of clusters. */
+export interface ReadinessSummary {
+  readonly clusterId: string
+  /** Of the open findings above `info`. */
+  readonly count: number
+  readonly worst: Pick<Finding, 'severity' | 'title'> | null
+  readonly isUnread: boolean
+}
+
+export interface ParameterRow {
+  readonly name: string
+  /** `expected`: it differs by design, like a port. */
+  readonly status: 'differs' | 'expected' | 'same'
+  /** Of the finding that names it. */
+  readonly severity: Severity | null
+  /** In the order of the members; null where it is absent or was not read. `saved` applies after a restart. */
+  readonly values: readonly ({ readonly value: string; readonly origin?: string; readonly saved?: string } | null)[]
+}
+
+export interface Parameters {
+  readonly members: readonly {
+    readonly nodeId: string
+    readonly name: string
+    readonly isLeader: boolean
+    /** Why its parameters could not be read. */
+    readonly error: string | null
+  }[]
+  /** The differences that matter first. */
+  readonly rows: readonly ParameterRow[]
+}
+
+export const needsAttention = ({ severity, accepted }: Finding): boolean => severity !== 'info' && !accepted
+
+const CHECK_TIMEOUT_MS = 90_000
+
+export const readinessContract = {
+  /** With `isFresh`, or before the first check, it reads the members now. */
+  'readiness.get': call<Readiness>('read')(v.object({ clusterId, isFresh: v.boolean() }), [], CHECK_TIMEOUT_MS),
+  /** Of the clusters that have been checked. */
+  'readiness.summaries': call<readonly ReadinessSummary[]>('read', { scope: visibleEntries })(v.object({}), []),
+  'readiness.parameters': call<Parameters>('read')(v.object({ clusterId }), [], CHECK_TIMEOUT_MS),
+} as const
