@@ -34,26 +34,55 @@ export interface ManagerStatus {
 
 const line = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(4_096))
 
-/** How a member's process is stopped and started: shell commands on an SSH host. */
+export const LOG_FILES_MAX = 16
+const hostPath = v.pipe(line, v.regex(/^\/\P{Cc}*$/u, 'Give an absolute path on the host.'))
+const unitName = v.pipe(line, v.regex(/^\w[\w.:@\\-]{0,255}$/, 'Give the name of a unit or a container.'))
+
+/** Where a member runs, and how it is stopped and started. It permits Quorate to connect to that SSH host. */
 export const serviceSchema = marked(
   v.object({
     host: marked(line, 'audited', 'address'),
     sshConfig: v.exactOptional(line),
-    stop: line,
-    start: line,
-    /** PostgreSQL: the data directory, the directory of its programs, and the system user that owns the data. */
+    /** Shell commands: both or neither. */
+    stop: v.exactOptional(line),
+    start: v.exactOptional(line),
+    /** Of systemd. */
+    unit: v.exactOptional(marked(unitName, 'audited')),
+    /** Of Docker. Paths are the host's all the same. */
+    container: v.exactOptional(marked(unitName, 'audited')),
+    logFiles: v.exactOptional(v.pipe(v.array(marked(hostPath, 'audited')), v.maxLength(LOG_FILES_MAX))),
+    /** Two names for the data directory: see `dataDirectoryOf`. */
+    dataDir: v.exactOptional(hostPath),
     pgdata: v.exactOptional(line),
+    /** The directory of the engine's programs, and the system user that owns the data. */
     binDir: v.exactOptional(line),
     runAs: v.exactOptional(marked(line, 'audited')),
   }),
   'local',
 )
 export type Service = v.InferOutput<typeof serviceSchema>
+export type ControlledService = Service & { readonly stop: string; readonly start: string }
+
+export const dataDirectoryOf = ({ pgdata, dataDir }: Service): string | undefined => pgdata ?? dataDir
+
+export const isControlled = (service: Service): service is ControlledService =>
+  service.stop !== undefined && service.start !== undefined
+
+/** Returns the services that have host commands, which are all that operations see. */
+export const controlledServices = (services: Readonly<Record<string, Service>>): Record<string, ControlledService> =>
+  Object.fromEntries(
+    Object.entries(services).flatMap(([id, service]) =>
+      isControlled(service) ? [[id, { ...(service.dataDir && { pgdata: service.dataDir }), ...service }]] : [],
+    ),
+  )
+
+export const serviceFlag = (field: string): string =>
+  field === 'logFiles' ? '--log-file' : `--${field.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)}`
 
 /** Returns the flags of `quorate cluster service`, each with its value. */
-export const serviceArguments = ({ host, sshConfig, stop, start, pgdata, binDir, runAs }: Service): string[][] =>
-  Object.entries({ host, 'ssh-config': sshConfig, stop, start, pgdata, 'bin-dir': binDir, 'run-as': runAs }).flatMap(
-    ([flag, value]) => (value === undefined ? [] : [[`--${flag}`, value]]),
+export const serviceArguments = (service: Service): string[][] =>
+  (Object.keys(serviceSchema.entries) as (keyof Service)[]).flatMap((field) =>
+    [service[field] ?? []].flat().map((value) => [serviceFlag(field), value]),
   )
 
 const newLoginSchema = v.object({ ...loginSchema.entries, passwordFile })

@@ -12,3 +12,45 @@ export const scriptLine = (script: string): string =>
 
 /** Quotes a string as one shell word. It may contain anything except NUL. */
 export const shellQuote = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`
+
+/** The exit code of the functions of `PRIVILEGES` without permission: EX_NOPERM. */
+export const NO_PERMISSION = 77
+
+/**
+ * Defines two shell functions, which never prompt. Without permission they print what is missing on standard error, and
+ * return `NO_PERMISSION`. Sudo logs its arguments, so secrets belong on standard input.
+ *
+ * - `as_user USER PROGRAM…` runs a program as that user: directly, by `runuser`, or by `sudo -n`.
+ * - `as_reader PATH PROGRAM…` runs it as the first who may read the path: the SSH user, its owner, or root.
+ *
+ * `owner_of PATH` prints the owner of a path, or of its nearest visible ancestor.
+ */
+export const PRIVILEGES = String.raw`PATH=$PATH:/usr/sbin:/sbin
+q_become() {
+  q_as=; q_user=$1; shift
+  case $q_user in "" | "$(id -un)") return ;; *[!A-Za-z0-9._@-]*) return 1 ;; esac
+  if [ "$(id -u)" = 0 ]; then q_as="runuser -u $q_user --"
+  elif sudo -nlu "$q_user" -- "$@"; then q_as="sudo -nHu $q_user --"
+  else sudo -nl runuser && q_as="sudo -n runuser -u $q_user --"; fi
+} </dev/null >/dev/null 2>&1
+q_deny() { echo "quorate: no permission. $2 to sudoers: $(id -un) ALL=($1) NOPASSWD: $3" >&2; return ${NO_PERMISSION}; }
+q_visible() { q_path=$1; until [ -e "$q_path" ] || [ "$q_path" = . ]; do q_path=$(dirname -- "$q_path"); done; }
+owner_of() { q_visible "$1"; ls -ldL -- "$q_path" | awk '{ print $3 }'; }
+as_user() {
+  if q_become "$@"; then shift; $q_as "$@"
+  elif [ "$1" = root ]; then q_deny root Add "$(command -v "$2" || echo ALL)"
+  else q_deny "$1" Add ALL; fi
+}
+as_reader() {
+  q_visible "$1"; shift
+  if [ -r "$q_path" ] && { [ ! -d "$q_path" ] || [ -x "$q_path" ]; }; then "$@"; return; fi
+  q_owner=$(owner_of "$q_path")
+  if q_become "$q_owner" "$@" || q_become root "$@"; then $q_as "$@"; return; fi
+  q_deny "$q_owner" "$(ls -ldL -- "$q_path" | awk -v me="$(id -un)" '
+    { print ($1 ~ /^....r/ && $4 != "root" ? "Add " me " to the group " $4 ", or add" : "Add") }')" ALL
+}`
+
+/** Returns the remedy that a function of `PRIVILEGES` printed, or null if it had permission. */
+export const missingPermission = (output: string): string | null =>
+  /^quorate: no permission\. (Add .{1,300})$/m.exec(output)?.[1] ??
+  (/^sudo: a password is required$/m.test(output) ? 'Add NOPASSWD to the SSH user’s line in sudoers.' : null)

@@ -7,6 +7,7 @@ import { Hosts, localHost, watchNetworkChanges, type Roaming } from '.'
 import { openAllowedCommands } from './allowed-commands'
 import { createConnectionTraces } from './connection-traces'
 import { hostHandlers } from './handlers'
+import { MemberHosts } from './member-hosts'
 import { createPromptBroker, type PromptBroker } from './prompts'
 import { openSavedSecrets } from './saved-secrets'
 import { UsedHosts } from './used-hosts'
@@ -14,6 +15,7 @@ import { UsedHosts } from './used-hosts'
 export class HostsModule implements Module {
   readonly prompts: PromptBroker
   readonly hosts: Hosts
+  readonly members: MemberHosts
   readonly used: UsedHosts
   readonly kubernetes = new Kubernetes({ mayRun: (prompt) => this.prompts.questions.mayRun(prompt) })
   readonly network = (sshConfig: string | null): ReturnType<Hosts['network']> => this.hosts.network(sshConfig)
@@ -39,6 +41,11 @@ export class HostsModule implements Module {
       nodeFile: () => settings.get().nodeFile,
       log,
       onStep: this.#traces.recordStep,
+    })
+    this.members = new MemberHosts({
+      clusterIds: () => modules.clusters.registry.list().map(({ id }) => id),
+      servicesOf: (clusterId) => modules.operations.settings.settings(clusterId).services,
+      network: this.network,
     })
     this.used = new UsedHosts({
       nowMs,

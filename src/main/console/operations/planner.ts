@@ -1,5 +1,6 @@
 /** Makes the plan of a verb: polls the members, derives the procedure, and checks its conditions. */
 import { randomBytes } from 'node:crypto'
+import { controlledServices } from '../../../contract/operation-settings'
 import { needsApproval } from '../../../contract/approvals'
 import type { Refusal } from '../../../contract/operations'
 import {
@@ -45,7 +46,7 @@ export function snapshotOf(cluster: OperableCluster, ports: OperationsPorts, vie
     info: cluster.info,
     moment,
     derivation,
-    services,
+    services: controlledServices(services),
     operatorUser: operatorUser ?? cluster.monitoringUser,
     replicationUser,
     promotedAtMs: cluster.promotedAtMs?.() ?? {},

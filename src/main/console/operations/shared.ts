@@ -4,6 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
+import { controlledServices } from '../../../contract/operation-settings'
 import { HA_CONDITION } from '../../../contract/ha'
 import type { Refusal } from '../../../contract/operations'
 import { isRunning, PLAN_LIFETIME_MS, type Explanation } from '../../../contract/plans'
@@ -262,7 +263,7 @@ export class SharedOperations {
     if (clusterId === null) return undefined
     // Host commands come only from this server's configuration, and a path belongs to the server that was given it.
     const hasOwnCommands =
-      !basis || isDeepStrictEqual(basis.snapshot.services, this.#ports.settings(clusterId).services)
+      !basis || isDeepStrictEqual(basis.snapshot.services, controlledServices(this.#ports.settings(clusterId).services))
     const foreign = basis?.request.file !== undefined ? 'file' : hasOwnCommands ? null : 'host-commands'
     this.#store.add(
       { ...header, plan: { ...header.plan, clusterId }, ...(foreign && { foreign }) },

@@ -4,7 +4,7 @@
  */
 import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
 import type { Translations } from '../../../contract/engines'
-import type { Service } from '../../../contract/operation-settings'
+import type { ControlledService } from '../../../contract/operation-settings'
 import type { Refusal } from '../../../contract/operations'
 import type { Explanation, Plan, PlanStep, Risk, VerbDescription, VerbId, VerbInput } from '../../../contract/plans'
 import type { NodeObservation } from '../../../core/observation'
@@ -24,7 +24,7 @@ export function joined(...parts: readonly (Translations | undefined)[]): Transla
 export interface ClusterSnapshot extends Pick<ClusterView, 'moment' | 'derivation'> {
   readonly info: ClusterInfo
   /** By member id. */
-  readonly services: Readonly<Record<string, Service>>
+  readonly services: Readonly<Record<string, ControlledService>>
   /** The user that sends the commands; null without a login. */
   readonly operatorUser: string | null
   readonly replicationUser: string | null

@@ -78,16 +78,23 @@ const loginOrToken = (source: Source) =>
   )
 
 function service(source: Source) {
-  const { host, stop: line, runAs } = serviceSchema.entries
-  return v.strictObject({
-    host: required(host, 'The SSH host on which the commands run.'),
-    sshConfig: optional(filePath(source), "An SSH configuration other than the user's own."),
-    stop: required(line, 'The shell command that stops the member.'),
-    start: required(line, 'The shell command that starts it.'),
-    pgdata: optional(line, "The database's data directory on the host."),
-    binDir: optional(line, "The directory of the database's programs on the host."),
-    runAs: optional(runAs.wrapped, 'The system user that owns the data.'),
-  })
+  const { host, stop, start, unit, container, logFiles, dataDir, pgdata, binDir, runAs } = serviceSchema.entries
+  return v.pipe(
+    v.strictObject({
+      host: required(host, 'The SSH host that runs the member. Quorate reads its metrics and logs.'),
+      sshConfig: optional(filePath(source), "An SSH configuration other than the user's own."),
+      stop: optional(stop.wrapped, 'The shell command that stops the member.'),
+      start: optional(start.wrapped, 'The shell command that starts it.'),
+      unit: optional(unit.wrapped, 'Its systemd unit.'),
+      container: optional(container.wrapped, 'Its Docker container.'),
+      logFiles: optional(logFiles.wrapped, 'Its log files on the host.'),
+      dataDir: optional(dataDir.wrapped, 'Its data directory on the host.'),
+      pgdata: optional(pgdata.wrapped, 'Another name for dataDir.'),
+      binDir: optional(binDir.wrapped, "The directory of the database's programs on the host."),
+      runAs: optional(runAs.wrapped, 'The system user that owns the data.'),
+    }),
+    v.check((keys) => (keys.stop === undefined) === (keys.start === undefined), 'Give stop and start together.'),
+  )
 }
 
 const member = (source: Source) =>
@@ -96,7 +103,7 @@ const member = (source: Source) =>
     rack: optional(domainName, 'Its rack.'),
     zone: optional(domainName, 'Its zone.'),
     region: optional(domainName, 'Its region.'),
-    service: optional(marked(service(source), 'local'), 'Its host commands, for restarts.'),
+    service: optional(marked(service(source), 'local'), 'Access to its host, for metrics, logs and restarts.'),
   })
 
 const prometheus = (source: Source) =>

@@ -1,5 +1,5 @@
 /** The steps that stop one member, start it, and wait until it has caught up. */
-import type { Service } from '../../../../contract/operation-settings'
+import type { ControlledService } from '../../../../contract/operation-settings'
 import type { Explanation } from '../../../../contract/plans'
 import { isDown } from '../../../../core/observation'
 import { waitUntil } from '../../platform/time/wait'
@@ -19,7 +19,7 @@ const SILENCE_MS = 5_000
 
 interface HostRestart<Control> {
   readonly memberId: string
-  readonly service: Service
+  readonly service: ControlledService
   /** Makes the ids of its steps unique. */
   readonly prefix: string
   readonly pausesWrites: boolean

@@ -1,5 +1,5 @@
 /** Finds a member's data directory on its host, also while the server is down, and tells how it would start. */
-import type { Service } from '../../../../../../contract/operation-settings'
+import type { ControlledService } from '../../../../../../contract/operation-settings'
 import type { ClusterSnapshot } from '../../../../operations/verb'
 import { asOwner, hostOf } from './host'
 import type { Named, PgContext } from './server'
@@ -24,7 +24,7 @@ export async function findDataDirectory(
   context: PgContext,
   { moment, lastResponses = [] }: ClusterSnapshot,
   member: Named,
-  service: Service,
+  service: ControlledService,
 ): Promise<DataDirectory | null> {
   const reports = [...moment.observations, ...lastResponses].filter(({ extras }) => 'data_directory' in extras)
   const pathsOf = (some: typeof reports): string[] => some.map(({ extras }) => String(extras['data_directory']))

@@ -1,6 +1,6 @@
 /** The shell commands on a server's host. Each appears verbatim in the plan. */
 import * as v from 'valibot'
-import type { Service } from '../../../../../../contract/operation-settings'
+import type { ControlledService } from '../../../../../../contract/operation-settings'
 import { shellQuote } from '../../../../../ssh/shell'
 import { commandFailure } from '../../../../operations/command-failure'
 import { OperationError, type ShellResult } from '../../../../operations/verb'
@@ -8,13 +8,13 @@ import { lsn } from '../queries'
 import type { Named, PgContext } from './server'
 
 export interface Host extends Named {
-  readonly service: Service
+  readonly service: ControlledService
   /** Defines the shell function `pg`, which runs its argument in the data directory, as that directory's owner. */
   readonly preamble: string
 }
 
 /** Without `binDir`, the programs are looked for where Debian and Red Hat install them, and then in PATH. */
-export function hostOf({ id, name }: Named, service: Service, versionNumber: number): Host {
+export function hostOf({ id, name }: Named, service: ControlledService, versionNumber: number): Host {
   const major = Math.floor(versionNumber / 10_000)
   const { pgdata = '', runAs, binDir = `/usr/lib/postgresql/${major}/bin:/usr/pgsql-${major}/bin` } = service
   const preamble = [

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { PassThrough } from 'node:stream'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { ok } from '../../../../core/base'
-import type { Connection } from '../../../ssh'
-import { OUTPUT_CHARACTERS_MAX, runScript } from './shell'
+import { ok } from '../../core/base'
+import type { Connection } from './connection'
+import { OUTPUT_CHARACTERS_MAX, runScript } from './run-script'
 
 const NEVER = new AbortController().signal
 

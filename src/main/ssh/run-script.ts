@@ -1,8 +1,13 @@
 /** Runs a shell script on an SSH host, and returns its exit code and the end of its output. */
 import { randomBytes } from 'node:crypto'
-import type { Failure } from '../../../../core/base'
-import { shellQuote, type Connection, type RemoteProcess } from '../../../ssh'
-import type { ShellResult } from '../verb'
+import type { Failure } from '../../core/base'
+import type { Connection, RemoteProcess } from './connection'
+import { shellQuote } from './shell'
+
+export interface ScriptResult {
+  readonly exitCode: number
+  readonly output: string
+}
 
 export const OUTPUT_CHARACTERS_MAX = 16_384
 /** Room for a marker that is split between two chunks. */
@@ -37,8 +42,8 @@ export async function runScript(
   connection: Pick<Connection, 'run'>,
   script: string,
   signal: AbortSignal,
-  { isSpared = false } = {},
-): Promise<ShellResult> {
+  { isSpared = false, charactersMax = OUTPUT_CHARACTERS_MAX } = {},
+): Promise<ScriptResult> {
   signal.throwIfAborted()
   const marker = randomBytes(12).toString('hex')
   const [began, ended] = [new RegExp(`${marker} began (\\d+)\n`), new RegExp(`${marker} ended (\\d+)\n`)]
@@ -66,10 +71,10 @@ export async function runScript(
       if (start) [processGroup, output] = [start[1], output.slice(start.index + start[0].length)]
       const end = ended.exec(output)
       if (end) {
-        resolve({ exitCode: Number(end[1]), output: output.slice(0, end.index).slice(-OUTPUT_CHARACTERS_MAX) })
+        resolve({ exitCode: Number(end[1]), output: output.slice(0, end.index).slice(-charactersMax) })
         close()
       } else if (start && signal.aborted) abort()
-      output = output.slice(-OUTPUT_CHARACTERS_MAX - MARKER_CHARACTERS_MAX)
+      output = output.slice(-charactersMax - MARKER_CHARACTERS_MAX)
     })
     stream.once('close', () => {
       reject(lostError(started.value))

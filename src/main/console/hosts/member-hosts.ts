@@ -1,0 +1,82 @@
+/** The approved host of each member of an attached cluster, and the one way to read from it. */
+import type { Service } from '../../../contract/operation-settings'
+import { fail, ok, type Result } from '../../../core/base'
+import { PRIVILEGES, runScript, type Connection, type ScriptResult, type SshConnectionPool } from '../../ssh'
+
+export type HostName = Pick<Service, 'host' | 'sshConfig'>
+
+export interface HostedMember {
+  readonly clusterId: string
+  readonly nodeId: string
+  readonly service: Service
+}
+
+export interface ReadOptions {
+  readonly signal?: AbortSignal | undefined
+  /** It includes connecting. */
+  readonly timeoutMs?: number
+  /** Only the end of longer output is kept. */
+  readonly charactersMax?: number
+}
+
+export interface MemberHostsPorts {
+  readonly clusterIds: () => readonly string[]
+  readonly servicesOf: (clusterId: string) => Readonly<Record<string, Service>>
+  readonly network: (sshConfig: string | null) => Pick<SshConnectionPool, 'connect'>
+}
+
+export class MemberHosts {
+  readonly #ports: MemberHostsPorts
+
+  constructor(ports: MemberHostsPorts) {
+    this.#ports = ports
+  }
+
+  /** Null without host access. */
+  serviceOf(clusterId: string, nodeId: string): Service | null {
+    return this.inCluster(clusterId).find((each) => each.nodeId === nodeId)?.service ?? null
+  }
+
+  inCluster(clusterId: string): HostedMember[] {
+    return Object.entries(this.#ports.servicesOf(clusterId)).map(([nodeId, service]) => ({
+      clusterId,
+      nodeId,
+      service,
+    }))
+  }
+
+  /** Returns the members of all clusters that have this SSH host. */
+  on(host: string): HostedMember[] {
+    return this.#ports
+      .clusterIds()
+      .flatMap((clusterId) => this.inCluster(clusterId))
+      .filter(({ service }) => service.host === host)
+  }
+
+  /** The shared connection, for output that streams. Do not close it. */
+  connect({ host, sshConfig }: HostName): Promise<Result<Connection>> {
+    return this.#ports.network(sshConfig ?? null).connect(host)
+  }
+
+  /** Runs a script that changes nothing, with the functions of `PRIVILEGES`. Its output includes standard error. */
+  async read(
+    name: HostName,
+    script: string,
+    { signal, timeoutMs = 10_000, charactersMax = 256 * 1024 }: ReadOptions = {},
+  ): Promise<Result<ScriptResult>> {
+    const deadline = new AbortController()
+    const timer = setTimeout(() => deadline.abort(), timeoutMs)
+    const ended = AbortSignal.any([deadline.signal, ...(signal ? [signal] : [])])
+    const late = fail('timeout', `${name.host} did not respond in time.`)
+    const run = async (): Promise<Result<ScriptResult>> => {
+      const connection = ended.aborted ? late : await this.connect(name)
+      if (!connection.ok) return connection
+      const whole = `export LC_ALL=C; cd /\n${PRIVILEGES}\n${script}`
+      return ok(await runScript(connection.value, whole, ended, { charactersMax }))
+    }
+    return new Promise<Result<ScriptResult>>((resolve) => {
+      ended.addEventListener('abort', () => resolve(late), { once: true })
+      run().then(resolve, (error: Error) => resolve(fail('connection-lost', error.message)))
+    }).finally(() => clearTimeout(timer))
+  }
+}
