@@ -20,6 +20,7 @@ import ClusterCanvas from '../../ui/drawing/ClusterCanvas.vue'
 import { useElementSize } from '../../ui/drawing/element-size'
 import Diagram from './Diagram.vue'
 import LinkDetail from './LinkDetail.vue'
+import MemberTabs from './MemberTabs.vue'
 import { searchMembers } from './model'
 import NodeDetail from './NodeDetail.vue'
 import TopologyTables from './TopologyTables.vue'
@@ -65,6 +66,7 @@ const matchingNodes = computed(() =>
 const found = computed(() => matchingNodes.value && new Set(matchingNodes.value.map(({ id }) => id)))
 
 const selectedNode = ref<string | null>(null)
+const memberTab = ref('overview')
 const selectedLink = ref<{ readonly from: string; readonly to: string } | null>(null)
 function selectNode(id: string): void {
   selectedLink.value = null
@@ -84,6 +86,7 @@ watch(
   (id) => {
     if (typeof id !== 'string') return
     ;[selectedNode.value, selectedLink.value] = [id, null]
+    memberTab.value = String(route.query['tab'] ?? 'overview')
     // So that the same link opens the panel again.
     void router.replace({ query: {} })
   },
@@ -241,22 +244,23 @@ useKeys(
       :count="Math.max(1, Math.min(CHARTS_MAX, Math.floor(size.width / PX.chart)))"
     />
     <Teleport v-if="drawerTitle !== null" defer :to="DRAWER_TARGET">
-      <NodeDetail
-        v-if="chosen"
-        :cluster-id="clusterId"
-        :node="chosen"
-        :observation="observation"
-        :last="lastReportOf(chosen.id)"
-        :card="cards.find(({ id }) => id === selectedNode)"
-        :links="linksOfChosen"
-        :name-of="nameOf"
-        :view-ms="time.viewMs"
-        :process="managed.canAct.value ? (managed.processes.value.get(chosen.id) ?? null) : null"
-        :busy="managed.busy.value.has(chosen.id)"
-        :host="managed.state.value?.nodes.find(({ nodeId }) => nodeId === chosen?.id)?.host ?? null"
-        @act="actions.actOnNode(chosen.id, $event)"
-        @select-link="selectLink"
-      />
+      <MemberTabs v-if="chosen" v-model="memberTab" :cluster-id="clusterId" :node-id="chosen.id">
+        <NodeDetail
+          :cluster-id="clusterId"
+          :node="chosen"
+          :observation="observation"
+          :last="lastReportOf(chosen.id)"
+          :card="cards.find(({ id }) => id === selectedNode)"
+          :links="linksOfChosen"
+          :name-of="nameOf"
+          :view-ms="time.viewMs"
+          :process="managed.canAct.value ? (managed.processes.value.get(chosen.id) ?? null) : null"
+          :busy="managed.busy.value.has(chosen.id)"
+          :host="managed.state.value?.nodes.find(({ nodeId }) => nodeId === chosen?.id)?.host ?? null"
+          @act="actions.actOnNode(chosen.id, $event)"
+          @select-link="selectLink"
+        />
+      </MemberTabs>
       <LinkDetail
         v-else-if="selectedLink"
         :from="selectedLink.from"

@@ -1,5 +1,6 @@
 export default {
   topology: {
+    tabs: { label: 'Member', overview: 'Overview', sessions: 'Sessions', logs: 'Logs', parameters: 'Parameters' },
     title: 'Topology',
     toolbar: 'Topology view',
     view: 'Show as',

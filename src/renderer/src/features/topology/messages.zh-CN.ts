@@ -3,6 +3,7 @@ import type en from './messages.en'
 
 export default {
   topology: {
+    tabs: { label: '成员', overview: '概览', sessions: '会话', logs: '日志', parameters: '参数' },
     title: '拓扑',
     toolbar: '拓扑视图',
     view: '显示方式',

@@ -1,0 +1,35 @@
+<script setup lang="ts">
+/** The tabs of the member panel. The slot is its overview. A tab is mounted only while it is selected. */
+import { computed, type Component } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { Tabs } from '../../ui'
+
+const selected = defineModel<string>({ required: true })
+const props = defineProps<{ clusterId: string; nodeId: string }>()
+const { t } = useI18n()
+
+/** Each takes `clusterId` and `nodeId`. False where the cluster has no such tab. */
+const panels = computed<Readonly<Record<string, Component | false>>>(() => ({
+  sessions: false,
+  logs: false,
+  parameters: false,
+}))
+const ids = computed(() => Object.keys(panels.value).filter((id) => panels.value[id]))
+const tabs = computed(() => ['overview', ...ids.value].map((id) => ({ id, text: t(`topology.tabs.${id}`) })))
+const shown = computed(() => (ids.value.includes(selected.value) ? selected.value : 'overview'))
+</script>
+
+<template>
+  <Tabs
+    v-if="ids.length > 0"
+    data-wide
+    :model-value="shown"
+    :label="t('topology.tabs.label')"
+    :tabs="tabs"
+    @update:model-value="selected = $event"
+  >
+    <template #overview><slot /></template>
+    <template v-for="id of ids" :key="id" #[id]><component :is="panels[id]" :key="nodeId" v-bind="props" /></template>
+  </Tabs>
+  <slot v-else />
+</template>
