@@ -33,6 +33,12 @@ export const verbInputSchema = v.strictObject({
   set: v.exactOptional(marked(line(1_024), 'audited')),
   /** A resharding: `add`, `remove 2`, `move 0-41,300 to 2`, `balance`, `continue` or `undo`. */
   change: v.exactOptional(marked(line(8_192), 'audited')),
+  /** Copies the data anew, even if the member could follow or rewind. */
+  rebuild: v.exactOptional(marked(v.boolean(), 'audited')),
+  /** The limit of a copy, in bytes a second: `50M`. */
+  maxRate: v.exactOptional(marked(line(32), 'audited')),
+  /** A directory on the member's host, for its lost writes and logs. */
+  saveTo: v.exactOptional(marked(line(4_096), 'audited')),
 })
 export type VerbInput = v.InferOutput<typeof verbInputSchema>
 export type InputName = keyof VerbInput
@@ -51,6 +57,7 @@ export const VERB_IDS = [
   'add-learner',
   'add-witness',
   'backup',
+  'bootstrap',
   'confirm-primary',
   'defragment',
   'drop-slot',
@@ -62,12 +69,15 @@ export const VERB_IDS = [
   'rebuild',
   'recover',
   'reinitialize',
+  'rejoin',
   'remove',
   'replace',
   'reshard',
   'restart',
   'restart-terms',
   'resume',
+  'start',
+  'stop',
   'switchover',
   'upgrade',
 ] as const
@@ -218,6 +228,8 @@ export interface Run {
   readonly failure: Explanation | null
   /** What a step reports, such as the checksum of a backup. */
   readonly results: readonly Translations[]
+  /** Of a copy in progress. The total is an estimate. */
+  readonly copied?: { readonly bytes: number; readonly totalBytes: number }
   /** Omitted if nothing is left to do unasked. */
   readonly recovery?: Recovery
   /** With `recovery`: whether a running console attends to it. */

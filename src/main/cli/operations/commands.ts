@@ -40,6 +40,9 @@ interface PlanFlags extends Flags {
   readonly acceptLoss?: boolean
   readonly peerUrl?: string
   readonly slot?: string
+  readonly rebuild?: boolean
+  readonly maxRate?: string
+  readonly saveTo?: string
   readonly file?: string
   readonly host?: string
   readonly set?: readonly string[]
@@ -122,13 +125,27 @@ async function approveAndApply(connection: ConsoleConnection, id: string, flags:
 }
 
 async function plan(cluster: string, verb: string | undefined, member: string | undefined, flags: PlanFlags) {
-  const { to, group, all, acceptLoss, peerUrl, slot, host, waive = [] } = flags
+  const { to, group, all, acceptLoss, peerUrl, slot, host, rebuild, maxRate, saveTo, waive = [] } = flags
   const maxPause =
     flags.maxPause === undefined ? undefined : parseDuration(flags.maxPause, { minMs: 1, maxMs: 600_000 })
   if (maxPause?.ok === false) return failed(maxPause.error)
   // The console has a different working directory.
   const file = flags.file && path.resolve(flags.file)
-  const given = { member, to, group, all, maxPauseMs: maxPause?.value, acceptLoss, peerUrl, slot, file, host }
+  const given = {
+    member,
+    to,
+    group,
+    all,
+    maxPauseMs: maxPause?.value,
+    acceptLoss,
+    peerUrl,
+    slot,
+    file,
+    host,
+    rebuild,
+    maxRate,
+    saveTo,
+  }
   const input = v.safeParse(
     verbInputSchema,
     Object.fromEntries(
@@ -291,6 +308,9 @@ export const planCommand = (dataDirectory: string, finish: Finish): Command =>
       (codes: string, earlier: readonly string[] = []) => [...earlier, ...codes.split(',').map((code) => code.trim())],
     )
     .option('--accept-loss', 'accept the loss of data that the plan states')
+    .option('--rebuild', 'rejoin: copy the data anew')
+    .option('--max-rate <rate>', 'rejoin: the limit of a copy in bytes a second, such as 50M')
+    .option('--save-to <directory>', "where lost writes are saved on the member's host")
     .option('--peer-url <url>', 'the peer URL of a new member')
     .option('--slot <name>', 'a replication slot')
     .option('--file <path>', 'the file of a backup')

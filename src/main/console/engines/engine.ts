@@ -8,6 +8,7 @@ import type { AuthorityCheck, RoleCheck } from '../../../contract/routes'
 import type { TimeoutGuidance } from '../../../contract/tuning'
 import type { NodeObservation, ProgressFacts, Reading } from '../../../core/observation'
 import type { Logins } from '../operations/ports'
+import type { RepairHook } from '../operations/repair/hook'
 import type { RestartHook } from '../operations/restart'
 import type { Verb } from '../operations/verb'
 import type { PrometheusMapping } from './prometheus-series'
@@ -232,6 +233,7 @@ export interface EngineOperations<Control extends { close(): void } = { close():
   /** Without a `restart` of its own, the engine gets the one through the host commands. */
   readonly verbs: readonly Verb<Control>[]
   readonly restartHook?: RestartHook<Control>
+  readonly repairHook?: RepairHook<Control>
 }
 
 export interface CanaryConnection {

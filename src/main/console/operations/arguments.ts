@@ -20,6 +20,9 @@ const SPELLINGS: Readonly<Record<InputName, string>> = {
   host: '--host HOST',
   set: '--set OPTION=VALUE',
   change: '--change CHANGE',
+  rebuild: '--rebuild',
+  maxRate: '--max-rate RATE',
+  saveTo: '--save-to DIRECTORY',
 }
 
 const badArgument = (message: Translations, advice?: Translations): Refusal => ({

@@ -38,6 +38,7 @@ export default {
     form: {
       choose: 'Choose…',
       all: 'All members, one at a time',
+      rebuild: 'Copy all data anew',
       acceptLoss: 'Accept the loss of acknowledged writes',
       any: { member: 'Automatic', to: 'Best candidate', group: 'Automatic' },
       labels: {
@@ -45,6 +46,8 @@ export default {
         to: 'Hand over to',
         group: 'Group',
         slot: 'Replication slot',
+        maxRate: 'Copy rate limit',
+        saveTo: 'Save lost writes in',
         peerUrl: 'Peer URL',
         file: 'File',
         host: 'SSH host',
@@ -57,6 +60,8 @@ export default {
         to: 'Name or address',
         group: 'Name',
         slot: 'Name',
+        maxRate: 'Bytes a second, for example 50M',
+        saveTo: 'Beside the data directory',
         peerUrl: 'For example https://10.0.0.4:2380',
         file: 'Absolute path on the console’s machine',
         host: 'For example db4, or db4=10.0.0.8',

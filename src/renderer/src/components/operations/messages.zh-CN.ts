@@ -37,6 +37,7 @@ export default {
     form: {
       choose: '请选择…',
       all: '全部成员，逐个进行',
+      rebuild: '重新复制全部数据',
       acceptLoss: '接受丢失已确认的写入',
       any: { member: '自动', to: '最佳候选', group: '自动' },
       labels: {
@@ -44,6 +45,8 @@ export default {
         to: '切换到',
         group: '组',
         slot: '复制槽',
+        maxRate: '复制速率上限',
+        saveTo: '丢失写入的保存位置',
         peerUrl: '对等 URL',
         file: '文件',
         host: 'SSH 主机',
@@ -56,6 +59,8 @@ export default {
         to: '名称或地址',
         group: '名称',
         slot: '名称',
+        maxRate: '每秒字节数，例如 50M',
+        saveTo: '数据目录旁',
         peerUrl: '例如 https://10.0.0.4:2380',
         file: '控制台所在机器上的绝对路径',
         host: '例如 db4 或 db4=10.0.0.8',

@@ -22,9 +22,11 @@ export const TEXTS = [
   'host',
   'set',
   'change',
+  'maxRate',
+  'saveTo',
   'maxPauseMs',
 ] as const
-export const SWITCHES = ['all', 'acceptLoss'] as const
+export const SWITCHES = ['all', 'rebuild', 'acceptLoss'] as const
 export type TextName = (typeof TEXTS)[number]
 
 /** The fields as typed. An empty one is omitted from the input. */

@@ -1,0 +1,76 @@
+/** What an engine gives to `start` and `rejoin`. It builds its steps from the other files of this folder. */
+import type { Translations } from '../../../../contract/engines'
+import type { FoundWrites } from '../../../../contract/lost-writes'
+import type { Service } from '../../../../contract/operation-settings'
+import type { Refusal } from '../../../../contract/operations'
+import type { Explanation } from '../../../../contract/plans'
+import type { ClusterSnapshot, Condition, Context, Procedure, Step, VerbRequest } from '../verb'
+
+export interface Named {
+  readonly id: string
+  readonly name: string
+}
+
+/** One member's repair. The member may be running or down. */
+export interface Repair {
+  readonly cluster: ClusterSnapshot
+  readonly member: Named
+  readonly service: Service
+  /** The one other member that leads its group; null if none or several do. */
+  readonly leader: Named | null
+  readonly request: VerbRequest
+  /** Names this repair's folder on the host. */
+  readonly stamp: string
+}
+export type Rejoin = Repair & { readonly leader: Named }
+
+/** A repair that uses the member's files. */
+export interface Target extends Repair {
+  /** The data directory. */
+  readonly directory: string
+  /**
+   * Shell lines that call `fail REASON` unless "$dir" on this host is this member's. They only read, and run before
+   * every script that changes anything. Once a repair has begun to replace the data, its mark stands in for them.
+   */
+  readonly proof: string
+  /** Shell lines before every script, such as a PATH. */
+  readonly prelude?: string
+}
+
+export interface RepairPart<Control> extends Pick<Procedure<Control>, 'warnings' | 'guard'> {
+  readonly conditions?: readonly Condition<Control>[]
+  /** Resolves to why the member will never catch up, or null. */
+  whyStuck?(this: void, context: Context<Control>): Promise<Explanation | null>
+}
+
+export interface StartPart<Control> extends RepairPart<Control> {
+  readonly beforeStart?: readonly Step<Control>[]
+  readonly afterStart?: readonly Step<Control>[]
+}
+
+export interface RejoinPart<Control> extends RepairPart<Control> {
+  /** Which way it rejoins and why, with size and free space. */
+  readonly summary: Translations
+  /** Set if data is deleted without a copy. The plan then needs `acceptLoss`. */
+  readonly loss?: Translations
+  /** All steps, also any stop and start. The wait until it has caught up is added. */
+  readonly steps: readonly Step<Control>[]
+  /** True once it has applied a position read from the leader during this call. Default: by observations. */
+  hasCaughtUp?(this: void, context: Context<Control>): Promise<boolean>
+}
+
+/** Facts are stored with the plan, and `plan` is pure, as for a verb. An OperationError of `inspect` refuses. */
+export interface RepairHook<Control, RejoinFacts = unknown, StartFacts = unknown> {
+  /** Only reads. Asked after a failover until it resolves; if it throws, the count is unknown. */
+  findLostWrites?(context: Context<Control>, repair: Rejoin): Promise<FoundWrites>
+  /** Asked for a member that is down. It adds to the conditions and `afterStart` of the engine's restart hook. */
+  readonly start?: {
+    inspect(context: Context<Control>, repair: Repair): Promise<StartFacts>
+    plan(repair: Repair, facts: StartFacts): StartPart<Control> | Refusal
+  }
+  readonly rejoin?: {
+    whyNot?(cluster: ClusterSnapshot): Explanation | null
+    inspect(context: Context<Control>, repair: Rejoin): Promise<RejoinFacts>
+    plan(repair: Rejoin, facts: RejoinFacts): RejoinPart<Control> | Refusal
+  }
+}
