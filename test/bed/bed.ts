@@ -15,6 +15,12 @@ import { HOME, Host, type Heal } from './host'
 const SUBNET = '10.77.0'
 const PAYLOAD = { bytesMax: 16, offsetMax: 96 }
 
+/** Each host has its own `/etc/sudoers.d`, to which a test may add narrower lines. */
+const ADD_OPS = `install -d -o ops /run/ops /run/ops/.ssh
+  install -o ops -m 600 ${HOME}/.ssh/authorized_keys /run/ops/.ssh
+  mount -t tmpfs -o mode=755 none /etc/sudoers.d
+  echo 'Defaults !pam_acct_mgmt, !pam_session, !fqdn' >/etc/sudoers.d/bed`
+
 type Hosts = string | readonly string[]
 interface Link {
   /** Only connections to this port of the second hosts. */
@@ -24,6 +30,8 @@ interface Link {
 export interface BedOptions {
   /** The size of each data volume. It is in memory, and takes only what is written. */
   readonly volumeMb?: number
+  /** Who SSH logs in as, except on `app`. Default: root. The others are the user `ops`, with or without `sudo -n`. */
+  readonly sshUser?: 'root' | 'sudoer' | 'plain'
 }
 
 /** Returns whether this process can make a bed, and says why not. */
@@ -46,10 +54,11 @@ export class Bed {
   readonly #hosts = new Map<string, Host>()
   readonly #faults = new Set<Heal>()
   #tables = 0
+  sshUser: BedOptions['sshUser'] = 'root'
 
   /** The hosts are numbered from 1. Root on each can log in to the others by name. */
-  static async start(names: readonly string[], { volumeMb = 1_024 }: BedOptions = {}): Promise<Bed> {
-    const bed = new Bed()
+  static async start(names: readonly string[], { volumeMb = 1_024, sshUser = 'root' }: BedOptions = {}): Promise<Bed> {
+    const bed = Object.assign(new Bed(), { sshUser })
     try {
       await bed.#build([...names, 'switch'], volumeMb)
       return bed
@@ -191,6 +200,8 @@ export class Bed {
     await Promise.all(
       this.hosts.map(async (host) => {
         await configure(host)
+        if (this.sshUser !== 'root') await host.run(ADD_OPS)
+        if (this.sshUser === 'sudoer') host.write('/etc/sudoers.d/ops', 'ops ALL=(ALL) NOPASSWD: ALL\n')
         await host.serve('sshd', ['/usr/sbin/sshd', '-D', '-e', '-f', `${HOME}/.ssh/sshd_config`])
       }),
     )
@@ -205,6 +216,7 @@ export class Bed {
     await promisify(execFile)('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', key])
     const publicKey = readFileSync(`${key}.pub`, 'utf8').trim()
     write('ssh/authorized_keys', publicKey)
+    if (this.sshUser !== 'root') write('ssh/config', 'Host * !app', 'User ops')
     write('ssh/known_hosts', `* ${publicKey}`)
     write(
       'ssh/sshd_config',
@@ -219,6 +231,7 @@ export class Bed {
       readFileSync('/etc/passwd', 'utf8')
         .trim()
         .replace(/^root:.*/m, `root:*:0:0::${HOME}:/bin/sh`),
+      'ops:*:4242:100::/run/ops:/bin/sh',
     )
     write('hosts', '127.0.0.1 localhost', ...names.map((name, at) => `${SUBNET}.${at + 1} ${name}`))
   }

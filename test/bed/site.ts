@@ -1,7 +1,7 @@
 /** A whole deployment on a bed: a cluster, its consoles, a route on the application's host, and writers there. */
 import { writeFileSync } from 'node:fs'
 import path from 'node:path'
-import type { Service } from '../../src/contract/operation-settings'
+import type { ControlledService } from '../../src/contract/operation-settings'
 import { present } from '../../src/core/base'
 import { serviceFlags } from '../integration/engines/support/host-commands'
 import { Writer, type WriteReport } from '../integration/engines/support/operations-writer'
@@ -80,12 +80,13 @@ export class Site {
     return present(this.consoles[0], 'the site has a console')
   }
 
-  serviceOf(member: string): Service {
+  serviceOf(member: string): ControlledService {
     const { service, serviceOptions } = this.db.engine
+    const sudo = this.bed.sshUser === 'root' ? '' : 'sudo -n '
     return {
       host: member,
-      stop: `/run/service stop ${service}`,
-      start: `/run/service start ${service}`,
+      stop: `${sudo}/run/service stop ${service}`,
+      start: `${sudo}/run/service start ${service}`,
       ...serviceOptions,
     }
   }
