@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import type { Translations } from './engines'
 import { groupId, nodeId, SITE_NAME } from './fields'
+import type { FoundWrites } from './lost-writes'
 import { marked } from './marks'
 
 /** A plan runs once, and only this long after it was made. */
@@ -228,6 +229,8 @@ export interface Run {
   readonly failure: Explanation | null
   /** What a step reports, such as the checksum of a backup. */
   readonly results: readonly Translations[]
+  /** The lost writes of its member, once it has saved them. */
+  readonly savedWrites?: FoundWrites
   /** Of a copy in progress. The total is an estimate. */
   readonly copied?: { readonly bytes: number; readonly totalBytes: number }
   /** Omitted if nothing is left to do unasked. */

@@ -1,6 +1,9 @@
 /** Gives operations their handle on an attached cluster. */
 import type { ClusterView } from '../../../contract/clusters'
 import type { OperableCluster } from '../operations/ports'
+import { rejoinVerb } from '../operations/repair/rejoin'
+import { startVerb } from '../operations/repair/start'
+import { stopVerb } from '../operations/repair/stop'
 import { restartVerb } from '../operations/restart'
 import type { Attachment } from './attach/attachment'
 import { openControl } from './control'
@@ -18,7 +21,14 @@ export async function operableCluster(current: () => Attachment, source: ViewSou
   const operations = (await engine.loadOperations?.())?.OPERATIONS
   const own = operations?.verbs ?? []
   const find = (verbId: string) => own.find(({ id }) => id === verbId)
-  const verbs = find('restart') ? own : [...own, restartVerb(find('switchover'), operations?.restartHook)]
+  const { restartHook, repairHook } = operations ?? {}
+  const verbs = [
+    ...own,
+    ...(find('restart') ? [] : [restartVerb(find('switchover'), restartHook)]),
+    startVerb(restartHook, repairHook),
+    stopVerb(find('switchover'), restartHook),
+    ...(repairHook?.rejoin ? [rejoinVerb(repairHook.rejoin)] : []),
+  ]
   return {
     info: source.info,
     monitoringUser: record.target.auth?.user ?? null,

@@ -310,7 +310,7 @@ export class Operations {
 
   async #preflight({ operation, basis, verb, procedure, session }: Restored): Promise<Refusal | null> {
     const { snapshot, request } = basis
-    const now = await freshSnapshot(session.cluster, this.#ports)
+    const now = await freshSnapshot(session.cluster, this.#ports, verb)
     if ('code' in now) return now
     const change = topologyChange(snapshot.moment, now.moment, request.group)
     if (change !== null) return { code: 'cluster-changed', ...change }

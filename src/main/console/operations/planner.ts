@@ -61,6 +61,7 @@ export function snapshotOf(cluster: OperableCluster, ports: OperationsPorts, vie
 export async function freshSnapshot(
   cluster: OperableCluster,
   ports: OperationsPorts,
+  verb?: Verb<unknown>,
 ): Promise<ClusterSnapshot | Refusal> {
   const view = await retry(
     () => cluster.observe(),
@@ -71,6 +72,7 @@ export async function freshSnapshot(
   if (cluster.info.isManaged || observations.some(({ reachability }) => reachability === 'ok'))
     return snapshotOf(cluster, ports, view)
   const rejected = observations.find(({ reachability }) => reachability === 'auth-failed')
+  if (verb?.worksWhenDown && rejected === undefined) return snapshotOf(cluster, ports, view)
   const reason = (rejected ?? observations[0])?.reason ?? ''
   const { name } = cluster.info
   return {
@@ -171,7 +173,7 @@ export async function makePlan(
   { cluster, verb, input: given, waive, author, whyBusy }: PlanRequest,
   ports: OperationsPorts,
 ): Promise<{ readonly header: JournalHeader; readonly basis: PlanBasis } | Refusal> {
-  const snapshot = await freshSnapshot(cluster, ports)
+  const snapshot = await freshSnapshot(cluster, ports, verb)
   if ('code' in snapshot) return snapshot
   const resolved = resolveArguments(verb, given, snapshot.moment.expected)
   if ('code' in resolved) return resolved

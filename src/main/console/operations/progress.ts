@@ -1,5 +1,7 @@
 /** The progress of a run, as a fold over its journal's records. The live runner and the next console share it. Pure. */
+import * as v from 'valibot'
 import type { Translations } from '../../../contract/engines'
+import { lostWritesSchema } from '../../../contract/lost-writes'
 import {
   isRunning,
   type Explanation,
@@ -36,6 +38,10 @@ export const PENDING_KEY = 'pending-commands'
 /** The key of the pause that the clients of routes saw: milliseconds, or `unknown`. */
 export const CLIENTS_PAUSE_KEY = 'clients-paused-ms'
 export const ROUTE_IN_DOUBT_KEY = 'route-in-doubt'
+/** The key of a copy's progress: bytes and their total, with a space between. */
+export const COPIED_KEY = 'copied'
+export const SAVED_WRITES_KEY = 'saved-writes'
+const savedWritesSchema = v.pipe(v.string(), v.parseJson(), lostWritesSchema)
 
 export class Progress {
   readonly plan: Plan
@@ -145,9 +151,15 @@ export class Progress {
     const { state } = this.#run
     const canContinue = isLatest && ['interrupted', 'failed', 'halted', 'unknown'].includes(state)
     const clientsMs = this.memory.get(CLIENTS_PAUSE_KEY)
+    const [bytes = 0, totalBytes = 0] = this.memory.get(COPIED_KEY)?.split(' ').map(Number) ?? []
+    const saved = this.memory.has(SAVED_WRITES_KEY)
+      ? v.safeParse(savedWritesSchema, this.memory.get(SAVED_WRITES_KEY))
+      : null
     return {
       plan: this.plan,
       ...this.#run,
+      ...(state === 'running' && totalBytes > 0 && { copied: { bytes, totalBytes } }),
+      ...(saved?.success && { savedWrites: saved.output }),
       ...(clientsMs !== undefined && {
         pausedForMs: Number.isNaN(Number(clientsMs)) ? null : Math.max(this.#run.pausedForMs ?? 0, Number(clientsMs)),
       }),

@@ -1,7 +1,7 @@
 /** What an engine gives to `start` and `rejoin`. It builds its steps from the other files of this folder. */
 import type { Translations } from '../../../../contract/engines'
 import type { FoundWrites } from '../../../../contract/lost-writes'
-import type { Service } from '../../../../contract/operation-settings'
+import type { ControlledService } from '../../../../contract/operation-settings'
 import type { Refusal } from '../../../../contract/operations'
 import type { Explanation } from '../../../../contract/plans'
 import type { ClusterSnapshot, Condition, Context, Procedure, Step, VerbRequest } from '../verb'
@@ -15,7 +15,7 @@ export interface Named {
 export interface Repair {
   readonly cluster: ClusterSnapshot
   readonly member: Named
-  readonly service: Service
+  readonly service: ControlledService
   /** The one other member that leads its group; null if none or several do. */
   readonly leader: Named | null
   readonly request: VerbRequest
@@ -55,7 +55,10 @@ export interface RejoinPart<Control> extends RepairPart<Control> {
   readonly loss?: Translations
   /** All steps, also any stop and start. The wait until it has caught up is added. */
   readonly steps: readonly Step<Control>[]
-  /** True once it has applied a position read from the leader during this call. Default: by observations. */
+  /**
+   * True once it has applied a position read from the leader during this call. Default: by observations. It must throw
+   * while the member makes no progress; two minutes of that fail the run.
+   */
   hasCaughtUp?(this: void, context: Context<Control>): Promise<boolean>
 }
 

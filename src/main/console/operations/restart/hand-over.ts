@@ -149,7 +149,7 @@ export const leaderChanged = (name: string): Explanation => ({
   ),
 })
 
-async function firstReason<Control>(
+export async function firstReason<Control>(
   conditions: readonly Condition<Control>[],
   context: Context<Control>,
 ): Promise<Explanation | null> {

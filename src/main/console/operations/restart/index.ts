@@ -62,7 +62,7 @@ const restartOrder = ({ moment }: ClusterSnapshot, { member }: VerbRequest, { in
 const rank = (moment: ClusterSnapshot['moment'], id: string): number =>
   handOverRequest({ moment }, id, { waive: [] }) === null ? groupsLedBy(moment, id).length : Number.MAX_SAFE_INTEGER
 
-const lacksCommands = (names: string): Explanation => ({
+export const lacksCommands = (names: string): Explanation => ({
   message: text(`There are no stop and start commands for ${names}.`, `${names} 没有停止和启动命令。`),
   advice: text(
     'Set them in the Operations tab, or with: quorate cluster service CLUSTER MEMBER --host H --stop COMMAND --start COMMAND',
@@ -70,7 +70,7 @@ const lacksCommands = (names: string): Explanation => ({
   ),
 })
 
-function whyNotStop(cost: ReturnType<typeof costOfStopping>, name: string): Explanation | null {
+export function whyNotStop(cost: ReturnType<typeof costOfStopping>, name: string): Explanation | null {
   if (cost === 'none' || cost === 'pause') return null
   return {
     message:
@@ -131,36 +131,37 @@ interface Part<Control> extends MemberRestart<Control> {
   readonly pausesWrites: boolean
 }
 
+/** Null if the member needs none. `facts` are those of the switchover. */
+export function planHandOver<Control>(
+  switchover: Switchover<Control> | undefined,
+  cluster: ClusterSnapshot,
+  id: string,
+  request: VerbRequest,
+  facts: unknown,
+  prefix: string,
+): HandOver<Control> | Refusal | null {
+  const own = handOverRequest(cluster, id, request)
+  if (switchover === undefined || own === null) return null
+  const whyNot = switchover.whyNot?.(cluster) ?? null
+  const procedure = whyNot === null ? switchover.plan(cluster, own, facts) : { code: 'not-offered' as const, ...whyNot }
+  if (!('code' in procedure))
+    return embed(switchover, procedure, { cluster, memberId: id, prefix: `${prefix}hand-over.`, request: own })
+  const [name, { message }] = [memberName(cluster, id), procedure]
+  return {
+    ...procedure,
+    message: text(
+      `${name} leads, and cannot hand over. ${message.en}`,
+      `${name} 是领导者，但无法交接。${message['zh-CN']}`,
+    ),
+  }
+}
+
 export function restartVerb<Control>(
   switchover?: Switchover<Control>,
   hook?: RestartHook<Control>,
 ): Verb<Control, Facts> {
   const requestFor = (cluster: Pick<ClusterSnapshot, 'moment'>, id: string, request: VerbRequest): VerbRequest | null =>
     switchover === undefined ? null : handOverRequest(cluster, id, request)
-
-  function planHandOver(
-    cluster: ClusterSnapshot,
-    id: string,
-    request: VerbRequest,
-    facts: Facts,
-    prefix: string,
-  ): HandOver<Control> | Refusal | null {
-    const own = requestFor(cluster, id, request)
-    if (switchover === undefined || own === null || facts.inPlace) return null
-    const whyNot = switchover.whyNot?.(cluster) ?? null
-    const procedure =
-      whyNot === null ? switchover.plan(cluster, own, facts[id]) : { code: 'not-offered' as const, ...whyNot }
-    if (!('code' in procedure))
-      return embed(switchover, procedure, { cluster, memberId: id, prefix: `${prefix}hand-over.`, request: own })
-    const [name, { message }] = [memberName(cluster, id), procedure]
-    return {
-      ...procedure,
-      message: text(
-        `${name} leads, and cannot hand over. ${message.en}`,
-        `${name} 是领导者，但无法交接。${message['zh-CN']}`,
-      ),
-    }
-  }
 
   function planMember(
     cluster: ClusterSnapshot,
@@ -171,7 +172,9 @@ export function restartVerb<Control>(
   ): Part<Control> | Refusal {
     const [name, service] = [memberName(cluster, memberId), cluster.services[memberId]]
     if (service === undefined) return { code: 'not-offered', ...lacksCommands(name) }
-    const handOver = planHandOver(cluster, memberId, request, facts, prefix)
+    const handOver = facts.inPlace
+      ? null
+      : planHandOver(switchover, cluster, memberId, request, facts[memberId], prefix)
     if (handOver !== null && 'code' in handOver) return handOver
     const leads = handOver === null && groupsLedBy(cluster.moment, memberId).length > 0
     const {

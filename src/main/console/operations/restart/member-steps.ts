@@ -30,7 +30,7 @@ interface HostRestart<Control> {
 export function stopAndStart<Control>(
   cluster: ClusterSnapshot,
   { memberId, service, prefix, pausesWrites, afterStart }: HostRestart<Control>,
-): Step<Control>[] {
+): [stop: Step<Control>, start: Step<Control>, ...Step<Control>[]] {
   const [name, { host }, stoppedAt] = [memberName(cluster, memberId), service, `${prefix}stopped-at`]
   const isUp = async (context: Context<Control>): Promise<boolean> =>
     responds((await context.observe()).moment, memberId)

@@ -1,0 +1,131 @@
+/** Reads and changes a member's files on its host. `shell.ts` has what the scripts can use. */
+import * as v from 'valibot'
+import { dataDirectoryOf } from '../../../../contract/operation-settings'
+import { missingPermission } from '../../../ssh/shell'
+import { commandFailure } from '../command-failure'
+import { observationOf } from '../restart/readiness'
+import { OperationError, text, type Context } from '../verb'
+import type { Repair, Target } from './hook'
+import { asOwner, locked, login, makeHome, proven } from './shell'
+
+type Shell = Pick<Context<unknown>, 'shell'>
+
+export const PLAN_AGAIN = text(
+  'Remove the cause, check the member’s host and directory with quorate cluster service, and make a new plan.',
+  '请排除原因，用 quorate cluster service 检查该成员的主机和目录，然后重新生成计划。',
+)
+
+export function hostFailure({ member: { name }, service }: Repair, exitCode: number, output: string): OperationError {
+  const [{ host }, remedy] = [service, missingPermission(output)]
+  if (remedy !== null)
+    return new OperationError({
+      message: text(
+        `On ${host}, the SSH user may not use the files of ${name}.`,
+        `在 ${host} 上，SSH 用户无权使用 ${name} 的文件。`,
+      ),
+      advice: text(remedy, remedy),
+    })
+  const reason = /^quorate: (.{1,600})/m.exec(output)?.[1]
+  const message =
+    reason === undefined
+      ? commandFailure({ name, service }, { exitCode, output }).message
+      : text(`${name} on ${host}: ${reason}`, `${host} 上的 ${name}：${reason}`)
+  return new OperationError({ message, advice: PLAN_AGAIN })
+}
+
+/** Runs lines as the SSH user, and returns their standard output. */
+export async function runOnHost(context: Shell, target: Target, lines: string): Promise<string> {
+  const script = `${login(target)}\n{ errors=$(exec 2>&1 >&3 3>&-\n${lines}\n); } 3>&1 || { code=$?; printf '\\n%s\\n' "$errors"; exit $code; }`
+  const { exitCode, output } = await context.shell(target.member.id, script)
+  if (exitCode !== 0) throw hostFailure(target, exitCode, output)
+  return output
+}
+
+/** Returns the last 16 KiB of standard output. It proves nothing. */
+export const readHost = (context: Shell, target: Target, script: string): Promise<string> =>
+  runOnHost(context, target, asOwner(target, script))
+
+/** Takes the lock, checks the proof, and runs the script with `set -e`. */
+export const changeHost = (context: Shell, target: Target, script: string): Promise<string> =>
+  runOnHost(context, target, `${makeHome(target)}\n${asOwner(target, locked(target, script))}`)
+
+/** Parses lines of `key=value`. */
+export const fieldsOf = (output: string): Record<string, string> =>
+  Object.fromEntries(Array.from(output.matchAll(/^(\w+)=(.*)$/gm), ([, key = '', value = '']) => [key, value]))
+
+export const isContained = ({ service, cluster, member }: Repair): boolean =>
+  service.container !== undefined ||
+  /(^|[\s/])(docker|docker-compose|podman|nerdctl|kubectl)\s/.test(service.start) ||
+  observationOf(cluster.moment, member.id)?.source.path === 'port-forward'
+
+export const MANUAL_STEPS = text(
+  'By hand: stop it, copy its volume to keep the lost writes, replace its data by a new copy of the leader’s, and start it as a replica. Under an operator, use that operator’s command.',
+  '手动步骤：停止它，复制其数据卷以保留丢失的写入，用领导者数据的新副本替换其数据，再以副本身份启动。若由 Operator 管理，请使用该 Operator 的命令。',
+)
+
+function assertNotContained(repair: Repair): void {
+  const { name } = repair.member
+  if (isContained(repair))
+    throw new OperationError({
+      message: text(
+        `${name} runs in a container, whose files Quorate does not touch.`,
+        `${name} 在容器中运行，Quorate 不会改动其文件。`,
+      ),
+      advice: MANUAL_STEPS,
+    })
+}
+
+/** `reported` is the directory that the server itself has named. */
+export function directoryOf(repair: Repair, reported?: string | null): string {
+  assertNotContained(repair)
+  const [directory, { name }] = [dataDirectoryOf(repair.service) ?? reported, repair.member]
+  if (directory && /^\/\P{Cc}+$/u.test(directory)) return directory
+  throw new OperationError({
+    message: text(`The data directory of ${name} is not known.`, `${name} 的数据目录未知。`),
+    advice: text(
+      'Give its absolute path: quorate cluster service … --data-dir PATH',
+      '请给出其绝对路径：quorate cluster service … --data-dir PATH',
+    ),
+  })
+}
+
+const SURVEY = String.raw`ask() { q_key=$1; shift; if "$@"; then echo "$q_key=yes"; else echo "$q_key=no"; fi; }
+[ ! -d "$home" ] || flock -sw 2 "$home" true || fail "Another repair still works on $dir."
+[ ! -e "$dir" ] || [ -r "$dir" ] || fail "$(id -un) may not read $dir."
+ask isInUse [ -n "$(users)" ]
+ask isEmpty [ -z "$(entries "$dir" -print -quit)" ]
+ask isMountPoint is_mount_point
+ask hasMounts [ -n "$(mounts | grep -F " $dir/")" ]
+ask isIncomplete is_marked
+echo "bytes=0$(du -sk "$dir" | cut -f1)"
+echo "freeBytes=$({ df -Pk "$dir" || df -Pk "$(dirname "$dir")"; } | awk 'END { print $4 }')"
+echo "saved=$saved"`
+const flag = v.pipe(
+  v.picklist(['yes', 'no']),
+  v.transform((word) => word === 'yes'),
+)
+const kibibytes = v.pipe(
+  v.string(),
+  v.digits(),
+  v.transform((count) => Number(count) * 1_024),
+)
+const surveySchema = v.object({
+  isInUse: flag,
+  isEmpty: flag,
+  isMountPoint: flag,
+  /** Another volume is mounted inside it. */
+  hasMounts: flag,
+  /** An earlier repair has begun to replace the data, so only a new copy helps. */
+  isIncomplete: flag,
+  bytes: kibibytes,
+  freeBytes: kibibytes,
+  /** Where this repair saves lost writes. */
+  saved: v.string(),
+})
+export type Survey = v.InferOutput<typeof surveySchema>
+
+/** Proves the directory, and describes it. */
+export async function survey(context: Shell, target: Target): Promise<Survey> {
+  assertNotContained(target)
+  return v.parse(surveySchema, fieldsOf(await readHost(context, target, `${proven(target)}\n${SURVEY}`)))
+}

@@ -1,0 +1,112 @@
+/** A long script that runs detached on a host, so that it outlives the connection and the console. */
+import { shellQuote } from '../../../ssh/shell'
+import { sleep } from '../../platform/time/wait'
+import { withTimeoutOr } from '../../platform/time/with-timeout'
+import { COPIED_KEY } from '../progress'
+import { OperationError, text, type Context, type Step } from '../verb'
+import type { Target } from './hook'
+import { changeHost, fieldsOf, hostFailure, readHost } from './host'
+import { header, piped } from './shell'
+import { HOST_TIMEOUT_MS, hostStep, type Script } from './steps'
+
+const JOB_TIMEOUT_MS = 14 * 24 * 3_600_000
+/** A host that is silent for this long must not hold up the cluster's other operations. */
+const SILENCE_MS_MAX = 120_000
+const POLL_MS = { step: 200, max: 3_000 }
+
+/** Only whole percents are journaled. */
+export function reportCopied(context: Pick<Context<unknown>, 'remember'>, bytes: number, totalBytes: number): void {
+  if (!(totalBytes > 0 && bytes >= 0)) return
+  const percent = Math.min(100, Math.floor((100 * bytes) / totalBytes))
+  context.remember(COPIED_KEY, `${Math.round((percent * totalBytes) / 100)} ${totalBytes}`)
+}
+
+export interface Job<Control> extends Script<Control> {
+  /** Runs after a failure or a cancellation. */
+  readonly cleanUp?: string
+  /** `script` prints the KiB that are done. */
+  readonly progress?: { readonly script: string; readonly totalBytes: number }
+}
+
+/** The job's processes hold a lock on its folder, so neither a reboot nor a reused process id misleads. */
+export function jobStep<Control>(target: Target, { cleanUp = ':', progress, ...step }: Job<Control>): Step<Control> {
+  const { host } = target.service
+  const common = `job=$work/job-${shellQuote(step.id)}; runs() { [ -d "$job" ] && ! flock -sn "$job" true; }`
+  const status = `${common}
+if [ "$(cat "$job/exit")" = 0 ]; then echo state=done
+elif runs; then echo state=running; echo "copied=$(${progress?.script ?? ':'})"
+elif [ -d "$job" ]; then code=$(cat "$job/exit"); tail -c 2000 "$job/output"; printf '\\nstate=ended\\ncode=%s\\n' "$code"
+else echo state=none; fi`
+  // The output stays in memory until the clean-up has made room for it.
+  const body = (secrets: string): string => `${header(target)}\n${common}
+output=$(exec 2>&1; set -e\n${secrets}\n${step.script}\n); code=$?
+[ $code = 0 ] || (${cleanUp})
+printf '%s\\n' "$output" | tail -n 200 >"$job/output"; echo $code >"$job/exit"; sync -f "$job"`
+  const launch = (secrets: string): string => `${common}
+[ "$(cat "$job/exit")" != 0 ] || exit 0
+rm -rf "$job"; mkdir "$job"; exec 8<"$job"; flock 8; export job
+${piped(`echo $$ >"$job/pid" || exit\n${body(secrets)}`, 'setsid -f')} >/dev/null 2>&1`
+  const cancel = `${common}
+[ -d "$job" ] || exit 0
+for signal in TERM KILL; do ! runs || { kill -s $signal -- "-$(cat "$job/pid")"; flock -sw 5 "$job" true; }; done
+! runs || fail 'The job does not end.'
+exec 9<"$home"; flock -w 5 9 || fail "Another repair still works on $dir."
+(${cleanUp}) && rm -rf "$job"`
+  const failedKey = `${step.id}-failed`
+  const silent = (): OperationError =>
+    new OperationError(
+      {
+        message: text(
+          `${host} does not answer. "${step.title.en}" may still be running there.`,
+          `${host} 没有响应。“${step.title['zh-CN']}”可能仍在其上运行。`,
+        ),
+        advice: text('Once the host is back, continue the operation.', '主机恢复后，请继续此操作。'),
+      },
+      { hadNoEffect: true },
+    )
+  /** Null if the host does not answer. */
+  const ask = (context: Context<Control>, script: string): Promise<string | null> =>
+    withTimeoutOr(
+      readHost(context, target, script).catch((error: unknown) => {
+        if (error instanceof OperationError) throw error
+        return null
+      }),
+      3 * HOST_TIMEOUT_MS,
+      null,
+    )
+  let [polls, silentSinceMs] = [0, Infinity]
+  return hostStep(target, {
+    timeoutMs: JOB_TIMEOUT_MS,
+    async isDone(context) {
+      await sleep(Math.min(POLL_MS.max, POLL_MS.step * polls++), context.signal)
+      const output = await ask(context, status)
+      silentSinceMs = output === null ? Math.min(silentSinceMs, performance.now()) : Infinity
+      if (performance.now() - silentSinceMs > SILENCE_MS_MAX) throw new OperationError(silent().explanation)
+      if (output === null) throw new Error(`${host} does not answer.`)
+      const { state, copied, code } = fieldsOf(output)
+      if (state === 'running') {
+        if (progress) reportCopied(context, Number(copied) * 1_024, progress.totalBytes)
+        // An error keeps the runner from sending the step again.
+        throw new Error('It is still running.')
+      }
+      if (progress) context.remember(COPIED_KEY, '')
+      if (state === 'done' || code === '0') return true
+      // A failure is reported once. After that, a continued run tries again.
+      if (context.recall(failedKey) !== 'no') return false
+      context.remember(failedKey, 'yes')
+      const reason = code ? output.replace(/\nstate=ended[^]*/, '') : 'quorate: The job was lost, as by a reboot.'
+      throw hostFailure(target, Number(code), reason)
+    },
+    async send(context) {
+      context.remember(failedKey, 'no')
+      await changeHost(context, target, launch((await step.secrets?.(context)) ?? '')).catch((error: unknown) => {
+        if (error instanceof OperationError) context.remember(failedKey, 'yes')
+        throw error
+      })
+    },
+    async undo(context) {
+      if ((await ask(context, cancel)) === null) throw silent()
+    },
+    ...step,
+  })
+}

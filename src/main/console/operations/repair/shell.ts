@@ -1,0 +1,95 @@
+/** The frame of every script of a repair. It runs as the owner of the data. Pure. */
+import { PRIVILEGES, shellQuote } from '../../../ssh/shell'
+import type { Target } from './hook'
+
+/** `has_address HOST` succeeds if a name or address is one of this host's. */
+export const HAS_ADDRESS = String.raw`has_address() {
+  case $1 in localhost | 127.* | ::1) return 0 ;; esac
+  q_own=$({ hostname -I; ip -o addr | awk '{ sub("/.*", "", $4); print $4 }'; } 2>/dev/null | tr ' ' '\n' | grep .)
+  { echo "$1"; getent ahosts "$1" | cut -d' ' -f1; } | grep -qxF -e "$q_own" -e 127.0.1.1
+}`
+
+/**
+ * `users` prints the processes that work in "$dir", write to a file there, or lock one. A server that has changed its
+ * user hides its files even from that user, but not its locks or its PID file. A prelude may set `bystanders` to a
+ * pattern for command lines that only share the directory.
+ */
+const USERS = String.raw`users() (
+  set +e
+  {
+    find /proc/[0-9]*/cwd /proc/[0-9]*/fd -maxdepth 1 -type l -perm -200 -printf '%p %l/\n' | grep -F " $dir/" | cut -d/ -f3
+    d=$(stat -c %d "$dir") && d=$(printf %02x:%02x $((d >> 8 & 4095)) $((d & 255 | d >> 12 & 1048320))) &&
+      find "$dir" -xdev -maxdepth 3 -type f -printf " $d:%i \n" | grep -Ff - /proc/locks | awk '{ print $(NF - 3) }'
+    for p in $(head -qn 1 "$dir"/*.pid); do
+      [ -e "/proc/$p/cwd" ] || ! grep -q '^VmSize' "/proc/$p/status" || ! kill -0 "$p" || echo "$p"
+    done
+  } | sort -u | while read -r p; do
+    [ "$p" -gt 0 ] || { echo 'a file lock'; continue; }
+    c=$(cat "/proc/$p/comm") || continue
+    case $c in sh | bash | dash | zsh | fish | less | tail | find) continue ;; esac
+    [ -n "$bystanders" ] && grep -aqE "$bystanders" "/proc/$p/cmdline" || echo "$c ($p)"
+  done
+) 2>/dev/null
+unused() {
+  [ "$(find /proc/self/cwd -printf x)" = x ] || fail 'Without /proc and GNU find, no running server can be ruled out.'
+  q_users=$(users | head -n 3 | paste -sd,)
+  [ -z "$q_users" ] || fail "$dir is in use by $q_users."
+}`
+
+/**
+ * The mark says that the data is incomplete, and whose it is. `unchanged` fails if a server has run since the lost
+ * writes were saved. `entries DIRECTORY ACTION…` is `find` for the data in a directory.
+ */
+const FUNCTIONS = String.raw`${HAS_ADDRESS}
+${USERS}
+is_marked() { [ "$(cat "$home/replacing" 2>/dev/null)" = "$identity" ]; }
+mark() { is_marked || { printf '%s\n' "$identity" >"$home/replacing" && sync "$home/replacing" "$home"; }; }
+unmark() { rm -f "$home/replacing" && sync "$home"; }
+unchanged() {
+  is_marked || [ ! -e "$work/saved-at" ] || [ -z "$(find "$dir" -type f -newer "$work/saved-at" -print -quit)" ] ||
+    fail "$dir has changed since its lost writes were saved."
+}
+mounts() { awk '{ gsub(/\\040/, " ", $5); print " " $5 }' /proc/self/mountinfo; }
+is_mount_point() { mounts | grep -qxF " $dir"; }
+entries() { q_in=$1; shift; find "$q_in" -mindepth 1 -maxdepth 1 ! -name lost+found ! -name '.quorate-*' "$@"; }`
+
+/** Defines the variables and functions of a script. */
+export function header({ cluster, member, directory, stamp, request: { saveTo }, prelude = '' }: Target): string {
+  const endpoint = cluster.moment.expected.find(({ id }) => id === member.id)?.endpoint || member.name
+  const folder = `${member.name.replace(/[^\w.-]/g, '_')}-${stamp}`
+  return `export LC_ALL=C; PATH=$PATH:/usr/sbin:/sbin; umask 077; bystanders=
+fail() { printf '%s\\n' "quorate: $*" >&2; exit 1; }
+dir=$(readlink -m -- ${shellQuote(directory)}); identity=${shellQuote(`${cluster.info.name} ${endpoint}`)}
+case $dir in /?*) ;; *) fail 'The data directory cannot be resolved.' ;; esac
+home=$dir.quorate; work=$home/${shellQuote(stamp)}
+saved=${saveTo === undefined ? '$work/lost-writes' : `$(readlink -m -- ${shellQuote(`${saveTo}/${folder}`)})`}
+case $saved in "$dir"/* | "$home"/new-data/*) fail "Lost writes cannot be saved inside $dir." ;; esac
+${FUNCTIONS}
+${prelude}`
+}
+
+export const proven = ({ proof }: Target): string => `is_marked || { :\n${proof}\n}`
+
+/** Sets "$owner" in the SSH user's shell. */
+export const login = ({ service: { runAs }, directory }: Target): string =>
+  `cd /\n${PRIVILEGES}\nowner=${runAs === undefined ? `$(owner_of ${shellQuote(directory)})` : shellQuote(runAs)}`
+
+/** A script on standard input is in neither the process list nor the log of sudo. */
+export const piped = (script: string, launcher: string): string =>
+  `printf %s ${shellQuote(script)} | ${launcher} sh -c 'eval "$(cat)"'`
+
+export const asOwner = (target: Target, script: string): string =>
+  piped(`${header(target)}\n${script}`, 'as_user "$owner"')
+
+/** The owner of the data often may not write to its parent. */
+export const makeHome = (target: Target): string =>
+  `home=$(${asOwner(target, `[ -d "$home" ] && exit\n${proven(target)} >&2\nmkdir "$home" 2>/dev/null || echo "$home"`)}) || exit
+[ -z "$home" ] || as_user root install -d -m 700 -o "$owner" "$home" || exit`
+
+/** One change at a time, also among consoles. A job inherits the lock. */
+export const locked = (target: Target, script: string): string =>
+  `[ -O "$home" ] && [ ! -L "$home" ] || fail "$home is not a directory of $(id -un)."
+exec 9<"$home"; flock -w 5 9 || fail "Another repair still works on $dir."
+${proven(target)}
+set -e; mkdir -p "$work"
+${script}`

@@ -1,0 +1,83 @@
+/** The verb `start` for any engine. The engine's hooks keep it from starting a second primary. */
+import type { RestartHook } from '../restart'
+import { firstReason, mergeConditions } from '../restart/hand-over'
+import { catchUp } from '../restart/member-steps'
+import { responds } from '../restart/readiness'
+import { joined, text, type Condition, type Verb } from '../verb'
+import type { RepairHook, StartPart } from './hook'
+import { ownCommandsCondition } from './own-commands'
+import { repairOf, useRejoin, whyNoCommands } from './request'
+import { startStep } from './steps'
+
+interface Facts {
+  readonly restart?: unknown
+  readonly start?: unknown
+}
+
+export const startVerb = <Control>(
+  restartHook?: RestartHook<Control>,
+  hook?: RepairHook<Control>,
+): Verb<Control, Facts> => ({
+  id: 'start',
+  title: text('Start', '启动'),
+  description: text(
+    'Starts a member that is down, but never as a second primary.',
+    '启动已停止的成员，但绝不会使其成为第二个主节点。',
+  ),
+  risk: 'none',
+  inputs: { member: 'required', ...(hook?.start && { saveTo: 'optional' }) },
+  worksWhenDown: true,
+  whyNot: whyNoCommands,
+  async inspect(context, cluster, request) {
+    const repair = repairOf(cluster, request)
+    if ('code' in repair || responds(cluster.moment, repair.member.id)) return {}
+    const [restart, start] = await Promise.all([
+      restartHook?.inspect?.(context, cluster, repair.member.id),
+      hook?.start?.inspect(context, repair),
+    ])
+    return { restart, start }
+  },
+  plan(cluster, request, facts) {
+    const repair = repairOf(cluster, request)
+    if ('code' in repair) return repair
+    const [{ id, name }, { state, margin }] = [repair.member, cluster.derivation]
+    const isUp = responds(cluster.moment, id)
+    const own = isUp ? {} : (hook?.start?.plan(repair, facts.start) ?? {})
+    if ('code' in own) return own
+    const parts: StartPart<Control>[] = isUp ? [] : [restartHook?.(cluster, id, true, facts.restart) ?? {}, own]
+    const withRejoin = (condition: Condition<Control>): Condition<Control> => ({
+      ...condition,
+      async check(context) {
+        const reason = await condition.check(context)
+        if (reason === null || !hook?.rejoin || repair.leader === null) return reason
+        return reason.advice?.en.includes(' rejoin ')
+          ? reason
+          : { ...reason, advice: joined(reason.advice, useRejoin(repair)) }
+      },
+    })
+    const conditions = mergeConditions(parts.flatMap((each) => each.conditions ?? [])).map(withRejoin)
+    // A run may be continued long after its checks.
+    const rechecked = conditions.filter(({ code, canWaive }) => !(canWaive && request.waive.includes(code)))
+    // Without a leader, it may have to wait for the next member to be started.
+    const canCatchUp = repair.leader !== null || state === 'quorate' || state === 'at-risk'
+    return {
+      summary: isUp
+        ? text(`${name} runs already.`, `${name} 已在运行。`)
+        : text(`${name} is started.`, `将启动 ${name}。`),
+      tolerates: { during: margin.canLose, after: isUp ? margin.canLose : null },
+      undo: text(`Stop ${name}.`, `停止 ${name}。`),
+      warnings: parts.flatMap(({ warnings = [] }) => warnings),
+      conditions: [ownCommandsCondition(cluster, id), ...conditions],
+      // A rollback would not stop it again.
+      isPersistent: true,
+      steps: [
+        ...parts.flatMap(({ beforeStart = [] }) => beforeStart),
+        ...(isUp ? [] : [startStep<Control>(repair)]),
+        ...parts.flatMap(({ afterStart = [] }) => afterStart),
+        ...(isUp || canCatchUp ? [catchUp(cluster, id, '', parts.findLast((each) => each.whyStuck)?.whyStuck)] : []),
+      ],
+      guard: async (context, step) =>
+        (await parts[1]?.guard?.(context, step)) ?? (step.id === 'start' ? firstReason(rechecked, context) : null),
+    }
+  },
+})

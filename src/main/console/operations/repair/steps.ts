@@ -1,0 +1,166 @@
+/** The steps and conditions from which engines build their repairs. */
+import type { Translations } from '../../../../contract/engines'
+import { LISTED_WRITES_MAX, type FoundWrites } from '../../../../contract/lost-writes'
+import { formatBytes } from '../../../../core/observe'
+import { shellQuote } from '../../../ssh/shell'
+import { CHECK_COMMANDS, commandFailure } from '../command-failure'
+import { SAVED_WRITES_KEY } from '../progress'
+import { stopAndStart } from '../restart/member-steps'
+import { responds } from '../restart/readiness'
+import { OperationError, text, type Condition, type Context, type Step } from '../verb'
+import type { Repair, Target } from './hook'
+import { changeHost, fieldsOf, PLAN_AGAIN, readHost, runOnHost } from './host'
+import { asOwner, proven } from './shell'
+
+export const HOST_TIMEOUT_MS = 20_000
+const STOP_TIMEOUT_MS = 120_000
+const SCRIPT_TIMEOUT_MS = 600_000
+const LOG_BYTES_MAX = 16 * 1024 * 1024
+
+const UNWRITABLE_HOME = `writable() { until [ -e "$1" ]; do set -- "$(dirname "$1")"; done; [ -d "$1" ] && [ -w "$1" ]; }
+case $saved in "$home"/*) ;; *) writable "$saved" || fail "$(id -un) may not create $saved." ;; esac
+writable "$home" || echo "$home"`
+
+/** It also finds out whether the repair can have its folder. */
+export const provenCondition = <Control>(target: Target): Condition<Control> => ({
+  code: 'directory-proven',
+  text: text(
+    `${target.directory} on ${target.service.host} belongs to ${target.member.name}`,
+    `${target.service.host} 上的 ${target.directory} 属于 ${target.member.name}`,
+  ),
+  command: target.proof,
+  timeoutMs: HOST_TIMEOUT_MS,
+  async check(context) {
+    const lines = `home=$(${asOwner(target, `${proven(target)} >&2\n${UNWRITABLE_HOME}`)}) || exit
+[ -z "$home" ] || as_user root install --version 2>/dev/null ||
+  { echo "quorate: Create its folder first, as root: install -d -m 700 -o $owner $home" >&2; exit 1; }`
+    await runOnHost(context, target, lines)
+    return null
+  },
+})
+
+/** No rollback starts it again: it may be a former primary. */
+export function stopStep<Control>(target: Target): Step<Control> {
+  const { member, service } = target
+  const isDone = async (context: Context<Control>): Promise<boolean> =>
+    (await readHost(context, target, `${proven(target)} >&2\nusers`)).trim() === '' &&
+    !responds((await context.observe()).moment, member.id)
+  return {
+    id: 'stop',
+    memberId: member.id,
+    host: service.host,
+    title: text(`Stop ${member.name}, if it runs`, `停止 ${member.name}（若在运行）`),
+    command: service.stop,
+    timeoutMs: STOP_TIMEOUT_MS,
+    advice: CHECK_COMMANDS,
+    changesTopology: true,
+    ...(responds(target.cluster.moment, member.id) && { stopsMember: true }),
+    isDone,
+    async send(context) {
+      const result = await context.shell(member.id, service.stop)
+      if (result.exitCode !== 0 && !(await isDone(context)))
+        throw new OperationError(commandFailure({ ...member, service }, result, service.stop))
+    },
+  }
+}
+
+/** For a target, it also removes the mark: the data is whole by now. */
+export function startStep<Control>(repair: Repair | Target): Step<Control> {
+  const { cluster, member, service } = repair
+  const own = { memberId: member.id, service, prefix: '', pausesWrites: false, afterStart: [] }
+  const [, start] = stopAndStart<Control>(cluster, own)
+  return {
+    ...start,
+    changesTopology: true,
+    async send(context) {
+      if ('directory' in repair) await readHost(context, repair, '! is_marked || unmark')
+      await start.send?.(context)
+    },
+  }
+}
+
+export interface Script<Control>
+  extends Pick<Step<Control>, 'id' | 'title'>, Partial<Omit<Step<Control>, 'id' | 'title'>> {
+  /** It must be safe to repeat. */
+  readonly script: string
+  /** Lines that precede the script, and are in neither plan nor journal. */
+  secrets?(this: void, context: Context<Control>): Promise<string> | string
+}
+
+export const hostStep = <Control>(target: Target, { script, secrets, ...step }: Script<Control>): Step<Control> => ({
+  memberId: target.member.id,
+  host: target.service.host,
+  command: script,
+  timeoutMs: SCRIPT_TIMEOUT_MS,
+  advice: PLAN_AGAIN,
+  send: async (context) => void (await changeHost(context, target, `${(await secrets?.(context)) ?? ''}\n${script}`)),
+  ...step,
+})
+
+/** "3 transactions". */
+export function amountOf({ count, unit }: FoundWrites): Translations {
+  if (count === null) return text('an unknown number of writes', '数量未知的写入')
+  if (unit === 'bytes') return text(`${formatBytes(count)} of writes`, `${formatBytes(count)} 的写入`)
+  return text(`${count} transaction${count === 1 ? '' : 's'}`, `${count} 个事务`)
+}
+
+/** A log that cannot be read stops no repair; its copy then holds the reason. */
+function copyLogs({ service: { logFiles = [], unit } }: Target, saved: string): string {
+  const into = (name: string): string =>
+    `2>&1 | as_user "$owner" sh -c 'umask 077; mkdir -p "$1" && cat >"$1/$2"' sh ${shellQuote(`${saved}/logs`)} ${shellQuote(name)}`
+  const journal = `journalctl --no-pager -o short-iso-precise -n 20000 -u ${shellQuote(unit ?? '')}`
+  return [
+    ...logFiles.map(
+      (file, i) =>
+        `as_reader ${shellQuote(file)} tail -c ${LOG_BYTES_MAX} ${shellQuote(file)} ${into(`${i + 1}-${file.replace(/.*\//, '')}`)}`,
+    ),
+    ...(unit === undefined ? [] : [`{ as_user root ${journal} || ${journal}; } ${into('journal.log')}`]),
+    ':',
+  ].join('\n')
+}
+
+export interface Saving<Control> extends Pick<Script<Control>, 'script' | 'secrets' | 'command'> {
+  /** Asked once the script has written to "$saved", with its output. */
+  found(this: void, context: Context<Control>, output: string): Promise<FoundWrites> | FoundWrites
+}
+
+export function saveStep<Control>(target: Target, { found, ...saving }: Saving<Control>): Step<Control> {
+  const [{ name }, { host }] = [target.member, target.service]
+  return hostStep(target, {
+    ...saving,
+    id: 'save-lost-writes',
+    title: text(`Save the lost writes and logs of ${name}`, `保存 ${name} 的丢失写入和日志`),
+    async send(context) {
+      const script = `${(await saving.secrets?.(context)) ?? ''}
+mkdir -p "$saved"
+( :\n${saving.script}\n)
+chmod -R go= "$saved"; sync -f "$saved"
+[ -n "$(users)" ] || touch "$work/saved-at"
+printf '\\nsaved=%s\\n' "$saved"`
+      const output = await changeHost(context, target, script).catch((error: unknown) => {
+        if (!(error instanceof OperationError) || !/No space|quota/i.test(error.message)) throw error
+        const advice = text(
+          'Its data is untouched. Free some space, or plan again with --save-to DIRECTORY on another volume.',
+          '其数据未被改动。请释放空间，或用 --save-to 指定其他卷上的目录后重新生成计划。',
+        )
+        throw new OperationError({ ...error.explanation, advice })
+      })
+      const path = fieldsOf(output)['saved'] ?? ''
+      await runOnHost(context, target, copyLogs(target, path))
+      const writes = await found(context, output)
+      if (writes.state !== 'on-disk' && writes.state !== 'saved') return
+      const saved = { path, ...writes, ...(writes.state === 'on-disk' && { state: 'saved', path }) }
+      context.remember(
+        SAVED_WRITES_KEY,
+        JSON.stringify({ ...saved, listed: saved.listed?.slice(0, LISTED_WRITES_MAX) }),
+      )
+      const amount = amountOf(writes)
+      context.report(
+        text(
+          `Saved ${amount.en} that only ${name} had, in ${saved.path} on ${host}.`,
+          `仅 ${name} 拥有的 ${amount['zh-CN']}已保存到 ${host} 上的 ${saved.path}。`,
+        ),
+      )
+    },
+  })
+}

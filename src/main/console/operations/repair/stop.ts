@@ -1,0 +1,110 @@
+/** The verb `stop` for any engine: the first half of a restart, for a member that writes do not need. */
+import type { Explanation } from '../../../../contract/plans'
+import { retry } from '../../platform/time/wait'
+import { planHandOver, whyNotStop, type RestartHook } from '../restart'
+import { handOverRequest, leaderChanged, mergeConditions, type Switchover } from '../restart/hand-over'
+import { catchUp, stopAndStart } from '../restart/member-steps'
+import { costOfStopping, groupsLedBy, responds } from '../restart/readiness'
+import { text, type Condition, type Verb } from '../verb'
+import type { Named } from './hook'
+import { ownCommandsCondition } from './own-commands'
+import { repairOf, whyNoCommands } from './request'
+import { HOST_TIMEOUT_MS } from './steps'
+
+const SETTLING = { timeoutMs: 20_000, intervalMs: 200 }
+
+/** After a hand-over, a member has the place that its successor has now: `placeId`. */
+export const sparedCondition = <Control>({ id, name }: Named, placeId = id): Condition<Control> => ({
+  code: 'member-can-be-spared',
+  text: text(`Writes go on without ${name}`, `没有 ${name} 时写入仍可继续`),
+  timeoutMs: HOST_TIMEOUT_MS,
+  async check(context) {
+    const cost = costOfStopping(await context.observe(), placeId)
+    if (cost !== 'pause') return whyNotStop(cost, name)
+    return {
+      message: text(
+        `Writes would stop without ${name}: no member can be spared.`,
+        `停止 ${name} 将导致写入中断：没有多余的成员。`,
+      ),
+      advice: text('Add a member first, or restart it instead.', '请先添加成员，或改为重启。'),
+    }
+  },
+})
+
+interface Facts {
+  readonly switchover?: unknown
+  readonly hook?: unknown
+}
+
+export const stopVerb = <Control>(
+  switchover?: Switchover<Control>,
+  hook?: RestartHook<Control>,
+): Verb<Control, Facts> => ({
+  id: 'stop',
+  title: text('Stop', '停止'),
+  description: text(
+    'Stops a member if the quorum holds without it. A leader hands over first.',
+    '在不影响法定人数的前提下停止成员。领导者会先交接。',
+  ),
+  risk: 'pauses-writes',
+  inputs: { member: 'required', maxPauseMs: 'optional' },
+  whyNot: whyNoCommands,
+  async inspect(context, cluster, request) {
+    const { member: id = '' } = request
+    if (!responds(cluster.moment, id) || !(id in cluster.services)) return {}
+    const own = switchover?.whyNot?.(cluster) ? null : handOverRequest(cluster, id, request)
+    const facts = await Promise.all([
+      own && switchover?.inspect?.(context, cluster, own),
+      hook?.inspect?.(context, cluster, id),
+    ])
+    return { switchover: facts[0], hook: facts[1] }
+  },
+  plan(cluster, request, facts) {
+    const repair = repairOf(cluster, request)
+    if ('code' in repair) return repair
+    const { member, service } = repair
+    const { id, name } = member
+    const handOver = planHandOver(switchover, cluster, id, request, facts.switchover, '')
+    if (handOver !== null && 'code' in handOver) return handOver
+    const [isUp, leads] = [
+      responds(cluster.moment, id),
+      handOver === null && groupsLedBy(cluster.moment, id).length > 0,
+    ]
+    // Its host may start it at the next boot, so it must come back in its role, as after a restart.
+    const part = isUp ? hook?.(cluster, id, !leads, facts.hook) : undefined
+    const { warnings = [], conditions = [], beforeStop = [], afterStart = [] } = part ?? {}
+    const [stop] = stopAndStart(cluster, { memberId: id, service, prefix: '', pausesWrites: false, afterStart })
+    const { canLose } = cluster.derivation.margin
+    const left = canLose && canLose - Number(isUp)
+    const election = text(
+      `Writes to what ${name} leads wait for an election.`,
+      `${name} 所领导部分的写入将等待选举完成。`,
+    )
+    return {
+      summary: handOver
+        ? text(`${name} hands over, and is stopped.`, `${name} 将先交接，然后停止。`)
+        : text(`${name} is stopped.`, `将停止 ${name}。`),
+      risk: handOver?.pause || leads ? 'pauses-writes' : 'none',
+      ...(handOver?.candidate && { candidate: handOver.candidate }),
+      ...(handOver?.pause && { pause: handOver.pause }),
+      tolerates: { during: left, after: left },
+      undo: text(`Start ${name}.`, `启动 ${name}。`),
+      warnings: [...(handOver?.warnings ?? []), ...(leads ? [election] : []), ...warnings],
+      conditions: mergeConditions([
+        sparedCondition(member, handOver?.candidate?.memberId),
+        ownCommandsCondition(cluster, id),
+        ...(handOver?.conditions ?? []),
+        ...conditions,
+      ]),
+      steps: [...(handOver ? [...handOver.steps, catchUp<Control>(cluster, id, '')] : []), ...beforeStop, stop],
+      async guard(context, step) {
+        if (step !== stop) return (await handOver?.guard(context, step)) ?? null
+        const whyNot = async (): Promise<Explanation | null> =>
+          switchover && handOverRequest(await context.observe(), id, request)
+            ? leaderChanged(name)
+            : sparedCondition<Control>(member).check(context)
+        return retry(whyNot, Boolean, { ...SETTLING, signal: context.signal })
+      },
+    }
+  },
+})
