@@ -276,6 +276,8 @@ export const CONSOLE_MESSAGES = {
   'notice.file-unreadable': '{file} could not be read. It is ignored, and was left unchanged.',
   'notice.entries-invalid':
     'Invalid entries in {file} are ignored: {entries}. They stay in the file. Stop the console to correct or remove them.',
+  'notice.maintenance-overdue':
+    'The maintenance of {host} is overdue. The host stays reserved, and its members are no longer silenced. End it, or start it again for longer.',
   'notice.operation-interrupted':
     'Operation {id} on {cluster} was interrupted, and writes may be paused. Continue or undo it.',
   'notice.config-invalid':

@@ -64,6 +64,7 @@ export const VERB_IDS = [
   'drop-slot',
   'failover',
   'free-space',
+  'maintenance',
   'options',
   'pause',
   'promote',

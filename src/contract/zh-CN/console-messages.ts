@@ -240,6 +240,8 @@ export default {
   'notice.file-unreadable': '{file} 无法读取，已忽略，未作改动。',
   'notice.entries-invalid':
     '已忽略 {file} 中的无效条目：{entries}。它们仍保留在文件中。请先停止控制台，再修正或删除它们。',
+  'notice.maintenance-overdue':
+    '{host} 的维护已超时。该主机仍保持预留，其成员不再静默。请结束维护，或再次开始以延长时间。',
   'notice.operation-interrupted': '{cluster} 上的操作 {id} 已中断，写入可能仍处于暂停状态。请继续或撤销该操作。',
   'notice.config-invalid': '配置文件 {file} 的第 {line} 行有错误。之前的配置仍然有效。',
   'notice.config-incomplete':

@@ -516,6 +516,8 @@ export interface NodeObservation {
   readonly progress?: ProgressObservation
   /** Added by the console to the observation of every member. */
   readonly operation?: UnfinishedOperation
+  /** Added by the console while the member's host is in maintenance. */
+  readonly reservedHost?: string
   /** Added by the console if the cluster depends on another. */
   readonly dependency?: DependencyStatus
   /**

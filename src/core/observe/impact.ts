@@ -269,6 +269,8 @@ export interface MemberLoss {
   readonly outcome: ImpactOutcome
   /** The members that are known to be down, and not merely unobserved. */
   readonly failed: ReadonlySet<string>
+  /** The watchers or the meta group lose their quorum, even if writes go on. */
+  readonly losesControl: boolean
 }
 
 /** Assesses the loss of single members, wherever they run. */
@@ -282,6 +284,7 @@ export function lossOf(subject: ImpactSubject, gone: ReadonlySet<string>): Membe
   )
   return {
     outcome: OUTCOME_OF_EFFECT[ownEffect(cluster, gone)],
+    losesControl: controlGroupMessages(cluster, gone).length > 0,
     failed: new Set(states.flatMap(({ id }) => (mayRun.has(id) ? [] : id))),
   }
 }

@@ -12,7 +12,14 @@ export { GROUPS_SHOWN_MAX, leaderOf, WRITABLE_GROUPS_SUFFIX, soleLeaderOf, isWri
 export { hostIssuesOf, withHostIssues } from './host-issues'
 export { advanceDataLossState, type DataLossState } from './data-loss'
 export { domainsOf, impactOf, lossOf, type ClusterDomain, type ClusterImpact, type ImpactSubject } from './impact'
-export { locationOf, sshHostOf, withLocation, withReportedLocations, type FailureDomain } from './location'
+export {
+  addressHostOf,
+  locationOf,
+  sshHostOf,
+  withLocation,
+  withReportedLocations,
+  type FailureDomain,
+} from './location'
 export { IMPACT_OUTCOMES, type ImpactOutcome } from './loss'
 export { NO_LEADER } from './matrix'
 export * from './member-condition'

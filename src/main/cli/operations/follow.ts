@@ -55,7 +55,7 @@ export const contactLost = (id: string): Outcome => ({
   exitCode: EXIT.unknownOutcome,
 })
 
-function exitCodeOfRun({ state, pausedSinceMs, isRouteInDoubt }: Run, wanted: readonly RunState[]): ExitCode {
+export function exitCodeOfRun({ state, pausedSinceMs, isRouteInDoubt }: Run, wanted: readonly RunState[]): ExitCode {
   if (wanted.includes(state)) return EXIT.ok
   if (state === 'halted' || (state === 'interrupted' && pausedSinceMs !== null)) return EXIT.writesStopped
   return state === 'unknown' || state === 'interrupted' || isRouteInDoubt ? EXIT.unknownOutcome : EXIT.failed

@@ -17,11 +17,12 @@ import { formatArguments } from '../../console/operations/arguments'
 import { localTime } from '../alerts/history-access'
 import { formatColumns } from '../columns'
 
-const indented = (text: string, by: number): string[] =>
+export const indented = (text: string, by: number): string[] =>
   text === '' ? [] : text.split('\n').map((line) => ' '.repeat(by) + line)
-const section = (title: string, lines: readonly string[]): string[] => (lines.length === 0 ? [] : ['', title, ...lines])
+export const section = (title: string, lines: readonly string[]): string[] =>
+  lines.length === 0 ? [] : ['', title, ...lines]
 
-const explanationLines = ({ message, advice }: Explanation): string[] => [
+export const explanationLines = ({ message, advice }: Explanation): string[] => [
   oneLine(message.en),
   ...(advice === undefined ? [] : [`What to do: ${advice.en}`]),
 ]
@@ -49,7 +50,7 @@ function conditionLines({ code, text, command = '', status, reason, canWaive, is
 export const formatConditions = (conditions: readonly PlanCondition[]): string =>
   conditions.flatMap(conditionLines).join('\n')
 
-const STEP_MARKS: Readonly<Record<StepStatus, string>> = {
+export const STEP_MARKS: Readonly<Record<StepStatus, string>> = {
   pending: '· pending',
   sent: '… sent   ',
   done: '✓ done   ',

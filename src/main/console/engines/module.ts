@@ -51,6 +51,7 @@ export class EnginesModule implements Module {
           dependencies,
           modules.traffic.routes,
           modules.operations.operations,
+          modules.operations.maintenance.reservations,
         ]
         live.observe(annotators.reduce((annotated, each) => each.annotate(annotated), observation))
       },

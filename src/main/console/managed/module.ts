@@ -55,7 +55,10 @@ export class ManagedModule implements Module {
       log: options.log,
       nowMs: options.nowMs,
       zoneOf: (clusterId, { nodeId, host }) => placements.zoneOf(clusterId, nodeId, host?.name),
-      onObservation: (observation) => live.observe(modules.traffic.routes.annotate(observation)),
+      onObservation: (observation) =>
+        live.observe(
+          modules.operations.maintenance.reservations.annotate(modules.traffic.routes.annotate(observation)),
+        ),
       onState: (state) => this.onState(state),
       onMembers: expectMembers,
       onStarted: async (clusterId) => {

@@ -101,28 +101,52 @@ export class Approvals {
     cluster: { readonly id: string; readonly name: string },
     summary: string,
   ): Result<null> {
-    const digest = createHash('sha256')
-      .update(`${name} ${toJson(input)}`)
-      .digest('hex')
-    const known = this.#current().find((each) => each.digest === digest && isSamePerson(each.author, caller.name))
-    if (known !== undefined && known.approvedBy !== null) return this.#replace(known.id, [])
-    const request = known ?? {
-      id: randomBytes(4).toString('hex'),
-      clusterId: cluster.id,
-      author: caller.name,
-      summary: text(summary, summary),
-      access,
-      digest,
-      expiresAtMs: this.#nowMs() + PLAN_LIFETIME_MS,
-      approvedBy: null,
-    }
-    const saved = known === undefined ? this.#replace(request.id, [request]) : ok(null)
+    const wanted = { clusterId: cluster.id, author: caller.name, summary: text(summary, summary), access }
+    const [request, saved] = this.#request(`${name} ${toJson(input)}`, wanted)
+    if (request.approvedBy !== null) return this.#replace(request.id, [])
     if (!saved.ok) return saved
     return fail(
       'approval-needed',
       `This change of ${cluster.name} needs the approval of somebody else. Nothing was changed.`,
       `Ask them to run \`quorate approve ${request.id}\`, then repeat it.`,
     )
+  }
+
+  /** Requests an approval of one change for each of several clusters, and uses them up once all are given. */
+  redeemAll(
+    clusters: readonly { readonly id: string; readonly name: string }[],
+    author: string,
+    summary: Approval['summary'],
+  ): { readonly id: string; readonly clusterName: string; readonly by: string | null }[] {
+    const all = clusters.map(({ id: clusterId, name }) => {
+      const [{ id, approvedBy }] = this.#request(`${name} ${summary.en}`, {
+        clusterId,
+        author,
+        summary,
+        access: 'operate',
+      })
+      return { id, clusterName: name, by: approvedBy }
+    })
+    if (all.every(({ by }) => by !== null)) for (const { id } of all) this.#replace(id, [])
+    return all
+  }
+
+  /** Approves a plan that is part of a change which this person has approved. */
+  extendTo({ id, clusterId, author, summary, expiresAtMs }: Plan, approvedBy: string): void {
+    this.#replace(id, [{ id, clusterId, author, summary, access: 'operate', digest: null, expiresAtMs, approvedBy }])
+  }
+
+  /** Finds the author's request for this change, or makes it. */
+  #request(
+    change: string,
+    wanted: Pick<Approval, 'clusterId' | 'author' | 'summary' | 'access'>,
+  ): [Approval, Result<null>] {
+    const digest = createHash('sha256').update(change).digest('hex')
+    const known = this.#current().find((each) => each.digest === digest && isSamePerson(each.author, wanted.author))
+    if (known !== undefined) return [known, ok(null)]
+    const [id, expiresAtMs] = [randomBytes(4).toString('hex'), this.#nowMs() + PLAN_LIFETIME_MS]
+    const request = { id, ...wanted, digest, expiresAtMs, approvedBy: null }
+    return [request, this.#replace(id, [request])]
   }
 
   /** Tells the watchers of a change that was made elsewhere. */

@@ -22,6 +22,8 @@ import {
   snapshotOf,
   whyNotAllowed,
   type DirectRequest,
+  type Draft,
+  type PlanRequest,
 } from './planner'
 import type { OperableCluster, OperationsPorts } from './ports'
 import { checkConditions, isSatisfied, topologyChange } from './preflight'
@@ -35,7 +37,7 @@ import { Session } from './session'
 import { electionConditions, SharedOperations, TERM_ENDED } from './shared'
 import { OperationStore, type StoredOperation } from './store'
 import { withUnfinishedRun } from './unfinished'
-import type { Procedure, Verb } from './verb'
+import type { ClusterSnapshot, Procedure, Verb } from './verb'
 import { Watcher } from './watcher'
 
 export { Approvals, approvalsSchema } from './approvals'
@@ -70,6 +72,9 @@ interface Restored {
 type Direction = 'continue' | 'undo'
 type RunResult = Result<Refusable<{ readonly run: Run }>, 'not-found'>
 
+const offeredBy = async (cluster: OperableCluster): Promise<Verb<unknown>[]> =>
+  (await cluster.verbs()).filter(({ isInternal }) => !isInternal)
+
 export class Operations {
   readonly #ports: OperationsPorts
   readonly #store: OperationStore
@@ -80,10 +85,7 @@ export class Operations {
   /** By plan id. */
   readonly #running = new Map<string, Restored & { readonly ended: Promise<void> }>()
   readonly #watcher = new Watcher({
-    runOf: (id) => {
-      const operation = this.#store.get(id)
-      return operation === undefined ? null : this.#store.runOf(operation)
-    },
+    runOf: (id) => this.runOf(id),
     recover: (id, signal) => this.#recover(id, signal).catch(() => false),
   })
   readonly #promotions = new Promotions()
@@ -109,31 +111,21 @@ export class Operations {
       const fresh = isObserved ? null : await freshSnapshot(cluster, this.#ports)
       const snapshot = fresh === null || 'code' in fresh ? snapshotOf(cluster, this.#ports) : fresh
       return ok(
-        (await cluster.verbs()).map((verb) => {
+        (await offeredBy(cluster)).map((verb) => {
           const { id, title, description, risk, inputs } = verb
           return { id, title, description, risk, inputs, whyNot: verb.whyNot?.(snapshot) ?? null }
         }),
       )
     },
-    'operations.plan': async ({ clusterId, verb: verbId, input, waive }, { caller }) => {
+    'operations.plan': async ({ clusterId, ...request }, { caller }) => {
       const cluster = await this.#ports.cluster(clusterId)
       if (cluster === null) return NO_CLUSTER
-      const verbs = await cluster.verbs()
-      const verb = verbs.find(({ id }) => id === verbId)
-      if (verb === undefined)
-        return ok({
-          refusal: refusals.noSuchVerb(
-            verbId,
-            verbs.map(({ id }) => id),
-          ),
-        })
-      const whyBusy = (): refusals.Busy | null => this.#whyBusy(cluster, verb.id)
-      const made = await makePlan({ cluster, verb, input, waive, author: caller.name, whyBusy }, this.#ports)
+      const made = await this.draft(cluster, { ...request, author: caller.name }, offeredBy(cluster))
       if ('code' in made) return ok({ refusal: made })
-      if (!this.#store.add(made.header, made.basis)) return ok({ refusal: NO_JOURNAL })
+      const refusal = await this.keep(made)
+      if (refusal !== null) return ok({ refusal })
       const { plan } = made.header
       if (plan.needsApproval && plan.canApply) this.#ports.requireApproval(plan)
-      await this.#shared.publishPlan(plan.id)
       return ok({ plan })
     },
     'operations.apply': ({ id, confirm, reason }, { caller }) =>
@@ -173,6 +165,33 @@ export class Operations {
       for (const run of this.#store.latestRuns()) sink.push(run, run.plan.id)
       return ok(this.subscribe((run) => sink.push(run, run.plan.id)))
     },
+  }
+
+  cluster(clusterId: string): Promise<OperableCluster | null> {
+    return this.#ports.cluster(clusterId)
+  }
+
+  snapshotOf(cluster: OperableCluster): ClusterSnapshot {
+    return snapshotOf(cluster, this.#ports)
+  }
+
+  /** Makes a plan and checks its conditions. Stores nothing. */
+  async draft(
+    cluster: OperableCluster,
+    request: Pick<PlanRequest, 'input' | 'waive' | 'author'> & { readonly verb: string },
+    among = cluster.verbs(),
+  ): Promise<Draft | Refusal> {
+    const verbs = await among
+    const [verb, ids] = [verbs.find(({ id }) => id === request.verb), verbs.map(({ id }) => id)]
+    if (verb === undefined) return refusals.noSuchVerb(request.verb, ids)
+    return makePlan({ ...request, cluster, verb, whyBusy: () => this.#whyBusy(cluster, verb.id) }, this.#ports)
+  }
+
+  /** Stores a plan, so that it can be applied. */
+  async keep({ header, basis }: Draft): Promise<Refusal | null> {
+    if (!this.#store.add(header, basis)) return NO_JOURNAL
+    await this.#shared.publishPlan(header.plan.id)
+    return null
   }
 
   /** Plans and applies for a call that shows no plan. The guard has checked that call's role and approval. */
@@ -248,9 +267,9 @@ export class Operations {
     return this.#store.latestRun(clusterId)
   }
 
-  hasRun(id: string): boolean {
+  runOf(id: string): Run | null {
     const operation = this.#store.get(id)
-    return operation !== undefined && this.#store.runOf(operation) !== null
+    return operation === undefined ? null : this.#store.runOf(operation)
   }
 
   /** Returns the cluster of a plan, or null if there is no such plan. */

@@ -9,6 +9,9 @@ import { runInBackground } from '../platform/background'
 import { formatInEnglish } from '../platform/messages'
 import { Approvals, approvalsSchema, Operations } from '.'
 import { DrainGuard } from './drain-guard'
+import type { HostMaintenance } from './maintenance'
+import { openMaintenance } from './maintenance/handlers'
+import { withMaintenanceVerb } from './maintenance/verb'
 import { detectedManagersSchema, operationSettingsCollection, OperationSettingsStore } from './settings'
 
 export class OperationsModule implements Module {
@@ -16,6 +19,7 @@ export class OperationsModule implements Module {
   readonly approvals: Approvals
   readonly operations: Operations
   readonly drainGuard: DrainGuard
+  readonly maintenance: HostMaintenance
   readonly #modules: Modules
 
   constructor(modules: Modules) {
@@ -37,11 +41,18 @@ export class OperationsModule implements Module {
     const expiry = modules.platform.clock.expiry(() => approvals.get().map(({ expiresAtMs }) => expiresAtMs))
     this.approvals = new Approvals(approvals, expiry, {
       tokenIdsOf: (name, { access, clusterId }) => modules.access.tokens.idsOf(name, access, registry.get(clusterId)),
-      hasRun: (planId) => this.operations.hasRun(planId),
+      hasRun: (planId) => this.operations.runOf(planId) !== null,
     })
     modules.platform.resources.of(tokenResource).watch(() => this.approvals.notify())
     this.operations = this.#openOperations()
+    this.maintenance = openMaintenance(modules, {
+      operations: this.operations,
+      approvals: this.approvals,
+      shell: this.settings.shell,
+      evictedIn: (clusterId) => this.drainGuard.evictedIn(clusterId),
+    })
     this.drainGuard = new DrainGuard({
+      reservedIn: (clusterId) => this.maintenance.reservations.in(clusterId),
       nowMs: options.nowMs,
       attached: engines.attached,
       formatInEnglish,
@@ -61,6 +72,7 @@ export class OperationsModule implements Module {
       ...this.approvals.handlers,
       ...this.operations.handlers,
       ...this.drainGuard.handlers,
+      ...this.maintenance.handlers,
     }
   }
 
@@ -72,6 +84,7 @@ export class OperationsModule implements Module {
     const { options, directory } = this.#modules.platform
     if (runsForCommand(options.mode)) return
     if (!directory.isReadOnly) this.operations.watch()
+    this.maintenance.watch()
     void runInBackground(options.log, 'the interrupted operations', () => this.#warnOfInterrupted())
   }
 
@@ -80,6 +93,7 @@ export class OperationsModule implements Module {
   }
 
   stop(): Promise<void> {
+    this.maintenance.close()
     return this.operations.close()
   }
 
@@ -97,22 +111,26 @@ export class OperationsModule implements Module {
       cluster: async (clusterId) => {
         await this.#modules.engines.loaded()
         const info = registry.get(clusterId)
-        if (info?.isManaged) return managed.operable(info)
+        if (info?.isManaged) return withMaintenanceVerb(managed.operable(info))
         const cluster = info && (await engines.operable(info, () => live.view(clusterId)))
         const own = canFire('primary-unconfirmed', engines.attached(clusterId)) ? [traffic.discovery.confirmVerb] : []
-        return (
+        return withMaintenanceVerb(
           cluster && {
             ...cluster,
             verbs: async () => [...(await cluster.verbs()), ...own],
             lastResponses: () => live.lastResponses(clusterId),
             promotedAtMs: () => this.operations.promotedAtMs(clusterId),
-          }
+          },
         )
       },
       settings: (clusterId) => this.settings.settings(clusterId),
       logins: (clusterId) => this.settings.logins(clusterId),
       shell: (...args) => this.settings.shell(...args),
-      participants: () => [functions.functions.participant, traffic.routes.participant],
+      participants: () => [
+        this.maintenance.reservations.participant,
+        functions.functions.participant,
+        traffic.routes.participant,
+      ],
       requireApproval: (plan) => this.approvals.requireFor(plan),
       audit: access.audit.record,
     })

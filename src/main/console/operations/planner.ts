@@ -169,10 +169,16 @@ export interface PlanRequest {
   readonly whyBusy: () => Busy | null
 }
 
+/** A plan that is not stored yet. */
+export interface Draft {
+  readonly header: JournalHeader
+  readonly basis: PlanBasis
+}
+
 export async function makePlan(
   { cluster, verb, input: given, waive, author, whyBusy }: PlanRequest,
   ports: OperationsPorts,
-): Promise<{ readonly header: JournalHeader; readonly basis: PlanBasis } | Refusal> {
+): Promise<Draft | Refusal> {
   const snapshot = await freshSnapshot(cluster, ports, verb)
   if ('code' in snapshot) return snapshot
   const resolved = resolveArguments(verb, given, snapshot.moment.expected)

@@ -54,7 +54,7 @@ const isolated = (reason: string | null): Explanation => ({
 })
 
 /** Returns why this server may not run an operation without a waiver, or null. */
-function whyNotActive(ha: Coordinator): Refusal | null {
+export function whyNotActive(ha: Coordinator): Refusal | null {
   const status = ha.status()
   if (status === null || status.role === 'active') return null
   if (status.role === 'isolated') return { code: 'conditions-not-met', ...isolated(status.reason) }

@@ -14,6 +14,7 @@ import {
 } from './verb'
 
 const CODE = 'successor-progresses'
+export const SUCCESSOR_STAYS = 'successor-stays'
 const CHECK_TIMEOUT_MS = 15_000
 
 /** Without `groupId`, it omits the groups that come and go with the workload. Verbs check what the engine reports. */
@@ -52,13 +53,29 @@ export function stallWarnings(
   return [...byMember.values()].map((each) => describeStall(view, each))
 }
 
-/** Moves the stalled and diverged members to the end of a ranking. */
+const reservedHostOf = ({ observations }: ClusterMoment, memberId: string | undefined): string | undefined =>
+  observations.find(({ nodeId }) => nodeId === memberId)?.reservedHost
+
+const successorStays = <Control>(name: string, host: string): Condition<Control> => ({
+  code: SUCCESSOR_STAYS,
+  text: text("The successor's host is not in maintenance", '继任者所在主机未在维护'),
+  check: () => ({
+    message: text(
+      `${name} is on ${host}, which may go down at any moment.`,
+      `${name} 位于 ${host}，该主机随时可能停机。`,
+    ),
+    advice: text('Switch over to another member, or end the maintenance first.', '请切换到其他成员，或先结束维护。'),
+  }),
+})
+
+/** Moves the stalled, diverged and reserved members to the end of a ranking. */
 export function stalledLast<Member extends { readonly id: string }>(
   moment: ClusterMoment,
   ranked: readonly Member[],
 ): Member[] {
   const stalled = new Set(stallsIn(moment).map(({ memberId }) => memberId))
-  return ranked.toSorted((one, other) => Number(stalled.has(one.id)) - Number(stalled.has(other.id)))
+  const rank = ({ id }: Member): number => Number(stalled.has(id) || reservedHostOf(moment, id) !== undefined)
+  return ranked.toSorted((one, other) => rank(one) - rank(other))
 }
 
 /**
@@ -72,6 +89,8 @@ export function successorConditions<Control>(
   { group, waive }: VerbRequest,
 ): Condition<Control>[] {
   if (candidate === undefined && verb !== 'switchover') return []
+  const host = verb === 'switchover' ? reservedHostOf(moment, candidate?.memberId) : undefined
+  if (candidate && host !== undefined) return [successorStays(memberName({ moment }, candidate.memberId), host)]
   const stallIn = (now: ClusterMoment): Ineligibility | undefined =>
     candidate
       ? stallsIn(now).find(({ memberId }) => memberId === candidate.memberId)

@@ -159,6 +159,8 @@ export interface VerbRequest extends VerbInput {
 
 export interface Verb<Control, Facts = unknown> extends VerbDescription {
   readonly id: VerbId
+  /** Only the console plans it. */
+  readonly isInternal?: true
   /** It can be planned while no member responds. */
   readonly worksWhenDown?: true
   /** Returns why the cluster does not offer the verb, or null. Pure. */

@@ -13,7 +13,7 @@ const RESUME = operationsContract['operations.continue'].input.entries
 const clusterQuery = { cluster: v.exactOptional(clusterField) }
 
 /** Turns a refusal into an error. */
-function accepted<Value extends object>(answer: Refusable<Value>): Value {
+export function accepted<Value extends object>(answer: Refusable<Value>): Value {
   if (!('refusal' in answer)) return answer
   const { code, message, advice, plan } = answer.refusal
   throw new ApiError(

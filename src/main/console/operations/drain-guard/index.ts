@@ -53,6 +53,8 @@ export interface DrainGuardPorts {
   /** Polls every member now. */
   readonly poll: (clusterId: string) => Promise<readonly NodeObservation[]>
   readonly subjectOf: (clusterId: string) => ImpactSubject
+  /** The members whose host is in maintenance. */
+  readonly reservedIn?: (clusterId: string) => ReadonlyMap<string, unknown>
   readonly shared: SharedKeys
   readonly formatInEnglish: (message: LocalizedMessage) => string
   readonly event: (event: Omit<RecordedEvent, 'id'>) => void
@@ -107,6 +109,12 @@ export class DrainGuard {
     return this.#settings && contextOfKey(this.#settings.secret, key)
   }
 
+  /** Returns the members whose pods are going, or were just allowed to. */
+  evictedIn(clusterId: string): string[] {
+    const [granted, members] = [this.#grants.current(), this.#podClusters().find(({ id }) => id === clusterId)?.members]
+    return (members ?? []).flatMap(({ id, pod }) => (pod && (pod.isTerminating || granted.has(pod.uid)) ? id : []))
+  }
+
   async review(eviction: Eviction): Promise<Verdict> {
     const findings =
       (await withTimeoutOr(this.#assess(eviction), VERDICT_TIMEOUT_MS, null)) ??
@@ -153,17 +161,21 @@ export class DrainGuard {
     isDryRun: boolean,
   ): Promise<Finding[]> {
     const granted = this.#grants.current()
-    const findings = clusters.map((cluster, at) => ({
-      cluster,
-      objection: objectionTo(pod, {
-        subject: this.#ports.subjectOf(cluster.id),
-        members: cluster.members ?? [],
-        responding: responding[at] ?? new Set(),
-        granted,
-      }),
-    }))
+    const judge = (): Finding[] =>
+      clusters.map((cluster, at) => ({
+        cluster,
+        objection: objectionTo(pod, {
+          subject: this.#ports.subjectOf(cluster.id),
+          members: cluster.members ?? [],
+          responding: responding[at] ?? new Set(),
+          granted,
+          reserved: this.#ports.reservedIn?.(cluster.id),
+        }),
+      }))
+    const findings = judge()
     if (isDryRun || pod.isTerminating || findings.some((each) => each.objection !== null)) return findings
-    if (await this.#grants.add(pod.uid, this.#settings?.grantLifetimeMs ?? 0)) return findings
+    // Another server may have reserved a host meanwhile, without knowing of this grant.
+    if (await this.#grants.add(pod.uid, this.#settings?.grantLifetimeMs ?? 0)) return judge()
     // Every server counts a member that does not respond as lost, with or without a grant.
     const responds = clusters.some(({ members }, at) =>
       members?.some((each) => each.pod?.uid === pod.uid && responding[at]?.has(each.id)),

@@ -31,15 +31,22 @@ export interface Evidence {
   readonly responding: ReadonlySet<string>
   /** The uids of the pods whose eviction was just allowed. */
   readonly granted: { has(uid: string): boolean }
+  /** The members whose host is in maintenance. */
+  readonly reserved?: ReadonlyMap<string, unknown> | undefined
 }
 
 /** Returns null if the pod may go. */
-export function objectionTo(evicted: Pod, { subject, members, responding, granted }: Evidence): Objection | null {
+export function objectionTo(
+  evicted: Pod,
+  { subject, members, responding, granted, reserved }: Evidence,
+): Objection | null {
   // It goes whatever the verdict is.
   if (evicted.isTerminating) return null
   const own = members.filter(({ pod }) => pod?.uid === evicted.uid)
   const isLeaving = (pod: Pod | null): boolean => pod !== null && (pod.isTerminating || granted.has(pod.uid))
-  const unavailable = members.filter((each) => !own.includes(each) && (!responding.has(each.id) || isLeaving(each.pod)))
+  const unavailable = members.filter(
+    (each) => !own.includes(each) && (!responding.has(each.id) || isLeaving(each.pod) || reserved?.has(each.id)),
+  )
   const { outcome, failed } = lossOf(subject, new Set([...own, ...unavailable].map(({ id }) => id)))
   if (own.every(({ id }) => failed.has(id) && !responding.has(id))) return null
   return outcome === 'stops-writes' || outcome === 'needs-promotion' || outcome === 'unknown'

@@ -31,6 +31,7 @@ export const DOCUMENTS = [
   'discovery.json',
   'functions.json',
   'ha.json',
+  'maintenance.json',
   'managers.json',
   'mesh-authorities.json',
   'mesh-declared.json',

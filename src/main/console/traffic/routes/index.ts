@@ -17,7 +17,7 @@ import type { Participant } from '../../operations'
 import { isEnabled, type Clusters, type Collection, type Controller } from '../../platform/resources'
 import { withTimeoutOr } from '../../platform/time/with-timeout'
 import { Haproxy } from './haproxy'
-import { routesParticipant } from './participant'
+import { drain, routesParticipant } from './participant'
 import { failureOf, withRole } from './ports'
 import { HOST_RETRY_MS_MAX, Reconciler, type ReconcilerPorts } from './reconciler'
 import { whyNotReplace } from './replacement'
@@ -83,6 +83,8 @@ const portOf = (listen: string): string => listen.slice(listen.lastIndexOf(':') 
 
 export class Routes {
   readonly participant: Participant
+  /** A member is drained for as long as its host is in maintenance. */
+  isReserved: (clusterId: string, memberId: string) => boolean = () => false
   readonly #ports: RoutesPorts
   readonly #entries = new Map<string, Entry>()
   /** By cluster id and member id. */
@@ -180,6 +182,12 @@ export class Routes {
     return routeFaults.length === 0 ? observation : { ...observation, routeFaults }
   }
 
+  /** Waits briefly for the connections to a reserved member to end. A proxy that is out of reach has its own alert. */
+  async drain(clusterId: string, memberId: string, signal: AbortSignal): Promise<void> {
+    const own = this.#reconcilers().filter(({ route }) => route.clusterId === clusterId)
+    await Promise.allSettled(own.map((each) => drain(each, memberId, signal, this.#ports)))
+  }
+
   reconcilerOf(name: string): Reconciler | undefined {
     return this.#reconcilers().find(({ route }) => route.name === name)
   }
@@ -245,7 +253,7 @@ export class Routes {
     const known = this.#entries.get(key)
     const proxy = known?.proxy ?? this.#proxyOf(route)
     const isDraining = ({ clusterId }: Route, memberId: string): boolean =>
-      this.#draining.has(`${clusterId} ${memberId}`)
+      this.#draining.has(`${clusterId} ${memberId}`) || this.isReserved(clusterId ?? '', memberId)
     const reconciler = known?.reconciler ?? new Reconciler(route, this.#folderOf(proxy), { ...this.#ports, isDraining })
     const entry = known ?? { reconciler, proxy, unsubscribe: () => undefined }
     if (known === undefined || JSON.stringify(route) !== JSON.stringify(reconciler.route)) {

@@ -154,11 +154,11 @@ async function release(reconciler: Reconciler, context: ParticipantContext, port
   )
 }
 
-async function drain(
+export async function drain(
   reconciler: Reconciler,
   memberId: string,
   signal: AbortSignal,
-  ports: ParticipantPorts,
+  ports: Pick<ParticipantPorts, 'resolve'>,
 ): Promise<void> {
   const member = ports.resolve(withRole(reconciler.route, 'any')).destinations?.find(({ id }) => id === memberId)
   const isDrained = async (): Promise<boolean> => {

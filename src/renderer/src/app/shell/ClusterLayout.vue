@@ -16,6 +16,7 @@ import {
   useTime,
   useTranslation,
 } from '../../composables'
+import MaintenanceMark from '../../components/maintenance/MaintenanceMark.vue'
 import { useTerms } from '../../composables/state/useTerms'
 import { stepsDone } from '../../composables/operations/runs'
 import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
@@ -86,6 +87,7 @@ const group = computed({
           t('shards.shape', { nodes: derivation.topology.nodes.length }, derivation.shards.groups.length)
         }}</span>
         <Badge v-if="cluster.critical"><Lock :size="11" aria-hidden="true" />{{ t('state.protected') }}</Badge>
+        <MaintenanceMark :cluster-id="clusterId" />
         <Badge v-if="isSilenced"><BellOff :size="11" aria-hidden="true" />{{ t('state.silenced') }}</Badge>
         <DeclaredBadge v-if="cluster.isDeclared" />
         <StaleBadge v-if="stale" :at-ms="lastSeenAtMs" :now-ms="time.viewMs" />

@@ -7,6 +7,7 @@ import { fullNameOf } from '../../../../contract/sites'
 import { CONDITION_NAMES } from '../../../../core/observe'
 import { useRanking, useMessageFormatter, useHistorySubscription, useTranslation } from '../../composables'
 import { TONES, type RankedCluster } from '../../composables/ranking/model'
+import MaintenanceMark from '../../components/maintenance/MaintenanceMark.vue'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import { Tooltip } from '../../ui'
 import { useRail } from './useRail'
@@ -39,6 +40,7 @@ const state = computed(() =>
       <ConditionMark bare :condition="ranked.condition" aria-hidden="true" />
       <template v-if="rail.isExpanded">
         <span class="rail-name">{{ name }}</span><span class="visually-hidden">: </span>
+        <MaintenanceMark bare :cluster-id="id" />
         <BellOff v-if="ranked.isSilenced" :size="12" role="img" :aria-label="t('incidents.alert.silenced')" />
         <small :class="ranked.condition === 'healthy' ? 'visually-hidden' : TONES[ranked.condition]">{{ state }}</small>
       </template>

@@ -371,6 +371,7 @@ function historyHandlers(fakeState: FakeState): PartialHandlers {
       return ok(null)
     },
     'silences.watch': (_input, sink) => fakeState.watch(sink, () => fakeState.silences),
+    'maintenance.watch': (_input, sink) => fakeState.watch(sink, () => []),
     'receivers.watch': (_input, sink) => fakeState.watch(sink, () => []),
     'functions.watch': (_input, sink) =>
       fakeState.watch(sink, () => ({

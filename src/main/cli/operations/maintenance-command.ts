@@ -1,0 +1,261 @@
+/** `quorate maintenance`: takes a host out of all its clusters, and brings it back. */
+import type { Command } from 'commander'
+import {
+  isInProgress,
+  isReserved,
+  MAINTENANCE_LIMITS,
+  type Maintenance,
+  type MaintenancePlan,
+  type StartRequest,
+} from '../../../contract/maintenance'
+import { oneLine, parseDuration, type Failure } from '../../../core/base'
+import type { ConsoleClient } from '../../../wire/client'
+import { inEnglish } from '../../public-json/records'
+import { processTerminal } from '../../terminal/prompts'
+import { localTime, tableOutcome } from '../alerts/history-access'
+import { EXIT } from '../exit-codes'
+import { failed, printed, type Finish, type Outcome } from '../outcome'
+import { command, withOperations } from './commands'
+import { callFailed, exitCodeOfRun, refused } from './follow'
+import { explanationLines, formatConditions, formatOutcome, indented, section, STEP_MARKS } from './format'
+
+const SLOW_CALL = { timeoutMs: MAINTENANCE_LIMITS.callTimeoutMs }
+const DURATION = { minMs: 1_000, maxMs: MAINTENANCE_LIMITS.durationMsMax }
+/** Each request is audited, so one that waits is repeated when a maintenance changes, and otherwise rarely. */
+const RETRY_MS = { first: 2_000, max: 30_000 }
+
+interface Flags {
+  readonly data: string
+  readonly json?: boolean
+  readonly for?: string
+  readonly timeout?: string
+  readonly stop?: boolean
+  readonly wait?: boolean
+  readonly yes?: boolean
+  readonly force?: boolean
+  readonly dryRun?: boolean
+  readonly reason?: string
+  readonly confirm?: string[]
+  readonly waive?: string[]
+}
+
+const membersOf = ({ members }: Pick<MaintenancePlan, 'members'>): string =>
+  members.map(({ clusterName, name }) => `${clusterName}/${name}`).join(', ')
+
+const formatPlan = (plan: MaintenancePlan): string =>
+  [
+    oneLine(`Maintenance of ${plan.host}: ${membersOf(plan) || 'no members'}`),
+    ...section('Conditions', [formatConditions(plan.conditions)]),
+    ...section(
+      'Warnings',
+      plan.warnings.map(({ en }) => `  ! ${oneLine(en)}`),
+    ),
+    ...section(
+      'Steps',
+      plan.steps.flatMap((step, i) => [
+        `  ${String(i + 1).padStart(2)}. ${oneLine(step.title.en)}`,
+        ...indented(step.command, 8),
+      ]),
+    ),
+  ].join('\n')
+
+const CONTACT_LOST: Outcome = {
+  ...failed({
+    code: 'unknown-outcome',
+    message: 'The console stopped responding.',
+    hint: 'Run the command again: it goes on from where it stopped.',
+  }),
+  exitCode: EXIT.unknownOutcome,
+}
+const requestFailed = (error: Failure): Outcome =>
+  ['disconnected', 'cancelled'].includes(error.code) ? CONTACT_LOST : callFailed(error)
+
+/** Resolves to the first value that `pick` returns, or to null if the connection ends or the signal aborts. */
+function watchUntil<Value>(
+  client: ConsoleClient,
+  pick: (all: readonly Maintenance[]) => Value | undefined,
+  signal?: AbortSignal,
+): Promise<Value | null> {
+  const stops: (() => void)[] = []
+  return new Promise<Value | null>((resolve) => {
+    const take = (value: Value | undefined): void => (value === undefined ? undefined : resolve(value))
+    stops.push(
+      client.open(
+        'maintenance.watch',
+        {},
+        (all) => take(pick(all)),
+        () => resolve(null),
+      ),
+      client.onState((state) => state !== 'connected' && resolve(null)),
+    )
+    signal?.addEventListener('abort', () => resolve(null))
+  }).finally(() => stops.forEach((stop) => stop()))
+}
+
+/** Prints each step as it ends, on standard error. */
+async function follow(client: ConsoleClient, first: Maintenance, { json }: Flags): Promise<Outcome> {
+  const [terminal, shown] = [processTerminal(), new Set<string>()]
+  const last = await watchUntil(client, (all) => {
+    const now = all.find(({ id }) => id === first.id)
+    for (const [i, { title, status, results }] of json ? [] : (now?.steps.entries() ?? [])) {
+      const line = `  ${STEP_MARKS[status]}  ${i + 1}. ${oneLine(title.en)}`
+      if (status === 'pending' || shown.has(line)) continue
+      shown.add(line)
+      if (status === 'sent') terminal.showStatus(line)
+      else terminal.printLine([line, ...results.flatMap(({ en }) => indented(oneLine(en), 16))].join('\n'))
+    }
+    return now?.state === first.state ? undefined : (now ?? null)
+  })
+  terminal.showStatus(null)
+  if (last === null) return CONTACT_LOST
+  const [{ host, failure, operationId, untilMs }, document] = [last, { maintenance: inEnglish(last) }]
+  if (first.state === 'starting' && last.isSafeToReboot)
+    return printed(
+      `${host} is safe to reboot. Its members are silenced until ${localTime(untilMs)}.\nAfterwards: quorate maintenance end ${host}`,
+      EXIT.ok,
+      document,
+    )
+  if (first.state === 'ending' && !isReserved(last)) return printed(`${host} is released.`, EXIT.ok, document)
+  const found = operationId === null ? null : await client.call('operations.get', { id: operationId }, SLOW_CALL)
+  const run = found?.ok ? found.value.run : null
+  const lines = [
+    `✗ ${host} is ${first.state === 'starting' ? 'not safe to reboot' : 'not back'}. It ${isReserved(last) ? 'stays' : 'is not'} reserved.`,
+    ...(failure ? explanationLines(failure) : []),
+    ...(run ? [formatOutcome({ ...run, failure: null, results: [] })] : []),
+  ]
+  return printed(lines.join('\n'), run ? exitCodeOfRun(run, []) : EXIT.failed, document)
+}
+
+/** Shows the plan and asks. Returns the names that were typed, or how the command ends. */
+async function askToStart(client: ConsoleClient, request: StartRequest, flags: Flags): Promise<string[] | Outcome> {
+  const made = await client.call('maintenance.plan', request, SLOW_CALL)
+  if (!made.ok) return callFailed(made.error)
+  if ('refusal' in made.value) return refused(made.value.refusal)
+  const [{ plan }, terminal] = [made.value, processTerminal()]
+  const shown = printed(`${formatPlan(plan)}\n\nNothing was changed.`, plan.canApply ? EXIT.ok : EXIT.refused, {
+    plan: inEnglish(plan),
+  })
+  if (flags.dryRun || !(plan.canApply || flags.wait)) return shown
+  if (!terminal.answers) {
+    const message = 'There is no terminal on which to approve the plan.'
+    return { ...shown, ...failed({ code: 'usage', message, hint: 'Read the plan, then add --yes.' }) }
+  }
+  terminal.printLine(`${formatPlan(plan)}\n`)
+  const ask = async (question: string): Promise<string> =>
+    (await terminal.prompt(question, { isVisible: true, signal: new AbortController().signal }))?.trim() ?? ''
+  const typed: string[] = []
+  for (const name of plan.confirm) typed.push(await ask(`${name} is critical. To go on, type its name: `))
+  const isApproved = typed.length > 0 ? typed.every(Boolean) : /^y(es)?$/i.test(await ask('Start it? [y/N] '))
+  return isApproved ? typed : printed('Nothing was changed.', EXIT.refused)
+}
+
+async function start(client: ConsoleClient, request: StartRequest, flags: Flags): Promise<Outcome> {
+  const isApproved = !flags.dryRun && (flags.yes === true || flags.confirm !== undefined)
+  const confirm = isApproved ? (flags.confirm ?? []) : await askToStart(client, request, flags)
+  if (!Array.isArray(confirm)) return confirm
+  let told = ''
+  for (let pauseMs = RETRY_MS.first; ; pauseMs = Math.min(2 * pauseMs, RETRY_MS.max)) {
+    const reply = await client.call('maintenance.start', { ...request, confirm }, SLOW_CALL)
+    if (!reply.ok) return requestFailed(reply.error)
+    if ('maintenance' in reply.value) return follow(client, reply.value.maintenance, flags)
+    const { refusal, plan } = reply.value
+    if (!flags.wait || !['busy', 'approval-needed'].includes(refusal.code)) {
+      const outcome = refused(refusal)
+      if (plan === undefined) return outcome
+      return { ...outcome, stdout: `${formatPlan(plan)}\n`, document: { ...outcome.document, plan: inEnglish(plan) } }
+    }
+    const why = `Waiting. ${explanationLines(refusal.code === 'busy' ? { message: refusal.message } : refusal).join('\n')}`
+    if (why !== told) processTerminal().printLine((told = why))
+    if (await untilChanged(client, pauseMs)) pauseMs = RETRY_MS.first / 2
+  }
+}
+
+/** Resolves to true once a maintenance has started or ended, or to null after the pause. */
+async function untilChanged(client: ConsoleClient, pauseMs: number): Promise<true | null> {
+  const [seen, over] = [new Set<string>(), new AbortController()]
+  const timer = setTimeout(() => over.abort(), pauseMs)
+  const hasChanged = (all: readonly Maintenance[]): true | undefined =>
+    (seen.add(all.map(({ state }) => state).join()).size > 1 && !all.some(isInProgress)) || undefined
+  return watchUntil(client, hasChanged, over.signal).finally(() => clearTimeout(timer))
+}
+
+async function list(client: ConsoleClient): Promise<Outcome> {
+  const all = await client.call('maintenance.list', {}, SLOW_CALL)
+  if (!all.ok) return callFailed(all.error)
+  const open = all.value.filter(isReserved)
+  return tableOutcome(
+    ['HOST', 'STATE', 'REBOOT', 'UNTIL', 'BY', 'MEMBERS', 'NOTE'],
+    open.map((each) => [
+      each.host,
+      each.isOverdue ? `${each.state}, overdue` : each.state,
+      each.isSafeToReboot ? 'safe' : 'not safe',
+      localTime(each.untilMs),
+      each.operator,
+      membersOf(each),
+      each.failure?.message.en ?? each.reason ?? '',
+    ]),
+    'No host is in maintenance.',
+    { maintenance: inEnglish(open) },
+  )
+}
+
+async function startHost(host: string, flags: Flags): Promise<Outcome> {
+  const { stop = false, waive = [], reason } = flags
+  const forMs = flags.for === undefined ? undefined : parseDuration(flags.for, DURATION)
+  if (forMs?.ok === false) return failed(forMs.error)
+  const request = { host, stop, waive, ...(forMs && { forMs: Math.round(forMs.value) }), ...(reason && { reason }) }
+  return withOperations(flags, false, ({ client }) => start(client, request, flags))
+}
+
+async function endHost(host: string, flags: Flags): Promise<Outcome> {
+  const { force = false, waive = [] } = flags
+  const timeout = flags.timeout === undefined ? undefined : parseDuration(flags.timeout, DURATION)
+  if (timeout?.ok === false) return failed(timeout.error)
+  const request = { host, force, waive, ...(timeout && { timeoutMs: Math.round(timeout.value) }) }
+  return withOperations(flags, false, async ({ client }) => {
+    const reply = await client.call('maintenance.end', request, SLOW_CALL)
+    if (!reply.ok) return requestFailed(reply.error)
+    if ('refusal' in reply.value) return refused(reply.value.refusal)
+    const { maintenance } = reply.value
+    if (maintenance !== null) return follow(client, maintenance, flags)
+    return printed(`${host} is not in maintenance.`, EXIT.ok, { maintenance })
+  })
+}
+
+export function maintenanceCommand(dataDirectory: string, finish: Finish): Command {
+  const listing = (name: string, description: string): Command =>
+    command(name, description, dataDirectory).action(async (_flags, self: Command) =>
+      finish(await withOperations(self.optsWithGlobals<Flags>(), true, ({ client }) => list(client))),
+    )
+  const onHost = (name: string, description: string, action: typeof startHost): Command =>
+    command(name, description, dataDirectory)
+      .argument('<host>', 'its name or address')
+      .option(
+        '--waive <code>',
+        'go on although this condition is unknown; repeatable',
+        (codes: string, earlier: string[] = []) => [...earlier, ...codes.split(',').map((code) => code.trim())],
+      )
+      .action(async (host: string, _flags, self: Command) => finish(await action(host, self.optsWithGlobals<Flags>())))
+  return listing('maintenance', 'take a host out of all its clusters for a reboot, and bring it back')
+    .addCommand(
+      onHost('start', 'reserve a host, move its leaders, and drain and silence its members', startHost)
+        .option('--for <duration>', 'how long its members are silenced; default: 2h')
+        .option('--stop', 'also stop its members')
+        .option('--wait', 'wait until the clusters can spare it, and for any approval')
+        .option('-y, --yes', 'approve the plan and its commands without a prompt')
+        .option(
+          '--confirm <cluster>',
+          'the name of a critical cluster on the host; repeatable',
+          (name: string, earlier: string[] = []) => [...earlier, name],
+        )
+        .option('--reason <text>', 'why, for the audit log')
+        .option('--dry-run', 'only show the plan'),
+    )
+    .addCommand(
+      onHost('end', 'start the members of a host, wait until they have caught up, and release it', endHost)
+        .option('--timeout <duration>', 'how long to wait; default: 15m')
+        .option('--force', 'release it at once, and start nothing')
+        .option('-y, --yes', 'accepted, as by start; nothing is asked'),
+    )
+    .addCommand(listing('list', 'list the reserved hosts'))
+}

@@ -1,0 +1,158 @@
+<script setup lang="ts">
+/** The one plan for all clusters of a host. It is made at once, and again after each choice that changes it. */
+import { computed, reactive, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { MAINTENANCE_LIMITS } from '../../../../contract/maintenance'
+import { confirmsName } from '../../../../core/base'
+import { useConsole, useFailureFormatter, useFormat, useRequest, useTranslation } from '../../composables'
+import { useMaintenance } from '../../composables/maintenance/useMaintenance'
+import { Button, Checkbox, Dialog, FailureNotice, Field, LoadingState, Notice, Select, TextInput } from '../../ui'
+import CommandText from '../operations/CommandText.vue'
+import ExplanationNotice from '../operations/ExplanationNotice.vue'
+import PlanConditions from '../operations/PlanConditions.vue'
+
+const props = defineProps<{ host: string }>()
+const emit = defineEmits<{ close: [] }>()
+const HOURS = [0.5, 1, 2, 4, 8, 24, 72]
+const { callTimeoutMs: timeoutMs } = MAINTENANCE_LIMITS
+const { t } = useI18n()
+const [client, maintenance] = [useConsole(), useMaintenance()]
+const [format, formatFailure, translate] = [useFormat(), useFailureFormatter(), useTranslation()]
+const stop = ref(maintenance.of(props.host)?.stop ?? false)
+const forMs = ref<number>(MAINTENANCE_LIMITS.forMs)
+const reason = ref('')
+const waived = reactive(new Set<string>())
+const typed = ref<string[]>([])
+const durations = computed(() =>
+  HOURS.map((hours) => hours * 3_600_000).map((value) => ({ value, text: format.value.duration(value) })),
+)
+
+const request = computed(() => ({ host: props.host, stop: stop.value, waive: [...waived] }))
+const planning = useRequest((signal) => client.call('maintenance.plan', request.value, { signal, timeoutMs }))
+const starting = useRequest((signal) =>
+  client.call(
+    'maintenance.start',
+    {
+      ...request.value,
+      forMs: forMs.value,
+      confirm: [...typed.value],
+      ...(reason.value.trim() && { reason: reason.value }),
+    },
+    { signal, timeoutMs },
+  ),
+)
+const [{ busy: isPlanning, value: planned }, { busy: isStarting, value: started }] = [planning, starting]
+const plan = computed(() => (planned.value && 'plan' in planned.value ? planned.value.plan : null))
+// Their probes would unfold dozens of conditions that are met.
+const conditions = computed(() => plan.value?.conditions.map(({ command: _command, ...each }) => each) ?? [])
+const refusal = computed(
+  () => [planned.value, started.value].flatMap((each) => (each && 'refusal' in each ? each.refusal : []))[0],
+)
+const failure = computed(() => planning.failure.value ?? starting.failure.value)
+const canStart = computed(
+  () =>
+    !isPlanning.value &&
+    planning.failure.value === null &&
+    plan.value?.canApply === true &&
+    plan.value.confirm.every((name, at) => confirmsName(typed.value[at] ?? '', name)),
+)
+
+function makePlan(): void {
+  started.value = null
+  void planning.run()
+}
+watch(request, makePlan, { immediate: true })
+
+async function start(): Promise<void> {
+  const result = canStart.value ? await starting.run() : null
+  if (!result?.ok || !('maintenance' in result.value)) return
+  maintenance.remember(result.value.maintenance.id)
+  emit('close')
+}
+</script>
+
+<template>
+  <Dialog
+    :open="true"
+    stays
+    :width-px="760"
+    :title="t('maintenance.startOf', { host })"
+    :description="t('maintenance.startText')"
+    @update:open="emit('close')"
+  >
+    <div class="stack">
+      <div class="fields">
+        <Field :label="t('operate.apply.reason')"><TextInput v-model="reason" :maxlength="200" /></Field>
+        <Field :label="t('maintenance.silenceFor')"><Select v-model="forMs" :options="durations" /></Field>
+      </div>
+      <Checkbox v-model="stop" :label="t('maintenance.stop')" />
+      <div v-if="plan" class="stack" :class="{ outdated: isPlanning }" :aria-busy="isPlanning">
+        <PlanConditions
+          :conditions="conditions"
+          :waived="[...waived]"
+          @waive="(code, isWaived) => waived[isWaived ? 'add' : 'delete'](code)"
+        />
+        <Notice v-if="plan.warnings.length > 0" severity="warning">
+          <p v-for="warning of plan.warnings" :key="warning.en">{{ translate(warning) }}</p>
+        </Notice>
+        <section v-if="plan.steps.length > 0">
+          <h3>{{ t('maintenance.steps') }}</h3>
+          <ol>
+            <li v-for="({ title, command }, at) of plan.steps" :key="at">
+              {{ translate(title) }}<CommandText v-if="command" :command="command" />
+            </li>
+          </ol>
+        </section>
+      </div>
+      <LoadingState v-else-if="isPlanning" :rows="6" />
+    </div>
+    <template #foot>
+      <div class="stack foot">
+        <FailureNotice v-if="failure" :words="formatFailure(failure)" />
+        <ExplanationNotice v-else-if="refusal" :explanation="refusal" />
+        <div v-if="plan?.canApply && plan.confirm.length > 0" class="fields">
+          <Field v-for="(name, at) of plan.confirm" :key="name" :label="t('ui.typeToConfirm', { name })">
+            <TextInput :model-value="typed[at] ?? ''" mono @update:model-value="typed[at] = $event" @enter="start" />
+          </Field>
+        </div>
+        <div class="buttons">
+          <Button @press="emit('close')">{{ t('ui.close') }}</Button>
+          <Button :busy="isPlanning" @press="makePlan">{{ t('operate.apply.planAgain') }}</Button>
+          <Button variant="primary" :disabled="!canStart" :busy="isStarting" @press="start">{{
+            t('maintenance.start')
+          }}</Button>
+        </div>
+      </div>
+    </template>
+  </Dialog>
+</template>
+
+<style scoped>
+.stack {
+  display: grid;
+  gap: var(--space-3);
+  min-width: 0;
+}
+.fields,
+.buttons {
+  display: flex;
+  flex-wrap: wrap;
+  justify-content: flex-end;
+  gap: var(--space-2);
+}
+.fields > *,
+.foot {
+  flex: 1 1 200px;
+}
+ol {
+  padding-left: 2em;
+  list-style: decimal;
+}
+li {
+  margin-top: var(--space-1);
+  overflow-wrap: anywhere;
+}
+.outdated {
+  opacity: 0.55;
+}
+</style>

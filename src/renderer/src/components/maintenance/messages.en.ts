@@ -1,0 +1,31 @@
+export default {
+  maintenance: {
+    name: 'Maintenance',
+    of: 'Maintenance of {host}',
+    start: 'Start maintenance',
+    startOf: 'Start maintenance of {host}',
+    startText:
+      'Moves leaders away, drains routes and silences its members. The host stays reserved until you end this.',
+    again: 'Start again',
+    end: 'End maintenance',
+    endOf: 'End maintenance of {host}',
+    endText: 'Waits for the host, starts the members that ran before, and releases it once they have caught up.',
+    force: 'The host will not return: release it now, and start nothing',
+    release: 'Release now',
+    silenceFor: 'Silence for',
+    stop: 'Also stop its members',
+    steps: 'Steps',
+    until: 'until {when}',
+    progress: '{done} of {all} steps done',
+    overdue: 'Its time is over, so its members are no longer silenced. It stays reserved.',
+    safe: 'Safe to reboot',
+    notStarted: 'Not started; the host is not reserved',
+    states: {
+      starting: 'Not safe to reboot yet',
+      ready: 'No longer safe to reboot',
+      ending: 'Bringing it back',
+      failed: 'Stopped half way; the host stays reserved',
+      released: 'Released',
+    },
+  },
+}
