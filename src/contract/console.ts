@@ -32,6 +32,7 @@ import { resourcesContract } from './resources'
 import { routesContract } from './routes'
 import { meshContract } from './mesh'
 import { managedContract } from './managed'
+import { sessionsContract } from './sessions'
 import { shardsContract } from './shards'
 import { theoryContract } from './theory'
 import { transactionsContract } from './transactions'
@@ -49,6 +50,7 @@ export const consoleContract = {
   ...operationsContract,
   ...approvalsContract,
   ...managedContract,
+  ...sessionsContract,
   ...shardsContract,
   ...transactionsContract,
   ...loadContract,

@@ -26,6 +26,8 @@ export const verbInputSchema = v.strictObject({
   acceptLoss: v.exactOptional(marked(v.boolean(), 'audited')),
   peerUrl: v.exactOptional(marked(line(2_048), 'address')),
   slot: v.exactOptional(marked(line(256), 'audited')),
+  /** A session's ID, or its `ref`. */
+  session: v.exactOptional(marked(line(128), 'audited')),
   /** An absolute path on the console's machine. */
   file: v.exactOptional(marked(line(4_096), 'audited', 'local')),
   /** An SSH host, as `ssh` knows it. */
@@ -59,6 +61,7 @@ export const VERB_IDS = [
   'add-witness',
   'backup',
   'bootstrap',
+  'cancel',
   'confirm-primary',
   'defragment',
   'drop-slot',
@@ -81,6 +84,7 @@ export const VERB_IDS = [
   'start',
   'stop',
   'switchover',
+  'terminate',
   'upgrade',
 ] as const
 export type VerbId = (typeof VERB_IDS)[number]

@@ -36,6 +36,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       alerts: async () => (await import('./alerts/list-commands')).alertsCommand(dataDirectory, finish),
       incidents: async () => (await import('./alerts/list-commands')).incidentsCommand(dataDirectory, finish),
       events: async () => (await import('./alerts/list-commands')).eventsCommand(dataDirectory, finish),
+      sessions: async () => (await import('./sessions-command')).sessionsCommand(dataDirectory, finish),
       outlook: async () => (await import('./outlook-command')).outlookCommand(dataDirectory, finish),
       anomalies: async () => (await import('./anomalies/command')).anomaliesCommand(dataDirectory, finish),
       tune: async () => (await import('./tune-command')).tuneCommand(dataDirectory, finish),

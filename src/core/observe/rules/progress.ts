@@ -4,6 +4,7 @@ import type { SharedRule } from './rule'
 export const PROGRESS_RULES = [
   {
     code: 'writes-stalled',
+    verb: 'terminate',
     severity: 'varies',
     pendingForMs: 0,
     resolveAfterMs: 5_000,
@@ -71,6 +72,7 @@ export const PROGRESS_RULES = [
   },
   {
     code: 'writes-waiting',
+    verb: 'terminate',
     severity: 'varies',
     pendingForMs: 2_000,
     resolveAfterMs: 10_000,
@@ -142,6 +144,7 @@ export const PROGRESS_RULES = [
   },
   {
     code: 'member-stalled',
+    verb: 'terminate',
     pendingForMs: 2_000,
     resolveAfterMs: 10_000,
     notify: true,

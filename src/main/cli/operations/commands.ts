@@ -43,6 +43,7 @@ interface PlanFlags extends Flags {
   readonly rebuild?: boolean
   readonly maxRate?: string
   readonly saveTo?: string
+  readonly session?: string
   readonly file?: string
   readonly host?: string
   readonly set?: readonly string[]
@@ -52,7 +53,7 @@ interface PlanFlags extends Flags {
 const usageError = (message: string, hint: string): Outcome => failed({ code: 'usage', message, hint })
 
 /** Without a running console, one is embedded, so that an interrupted operation can always be finished. */
-async function withOperations(
+export async function withOperations(
   { data }: Flags,
   isReadOnly: boolean,
   work: (connection: ConsoleConnection) => Promise<Outcome>,
@@ -132,6 +133,7 @@ async function plan(cluster: string, verb: string | undefined, member: string | 
   // The console has a different working directory.
   const file = flags.file && path.resolve(flags.file)
   const given = {
+    session: flags.session,
     member,
     to,
     group,
@@ -313,6 +315,7 @@ export const planCommand = (dataDirectory: string, finish: Finish): Command =>
     .option('--save-to <directory>', "where lost writes are saved on the member's host")
     .option('--peer-url <url>', 'the peer URL of a new member')
     .option('--slot <name>', 'a replication slot')
+    .option('--session <id>', 'cancel, terminate: a session, as `quorate sessions` lists it')
     .option('--file <path>', 'the file of a backup')
     .option('--host <host>', 'the SSH host of a new member of a managed cluster')
     .option('--set <option=value...>', 'options: the new values')

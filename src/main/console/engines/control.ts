@@ -25,7 +25,7 @@ export function openControl(
   const monitoringAuth = target?.auth ?? null
   const config = observed.connectionConfigFor(endpoint, operator ?? monitoringAuth)
   if (config === null) throw new Error(untrustedHostError(endpoint).message)
-  const access = { ...config, dbAuth: target?.dbAuth, monitoringAuth, replication, mayChange }
+  const access = { ...config, dbAuth: target?.dbAuth, monitoringAuth, replication, mayChange, readsInBulk: true }
   const control = operations.openControl(endpoint, access)
   const close = control.close.bind(control)
   control.close = () => {

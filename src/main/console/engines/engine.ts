@@ -14,6 +14,7 @@ import type { Verb } from '../operations/verb'
 import type { PrometheusMapping } from './prometheus-series'
 import type { EngineDiscovery } from './attach/discovery'
 import type { KnownMember, Membership } from './polling/membership'
+import type { EngineSessions } from './sessions/driver'
 import type { TlsMaterial } from './connection/tls'
 import type { Tunnel, Tunnels } from './ports'
 import type { ConnectionError } from './connection/errors'
@@ -100,6 +101,8 @@ export interface ConnectionConfig {
   readonly options?: Target['options']
   /** Only for the steps of a run, and the canary. Without it, clients send only reads (`connection/read-only.ts`). */
   readonly mayChange?: boolean
+  /** It is not for polls, so a response may be larger, such as a list of all sessions. */
+  readonly readsInBulk?: boolean
   /**
    * Call it when the member closes a connection that was to stay open between polls. The member is then polled at once.
    */
@@ -153,6 +156,8 @@ export interface EngineSpec extends EngineDescription {
   loadDiscovery?(): Promise<{ readonly DISCOVERY: EngineDiscovery }>
   /** Loads the engine's verbs. Default: only the generic restart. */
   loadOperations?(): Promise<{ readonly OPERATIONS: EngineOperations }>
+  /** Loads the code that lists and ends sessions, through the control of `loadOperations`. */
+  loadSessions?(): Promise<{ readonly SESSIONS: EngineSessions }>
   /** What only the other attached clusters reveal about a member. Runs for every observation. */
   readonly compareWithOthers?: (
     own: NodeObservation,

@@ -11,6 +11,8 @@ export const CONNECTION_TEST_TIMEOUT_MS = 5_000
 export const ABANDON_AFTER_MS = 15_000
 /** The most that a member may send in one poll, unless its driver allows more. */
 export const POLL_RESPONSE_BYTES_MAX = 4 * 1024 * 1024
+/** The limits of one response outside of polling. */
+export const BULK_RESPONSE_MAX = { bytes: 32 * 1024 * 1024, packets: 25_000 } as const
 /** The retry interval for a hinted endpoint at which no member responded. */
 export const HINT_RETRY_MS = 20_000
 /** The maximum number of polling rounds in which initial discovery follows the members' lists and hints. */

@@ -7,6 +7,7 @@ import { stopVerb } from '../operations/repair/stop'
 import { restartVerb } from '../operations/restart'
 import type { Attachment } from './attach/attachment'
 import { openControl } from './control'
+import { sessionVerbs } from './sessions/verbs'
 import { untestedVersionWarnings } from './versions'
 
 export interface ViewSource {
@@ -29,10 +30,11 @@ export async function operableCluster(current: () => Attachment, source: ViewSou
     stopVerb(find('switchover'), restartHook),
     ...(repairHook?.rejoin ? [rejoinVerb(repairHook.rejoin)] : []),
   ]
+  const sessions = (await engine.loadSessions?.())?.SESSIONS
   return {
     info: source.info,
     monitoringUser: record.target.auth?.user ?? null,
-    verbs: () => Promise.resolve(verbs),
+    verbs: () => Promise.resolve([...verbs, ...(sessions ? sessionVerbs(sessions) : [])]),
     warnings: (snapshot) => untestedVersionWarnings(engine, snapshot),
     view: source.view,
     observe: () => source.pollAll().then(source.view),

@@ -16,6 +16,7 @@ const SPELLINGS: Readonly<Record<InputName, string>> = {
   acceptLoss: '--accept-loss',
   peerUrl: '--peer-url URL',
   slot: '--slot NAME',
+  session: '--session ID',
   file: '--file PATH',
   host: '--host HOST',
   set: '--set OPTION=VALUE',

@@ -10,6 +10,7 @@ import { OPERATION_ROUTES } from './operations'
 import { RESOURCE_ROUTES } from './resources'
 import type { Route } from './route'
 import { MESH_ROUTES } from './mesh'
+import { SESSIONS_ROUTE } from './sessions'
 import { TRAFFIC_ROUTES } from './traffic'
 
 export const ROUTES: readonly Route[] = [
@@ -20,6 +21,7 @@ export const ROUTES: readonly Route[] = [
   ...TRAFFIC_ROUTES,
   ...MESH_ROUTES,
   ...FUNCTION_ROUTES,
+  SESSIONS_ROUTE,
   DOCTOR_ROUTE,
   ...RESOURCE_ROUTES,
 ]

@@ -9,7 +9,7 @@ import { resetOnDestroy } from '../../../ssh/reset'
 import type { ConnectionConfig } from '../engine'
 import type { Destination } from '../ports'
 import { certificateChainExpiryMs, HttpClient, type HttpClientOptions } from './http-client'
-import { POLL_RESPONSE_BYTES_MAX } from '../limits'
+import { BULK_RESPONSE_MAX, POLL_RESPONSE_BYTES_MAX } from '../limits'
 import { requestsOf, type Requests } from '../polling/requests'
 import { tlsOptionsOf } from './tls'
 import { destinationOf, splitEndpoint } from './transport'
@@ -41,6 +41,7 @@ export class MemberConnection {
     this.host = host
     this.port = port
     this.access = access
+    if (access.readsInBulk) this.responseBytesMax = BULK_RESPONSE_MAX.bytes
     this.tlsOptions = access.tls && tlsOptionsOf(access.tls, host)
   }
 

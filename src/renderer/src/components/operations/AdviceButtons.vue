@@ -2,10 +2,12 @@
 /** A button for each verb that the rules of these alerts of one cluster advise. Without any, it shows its slot. */
 import { computed } from 'vue'
 import { Wrench } from 'lucide-vue-next'
-import { useOperations, useTranslation } from '../../composables'
+import { soleLeaderOf } from '../../../../core/observe'
+import { useDerivation, useOperations, useTranslation } from '../../composables'
 import { advisedInput, memberNameOf, type Advice } from '../../composables/operations/advice'
 import { useVerbs } from '../../composables/operations/useVerbs'
 import { Button } from '../../ui'
+import BlockerButtons from '../sessions/BlockerButtons.vue'
 
 const props = defineProps<{ clusterId: string; advice: readonly Advice[]; primaryAdvice?: string }>()
 const translate = useTranslation()
@@ -14,7 +16,7 @@ const verbs = useVerbs(props.clusterId)
 const buttons = computed(() => {
   const all = props.advice.flatMap(({ verb: verbId, alert, isShared }) => {
     const verb = verbs.value.find(({ id }) => id === verbId)
-    if (!verb || (isShared && verb.whyNot)) return []
+    if (!verb || verb.inputs.session || (isShared && verb.whyNot)) return []
     const preset = advisedInput(verb.inputs, alert)
     const subject = preset.slot ?? (preset.member && (memberNameOf(alert) ?? preset.member))
     const text = `${[translate(verb.title), subject].filter(Boolean).join(' · ')}…`
@@ -23,6 +25,17 @@ const buttons = computed(() => {
     return [[JSON.stringify([verbId, preset]), { verbId, preset, text, variant }] as const]
   })
   return new Map(all)
+})
+const derivation = useDerivation(() => props.clusterId)
+/** An alert names no session, so the member is asked for its blocker. */
+const blocked = computed(() => {
+  const alerts = props.advice.flatMap(({ verb, alert }) =>
+    verbs.value.some(({ id, inputs }) => id === verb && inputs.session) ? alert : [],
+  )
+  const advised = alerts.find(({ advice }) => advice === props.primaryAdvice)
+  const alert = advised ?? alerts[0]
+  const nodeId = alert && (alert.nodeId ?? (derivation.value && soleLeaderOf(derivation.value)))
+  return nodeId ? { nodeId, primary: advised !== undefined } : null
 })
 </script>
 
@@ -35,5 +48,6 @@ const buttons = computed(() => {
     @press="operations.plan(clusterId, verbId, preset)"
     ><template #icon><Wrench :size="13" aria-hidden="true" /></template>{{ text }}</Button
   >
-  <slot v-if="buttons.size === 0" />
+  <BlockerButtons v-if="blocked" :key="blocked.nodeId" :cluster-id="clusterId" v-bind="blocked" />
+  <slot v-else-if="buttons.size === 0" />
 </template>

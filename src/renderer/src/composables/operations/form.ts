@@ -17,6 +17,7 @@ export const TEXTS = [
   'to',
   'group',
   'slot',
+  'session',
   'peerUrl',
   'file',
   'host',

@@ -2,15 +2,18 @@
 /** The tabs of the member panel. The slot is its overview. A tab is mounted only while it is selected. */
 import { computed, type Component } from 'vue'
 import { useI18n } from 'vue-i18n'
+import MemberSessions from '../../components/sessions/MemberSessions.vue'
+import { useVerbs } from '../../composables/operations/useVerbs'
 import { Tabs } from '../../ui'
 
 const selected = defineModel<string>({ required: true })
 const props = defineProps<{ clusterId: string; nodeId: string }>()
 const { t } = useI18n()
+const verbs = useVerbs(props.clusterId)
 
 /** Each takes `clusterId` and `nodeId`. False where the cluster has no such tab. */
 const panels = computed<Readonly<Record<string, Component | false>>>(() => ({
-  sessions: false,
+  sessions: verbs.value.some(({ inputs }) => inputs.session) && MemberSessions,
   logs: false,
   parameters: false,
 }))

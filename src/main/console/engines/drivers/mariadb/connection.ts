@@ -14,6 +14,7 @@ import {
 } from '../../connection/errors'
 import { identifyServer, MARIADB_DIALECT, otherServerError, type Dialect, type ServerIdentity } from './dialect'
 import { assertMaySend } from '../../connection/read-only'
+import { BULK_RESPONSE_MAX } from '../../limits'
 import { isRead } from './read-only'
 import { STUCK_SECONDS, succeedSession } from '../../polling/abandoned-query'
 
@@ -244,9 +245,10 @@ export class Client {
   /** The library throws on some malformed packets inside a socket listener, which would crash the process. */
   #guardPackets(internals: Mysql2Internals): void {
     const handle = internals.handlePacket.bind(internals)
+    const packetsMax = this.#transport.access.readsInBulk ? BULK_RESPONSE_MAX.packets : PACKETS_MAX
     internals.handlePacket = (packet) => {
       try {
-        if ((this.#packets += 1) <= PACKETS_MAX) handle(packet)
+        if ((this.#packets += 1) <= packetsMax) handle(packet)
         else if (this.#failure === null) this.#fail(new Error('it sends too many packets'))
       } catch {
         this.#fail(new Error('a packet is malformed'))

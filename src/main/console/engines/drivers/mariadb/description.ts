@@ -6,5 +6,6 @@ export const MARIADB: EngineSpec = {
   // As SQLAlchemy writes them.
   otherSchemes: ['pymysql', 'mysqldb', 'mariadbconnector'].map((library) => `mariadb+${library}`),
   loadDiscovery: () => import('./discovery'),
+  loadSessions: () => import('./sessions'),
   loadOperations: () => import('./operations'),
 }

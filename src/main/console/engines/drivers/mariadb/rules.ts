@@ -195,6 +195,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'mariadb.connections',
+    verb: 'terminate',
     severity: 'warning',
     limit: { value: 0.8, unit: 'share' },
     pendingForMs: 120_000,
@@ -470,6 +471,7 @@ export const RULES: readonly EngineRule[] = [
   {
     ...WRITE_REJECTION,
     code: 'mariadb.commit-lock',
+    verb: 'terminate',
     translations: {
       en: {
         title: 'A global lock blocks commits',
@@ -551,6 +553,7 @@ export const RULES: readonly EngineRule[] = [
   {
     ...WRITE_REJECTION,
     code: 'mariadb.commits-wait',
+    verb: 'terminate',
     translations: {
       en: {
         title: 'Statements wait, and no commit is seen',

@@ -5,7 +5,7 @@ import type { Client } from './client'
 import { count, lenient, name } from './responses'
 
 const LISTED_MAX = 200
-const FSYNC_LOCK = 'fsyncLockWorker'
+export const FSYNC_LOCK = 'fsyncLockWorker'
 const EXCLUSIVE = ['W', 'R']
 /** A write that needs a document of an open transaction retries about 100 times a second. */
 const CONFLICTS_MIN = 50
@@ -25,6 +25,10 @@ const operationSchema = v.object({
   transactionMicros: count,
 })
 type Operation = v.InferOutput<typeof operationSchema>
+
+/** Work that is merely long yields more often than it conflicts. */
+export const isRetrying = ({ writeConflicts = 0, numYields = 0 }: Partial<Operation>): boolean =>
+  writeConflicts >= Math.max(CONFLICTS_MIN, numYields / 2)
 
 const OPERATIONS = [
   { $currentOp: { allUsers: true, idleSessions: true } },
@@ -101,9 +105,6 @@ function labelOf({ desc, opid, appName, client, micros, transactionMicros, waiti
 export async function readBlocking(client: Client): Promise<Blocking> {
   const operations = await aggregate(client, OPERATIONS, operationSchema)
   const ofClients = operations.filter((each) => each.client !== undefined && !each.isExclusive)
-  // Work that is merely long yields more often than it conflicts.
-  const isRetrying = ({ writeConflicts = 0, numYields = 0 }: Operation): boolean =>
-    writeConflicts >= Math.max(CONFLICTS_MIN, numYields / 2)
   return {
     table: queueOf(
       ofClients.filter((each) => each.waitingForLock && each.lockMicros),

@@ -67,5 +67,6 @@ export const MONGODB: EngineSpec = {
     source: 'https://www.mongodb.com/docs/manual/core/replica-set-elections/',
   },
   loadDiscovery: () => import('./discovery'),
+  loadSessions: () => import('./sessions'),
   loadOperations: () => import('./operations'),
 }

@@ -210,6 +210,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'mongodb.connections',
+    verb: 'terminate',
     severity: 'warning',
     limit: { value: 0.8, unit: 'share' },
     pendingForMs: 120_000,

@@ -6,5 +6,6 @@ export const MYSQL: EngineSpec = {
   // As SQLAlchemy writes them.
   otherSchemes: ['pymysql', 'mysqldb', 'mysqlconnector', 'aiomysql', 'asyncmy'].map((library) => `mysql+${library}`),
   loadDiscovery: () => import('./discovery'),
+  loadSessions: () => import('./sessions'),
   loadOperations: () => import('./operations'),
 }

@@ -67,5 +67,6 @@ export const PATRONI: EngineSpec = {
   roleCheck,
   authorityCheck,
   loadDiscovery: () => import('./discovery'),
+  loadSessions: () => import('./sessions'),
   loadOperations: () => import('./operations'),
 }

@@ -43,5 +43,6 @@ export const POSTGRES: EngineSpec = {
   ],
   roleCheck,
   loadDiscovery: () => import('./discovery'),
+  loadSessions: () => import('./sessions'),
   loadOperations: () => import('./operations'),
 }

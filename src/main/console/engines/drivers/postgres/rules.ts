@@ -399,6 +399,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'postgres.replay-conflict',
+    verb: 'terminate',
     severity: 'warning',
     limit: null,
     pendingForMs: 0,
@@ -692,6 +693,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'postgres.connections',
+    verb: 'terminate',
     severity: 'warning',
     limit: { value: 0.8, unit: 'share' },
     pendingForMs: 10 * MINUTE_MS,

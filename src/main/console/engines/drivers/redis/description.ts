@@ -70,5 +70,6 @@ export const REDIS: EngineSpec = {
     source: 'https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/',
   },
   loadDiscovery: () => import('./discovery'),
+  loadSessions: () => import('./sessions'),
   loadOperations: () => import('./operations'),
 }

@@ -606,6 +606,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'redis.clients',
+    verb: 'terminate',
     severity: 'warning',
     limit: { value: 0.9, unit: 'share' },
     pendingForMs: 2 * MINUTE_MS,

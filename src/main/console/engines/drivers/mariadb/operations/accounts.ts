@@ -61,9 +61,9 @@ async function readMissing(control: MariadbControl, needed: readonly string[]): 
 export const holdsAny = async (control: MariadbControl, privileges: readonly string[]): Promise<boolean> =>
   (await readMissing(control, privileges)).length < privileges.length
 
-async function whyDenied(
+export async function whyDenied(
   control: MariadbControl,
-  server: Member,
+  server: Pick<Member, 'name'>,
   needed: readonly string[],
 ): Promise<Explanation | null> {
   const missing = await readMissing(control, needed)

@@ -3,12 +3,15 @@ import type { Explanation } from '../../../../../../contract/plans'
 import { OperationError, text, type Condition, type Context } from '../../../../operations/verb'
 import type { HttpClient } from '../../../connection/http-client'
 import { MemberConnection } from '../../../connection/member-connection'
+import { splitEndpoint } from '../../../connection/transport'
 import type { ConnectionConfig } from '../../../engine'
-import type { Casualties } from '../../postgres/operations/casualties'
+import { readCasualties, type Casualties } from '../../postgres/operations/casualties'
+import type { PostgresControl } from '../../postgres/operations/control'
+import { databaseAccess } from '../database'
 import { DcsReader, type Sighting } from '../dcs-reader'
 import { parseMemberStatus } from '../responses'
 import type { Cluster, History, MemberStatus, Settings } from '../responses'
-import { casualtiesAt, UNCHECKED } from './casualties'
+import { UNCHECKED } from './casualties'
 
 const READ_TIMEOUT_MS = 4_000
 /** Patroni answers a restart only once it is over. The step's own timeout ends the wait earlier. */
@@ -32,6 +35,9 @@ export interface Answer {
   readonly reason: string
 }
 
+/** Which login sends commands to PostgreSQL. Reads always use the database login. */
+export type DatabaseLogin = 'dbAuth' | 'auth'
+
 export interface PatroniControl {
   status(): Promise<MemberStatus>
   /** Makes the member read the DCS, if that is safe. */
@@ -40,6 +46,12 @@ export interface PatroniControl {
   history(): Promise<History>
   /** Reads the member's PostgreSQL at `address`. Never throws. */
   casualties(address: string | undefined): Promise<Casualties>
+  /** Runs `work` on a connection of its own to the member's PostgreSQL. */
+  inDatabase<Value>(
+    address: string | undefined,
+    work: (control: PostgresControl) => Promise<Value>,
+    login?: DatabaseLogin,
+  ): Promise<Value>
   send(change: Change): Promise<Answer>
   close(): void
 }
@@ -67,12 +79,41 @@ export function openControl(endpoint: string, access: ConnectionConfig): Patroni
     return { own: parseMemberStatus(body), dateMs, atMs: performance.now() }
   }
   const dcs = new DcsReader(endpoint, { get })
+  const databases = new Set<PostgresControl>()
+  const inDatabase: PatroniControl['inDatabase'] = async (address, work, login = 'dbAuth') => {
+    const { dbAuth, tunnels, mayChange = false } = access
+    if (dbAuth === undefined) throw new Error('This needs a database login: add one to the connection of the cluster.')
+    if (address === undefined) throw new Error('The member reports no address of its database.')
+    const [postgres, own] = await Promise.all([
+      import('../../postgres/operations/control'),
+      databaseAccess(access, access[login] ?? dbAuth),
+    ])
+    if (isClosed) throw new Error('the connection is closed')
+    const tunnel = tunnels?.open(splitEndpoint(address)) ?? null
+    const control = new postgres.PostgresControl(address, {
+      ...own,
+      tunnel,
+      mayChange,
+      readsInBulk: true,
+      monitoringAuth: dbAuth,
+      replication: null,
+    })
+    databases.add(control)
+    try {
+      return await work(control)
+    } finally {
+      databases.delete(control)
+      control.close()
+      tunnel?.close()
+    }
+  }
   return {
+    inDatabase,
     status: async () => (await look()).own,
     cluster: async () => dcs.readCluster(await look()),
     settings: async () => dcs.readSettings(await look()),
     history: async () => dcs.readHistory(await look()),
-    casualties: (address) => casualtiesAt(address, access).catch(() => UNCHECKED),
+    casualties: (address) => inDatabase(address, readCasualties).catch(() => UNCHECKED),
     async send({ method, path, body }) {
       const request = { method, body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }
       const { status, text: answer } = await client('changes').get(path, CHANGE_TIMEOUT_MS, request)
@@ -82,6 +123,7 @@ export function openControl(endpoint: string, access: ConnectionConfig): Patroni
     close() {
       isClosed = true
       connection.close()
+      for (const control of databases) control.close()
     },
   }
 }

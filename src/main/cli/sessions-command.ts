@@ -1,0 +1,130 @@
+/** `quorate sessions`: who holds the connections of each member, and who blocks whom. */
+import { Command } from 'commander'
+import { SESSION_STATES, type BlockingRow, type MemberSessions, type Session } from '../../contract/sessions'
+import { oneLine } from '../../core/base'
+import { formatDuration } from '../../core/observe'
+import type { ConsoleClient } from '../../wire/client'
+import { inEnglish } from '../public-json/records'
+import { sessionsOfMembers, type SessionsOfMember } from '../public-json/sessions'
+import { columnLines } from './columns'
+import { EXIT } from './exit-codes'
+import { findCluster } from './find-cluster'
+import { dataOption, jsonOption } from './flags'
+import { withOperations } from './operations/commands'
+import { failed, printed, type Finish, type Outcome } from './outcome'
+
+const ROWS_MAX = 20
+const STATEMENT_COLUMNS = 100
+
+const span = (ms: number | null): string => (ms === null ? '-' : formatDuration(ms))
+const loginOf = ({ user, client }: Pick<Session, 'user' | 'client'>): string => [user, client].filter(Boolean).join('@')
+const stateOf = ({ state, stateMs }: Session): string =>
+  state.replaceAll('-', ' ') + (stateMs === null ? '' : ` for ${span(stateMs)}`)
+const brief = (statement: string | null): string =>
+  statement && statement.length > STATEMENT_COLUMNS ? `${statement.slice(0, STATEMENT_COLUMNS)}…` : (statement ?? '')
+const argument = (name: string): string => (/^[\w.:-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`)
+const more = (count: number): string[] => (count > 0 ? [`  … and ${count} more`] : [])
+
+function treeLines(row: BlockingRow, plan: string): string[] {
+  const { id, ref, depth, blocks, kind, application, waitsFor, holds, isInferred, statement, whyNot } = row
+  const facts = [application, loginOf(row), kind !== 'client' && kind, stateOf(row), blocks > 0 && `blocks ${blocks}`]
+  const details = [
+    waitsFor && `Waits for: ${waitsFor}${isInferred ? ' (its blocker is inferred)' : ''}`,
+    holds && `Holds: ${holds}`,
+    statement && `${row.state.startsWith('idle') ? 'Last statement' : 'Statement'}: ${brief(statement)}`,
+    depth === 0 && blocks > 0 && (whyNot.terminate?.en ?? `To end it: ${plan} --session ${ref}`),
+  ]
+  const indent = '  '.repeat(1 + Math.min(depth, 10))
+  return [
+    `${indent}${depth > 0 ? '└ ' : ''}${id}  ${facts.filter(Boolean).join(', ')}`,
+    ...details.flatMap((line) => (line ? `${indent}    ${line}` : [])),
+  ]
+}
+
+function table(headings: readonly string[], rows: readonly (readonly string[])[], omitted: number): string[] {
+  const shown = rows.slice(0, ROWS_MAX)
+  const lines = columnLines([headings, ...shown].map((row) => ['', ...row]))
+  return rows.length === 0 ? [] : ['', ...lines, ...more(rows.length - shown.length + omitted)]
+}
+
+const tables = ({ clients, sessions, omitted }: MemberSessions): string[] => [
+  ...table(
+    ['APPLICATION', 'CLIENT', 'TOTAL', 'ACTIVE', 'WAITING', 'IDLE IN TX', 'IDLE'],
+    clients.map((each) => [
+      each.application ?? '-',
+      loginOf(each),
+      ...[each.total, ...SESSION_STATES.map((state) => each.states[state])].map(String),
+    ]),
+    omitted.clients,
+  ),
+  ...table(
+    ['SESSION', 'APPLICATION', 'CLIENT', 'STATE', 'TRANSACTION', 'STATEMENT'],
+    sessions.map((each) => [
+      each.id,
+      each.application ?? (each.kind === 'client' ? '-' : each.kind),
+      loginOf(each),
+      stateOf(each),
+      span(each.transactionMs),
+      brief(each.statement),
+    ]),
+    omitted.sessions,
+  ),
+]
+
+function memberLines(cluster: string, member: SessionsOfMember): string[] {
+  const name = oneLine(member.name)
+  if (member.error !== null)
+    return [`${name}: not read. ${oneLine(member.error)}`, ...member.issues.map((each) => `  ${oneLine(each)}`)]
+  const { connections, connectionsMax, states, oldestTransactionMs, blocking, omitted, notes } = member
+  const plan = `quorate plan ${argument(cluster)} terminate ${argument(name)}`
+  return [
+    `${name}: ${connections}${connectionsMax === null ? '' : ` of ${connectionsMax}`} connections, ${states.waiting} waiting, ` +
+      `${states['idle-in-transaction']} idle in transaction${oldestTransactionMs === null ? '' : `, oldest transaction ${span(oldestTransactionMs)}`}`,
+    ...notes.map(({ en }) => `  ! ${en}`),
+    ...(blocking.length === 0 ? ['  No session is blocked.'] : blocking.flatMap((row) => treeLines(row, plan))),
+    ...more(omitted.blocking),
+    ...tables(member),
+  ]
+}
+
+async function showSessions(client: ConsoleClient, cluster: string, member: string | undefined): Promise<Outcome> {
+  // Unlike the list of clusters, it waits for the first polls of a console that has just started.
+  const status = await client.call('clusters.status', {})
+  const found = status.ok
+    ? findCluster(
+        status.value.clusters.map((each) => each.cluster),
+        cluster,
+      )
+    : status
+  if (!found.ok) return failed(found.error)
+  const { id: clusterId, name } = found.value
+  const view = await client.call('clusters.view', { clusterId })
+  if (!view.ok) return failed(view.error)
+  const read = await sessionsOfMembers(view.value, member, (nodeId) =>
+    client.call('sessions.read', { clusterId, nodeId }),
+  )
+  if (!read.ok) return failed(read.error)
+  const members = read.value
+  const isAny = (wanted: string): boolean =>
+    view.value.moment.observations.some(
+      ({ nodeId, reachability }) => reachability === wanted && members.some((each) => each.nodeId === nodeId),
+    )
+  const whyNone = isAny('ok') ? EXIT.failed : isAny('auth-failed') ? EXIT.rejected : EXIT.unreachable
+  return printed(
+    members.map((each) => memberLines(name, each).join('\n')).join('\n\n') || 'No member is known yet.',
+    members.some(({ error }) => error === null) ? EXIT.ok : whyNone,
+    { cluster: name, members: inEnglish(members) },
+  )
+}
+
+export const sessionsCommand = (dataDirectory: string, finish: Finish): Command =>
+  new Command('sessions')
+    .description('show who holds the connections, long transactions, and the tree of blockers')
+    .argument('<cluster>', 'name or id of the cluster')
+    .argument('[member]', 'id, name or address of a member; default: all that hold data')
+    .addOption(jsonOption())
+    .addOption(dataOption(dataDirectory))
+    .addHelpText('after', '\nExamples:\n  $ quorate sessions orders\n  $ quorate sessions orders pg2 --json')
+    .action(async (cluster: string, member: string | undefined, flags: { readonly data: string }) =>
+      finish(await withOperations(flags, true, ({ client }) => showSessions(client, cluster, member))),
+    )

@@ -1,0 +1,169 @@
+/** The verbs `cancel` and `terminate`. Viewers can read plans, so no statement enters one. */
+import type { Translations } from '../../../../contract/engines'
+import type { Explanation, VerbDescription } from '../../../../contract/plans'
+import { SESSION_VERBS, type SessionVerb } from '../../../../contract/sessions'
+import { formatDuration } from '../../../../core/observe'
+import { memberName, OperationError, text, type ClusterSnapshot, type Context, type Verb } from '../../operations/verb'
+import { retry } from '../../platform/time/wait'
+import type { EngineSessions, RawSession, SessionIdentity, SessionServer } from './driver'
+import { cleanName, isBusy, refOf, whyRefused } from './listed'
+
+const UNTIL_ENDED = { timeoutMs: 10_000, intervalMs: 200 }
+/** A pool hands its connections on, so a plan for a lasting transaction holds only for that one. */
+const LASTING_MS = 1_000
+
+const DESCRIPTIONS: Readonly<Record<SessionVerb, Pick<VerbDescription, 'title' | 'description' | 'risk'>>> = {
+  cancel: {
+    title: text('Cancel a query', '取消查询'),
+    description: text(
+      'Makes the running statement of a session fail, and keeps its connection.',
+      '使会话正在运行的语句失败，并保留其连接。',
+    ),
+    risk: 'none',
+  },
+  terminate: {
+    title: text('Terminate a session', '终止会话'),
+    description: text(
+      'Ends a session, which rolls back its transaction and releases its locks.',
+      '结束会话，回滚其事务并释放其锁。',
+    ),
+    risk: 'can-lose-data',
+  },
+}
+const LOOK_AGAIN = text(
+  'List the member’s sessions again, and make a new plan.',
+  '请重新查看该成员的会话，然后重新生成计划。',
+)
+
+interface Target extends SessionIdentity {
+  readonly who: string
+  readonly transactionMs: number | null
+}
+
+function targetOf(session: RawSession): Target {
+  const { id, identity, state, statementId = null, transactionId = null, transactionMs = null } = session
+  const isLasting = state === 'idle-in-transaction' || (transactionMs ?? 0) >= LASTING_MS
+  const login = [session.user, session.client].map(cleanName).filter(Boolean).join('@')
+  const who = [cleanName(session.application), login].filter(Boolean).join(', ')
+  return { id, identity, statementId, transactionId: isLasting ? transactionId : null, transactionMs, who }
+}
+
+const serverOf = (context: Context<unknown>, { moment }: ClusterSnapshot, member: string): SessionServer<unknown> => ({
+  control: context.control(member),
+  clientAddress: moment.observations.find(({ nodeId }) => nodeId === member)?.clientAddress,
+})
+
+function lossOf({ transactionMs }: Target): Translations {
+  if (transactionMs === null) return text('Whatever the session has not committed.', '该会话尚未提交的内容。')
+  const age = formatDuration(Math.max(0, transactionMs))
+  return text(
+    `The uncommitted work of its transaction, which began ${age} ago.`,
+    `其事务（开始于 ${age} 前）中尚未提交的内容。`,
+  )
+}
+
+const sessionVerb = (verb: SessionVerb, engine: EngineSessions): Verb<unknown, Target | null> => ({
+  id: verb,
+  ...DESCRIPTIONS[verb],
+  inputs: { member: 'required', session: 'required' },
+  async inspect(context, cluster, { member = '', session = '' }) {
+    const [id = '', fingerprint] = session.split('@')
+    const [found] = (await engine.read(serverOf(context, cluster, member), id)).sessions
+    return found && (fingerprint === undefined || refOf(found) === session) ? targetOf(found) : null
+  },
+  plan(cluster, { member = '', session = '' }, target) {
+    const name = memberName(cluster, member)
+    if (target === null)
+      return {
+        code: 'no-candidate',
+        message: text(
+          `${name} has no session ${session}. It may have ended.`,
+          `${name} 上没有会话 ${session}，它可能已经结束。`,
+        ),
+        advice: LOOK_AGAIN,
+      }
+    const { id, who } = target
+    /** Finds the session, if it is still at the work that was planned to end. */
+    const find = async (context: Context<unknown>): Promise<RawSession | undefined> =>
+      (await engine.read(serverOf(context, cluster, member), id)).sessions.find(
+        (now) =>
+          now.identity === target.identity &&
+          (verb === 'cancel'
+            ? Math.abs((now.statementId ?? 0) - (target.statementId ?? 0)) <= (engine.statementIdSlack ?? 0)
+            : target.transactionId === null || target.transactionId === now.transactionId),
+      )
+    const gone: Explanation = {
+      message: text(`Session ${id} has ended, or gone on to other work.`, `会话 ${id} 已结束，或已转去执行其他工作。`),
+      advice: LOOK_AGAIN,
+    }
+    const refusalOf = (now: RawSession | undefined): Explanation | null => {
+      const message = now && whyRefused(verb, now)
+      return message ? { message } : null
+    }
+    const goesOn = (now: RawSession | undefined): boolean =>
+      now !== undefined && !now.isEnding && (verb === 'terminate' || isBusy(now))
+    const label = who ? `${id} (${who})` : id
+    const title =
+      verb === 'cancel'
+        ? text(`Cancel the query of session ${label} on ${name}`, `取消 ${name} 上会话 ${label} 的查询`)
+        : text(`Terminate session ${label} on ${name}`, `终止 ${name} 上的会话 ${label}`)
+    const { canLose } = cluster.derivation.margin
+    return {
+      summary: text(`${title.en}.`, `${title['zh-CN']}。`),
+      tolerates: { during: canLose, after: canLose },
+      ...(verb === 'terminate' && { loss: lossOf(target) }),
+      undo: text('None. The client gets an error, and may try again.', '无法撤销。客户端会收到错误，并可以重试。'),
+      conditions: [
+        {
+          code: 'same-session',
+          text: text('It is still the same session, at the same work', '仍是同一个会话，且在执行同一项工作'),
+          check: async (context) => ((await find(context)) ? null : gone),
+        },
+        {
+          code: 'session-can-end',
+          text: text('It is a client’s work, and waits for no standby', '这是客户端的工作，且没有在等待备库'),
+          check: async (context) => refusalOf(await find(context)),
+        },
+        {
+          code: 'privileges',
+          text: text('The login may end it', '该账号有权结束它'),
+          async check(context) {
+            const now = await find(context)
+            return now && !refusalOf(now) ? engine.whyDenied(serverOf(context, cluster, member), verb, now) : null
+          },
+        },
+      ],
+      steps: [
+        {
+          id: verb,
+          memberId: member,
+          title,
+          command: engine.command(verb, target),
+          isPointOfNoReturn: true,
+          // With `isDone`, a session that ignores the signal would leave the run unknown, and hold up other operations.
+          async send(context) {
+            const now = await find(context)
+            if (now === undefined) return context.report(gone.message)
+            const refusal = refusalOf(now)
+            if (refusal) throw new OperationError(refusal, { hadNoEffect: true })
+            await engine.end(serverOf(context, cluster, member), verb, now, context)
+            const after = await retry(() => find(context).catch(() => now), goesOn, UNTIL_ENDED)
+            if (goesOn(after))
+              throw new OperationError({
+                message: text(
+                  `Session ${id} was signalled, and was not seen to stop.`,
+                  `已向会话 ${id} 发出信号，但未观察到它停止。`,
+                ),
+                advice: LOOK_AGAIN,
+              })
+            if (after?.isEnding)
+              context.report(text('Its locks stay until its rollback has ended.', '它的锁会保留到回滚结束。'))
+          },
+        },
+      ],
+    }
+  },
+})
+
+export const sessionVerbs = (engine: EngineSessions): Verb<unknown>[] =>
+  SESSION_VERBS.map((verb) => sessionVerb(verb, engine))

@@ -1,0 +1,119 @@
+<script setup lang="ts">
+/** One session on a line, which opens to its details and its verbs. */
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { SESSION_VERBS, type ListedSession, type SessionVerb } from '../../../../contract/sessions'
+import { useFormat, useTranslation } from '../../composables'
+import { Badge, Button } from '../../ui'
+
+const props = defineProps<{ session: ListedSession; root?: 'root' | 'likely' | undefined }>()
+defineEmits<{ plan: [verb: SessionVerb] }>()
+const { t } = useI18n()
+const [format, translate] = [useFormat(), useTranslation()]
+const isOpen = ref(props.root !== undefined || (props.session.kind === 'replay' && props.session.state === 'waiting'))
+const fields = computed(() => {
+  const { user, client, database, transactionMs, holds, waitsFor, blockedBy, isInferred, statement, state } =
+    props.session
+  return Object.entries({
+    client: [user, client].filter(Boolean).join('@'),
+    database,
+    transaction: transactionMs !== null && format.value.span(transactionMs),
+    holds,
+    waitsFor,
+    [isInferred ? 'likelyBlockedBy' : 'blockedBy']: blockedBy.join(', '),
+    [state.startsWith('idle') ? 'lastStatement' : 'statement']: statement,
+  }).filter(([, value]) => value)
+})
+const whyNot = computed(() => props.session.whyNot.terminate ?? props.session.whyNot.cancel)
+</script>
+
+<template>
+  <li :class="{ root }">
+    <button type="button" class="line" :aria-expanded="isOpen" @click="isOpen = !isOpen">
+      <span class="mono">{{ session.id }}</span>
+      <b>{{ session.application ?? session.user }}</b>
+      <Badge v-if="root" tone="risk">{{ t(`sessions.${root}`) }}</Badge>
+      <Badge v-if="session.kind !== 'client'">{{ t(`sessions.kinds.${session.kind}`) }}</Badge>
+      <span class="state"
+        >{{ t(`sessions.states.${session.state}`)
+        }}{{ session.stateMs === null ? '' : ` · ${format.span(session.stateMs)}` }}</span
+      >
+      <span v-if="!isOpen && session.statement" class="brief mono faint">{{
+        session.statement.replace(/(?<=^.{56}).+/u, '…')
+      }}</span>
+    </button>
+    <template v-if="isOpen">
+      <dl>
+        <template v-for="[key, value] of fields" :key="key">
+          <dt>{{ t(`sessions.fields.${key}`) }}</dt>
+          <dd :class="{ mono: /statement/i.test(key) }">{{ value }}</dd>
+        </template>
+      </dl>
+      <div class="verbs">
+        <Button
+          v-for="verb of session.whyNot.terminate ? [] : SESSION_VERBS"
+          :key="verb"
+          size="s"
+          :variant="verb === 'terminate' ? 'danger' : 'default'"
+          :disabled="session.whyNot[verb] !== null"
+          @press="$emit('plan', verb)"
+          >{{ t(`sessions.${verb}`) }}</Button
+        >
+        <span v-if="whyNot" class="faint">{{ translate(whyNot) }}</span>
+      </div>
+    </template>
+  </li>
+</template>
+
+<style scoped>
+li {
+  padding: var(--space-1) var(--space-3);
+  border-left: 2px solid transparent;
+  overflow-wrap: anywhere;
+}
+li.waiter {
+  border-left-color: var(--line);
+}
+li.root {
+  border-left-color: var(--state-risk);
+}
+.line,
+.verbs {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: 2px var(--space-2);
+  padding: var(--space-1) 0;
+}
+.line {
+  width: 100%;
+  border: 0;
+  background: none;
+  text-align: left;
+}
+.line:hover {
+  background: var(--surface-hover);
+}
+.state {
+  margin-left: auto;
+  color: var(--text-2);
+  font-size: var(--text-s);
+}
+.root .state {
+  color: var(--state-risk);
+}
+.brief {
+  flex-basis: 100%;
+}
+dl {
+  display: grid;
+  grid-template-columns: max-content 1fr;
+  align-items: baseline;
+  gap: 3px var(--space-3);
+  margin: 0 0 var(--space-1);
+}
+dt {
+  color: var(--text-3);
+  font-size: var(--text-s);
+}
+</style>
