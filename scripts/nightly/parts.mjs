@@ -45,6 +45,7 @@ const PARTS = {
   operations: byEngine('operations'),
   verbs: byEngine('verbs'),
   nemesis: byEngine('nemesis', { env: { TEST_CONCURRENCY: '4' }, reporter: 'verbose' }),
+  maintenance: { argv: vitest('--project=nightly', 'test/nightly/maintenance'), env: {} },
   cases: { argv: vitest('--project=nightly', 'test/nightly/cases'), env: {} },
   'current-engines': { argv: vitest('--project=engines'), env: CURRENT, before: ensureCurrentEngines },
   'old-engines': {

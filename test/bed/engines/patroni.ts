@@ -1,12 +1,13 @@
 /** Three members of Patroni, with one etcd on the host `store`. */
 import { installed } from '../../integration/engines/support/servers'
+import type { Database } from '../database'
 import { PASSWORD, type Engine } from '../engine'
 import { DATA } from '../host'
 import { etcd, startStore } from './etcd'
 import { FOLDERS, HBA, PARAMETERS, postgres, postgresClient, SCHEMA, STREAMING } from './postgres'
 
 /** `dcs` is Patroni's dynamic configuration. A member's settings are further top-level lines of its YAML. */
-export const patroniWith = (dcs: object): Engine => ({
+export const patroniWith = (dcs: object, ownStores?: (db: Database) => string[]): Engine => ({
   ...postgresClient,
   name: 'patroni',
   apiPort: 8008,
@@ -16,7 +17,7 @@ export const patroniWith = (dcs: object): Engine => ({
   isInstalled: () => installed('patroni', 'patroni') && postgres.isInstalled() && etcd.isInstalled(),
   address: (db) => `patroni://${db.endpoints()}`,
   async start(db, settings) {
-    const store = await startStore(db.bed, 'store')
+    const stores = ownStores?.(db) ?? [await startStore(db.bed, 'store')]
     for (const host of db.hosts) {
       const listen = (port?: number) => ({
         listen: db.endpoint(host.name, port),
@@ -28,7 +29,7 @@ export const patroniWith = (dcs: object): Engine => ({
         name: host.name,
         watchdog: { mode: 'off' },
         restapi: listen(),
-        etcd3: { hosts: [store] },
+        etcd3: { hosts: stores },
         bootstrap: {
           dcs: { postgresql: { use_pg_rewind: true }, ...dcs },
           initdb: ['no-sync', { 'wal-segsize': '1' }],

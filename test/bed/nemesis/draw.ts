@@ -11,11 +11,19 @@ const DURATIONS_MS = [5_000, 45_000, 45_000]
 /** After a longer fault it is the fault's duration, which bounds TCP's wait before it retransmits. */
 const TAIL_MS_MIN = 20_000
 const DELAY_MS_MAX = 8_000
+/** Seeds from here on draw a repair or a maintenance. */
+export const REPAIR_SEEDS_FROM = 2_000_000
 
 export interface Draw {
+  /** Its server has crashed before the writers begin, and only the operation starts it. */
+  readonly crashed?: string
   /** Takes the primary away first. The operation replaces it, or else the engine. */
   readonly outage: Fault | null
-  readonly operation: { readonly verb: 'switchover' | 'restart' | 'failover'; readonly member: string } | null
+  readonly operation: {
+    readonly verb: 'switchover' | 'restart' | 'failover' | 'stop' | 'start' | 'rejoin' | 'bootstrap' | 'maintenance'
+    readonly member: string
+    readonly rebuild?: boolean
+  } | null
   readonly fault: Fault | null
   /**
    * A step, by its place from 0 to 1 among all or among those of the write pause; or a delay, which begins once any
@@ -73,7 +81,23 @@ function drawProcessFault(random: Random, { engine, companion }: Subject, hasHa:
   return { kind: pick(random, ['freeze', 'kill']), ...victim }
 }
 
-function drawStory(random: Random, { engine, failover }: Subject): Pick<Draw, 'outage' | 'operation'> {
+type Story = Pick<Draw, 'crashed' | 'outage' | 'operation'>
+
+function drawRepair(random: Random, { engine, repairs = ['rejoin'] }: Subject): Story {
+  const verb = pick(random, ['stop', 'start', 'maintenance', ...repairs, ...repairs])
+  switch (verb) {
+    case 'start':
+      return { crashed: 'n2', outage: null, operation: { verb, member: 'n2' } }
+    case 'rejoin':
+      return { crashed: 'n2', outage: null, operation: { verb, member: 'n2', rebuild: random.next() < 0.7 } }
+    case 'bootstrap':
+      return { outage: { kind: 'kill', hosts: MEMBERS, program: engine.service }, operation: { verb, member: 'n1' } }
+    default:
+      return { outage: null, operation: { verb, member: verb === 'stop' ? pick(random, ['n1', 'n1', 'n2']) : 'n1' } }
+  }
+}
+
+function drawStory(random: Random, { engine, failover }: Subject): Story {
   const story = pick(random, [
     'switchover',
     'switchover',
@@ -108,16 +132,11 @@ function drawStory(random: Random, { engine, failover }: Subject): Pick<Draw, 'o
 
 export function draw(subject: Subject, seed: number): Draw {
   const random = seededRandom(seed)
-  const { outage, operation } = drawStory(random, subject)
+  const story = (seed < REPAIR_SEEDS_FROM ? drawStory : drawRepair)(random, subject)
+  const { outage, operation } = story
   const [hasHa, durationMs] = [random.next() < 0.25, pick(random, DURATIONS_MS)]
   const usesHosts = operation !== null && (operation.verb !== 'switchover' || 'serviceOptions' in subject.engine)
-  const common = {
-    outage,
-    operation,
-    durationMs,
-    tailMs: Math.max(TAIL_MS_MIN, durationMs),
-    consoles: hasHa ? 2 : 1,
-  } as const
+  const common = { ...story, durationMs, tailMs: Math.max(TAIL_MS_MIN, durationMs), consoles: hasHa ? 2 : 1 } as const
   if (usesHosts && random.next() < 0.2) {
     const fault: Fault = { kind: 'slow', hosts: MEMBERS, delayMs: durationMs, isDetached: random.next() < 0.5 }
     return { ...common, fault, at: { place: 0, among: 'all', phase: 'before' } }

@@ -5,7 +5,7 @@ import path from 'node:path'
 import { describe, test } from 'vitest'
 import { present } from '../../../src/core/base'
 import { canRun, deploy } from '..'
-import { draw as drawRound, type Draw } from './draw'
+import { draw as drawRound, REPAIR_SEEDS_FROM, type Draw } from './draw'
 import { formatHistory, type History } from './history'
 import { controlOf, judge } from './oracle'
 import { Round } from './round'
@@ -15,6 +15,7 @@ export { SUBJECTS } from './subjects'
 
 const RESULTS = path.join(import.meta.dirname, '../../../test-results/nemesis')
 const ROUNDS = 8
+const REPAIR_ROUNDS = 3
 /** Two batches of four rounds take at most 15 minutes. */
 const ROUND_TIMEOUT_MS = 440_000
 const STALL_WARNING_MS = 2_500
@@ -66,7 +67,8 @@ export async function checkRound(name: string, subject: Subject, draw: Draw): Pr
 export function nemesis(name: string, ...subjects: readonly Subject[]): void {
   const first = randomInt(1_000_000)
   const seeds =
-    process.env['NEMESIS_SEEDS']?.split(',').map(Number) ?? Array.from({ length: ROUNDS }, (_, at) => first + at)
+    process.env['NEMESIS_SEEDS']?.split(',').map(Number) ??
+    Array.from({ length: ROUNDS }, (_, at) => first + at + (at < REPAIR_ROUNDS ? REPAIR_SEEDS_FROM : 0))
   describe.skipIf(!canRun(...subjects.map(({ engine }) => engine)))('npm run nightly --', () => {
     test.concurrent.for(seeds)(`nemesis ${name} --seed %d`, { timeout: ROUND_TIMEOUT_MS }, (seed) => {
       const subject = present(subjects[seed % subjects.length], 'a seed is a whole number')

@@ -29,7 +29,7 @@ const whole = ({ endMs }: History) => ({ fromMs: 0, toMs: endMs })
 
 async function* checkLoss({ draw, history, control }: Evidence) {
   // An outage loses writes by itself, and `failover` has --accept-loss.
-  if (draw.outage !== null) return
+  if (draw.outage !== null && draw.operation?.verb !== 'bootstrap') return
   const lost = Math.max(lostOf(history.direct).length, lostOf(history.routed).length)
   const alone = lost > 0 ? lostOf((await control())?.direct ?? []).length : 0
   if (lost > alone * CONTROL_FACTOR) yield `loss: ${lost} writes were lost, and ${alone} by the fault alone.`

@@ -4,7 +4,7 @@ import { isRunning, type Plan, type Run } from '../../../src/contract/plans'
 import { MEMBERS, ROUTE, WRITER_PACE, type Site } from '..'
 import type { Writer } from '../../integration/engines/support/operations-writer'
 import { stepOf, type Draw } from './draw'
-import { inject } from './fault'
+import { inject, isOnWritePath } from './fault'
 import type { History, Span } from './history'
 import { Stalls } from './stalls'
 
@@ -36,6 +36,7 @@ export class Round {
 
   async play(): Promise<History> {
     const site = this.#site
+    if (this.#draw.crashed) await site.bed.host(this.#draw.crashed).kill(site.db.engine.service)
     const direct = await site.startWriter(undefined, PACE)
     const routed = site.consoles.length > 0 ? await site.startWriter(ROUTE.port, PACE) : null
     const writers = routed === null ? [direct] : [direct, routed]
@@ -52,6 +53,7 @@ export class Round {
         writers.every(({ writes }) => performance.now() - (writes.at(-1)?.atMs ?? 0) < POLL_MS)
       )
     })
+    await this.#endMaintenance()
     const endMs = this.#sinceStart()
     await Promise.all(writers.map((writer) => writer.stop()))
 
@@ -85,8 +87,10 @@ export class Round {
   async #disturb(direct: Writer) {
     const { outage, operation, at } = this.#draw
     const endOutage = outage && (await inject(this.#site.bed, outage))
+    // The servers come back, but not their group.
+    if (operation?.verb === 'bootstrap') await endOutage?.()
     const applied = operation && (await this.#apply(await this.#plan(operation)))
-    if (applied) await endOutage?.()
+    if (applied && operation.verb !== 'bootstrap') await endOutage?.()
     if ('delayMs' in at) await delay(at.delayMs).then(() => this.#beginFault())
     await this.#fault
     if (!applied && endOutage) await allow(() => direct.writes.at(-1)?.member !== 'n1').then(endOutage)
@@ -108,14 +112,30 @@ export class Round {
     await injected
   }
 
-  async #plan({ verb, member }: NonNullable<Draw['operation']>): Promise<Plan> {
+  /** A fault on the cluster itself may leave a member that needs a rejoin. */
+  async #endMaintenance(): Promise<void> {
+    const { operation, fault } = this.#draw
+    if (operation?.verb !== 'maintenance') return
+    const reply = await (await this.#activeConsole())?.cli('maintenance', 'end', operation.member, '--timeout', '90s')
+    if (reply?.code !== 0 && !isOnWritePath(fault)) throw new Error(`The maintenance did not end: ${reply?.stdout}`)
+  }
+
+  /** The fault of a maintenance begins at a step of its switchover. */
+  async #plan({ verb: drawn, member, rebuild }: NonNullable<Draw['operation']>): Promise<Plan> {
+    const verb = drawn === 'maintenance' ? 'switchover' : drawn
     const { quorate, db } = this.#site
     const clusterId = await quorate.clusterId()
+    const named = { member: db.endpoint(member), ...(rebuild && { rebuild }) }
     const input = {
       switchover: { to: db.endpoint(member) },
-      restart: { member: db.endpoint(member) },
+      restart: named,
+      stop: named,
+      start: named,
+      rejoin: named,
+      bootstrap: {},
+      maintenance: {},
       failover: { acceptLoss: true },
-    }[verb]
+    }[drawn]
     const waivers = new Set<string>()
     let obstacles: unknown
     const plan = await allow(async () => {
@@ -131,19 +151,25 @@ export class Round {
   }
 
   async #apply(plan: Plan): Promise<Omit<NonNullable<History['operation']>, 'final'>> {
-    const [{ quorate, db }, { at }] = [this.#site, this.#draw]
+    const [{ quorate, db }, { at, operation }] = [this.#site, this.#draw]
     const stepId = 'place' in at ? stepOf(plan, at) : null
     // A step that has nothing to send has only its last phase.
     if ('place' in at)
       for (const phase of new Set([at.phase, 'after'] as const))
         quorate.atStep({ phase, stepId: stepOf(plan, at) }, () => this.#beginFault())
-    this.#planId = plan.id
+    const isMaintenance = operation?.verb === 'maintenance'
+    // The sentinels have no host commands.
+    const words = isMaintenance
+      ? ['maintenance', 'start', operation.member, ...(db.engine.lookUp ? [] : ['--stop'])]
+      : ['apply', plan.id]
     const { code, run, stdout } = await Promise.race([
-      quorate.cli('apply', plan.id, '--yes'),
+      quorate.cli(...words, '--yes'),
       delay(APPLY_TIMEOUT_MS, { code: null, run: undefined, stdout: '' }, { ref: false }),
     ])
     if (code === 1 && this.#fault === null) throw new Error(`The plan was refused: ${stdout}`)
-    const name = plan.members[plan.candidate?.memberId ?? '']
+    this.#planId = isMaintenance ? null : plan.id
+    // A maintenance chooses its successor anew.
+    const name = isMaintenance ? '' : plan.members[plan.candidate?.memberId ?? '']
     const reached = plan.steps.slice(
       0,
       stepId === null ? undefined : plan.steps.findIndex(({ id }) => id === stepId) + 1,
@@ -151,7 +177,7 @@ export class Round {
     return {
       stepId,
       candidate: MEMBERS.find((member) => db.namesOf(member).includes(name ?? '')) ?? null,
-      wasHandedOver: reached.some((step) => step.isPointOfNoReturn),
+      wasHandedOver: !this.#draw.crashed && reached.some((step) => step.isPointOfNoReturn),
       exitCode: code,
       exitMs: this.#sinceStart(),
       printed: run ? { state: run.state, pausedForMs: run.pausedForMs, failure: run.failure?.message } : null,

@@ -7,6 +7,8 @@ export interface Subject {
   readonly settings?: Settings
   /** Who replaces a lost primary: the verb `failover`, or the engine itself. */
   readonly failover: 'verb' | 'engine'
+  /** Besides `start` and `stop`. Default: `rejoin`. */
+  readonly repairs?: readonly ('rejoin' | 'bootstrap')[]
   /** Its route follows a failover without a console. */
   readonly hasAuthority?: true
   /** On each member's host, besides the engine's own. */
@@ -25,7 +27,7 @@ export const SUBJECTS = {
   mariadb: { engine: mariadb, failover: 'verb' },
   // Only what an operation persists keeps n1 from starting writable.
   mysql: { engine: mysql, failover: 'verb', settings: (member) => (member === 'n1' ? ['read_only=0'] : []) },
-  mysqlGroup: { engine: mysqlGroup, failover: 'engine' },
-  mongodb: { engine: mongodb, failover: 'engine' },
+  mysqlGroup: { engine: mysqlGroup, failover: 'engine', repairs: ['bootstrap'] },
+  mongodb: { engine: mongodb, failover: 'engine', repairs: [] },
   etcd: { engine: etcd, failover: 'engine' },
 } as const satisfies Record<string, Subject>

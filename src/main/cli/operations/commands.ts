@@ -53,8 +53,8 @@ interface PlanFlags extends Flags {
 const usageError = (message: string, hint: string): Outcome => failed({ code: 'usage', message, hint })
 
 /** Without a running console, one is embedded, so that an interrupted operation can always be finished. */
-export async function withOperations(
-  { data }: Flags,
+export export async function withOperations(
+  { data }: Pick<Flags, 'data'>,
   isReadOnly: boolean,
   work: (connection: ConsoleConnection) => Promise<Outcome>,
 ): Promise<Outcome> {
@@ -275,7 +275,7 @@ async function wait({ client }: ConsoleConnection, id: string, flags: Flags): Pr
     : follow(client, found.value.run, { wanted: ['done'], cancelOn: [], isQuiet: flags.json === true })
 }
 
-const command = (name: string, description: string, dataDirectory: string): Command =>
+export const command = (name: string, description: string, dataDirectory: string): Command =>
   new Command(name)
     .description(description)
     .addOption(jsonOption())

@@ -115,6 +115,12 @@ describe('the verdict', () => {
     expect(await allows('n3')).toBe(true)
   })
 
+  test('a member on a reserved host counts as lost, and only it may go', async () => {
+    const { allows, guard } = guarded(healthy(), { reservedIn: () => new Map([['n3', 'db3']]) })
+    expect([await allows('n2'), await allows('n3')]).toEqual([false, true])
+    expect(guard.evictedIn('c1')).toEqual(['n3'])
+  })
+
   test('a member that fails the poll of this request counts, before the view shows it', async () => {
     const poll = () => Promise.resolve(healthy().with(2, silent('n3')))
     expect(await guarded(healthy(), { poll }).allows('n2')).toBe(false)

@@ -19,6 +19,8 @@ import { labelOf, type Task, type Work } from './work'
 
 /** Where the engine chooses the successor, it may take another member of the host. */
 const EXTRA_HAND_OVERS = 2
+/** When a member stops, it has handed over and is reserved. */
+const OUTDATED = [SUCCESSOR_STAYS, RESERVED_CONDITION]
 
 const commandOf = (steps: readonly PlanStep[]): string => steps.flatMap(({ command }) => command || []).join('\n')
 const stillLeads = (names: string): Explanation => ({
@@ -40,6 +42,7 @@ export class StartPlan {
   readonly passing = new Set<PlanCondition>()
   readonly #conditions: PlanCondition[] = []
   readonly #warnings: Translations[] = []
+  readonly #rebootWarnings: Translations[] = []
   readonly #host: KnownHost
   readonly #shares: readonly Share[]
   readonly #setting: Setting
@@ -62,10 +65,14 @@ export class StartPlan {
       })
       for (const share of shares) await this.#planHandOver(share)
       this.#planDrain(members)
-      for (const share of stop ? shares.toReversed() : []) await this.#planStops(share)
+      for (const share of shares.toReversed()) await (stop ? this.#planStops(share) : this.#warnOfReboot(share))
       this.tasks.push({
         title: text(`Verify that writes go on without ${name}`, `确认缺少 ${name} 时写入仍可继续`),
-        run: (work) => Promise.all(shares.map((share) => this.#verify(share, work))),
+        run: (work) => {
+          // Whoever has approved it in advance has not seen the plan.
+          work.report(...this.#rebootWarnings)
+          return Promise.all(shares.map((share) => this.#verify(share, work)))
+        },
       })
     }
     const canApply = this.#conditions.every(isSatisfied)
@@ -73,7 +80,7 @@ export class StartPlan {
       host: name,
       members,
       conditions: this.#conditions,
-      warnings: [...new Map(this.#warnings.map((each) => [each.en, each])).values()],
+      warnings: [...new Map([...this.#warnings, ...this.#rebootWarnings].map((each) => [each.en, each])).values()],
       steps: canApply ? this.tasks.map(({ title, command = '' }) => ({ title, command })) : [],
       canApply,
       confirm: shares.flatMap(({ info }) => (info.critical ? info.name : [])),
@@ -247,9 +254,7 @@ export class StartPlan {
       )
     for (const { id, name } of share.members.filter((each) => responds(cluster.view().moment, each.id))) {
       const stop = (): Promise<Draft | Refusal> => share.draft('stop', { member: id })
-      // By then it has handed over, and is reserved.
-      const outdated = [SUCCESSOR_STAYS, RESERVED_CONDITION]
-      const steps = this.#include(share, text(`${name} can be stopped`, `${name} 可以停止`), await stop(), outdated)
+      const steps = this.#include(share, text(`${name} can be stopped`, `${name} 可以停止`), await stop(), OUTDATED)
       this.tasks.push({
         title: about(info.name, text(`Stop ${name}`, `停止 ${name}`)),
         command: commandOf(steps.filter((step) => !step.id.includes('hand-over.'))),
@@ -259,6 +264,14 @@ export class StartPlan {
         },
       })
     }
+  }
+
+  /** A reboot stops the members too, so what would refuse their stop matters, such as the role they start in. */
+  async #warnOfReboot(share: Share): Promise<void> {
+    const running = share.isWhole ? [] : share.ids.filter((id) => responds(share.cluster.view().moment, id))
+    for (const draft of await Promise.all(running.map((member) => share.draft('stop', { member }))))
+      for (const { code, reason } of 'code' in draft ? [] : draft.header.plan.conditions)
+        if (reason && !OUTDATED.includes(code)) this.#rebootWarnings.push(about(share.info.name, reason.message))
   }
 
   #verify(share: Share, work: Work): Promise<void> {
