@@ -53,7 +53,7 @@ interface PlanFlags extends Flags {
 const usageError = (message: string, hint: string): Outcome => failed({ code: 'usage', message, hint })
 
 /** Without a running console, one is embedded, so that an interrupted operation can always be finished. */
-export export async function withOperations(
+export async function withOperations(
   { data }: Pick<Flags, 'data'>,
   isReadOnly: boolean,
   work: (connection: ConsoleConnection) => Promise<Outcome>,
