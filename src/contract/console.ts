@@ -18,6 +18,7 @@ import { historyContract } from './history'
 import { hostsContract } from './hosts'
 import { incidentsContract } from './incidents'
 import { loadContract } from './load'
+import { logsContract } from './logs'
 import { metricsContract } from './metrics'
 import { operationSettingsContract } from './operation-settings'
 import { operationsContract } from './operations'
@@ -76,6 +77,7 @@ export const consoleContract = {
   ...historyContract,
   ...healthContract,
   ...incidentsContract,
+  ...logsContract,
   ...silencesContract,
   ...receiversContract,
   ...functionsContract,

@@ -1,4 +1,16 @@
 /** The logs of a cluster's members, read on demand. No call names a file: the members' hosts do. */
+import * as v from 'valibot'
+import { call, visibleEntries } from './define'
+import { clusterId } from './fields'
+import { marked } from './marks'
+
+export const LOG_LIMITS = {
+  entries: 2_000,
+  entriesMax: 10_000,
+  grepMax: 200,
+  timeoutMs: 25_000,
+  followMs: 1_500,
+} as const
 
 export const LOG_SEVERITIES = ['debug', 'info', 'warning', 'error', 'fatal'] as const
 export type LogSeverity = (typeof LOG_SEVERITIES)[number]
@@ -71,3 +83,52 @@ export interface LogQuery {
   /** The newest entries are kept. */
   readonly limit?: number
 }
+
+/** With the member's name. That of a store's member begins with the store's. */
+export type Named<Item> = Item & { readonly member: string }
+
+export interface LogPage {
+  /** When the read began. */
+  readonly atMs: number
+  readonly entries: readonly Named<LogEntry>[]
+  readonly sources: readonly Named<LogSource>[]
+}
+
+/** The first line of an entry as it is shown and searched. */
+export const entryText = ({ code, message, fields }: Pick<LogEntry, 'code' | 'message' | 'fields'>): string =>
+  [...(code === null ? [] : [`[${code}]`]), message, ...Object.entries(fields).map((field) => field.join('='))].join(
+    ' ',
+  )
+
+/** Lines reach a log a little after their time. */
+const OVERLAP_MS = 5_000
+
+/** To follow, read again from here and skip known ids. It waits for a host that is away, so that nothing is missed. */
+export const nextSinceMs = (sinceMs: number, { atMs, sources }: LogPage): number =>
+  Math.max(sinceMs, atMs - (sources.some(({ problem }) => problem?.code === 'unreachable') ? 300_000 : OVERLAP_MS))
+
+const time = v.pipe(v.number(), v.minValue(0), v.maxValue(8e15))
+
+export const logsContract = {
+  // Following repeats the call, which would flood the audit log.
+  'logs.read': call<LogPage>('operate', {
+    isAudited: false,
+    scope: ({ atMs, entries, sources }, sees) => ({
+      atMs,
+      entries: visibleEntries(entries, sees),
+      sources: visibleEntries(sources, sees),
+    }),
+  })(
+    v.object({
+      clusterId,
+      /** Its id, name or address. */
+      member: v.exactOptional(marked(v.pipe(v.string(), v.minLength(1), v.maxLength(512)), 'text')),
+      sinceMs: time,
+      untilMs: v.exactOptional(time),
+      grep: v.exactOptional(marked(v.pipe(v.string(), v.maxLength(LOG_LIMITS.grepMax)), 'text')),
+      limit: v.exactOptional(v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(LOG_LIMITS.entriesMax))),
+    }),
+    [],
+    2 * LOG_LIMITS.timeoutMs,
+  ),
+} as const

@@ -14,7 +14,7 @@ const SOURCES = [
 ]
 /** Tests, catalogues that have a translation, the help of metrics, a script, and what needs a stopped console. */
 const UNSHOWN_FILE =
-  /\.test\.ts$|testing|fixture|messages\.ts$|zh-CN|(metrics|families|describe|description|steering.script|archive.restore)\.ts$/
+  /\.test\.ts$|testing|fixture|messages\.ts$|zh-CN|(metrics|families|describe|description|logs.(awk|host-script)|steering.script|archive.restore)\.ts$/
 /** SQL, shell and regular expressions. */
 const CODE = /^\s*(SELECT|DELETE|UPDATE|INSERT|WITH|CREATE|AND|FROM|WHERE) |[=>] \?|LIKE \?|\(\?:|\$\(|(signal|-w) \.$/
 /** Their texts go to the log, the reference, or a programmer. */

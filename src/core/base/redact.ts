@@ -87,7 +87,7 @@ const DATA: readonly Rule[] = [
 ]
 
 const STATEMENT = new RegExp(
-  String.raw`\b(?:statement|query(?: text| \(0x\w+\))?|was running|(?:execute|parse|bind) \S+): +['"]?|` +
+  String.raw`\b(?:statement|query(?: text| \(0x\w+\))?|was running|(?<=^|ms +)(?:execute(?: fetch from)?|parse|bind) \S+): +['"]?|` +
     String.raw`(?:^|: +|['"»«] ?)(?=select\s|with\s+\w+\s+as\b|(?:call|set)\s+[\w.@]+\s*[(=]|` +
     String.raw`(?:create|alter)\s+(?:user|role|table|subscription|server)\b)|` +
     String.raw`\b(?=(?:insert|replace|merge)\s+into\s|update\s+\S+\s+set\s|delete\s+from\s)`,

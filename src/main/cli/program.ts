@@ -37,6 +37,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       incidents: async () => (await import('./alerts/list-commands')).incidentsCommand(dataDirectory, finish),
       events: async () => (await import('./alerts/list-commands')).eventsCommand(dataDirectory, finish),
       sessions: async () => (await import('./sessions-command')).sessionsCommand(dataDirectory, finish),
+      logs: async () => (await import('./logs-command')).logsCommand(dataDirectory, watcher, finish),
       outlook: async () => (await import('./outlook-command')).outlookCommand(dataDirectory, finish),
       anomalies: async () => (await import('./anomalies/command')).anomaliesCommand(dataDirectory, finish),
       tune: async () => (await import('./tune-command')).tuneCommand(dataDirectory, finish),

@@ -24,6 +24,7 @@ metadata: { name: {{ $name }}, namespace: {{ quote . }} }
 rules:
   - { apiGroups: [""], resources: [pods], verbs: [list, watch] }
   - { apiGroups: [""], resources: [services], verbs: [list, watch] }
+  - { apiGroups: [""], resources: [pods/log], verbs: [get] }
   - { apiGroups: [""], resources: [pods/portforward], verbs: [get, create] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -48,6 +48,7 @@ export const rbacObjects = (account: Account, namespaces: readonly string[]): ob
     roleWithBinding(account, namespace, [
       rule('pods', 'list', 'watch'),
       rule('services', 'list', 'watch'),
+      rule('pods/log', 'get'),
       rule('pods/portforward', 'get', 'create'),
     ]),
   ),

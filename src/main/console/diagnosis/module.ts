@@ -1,6 +1,7 @@
 /** Finds out why something happened, from the members' logs and sessions. */
 import type { Module, Modules } from '../module'
-import { Logs } from './logs'
+import type { Logs } from './logs'
+import { logHandlers, openLogs } from './logs/handlers'
 import { sessionsHandlers } from './sessions/handlers'
 
 export class DiagnosisModule implements Module {
@@ -9,10 +10,10 @@ export class DiagnosisModule implements Module {
 
   constructor(modules: Modules) {
     this.#modules = modules
-    this.logs = new Logs()
+    this.logs = openLogs(modules)
   }
 
   handlers() {
-    return { ...sessionsHandlers(this.#modules) }
+    return { ...logHandlers(this.#modules, this.logs), ...sessionsHandlers(this.#modules) }
   }
 }

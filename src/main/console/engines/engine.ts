@@ -11,6 +11,7 @@ import type { Logins } from '../operations/ports'
 import type { RepairHook } from '../operations/repair/hook'
 import type { RestartHook } from '../operations/restart'
 import type { Verb } from '../operations/verb'
+import type { EngineLogs } from './log-format'
 import type { PrometheusMapping } from './prometheus-series'
 import type { EngineDiscovery } from './attach/discovery'
 import type { KnownMember, Membership } from './polling/membership'
@@ -154,6 +155,8 @@ export interface EngineSpec extends EngineDescription {
   isSeedName?(endpoint: string, options: Target['options']): boolean
   /** Loads the code that parses pasted text and finds the engine on a host. */
   loadDiscovery?(): Promise<{ readonly DISCOVERY: EngineDiscovery }>
+  /** Loads the formats of its log. Default: JSON lines and plain text. */
+  loadLogs?(): Promise<{ readonly LOGS: EngineLogs }>
   /** Loads the engine's verbs. Default: only the generic restart. */
   loadOperations?(): Promise<{ readonly OPERATIONS: EngineOperations }>
   /** Loads the code that lists and ends sessions, through the control of `loadOperations`. */

@@ -6,6 +6,7 @@ import { CLUSTER_ROUTES } from './clusters'
 import { DISCOVERY_ROUTES } from './discovery'
 import { DOCTOR_ROUTE } from './doctor'
 import { FUNCTION_ROUTES } from './functions'
+import { LOGS_ROUTE } from './logs'
 import { OPERATION_ROUTES } from './operations'
 import { RESOURCE_ROUTES } from './resources'
 import type { Route } from './route'
@@ -15,6 +16,7 @@ import { TRAFFIC_ROUTES } from './traffic'
 
 export const ROUTES: readonly Route[] = [
   ...CLUSTER_ROUTES,
+  LOGS_ROUTE,
   ...ALERT_ROUTES,
   ...OPERATION_ROUTES,
   ...DISCOVERY_ROUTES,

@@ -1,13 +1,183 @@
 /** Reads the logs of a cluster's members on demand, and merges them by corrected time. */
-import type { LogExcerpt, LogQuery } from '../../../../contract/logs'
+import { setMaxListeners } from 'node:events'
+import {
+  LOG_LIMITS,
+  type LogEntry,
+  type LogExcerpt,
+  type LogProblem,
+  type LogQuery,
+  type LogSource,
+} from '../../../../contract/logs'
+import { asSentence, oneLine, redactSecrets } from '../../../../core/base'
+import type { Engine } from '../../engines/engine'
+import type { EngineLogs } from '../../engines/log-format'
+import type { MemberHosts } from '../../hosts/member-hosts'
+import { entriesOf } from './entries'
+import { HostReader } from './host'
+import { readPod, type MemberPod } from './pod'
+import { shifted, unreadable, type RawLog, type Selection } from './source'
+
+const SOURCE_BYTES = { min: 256 * 1024, max: 1024 * 1024, perEntry: 512 }
+/** An excerpt fits one message between processes. */
+const EXCERPT_BYTES_MAX = 3 * 1024 * 1024
+const SERVED_TIMEOUT_MS = 4_000
+/** A line that is further ahead has a wrong time, and would stay the newest. */
+const FUTURE_MS_MAX = 60_000
+
+const NO_HOST: LogProblem = {
+  code: 'no-host',
+  message: 'Quorate has no access to the host of this member.',
+  hint: 'Set it up with: quorate cluster service CLUSTER --detect',
+}
+const NO_SOURCE: LogProblem = {
+  code: 'no-source',
+  message: 'No log is known for this member.',
+  hint: 'Add its unit, container or log file to its host access.',
+}
+const MANAGED: LogProblem = { code: 'missing', message: 'The members of a managed cluster keep no log of messages.' }
+
+export interface LogsPorts {
+  readonly nowMs: () => number
+  readonly hosts: Pick<MemberHosts, 'serviceOf' | 'read'>
+  readonly membersOf: (clusterId: string) => readonly { readonly id: string; readonly name: string }[]
+  readonly storeOf: (clusterId: string) => string | null
+  readonly engineOf: (clusterId: string) => Pick<Engine, 'id' | 'loadLogs'> | null
+  readonly podOf: (clusterId: string, nodeId: string) => MemberPod | null
+  /** As its polls measure it, or else 0. */
+  readonly clockOffsetMs: (clusterId: string, nodeId: string) => number
+  readonly inspect: <Value>(
+    clusterId: string,
+    nodeId: string,
+    signal: AbortSignal,
+    read: (control: unknown) => Promise<Value>,
+  ) => Promise<Value>
+}
+
+interface Member {
+  readonly clusterId: string
+  readonly nodeId: string
+}
+
+interface Part {
+  readonly source: LogSource
+  readonly entries: readonly LogEntry[]
+}
+
+const printable = (text: string): string => oneLine(redactSecrets(text.slice(0, 600)))
+
+const sourceOf = (member: Member, { kind, name, problem, isTruncated }: RawLog): LogSource => ({
+  ...member,
+  kind,
+  name: printable(name),
+  isTruncated,
+  problem: problem && {
+    code: problem.code,
+    message: printable(problem.message),
+    ...(problem.hint && { hint: printable(problem.hint) }),
+  },
+})
+
+/** Keeps the newest entries. One that two sources have, as after a rotation during the read, counts once. */
+function merge(parts: readonly Part[], limit: number): LogExcerpt {
+  const all = new Map(parts.flatMap(({ entries }) => entries.map((entry) => [entry.id, entry] as const)))
+  const newest = [...all.values()].sort((one, other) => one.atMs - other.atMs).slice(-limit)
+  let bytes = 0
+  const entries = newest.slice(
+    newest.findLastIndex((entry) => (bytes += Buffer.byteLength(JSON.stringify(entry))) > EXCERPT_BYTES_MAX) + 1,
+  )
+  const kept = new Set(entries.map(({ id }) => id))
+  const sources = parts.map(({ source, entries: own }): [string, LogSource] => [
+    JSON.stringify([source.clusterId, source.nodeId, source.kind, source.name]),
+    { ...source, isTruncated: source.isTruncated || own.some(({ id }) => !kept.has(id)) },
+  ])
+  return { entries, sources: [...new Map(sources).values()] }
+}
 
 export class Logs {
+  readonly #ports: LogsPorts
+
+  constructor(ports: LogsPorts) {
+    this.#ports = ports
+  }
+
   /** Never rejects: a source that fails or hangs is listed with its problem. */
-  read({ clusterId, nodeId = '' }: LogQuery, _signal: AbortSignal): Promise<LogExcerpt> {
-    const problem = { code: 'no-source', message: 'No log is known for this member.' } as const
-    return Promise.resolve({
-      entries: [],
-      sources: [{ clusterId, nodeId, kind: 'host', name: '', problem, isTruncated: false }],
+  async read(query: LogQuery, cancelled: AbortSignal): Promise<LogExcerpt> {
+    const { hosts, nowMs, membersOf, storeOf } = this.#ports
+    const { clusterId, nodeId, limit = LOG_LIMITS.entries } = query
+    const members =
+      nodeId === undefined
+        ? [clusterId, storeOf(clusterId) ?? []]
+            .flat()
+            .flatMap((each) => membersOf(each).map(({ id }) => ({ clusterId: each, nodeId: id })))
+        : [{ clusterId, nodeId }]
+    const deadline = new AbortController()
+    const timer = setTimeout(() => deadline.abort(), LOG_LIMITS.timeoutMs)
+    const signal = AbortSignal.any([cancelled, deadline.signal])
+    setMaxListeners(0, signal)
+    const reader = new HostReader(hosts, nowMs, signal)
+    const parts = await Promise.all(members.map((member) => this.#readMember(member, query, reader, signal))).finally(
+      () => clearTimeout(timer),
+    )
+    return merge(parts.flat(), limit)
+  }
+
+  async #readMember(member: Member, query: LogQuery, reader: HostReader, signal: AbortSignal): Promise<Part[]> {
+    const { hosts, nowMs, engineOf, podOf, clockOffsetMs } = this.#ports
+    const { clusterId, nodeId } = member
+    const { sinceMs, untilMs = nowMs() + FUTURE_MS_MAX, grep = '', limit = LOG_LIMITS.entries } = query
+    const engine = engineOf(clusterId)
+    if (engine === null) return [{ source: sourceOf(member, unreadable('host', '', MANAGED)), entries: [] }]
+    const format = (await engine.loadLogs?.())?.LOGS ?? { parsers: [] }
+    const selection: Selection = {
+      sinceMs,
+      untilMs: untilMs < nowMs() ? untilMs : null,
+      // Punctuation may be escaped in the source, and hosts fold only the case of ASCII.
+      words: grep.toLowerCase().match(/[a-z\d\p{Lo}]+/gu) ?? [],
+      bytesMax: Math.min(SOURCE_BYTES.max, Math.max(SOURCE_BYTES.min, limit * SOURCE_BYTES.perEntry)),
+    }
+    const toPart = async (log: RawLog): Promise<Part> => ({
+      source: sourceOf(member, log),
+      entries: await entriesOf(
+        log,
+        { ...member, program: engine.id, format },
+        { clusterId, sinceMs, untilMs, grep, limit },
+      ),
     })
+    const [service, pod] = [hosts.serviceOf(clusterId, nodeId), podOf(clusterId, nodeId)]
+    const inPod = pod && readPod(pod, selection, clockOffsetMs(clusterId, nodeId), signal)
+    const logs = [...(service ? await reader.read(service, selection) : []), ...((await inPod) ?? [])]
+    if (!service && !pod) logs.push(unreadable('host', '', NO_HOST))
+    // A unit's journal may hold nothing but what systemd says about it.
+    const hasOwnLog = logs.some(
+      ({ kind, problem, lines }) => (kind === 'file' && !problem) || lines.some(({ program }) => !program),
+    )
+    if (!hasOwnLog) logs.push(...(await this.#readServed(member, format, { ...selection, untilMs }, signal)))
+    if (logs.every(({ kind }) => kind === 'kernel')) logs.push(unreadable('host', service?.host ?? '', NO_SOURCE))
+    const parts: Part[] = []
+    for (const log of logs) parts.push(await toPart(log))
+    return parts
+  }
+
+  async #readServed(
+    { clusterId, nodeId }: Member,
+    format: EngineLogs,
+    selection: Selection,
+    signal: AbortSignal,
+  ): Promise<RawLog[]> {
+    const serve = format.serve?.bind(format)
+    if (serve === undefined) return []
+    const offsetMs = this.#ports.clockOffsetMs(clusterId, nodeId)
+    const { sinceMs, untilMs } = shifted(selection, offsetMs)
+    const deadline = AbortSignal.timeout(SERVED_TIMEOUT_MS)
+    try {
+      const served = await this.#ports.inspect(clusterId, nodeId, AbortSignal.any([signal, deadline]), (control) =>
+        serve(control, { sinceMs, untilMs: untilMs ?? Number.MAX_SAFE_INTEGER }),
+      )
+      return [{ ...served, kind: 'engine', name: '', problem: null, offsetMs }]
+    } catch (error) {
+      const hint = asSentence(error instanceof Error ? error.message : String(error))
+      const code = !deadline.aborted && /denied|authori[sz]ed|rejects/i.test(hint) ? 'permission' : 'unreachable'
+      return [unreadable('engine', '', { code, message: 'The member did not serve its log.', hint })]
+    }
   }
 }

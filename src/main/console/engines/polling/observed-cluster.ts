@@ -33,6 +33,7 @@ import {
 } from './membership'
 import type { TlsMaterial } from '../connection/tls'
 import { pathOf, type PodReference, type Tunnels } from '../ports'
+import type { ApiClient } from '../../../kubernetes'
 import { namesPod, podAtEndpoint } from '../connection/pod-addresses'
 import { connectMember } from '../connection/tunnel'
 import { destinationOf } from '../connection/transport'
@@ -168,6 +169,11 @@ export class ObservedCluster {
   /** Returns the pod of a member behind port-forward, whether it responds or not. Null if none is known. */
   podOf(nodeId: string): PodReference | null {
     return podAtEndpoint(this.#options.tunnels, this.expected.find(({ id }) => id === nodeId)?.endpoint ?? '')
+  }
+
+  /** Of the Kubernetes cluster that its pods are in. */
+  get apiClient(): ApiClient | undefined {
+    return this.#options.tunnels?.scope?.cluster.client
   }
 
   /** Where pods are looked up; null without port-forward, or until the kubeconfig is read. */

@@ -3,18 +3,21 @@
 import { computed, type Component } from 'vue'
 import { useI18n } from 'vue-i18n'
 import MemberSessions from '../../components/sessions/MemberSessions.vue'
+import { useClusters } from '../../composables'
 import { useVerbs } from '../../composables/operations/useVerbs'
 import { Tabs } from '../../ui'
+import MemberLogs from './MemberLogs.vue'
 
 const selected = defineModel<string>({ required: true })
 const props = defineProps<{ clusterId: string; nodeId: string }>()
 const { t } = useI18n()
+const clusters = useClusters()
 const verbs = useVerbs(props.clusterId)
 
 /** Each takes `clusterId` and `nodeId`. False where the cluster has no such tab. */
 const panels = computed<Readonly<Record<string, Component | false>>>(() => ({
   sessions: verbs.value.some(({ inputs }) => inputs.session) && MemberSessions,
-  logs: false,
+  logs: clusters.byId(props.clusterId)?.isManaged === false && MemberLogs,
   parameters: false,
 }))
 const ids = computed(() => Object.keys(panels.value).filter((id) => panels.value[id]))

@@ -1,6 +1,22 @@
 export default {
   topology: {
     tabs: { label: 'Member', overview: 'Overview', sessions: 'Sessions', logs: 'Logs', parameters: 'Parameters' },
+    logs: {
+      scope: 'Whose logs',
+      scopes: { member: 'This member', all: 'Whole cluster' },
+      search: 'Search the logs',
+      needsRole: 'Reading logs needs the role operator.',
+      older: 'Show older entries',
+      newest: 'Jump to newest',
+      truncated: 'Older entries were left out. Move the time bar back to read them.',
+      empty: 'Nothing was logged in the range of the time bar.',
+      noMatch: 'No entry in the range of the time bar matches.',
+      estimated: 'This line has no time of its own.',
+      from: 'Passwords and literals are redacted, as a best effort. From {sources}.',
+      kernel: 'the kernel',
+      engine: 'the engine itself',
+      severities: { debug: 'Debug', warning: 'Warning', error: 'Error', fatal: 'Fatal' },
+    },
     title: 'Topology',
     toolbar: 'Topology view',
     view: 'Show as',

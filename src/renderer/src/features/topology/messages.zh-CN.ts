@@ -4,6 +4,22 @@ import type en from './messages.en'
 export default {
   topology: {
     tabs: { label: '成员', overview: '概览', sessions: '会话', logs: '日志', parameters: '参数' },
+    logs: {
+      scope: '日志范围',
+      scopes: { member: '此成员', all: '整个集群' },
+      search: '搜索日志',
+      needsRole: '读取日志需要操作员角色。',
+      older: '显示更早的记录',
+      newest: '跳到最新',
+      truncated: '更早的记录已省略。将时间轴移到更早的时刻即可查看。',
+      empty: '时间轴范围内没有日志。',
+      noMatch: '时间轴范围内没有匹配的记录。',
+      estimated: '此行本身不带时间。',
+      from: '密码和字面量已尽力脱敏。来源：{sources}。',
+      kernel: '内核',
+      engine: '引擎自身',
+      severities: { debug: '调试', warning: '警告', error: '错误', fatal: '致命' },
+    },
     title: '拓扑',
     toolbar: '拓扑视图',
     view: '显示方式',

@@ -45,6 +45,7 @@ export const CONSUL: EngineSpec = {
     },
     source: 'https://developer.hashicorp.com/consul/docs/reference/architecture/server',
   },
+  loadLogs: () => import('../hashicorp/logs'),
   loadDiscovery: () => import('./discovery'),
   loadOperations: () => import('./operations'),
 }

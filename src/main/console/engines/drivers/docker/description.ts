@@ -68,5 +68,6 @@ export const DOCKER: EngineSpec = {
     ]),
     'clock-offset-ms',
   ],
+  loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
 }

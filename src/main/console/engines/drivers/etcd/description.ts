@@ -53,6 +53,7 @@ export const ETCD: EngineSpec = {
     },
     source: 'https://etcd.io/docs/v3.5/tuning/',
   },
+  loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
   loadOperations: () => import('./operations'),
 }

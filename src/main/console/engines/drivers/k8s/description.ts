@@ -24,6 +24,7 @@ export const KUBERNETES: EngineSpec = {
   isSeedName: () => true,
   forgetsMembers: true,
   intervalMsMin: 1_000,
+  loadLogs: () => import('./logs'),
   rules: RULES,
   sharedRules: ['quorum-lost', 'quorum-at-risk', 'low-availability', 'clock-offset'],
   terms: { roles: { primary: { en: 'API server', 'zh-CN': 'API 服务器' } } },

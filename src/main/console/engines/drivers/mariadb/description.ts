@@ -5,6 +5,7 @@ export const MARIADB: EngineSpec = {
   ...SPEC,
   // As SQLAlchemy writes them.
   otherSchemes: ['pymysql', 'mysqldb', 'mariadbconnector'].map((library) => `mariadb+${library}`),
+  loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
   loadSessions: () => import('./sessions'),
   loadOperations: () => import('./operations'),

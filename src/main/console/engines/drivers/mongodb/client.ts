@@ -16,6 +16,7 @@ const READS = [
   'saslContinue',
   'authenticate',
   'connectionStatus',
+  'getLog',
   'serverStatus',
   'replSetGetStatus',
   'replSetGetConfig',

@@ -66,6 +66,7 @@ export const MONGODB: EngineSpec = {
     },
     source: 'https://www.mongodb.com/docs/manual/core/replica-set-elections/',
   },
+  loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
   loadSessions: () => import('./sessions'),
   loadOperations: () => import('./operations'),

@@ -5,6 +5,7 @@ export const MYSQL: EngineSpec = {
   ...SPEC,
   // As SQLAlchemy writes them.
   otherSchemes: ['pymysql', 'mysqldb', 'mysqlconnector', 'aiomysql', 'asyncmy'].map((library) => `mysql+${library}`),
+  loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
   loadSessions: () => import('./sessions'),
   loadOperations: () => import('./operations'),

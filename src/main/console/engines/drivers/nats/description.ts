@@ -31,6 +31,7 @@ export const NATS: EngineSpec = {
     keyMetrics: ['nats.messages-in', 'nats.messages-out', 'nats.connections', 'nats.file-store'],
   },
   metrics: METRICS,
+  loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
   loadOperations: () => import('./operations'),
 }

@@ -21,6 +21,7 @@ export const NOMAD: EngineSpec = {
     },
     source: 'https://developer.hashicorp.com/nomad/docs/configuration/server',
   },
+  loadLogs: () => import('../hashicorp/logs'),
   loadDiscovery: () => import('./discovery'),
   loadOperations: () => import('./operations'),
 }

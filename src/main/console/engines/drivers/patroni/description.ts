@@ -66,6 +66,7 @@ export const PATRONI: EngineSpec = {
   compareWithOthers,
   roleCheck,
   authorityCheck,
+  loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
   loadSessions: () => import('./sessions'),
   loadOperations: () => import('./operations'),

@@ -42,6 +42,7 @@ export const POSTGRES: EngineSpec = {
     'clock-offset',
   ],
   roleCheck,
+  loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
   loadSessions: () => import('./sessions'),
   loadOperations: () => import('./operations'),

@@ -29,5 +29,6 @@ export const RABBITMQ: EngineSpec = {
     'delivery-stalled',
   ],
   metrics: METRICS,
+  loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
 }

@@ -69,6 +69,7 @@ export const REDIS: EngineSpec = {
     },
     source: 'https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/',
   },
+  loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
   loadSessions: () => import('./sessions'),
   loadOperations: () => import('./operations'),

@@ -63,6 +63,7 @@ export const VAULT: EngineSpec = {
     },
     source: 'https://developer.hashicorp.com/vault/docs/configuration/storage/raft',
   },
+  loadLogs: () => import('../hashicorp/logs'),
   loadDiscovery: () => import('./discovery'),
   loadOperations: () => import('./operations'),
 }

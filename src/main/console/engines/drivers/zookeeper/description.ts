@@ -39,5 +39,6 @@ export const ZOOKEEPER: EngineSpec = {
     },
     source: 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html',
   },
+  loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
 }

@@ -1,0 +1,88 @@
+/** Joins the reader of logs to the other modules, and answers its call. */
+import type { LogEntry, logsContract } from '../../../../contract/logs'
+import { fail, isSameName, ok } from '../../../../core/base'
+import { knownOr, type ExpectedMember } from '../../../../core/observation'
+import type { Handlers } from '../../../../wire/handlers'
+import type { Modules } from '../../module'
+import { Logs } from '.'
+
+const membersOf = ({ engines, clusters }: Modules, clusterId: string): readonly ExpectedMember[] =>
+  engines.engines.attachment(clusterId)?.observed.expected ??
+  clusters.live.lastPublishedView(clusterId)?.moment.expected ??
+  []
+
+export function openLogs(modules: Modules): Logs {
+  const { platform, hosts, clusters, engines } = modules
+  return new Logs({
+    nowMs: platform.options.nowMs,
+    hosts: hosts.members,
+    membersOf: (clusterId) => membersOf(modules, clusterId),
+    storeOf: (clusterId) => clusters.dependencies.dependencyOf(clusterId),
+    engineOf: (clusterId) => engines.engineOf(clusterId),
+    inspect: (...args) => engines.inspect(...args),
+    podOf: (clusterId, nodeId) => {
+      const observed = engines.engines.attachment(clusterId)?.observed
+      const [pod, client] = [observed?.podOf(nodeId), observed?.apiClient]
+      return pod && client ? { ...pod, client } : null
+    },
+    clockOffsetMs: (clusterId, nodeId) => {
+      const observations = clusters.live.lastPublishedView(clusterId)?.moment.observations
+      return Math.round(
+        knownOr(observations?.find((each) => each.nodeId === nodeId)?.vitals?.['clock-offset-ms'] ?? 0, 0),
+      )
+    },
+  })
+}
+
+export const logHandlers = (modules: Modules, logs: Logs): Handlers<typeof logsContract> => ({
+  'logs.read': async ({ member, ...query }, { signal }) => {
+    const { platform, hosts, clusters, engines } = modules
+    const { clusterId, sinceMs, untilMs = Infinity } = query
+    if (clusters.registry.get(clusterId) === null) return fail('not-found', 'There is no such cluster.')
+    const atMs = platform.options.nowMs()
+    if (sinceMs > Math.min(untilMs, atMs + 1_000))
+      return fail('invalid-input', 'The range begins after its end, or in the future.')
+    await engines.loaded()
+    // A console that has just started learns of members and pods by its first poll.
+    if (
+      engines.engines
+        .attachment(clusterId)
+        ?.observed.moment()
+        .observations.every(({ reachability }) => reachability === 'unknown')
+    )
+      await engines.engines.observeAll(clusterId)
+    const members = membersOf(modules, clusterId)
+    const named =
+      members.find(({ id }) => id === member) ??
+      members.find(({ name, endpoint }) => isSameName(name, member ?? '') || endpoint === member)
+    if (member !== undefined && named === undefined)
+      return fail(
+        'not-found',
+        'There is no such member.',
+        `Name one of: ${members.map(({ name }) => name).join(', ')}.`,
+      )
+    const { entries, sources } = await logs.read({ ...query, ...(member && named && { nodeId: named.id }) }, signal)
+    const names = new Map(
+      sources.map((each) => {
+        const name = membersOf(modules, each.clusterId).find(({ id }) => id === each.nodeId)?.name ?? each.nodeId
+        const store = each.clusterId === clusterId ? null : clusters.registry.get(each.clusterId)
+        return [`${each.clusterId} ${each.nodeId}`, store ? `${store.name}/${name}` : name]
+      }),
+    )
+    const withName = <Item extends Pick<LogEntry, 'clusterId' | 'nodeId'>>(item: Item) => ({
+      ...item,
+      member: names.get(`${item.clusterId} ${item.nodeId}`) ?? item.nodeId,
+    })
+    // Members that share a host share its kernel, whose lines are shown once.
+    const kernels = sources.filter(({ kind }) => kind === 'kernel').reverse()
+    const firsts = [
+      ...new Map(kernels.map((each) => [hosts.members.serviceOf(each.clusterId, each.nodeId)?.host, each])).values(),
+    ]
+    const shown = entries.filter(
+      (entry) =>
+        entry.source !== 'kernel' ||
+        firsts.some((each) => each.clusterId === entry.clusterId && each.nodeId === entry.nodeId),
+    )
+    return ok({ atMs, entries: shown.map(withName), sources: sources.map(withName) })
+  },
+})

@@ -1,0 +1,131 @@
+/** The output of a member's container in a pod, and of the one that ran before it. */
+import type { Readable } from 'node:stream'
+import * as v from 'valibot'
+import { ok } from '../../../../core/base'
+import type { ApiClient, ApiFailure, PodReference } from '../../../kubernetes'
+import { readText } from '../../../kubernetes/client'
+import type { LogLine } from '../../engines/log-format'
+import { LINE_BYTES_MAX, shifted, terminationLine, unreadable, type RawLog, type Selection } from './source'
+
+const SCANNED_BYTES_MAX = 32 * 1024 * 1024
+const TAIL_LINES = 10_000
+/** The API cannot search, so a search keeps more lines. */
+const SEARCH_FACTOR = 8
+
+const list = <Item extends v.GenericSchema>(item: Item) => v.nullish(v.array(item), [])
+const text = v.nullish(v.string(), '')
+const state = v.nullish(
+  v.object({ terminated: v.nullish(v.object({ exitCode: v.number(), reason: text, finishedAt: text })) }),
+)
+const podsSchema = v.object({
+  items: list(
+    v.object({
+      metadata: v.object({ name: text }),
+      spec: v.object({
+        containers: list(v.object({ name: text, ports: list(v.object({ containerPort: v.number() })) })),
+      }),
+      status: v.nullish(v.object({ containerStatuses: list(v.object({ name: text, state, lastState: state })) })),
+    }),
+  ),
+})
+
+export interface MemberPod extends Pick<PodReference, 'namespace' | 'name' | 'port'> {
+  readonly client: Pick<ApiClient, 'get' | 'stream' | 'refusal'>
+}
+
+type Tail = Pick<RawLog, 'lines' | 'isTruncated' | 'problem'>
+
+async function readTail(body: Readable, untilMs: number, bytesMax: number, linesMax: number): Promise<Tail> {
+  const lines: LogLine[] = []
+  let [open, scanned, kept, count] = ['', 0, 0, 0]
+  const add = (row: string): boolean => {
+    const [, time = '', rest = row] = /^([\d-]{10}T\S+) ([^]*)/.exec(row) ?? []
+    const line = { atMs: Date.parse(time) || null, text: rest.slice(0, LINE_BYTES_MAX) }
+    if ((line.atMs ?? 0) > untilMs) return false
+    lines.push(line)
+    count += 1
+    kept += line.text.length + time.length + 1
+    if (kept > 2 * bytesMax)
+      kept -= lines.splice(0, lines.length >> 1).reduce((sum, each) => sum + each.text.length + 31, 0)
+    return true
+  }
+  const tail = (problem: Tail['problem'] = null): Tail => ({
+    lines,
+    problem,
+    isTruncated: count > lines.length || count >= linesMax,
+  })
+  for await (const chunk of body.setEncoding('utf8') as AsyncIterable<string>) {
+    const rows = (open + chunk).split('\n')
+    open = rows.pop()?.slice(0, 2 * LINE_BYTES_MAX) ?? ''
+    if (!rows.every(add)) return tail()
+    if ((scanned += chunk.length) > SCANNED_BYTES_MAX)
+      return tail({
+        code: 'failed',
+        message: 'The range holds too much to read to its end.',
+        hint: 'Choose a shorter range.',
+      })
+  }
+  if (open !== '') add(open)
+  return tail()
+}
+
+const refused = (name: string, { code, message, hint }: ApiFailure): RawLog =>
+  unreadable('pod', name, {
+    code: code === 'no-rights' ? 'permission' : code === 'unreachable' ? code : 'failed',
+    message,
+    ...(hint && { hint }),
+  })
+
+export async function readPod(
+  { client, namespace, name, port }: MemberPod,
+  selection: Selection,
+  offsetMs: number,
+  signal: AbortSignal,
+): Promise<RawLog[]> {
+  const { sinceMs, untilMs, words, bytesMax } = shifted(selection, offsetMs)
+  const pods = `/api/v1/namespaces/${namespace}/pods`
+  const listed = await client.get(
+    { path: `${pods}?fieldSelector=metadata.name%3D${name}`, privilege: `list pods in namespace ${namespace}` },
+    podsSchema,
+  )
+  if (!listed.ok) return [refused(name, listed.error)]
+  const pod = listed.value.items.find(({ metadata }) => metadata.name === name)
+  const containers = pod?.spec.containers ?? []
+  const container = containers.find(({ ports }) => ports.some((each) => each.containerPort === port)) ?? containers[0]
+  if (container === undefined)
+    return [unreadable('pod', name, { code: 'missing', message: 'The pod was deleted, and its log with it.' })]
+  const status = pod?.status?.containerStatuses.find((each) => each.name === container.name)
+  const factor = words.length > 0 ? SEARCH_FACTOR : 1
+  const linesMax = untilMs === null ? TAIL_LINES * factor : Infinity
+
+  const read = async (isPrevious: boolean): Promise<RawLog[]> => {
+    const ended = (isPrevious ? status?.lastState : status?.state)?.terminated
+    // The time is in whole seconds, and the end follows the last line.
+    const endedAtMs = Date.parse(ended?.finishedAt ?? '') + 999
+    if (isPrevious && (!ended || endedAtMs < sinceMs)) return []
+    const query = new URLSearchParams({
+      container: container.name,
+      timestamps: 'true',
+      sinceTime: `${new Date(Math.max(0, sinceMs)).toISOString().slice(0, 19)}Z`,
+      ...(isPrevious && { previous: 'true' }),
+      ...(untilMs === null && { tailLines: String(linesMax) }),
+    })
+    const request = {
+      path: `${pods}/${name}/log?${query.toString()}`,
+      privilege: `get pods/log in namespace ${namespace}`,
+    }
+    const tail = await client.stream<Tail>(
+      request,
+      async (body, { statusCode = 0 }) =>
+        statusCode === 200
+          ? ok(await readTail(body, untilMs ?? Infinity, bytesMax * factor, linesMax))
+          : { ok: false, error: client.refusal(request, statusCode, await readText(body)) },
+      signal,
+    )
+    const label = `${name}/${container.name}${isPrevious ? ' (previous)' : ''}`
+    const log = tail.ok ? tail.value : refused(label, tail.error)
+    const end = ended ? [terminationLine(endedAtMs, ended.exitCode, ended.reason)] : []
+    return [{ ...log, kind: 'pod', name: label, offsetMs, lines: [...log.lines, ...end] }]
+  }
+  return (await Promise.all([read(true), read(false)])).flat()
+}

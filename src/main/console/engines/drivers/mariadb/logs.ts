@@ -1,0 +1,23 @@
+import { prefixed, type EngineLogs } from '../../log-format'
+
+/** How a client's text begins, and what follows it. The server neither escapes nor indents its line breaks. */
+const QUOTATIONS: readonly (readonly [begin: RegExp, end: RegExp])[] = [
+  [/Query: '|Slave\b.*(?:Error|Duplicate entry) '/, /(?:error code|Error_code): \S+(?:$|;)/],
+  [/Access denied for user '/, /'@'[^'\n]*'(?: \(using password: \w+\)| to database '.*')?$/],
+  [/Aborted connection \d+ to db: '/, /' host: '.*\)$/],
+  [/^Query \((?:0x)?\w+\): /, /\n(?:Connection ID|Optimizer switch)/],
+]
+
+export const LOGS: EngineLogs = {
+  parsers: [
+    prefixed(/^(?:[\d-]{10}|\d{6})[ T]+\d\S+ (?:\d+ )?\[(?<level>\w+)\] /),
+    prefixed(/^\d{6} +[\d:]+ (?=\w+[-_]safe )/),
+  ],
+  quoting: 'backslash',
+  isUnfinished: (text) =>
+    QUOTATIONS.some(([begin, end]) => begin.test(text) && !end.test(text)) ||
+    /['"]|\/\*/.test(
+      /\b(?:Statement: |Query\t)([^]*)/.exec(text)?.[1]?.replace(/(['"])(?:\\[^]|(?!\1)[^\\])*\1|\/\*[^]*?\*\//g, '') ??
+        '',
+    ),
+}

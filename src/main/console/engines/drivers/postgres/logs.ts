@@ -1,0 +1,96 @@
+/** The formats `stderr` with any `log_line_prefix`, `csvlog` and `jsonlog`. */
+import type { LogSeverity } from '../../../../../contract/logs'
+import { redactStatement } from '../../../../../core/base'
+import { jsonObject, severityOf, textOf, type EngineLogs, type LogParser, type ParsedEntry } from '../../log-format'
+
+const program = 'postgres'
+const TAG = /(?<![\p{L}\d])(\p{Lu}{3,15}\d?|\p{Lo}{1,8}) ?: {2}/u
+const TRANSLATED: readonly (readonly [LogSeverity, RegExp])[] = [
+  ['info', /^(LOGG|HINWEIS|NOTIFICA|NOTIS|СООБЩЕНИЕ|ЗАМЕЧАНИЕ|日志|信息|注意|로그|알림)$/],
+  ['warning', /^(WARNUNG|ATTENTION|ATTENZIONE|VARNING|AVISO|ПРЕДУПРЕЖДЕНИЕ|警告|경고)$/],
+  ['error', /^(FEHLER|ERREUR|ERRORE|FEL|ОШИБКА|错误|오류)$/],
+  ['fatal', /^(PANIK|FATALE|FATALT|PANICO|ВАЖНО|ПАНИКА|致命错误|比致命错误还过分的错误|치명적오류|손상)$/],
+]
+const levelOf = (tag: string): LogSeverity | null =>
+  severityOf(tag) ?? TRANSLATED.find(([, words]) => words.test(tag))?.[0] ?? null
+
+/** Any other tag may be a translation of STATEMENT. */
+const PROSE_TAG =
+  /^(D[EÉ]TAIL|HINT|[CK]ONTEXT[EO]?|LOCATION|TIPP|ZUSAMMENHANG|ASTUCE|DETALLE|ПОДРОБНОСТИ|详细信息|提示|上下文)$/
+const RAISED = /PL\/pgSQL.*RAISE|PL\/(?:Python|Perl|Tcl)/
+
+/** Names are quoted within a sentence, and values after a colon. */
+const withoutValues = (text: string): string =>
+  text
+    .replace(/(?<!param[eè]t\S+ .{1,70})([:：] ?)["»«“][^]*/i, '$1?')
+    .replace(/\b(value|Token) "[^]*"(?= is | for "|$)/, '$1 ?')
+    .replace(/^([^(\n]{1,60} )\((?![^)]*\) ?=)[^,]*, [^]*\)\.$/, '$1(?).')
+
+const detailOf = (tag: string, text: string): string =>
+  `${tag}:  ${PROSE_TAG.test(tag) ? withoutValues(text) : redactStatement(withoutValues(text))}`
+
+const plain: LogParser = (text) => {
+  const found = TAG.exec(text.split('\n', 1)[0]?.slice(0, 400) ?? '')
+  if (found === null || text.startsWith('{"')) return null
+  const [prefix, tag, rest] = [text.slice(0, found.index), found[1] ?? '', text.slice(found.index + found[0].length)]
+  const [severity, pid] = [levelOf(tag), /\[(\d+)(?:-\d+)?\]/.exec(prefix)?.[1]]
+  if (severity === null)
+    return {
+      program,
+      severity,
+      pid,
+      message: detailOf(tag, rest),
+      isContinuation: true,
+      isClientText: RAISED.test(rest),
+    }
+  const code = /^(?=.{0,4}\d)([\dA-Z]{5}): /.exec(rest)?.[1]
+  const message = rest.slice(code ? 7 : 0)
+  const client = /\]:? (.*\p{L}.*) $/u.exec(prefix)?.[1]
+  // A second tag means that the first may be a user's name in the prefix, unless a peer's error is quoted.
+  const isClientText =
+    /^(?:duration: \S+ ms +)?(?:statement|execute .*?|AUDIT): /.test(message) ||
+    /(?<!:) (?:FATAL|ERROR|LOG): {2}/.test(message)
+  const redacted = message.startsWith('AUDIT: ') ? redactStatement(message) : withoutValues(message)
+  return { program, severity, pid, code, message: redacted, fields: { client }, isClientText }
+}
+
+function ofRecord(record: Readonly<Record<string, unknown>>): ParsedEntry {
+  const at = (...keys: string[]): string | undefined => keys.map((key) => textOf(record[key])).find(Boolean)
+  const details = {
+    DETAIL: at('detail'),
+    HINT: at('hint'),
+    CONTEXT: at('context'),
+    STATEMENT: at('statement', 'query'),
+  }
+  return {
+    program,
+    severity: levelOf(at('error_severity') ?? ''),
+    pid: at('pid', 'process_id'),
+    code: at('state_code', 'sql_state_code'),
+    message: withoutValues(at('message') ?? '…'),
+    fields: { user: at('user', 'user_name'), application: at('application_name') },
+    details: Object.entries(details).flatMap(([tag, text]) => (text ? detailOf(tag, text) : [])),
+    isClientText: RAISED.test(details.CONTEXT ?? ''),
+  }
+}
+
+const json: LogParser = (text) => {
+  const object = jsonObject(text)
+  // CloudNativePG wraps the columns of `csvlog`.
+  const record = (object?.['record'] ?? object) as Record<string, unknown> | null
+  return record?.['error_severity'] === undefined ? null : ofRecord(record)
+}
+
+const CSV = /^[\d-]{10} [\d:.]+ [\w+:-]+,[",]/
+const COLUMNS = ',user,,pid,,,,,,,,error_severity,state_code,message,detail,hint,,,context,query,,,application_name'
+
+const csv: LogParser = (text) => {
+  if (!CSV.test(text)) return null
+  const cells = [...text.matchAll(/(?:"((?:[^"]|"")*)"?|([^,]*)),?/g)].map((cell) => cell[1] ?? cell[2])
+  return ofRecord(Object.fromEntries(COLUMNS.split(',').map((name, at) => [name, cells[at]?.replaceAll('""', '"')])))
+}
+
+export const LOGS: EngineLogs = {
+  parsers: [json, csv, plain],
+  isUnfinished: (text) => CSV.test(text) && text.split('"').length % 2 === 0,
+}

@@ -1,0 +1,11 @@
+import { prefixed, type EngineLogs } from '../../log-format'
+
+export const LOGS: EngineLogs = {
+  parsers: [
+    prefixed(/^(?<pid>\d+):[XCSM] (?:\d\d? \w{3} (?:\d{4} )?)?[\d:.T+-]+ (?<level>[.*#-]) ?\n?/, (mark) =>
+      mark === '#' ? 'warning' : mark === '*' ? 'info' : 'debug',
+    ),
+    prefixed(/^(?<pid>\d+):signal-handler \(\d+\) /, () => 'warning'),
+  ],
+  quoting: 'backslash',
+}

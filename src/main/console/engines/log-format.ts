@@ -1,0 +1,101 @@
+/** What a driver says about its engine's log, and the parsers that engines share. Times are the reader's concern. */
+import type { LogSeverity } from '../../../contract/logs'
+import type { Quoting } from '../../../core/base'
+
+export interface LogLine {
+  /** On the clock of its writer. Null: it has none. */
+  readonly atMs: number | null
+  readonly text: string
+  /** Set where the source vouches for it, and it is not the engine. */
+  readonly program?: string
+  readonly pid?: number
+}
+
+/** The reader applies the shared redactor to all texts. A parser removes the data that only it can recognise. */
+export interface ParsedEntry {
+  /** May span lines. */
+  readonly message: string
+  readonly severity: LogSeverity | null
+  readonly program?: string
+  readonly code?: string | undefined
+  readonly pid?: string | undefined
+  readonly fields?: Readonly<Record<string, unknown>>
+  readonly details?: readonly string[]
+  /** It has a prefix of its own, but is a detail of the previous entry. */
+  readonly isContinuation?: boolean
+  readonly isClientText?: boolean
+}
+
+/** Gets a line with its indented continuation lines. Returns null for another format. */
+export type LogParser = (text: string) => ParsedEntry | null
+
+export interface EngineLogs<Control = unknown> {
+  /** The first that accepts a line counts. */
+  readonly parsers: readonly LogParser[]
+  readonly quoting?: Quoting
+  /** The text ends within a client's text, so the next line continues it, whatever that looks like. */
+  isUnfinished?(text: string): boolean
+  /** Reads the log that a running member serves, oldest first. The range is on its clock. */
+  serve?(
+    control: Control,
+    range: { readonly sinceMs: number; readonly untilMs: number },
+  ): Promise<{ readonly lines: readonly LogLine[]; readonly isTruncated: boolean }>
+}
+
+const SEVERITIES: readonly (readonly [LogSeverity, RegExp])[] = [
+  ['info', /^(i|inf|info|log|note|notice|n|system)$/i],
+  ['warning', /^(w|wrn|warn|warning)$/i],
+  ['error', /^(e|err|erro|error)$/i],
+  ['fatal', /^(f|ftl|fatal|d?panic|c|crit|critical|alert|emergency)$/i],
+  ['debug', /^(d\d?|dbg|debug\d?|trc|trace)$/i],
+]
+
+export const severityOf = (word: unknown): LogSeverity | null =>
+  SEVERITIES.find(([, pattern]) => typeof word === 'string' && pattern.test(word))?.[0] ?? null
+
+/** The pattern matches what precedes the message. Its groups are `level`, `code`, `pid`, or else fields. */
+export const prefixed =
+  (prefix: RegExp, toSeverity: (level: string) => LogSeverity | null = severityOf): LogParser =>
+  (text) => {
+    const found = prefix.exec(text)
+    if (found === null) return null
+    const { level = '', code, pid, ...fields } = found.groups ?? {}
+    return { message: text.slice(found[0].length), severity: toSeverity(level), code, pid, fields }
+  }
+
+const REPAIRS_MAX = 16
+
+/** Of an object that was cut off, the leading properties are returned. */
+export function jsonObject(text: string): Record<string, unknown> | null {
+  if (!text.startsWith('{"')) return null
+  const parse = (json: string): Record<string, unknown> | null => {
+    try {
+      return JSON.parse(json) as Record<string, unknown>
+    } catch {
+      return null
+    }
+  }
+  return (
+    parse(text) ??
+    [...text.matchAll(/, *"/g)]
+      .slice(0, REPAIRS_MAX)
+      .reduce<Record<string, unknown>>((longest, { index }) => parse(`${text.slice(0, index)}}`) ?? longest, {})
+  )
+}
+
+export const textOf = (value: unknown): string | undefined =>
+  typeof value === 'string' || typeof value === 'number' ? String(value) : undefined
+
+/** JSON lines, as the usual logging libraries write them. */
+export const structured: LogParser = (text) => {
+  const object = jsonObject(text)
+  if (object === null) return null
+  const fields = Object.entries(object)
+  const take = (name: RegExp): string | undefined => {
+    const index = fields.findIndex(([key]) => name.test(key))
+    return index < 0 ? undefined : textOf(fields.splice(index, 1)[0]?.[1])
+  }
+  take(/^(ts|time|@?timestamp|asctime)$/)
+  const [message = '…', level, trace] = [/^(msg|@?message)$/, /^@?level(name)?$/, /^(stacktrace|exc_info)$/].map(take)
+  return { message, severity: severityOf(level), details: trace ? [trace] : [], fields: Object.fromEntries(fields) }
+}
