@@ -166,6 +166,7 @@ const settingsSchema = v.object({
   standby_cluster: v.fallback(v.nullish(v.object({ host: v.nullish(text) })), null),
   postgresql: v.nullish(
     v.object({
+      use_pg_rewind: booleanSetting,
       parameters: v.nullish(
         v.object({ default_transaction_read_only: booleanSetting, synchronous_commit: v.optional(rawSetting, '') }),
         {},

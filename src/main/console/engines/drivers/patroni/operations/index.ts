@@ -2,10 +2,12 @@ import type { EngineOperations } from '../../../engine'
 import { openControl, type PatroniControl } from './control'
 import { PAUSE, RESUME } from './pause'
 import { REINITIALIZE } from './reinitialize'
+import { repairHook } from './repair'
 import { RESTART } from './restart'
 import { SWITCHOVER } from './switchover'
 
 export const OPERATIONS: EngineOperations<PatroniControl> = {
   openControl,
   verbs: [SWITCHOVER, RESTART, PAUSE, RESUME, REINITIALIZE],
+  repairHook,
 }

@@ -1,7 +1,9 @@
+import { repairOf } from '../../../../operations/repair/request'
 import { text, type Step, type Verb } from '../../../../operations/verb'
 import { formatChange, mayChange, rejection, type Change, type Member, type PatroniControl } from './control'
 import { blocksCommits, canBeSpared, downtimeWarnings, hasRestarted } from './downtime'
 import { rejoinStep, rememberStart, whyNotSpare } from './downtime'
+import { inspectRescue, planRescue, type Rescue } from './files'
 import { inspectTopology, leaderUnchanged, toleranceWithoutOne, whyChanged, type Topology } from './members'
 
 const COPY_TIMEOUT_MS = 3_600_000
@@ -25,7 +27,7 @@ const wipeStep = (member: Member): Step<PatroniControl> => ({
   },
 })
 
-export const REINITIALIZE: Verb<PatroniControl, Topology> = {
+export const REINITIALIZE: Verb<PatroniControl, Topology & { readonly rescue?: Rescue }> = {
   id: 'reinitialize',
   title: text('Reinitialize', '重新初始化'),
   description: text(
@@ -33,10 +35,16 @@ export const REINITIALIZE: Verb<PatroniControl, Topology> = {
     '由 Patroni 删除一个备库的数据并重新复制。',
   ),
   risk: 'can-lose-data',
-  inputs: { member: 'required' },
-  inspect: async (context, snapshot) => (await inspectTopology(context, snapshot)).topology,
-  plan(snapshot, { member }, topology) {
-    const { leader } = topology
+  inputs: { member: 'required', saveTo: 'optional' },
+  async inspect(context, snapshot, request) {
+    const [{ topology }, repair] = [await inspectTopology(context, snapshot), repairOf(snapshot, request)]
+    const isAstray = topology.standbys.some(({ id, isStreaming }) => id === request.member && !isStreaming)
+    return 'code' in repair || !isAstray ? topology : { ...topology, rescue: await inspectRescue(context, repair) }
+  },
+  plan(snapshot, request, topology) {
+    const [{ leader }, { member }, repair] = [topology, request, repairOf(snapshot, request)]
+    if ('code' in repair && request.saveTo !== undefined) return repair
+    const rescue = 'code' in repair || !topology.rescue ? null : planRescue(repair, topology.rescue)
     const standby = topology.standbys.find(({ id }) => id === member)
     if (standby === undefined)
       return {
@@ -73,9 +81,14 @@ export const REINITIALIZE: Verb<PatroniControl, Topology> = {
         'None. Copy the data directory first if you may need it.',
         '无法撤销。如可能还需要该数据目录，请先复制一份。',
       ),
-      warnings: downtimeWarnings(topology, standby),
-      conditions: [mayChange([standby]), leaderUnchanged(topology), canBeSpared(topology, standby)],
-      steps: [wipe, rejoinStep(topology, standby, () => leader, COPY_TIMEOUT_MS)],
+      warnings: [...downtimeWarnings(topology, standby), ...(rescue?.warnings ?? [])],
+      conditions: [
+        mayChange([standby]),
+        leaderUnchanged(topology),
+        canBeSpared(topology, standby),
+        ...(rescue?.conditions ?? []),
+      ],
+      steps: [...(rescue?.steps ?? []), wipe, rejoinStep(topology, standby, () => leader, COPY_TIMEOUT_MS)],
       guard: async (context, { id }) =>
         id === wipe.id
           ? ((await whyChanged(context, topology)) ?? whyNotSpare(context, topology, leader, standby))

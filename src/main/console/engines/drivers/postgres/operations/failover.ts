@@ -492,8 +492,8 @@ export const FAILOVER: Verb<PostgresControl, Facts> = {
         why: to === undefined ? text('It has received the most WAL.', '它接收的 WAL 最多。') : null,
       },
       undo: text(
-        `None, and a run that ends before the promotion leaves the old primary stopped. To rejoin it, keep a copy of its data, run CHECKPOINT on ${chosen.name}, then remove standby.signal and run pg_rewind --write-recovery-conf on the old primary.`,
-        `无法撤销；在提升之前结束的运行也不会重新启动旧主库。若要让它重新加入，请先保留其数据副本，在 ${chosen.name} 上执行 CHECKPOINT，再在旧主库上删除 standby.signal 并运行 pg_rewind --write-recovery-conf。`,
+        `None, and a run that ends before the promotion leaves the old primary stopped. Afterwards, the verb rejoin saves its lost writes and makes it a standby.`,
+        `无法撤销；在提升之前结束的运行也不会重新启动旧主库。之后可用“重新加入”保存其丢失的写入，并使它成为备库。`,
       ),
       ...(successor === undefined
         ? { tolerates: { during: 0, after: null }, conditions: [unreadCandidate(chosen)], steps: [] }

@@ -2,6 +2,7 @@ import type { EngineOperations } from '../../../engine'
 import { PostgresControl } from './control'
 import { DROP_SLOT } from './drop-slot'
 import { FAILOVER } from './failover'
+import { repairHook } from './repair'
 import { restartHook } from './restart'
 import { SWITCHOVER } from './switchover'
 
@@ -9,4 +10,5 @@ export const OPERATIONS: EngineOperations<PostgresControl> = {
   openControl: (endpoint, access) => new PostgresControl(endpoint, access),
   verbs: [SWITCHOVER, FAILOVER, DROP_SLOT],
   restartHook,
+  repairHook,
 }

@@ -63,7 +63,7 @@ async function assertStandby(context: PgContext, { id, name }: Named): Promise<v
   })
 }
 
-const createSlotsStep = (successor: Named, slots: readonly string[]): PgStep => ({
+export const createSlotsStep = (successor: Named, slots: readonly string[]): PgStep => ({
   id: 'create-slots',
   memberId: successor.id,
   title: text(`Create the standbys’ slots on ${successor.name}`, `在 ${successor.name} 上为备库创建复制槽`),

@@ -33,6 +33,9 @@ export interface Succession {
   readonly syncNames: string
 }
 
+/** Keywords that name files on the standby's own host. */
+export const FILE_KEYWORDS = ['passfile', 'sslcert', 'sslkey', 'sslrootcert', 'sslcrl']
+
 const addressOf = ({ host, port }: Address): Address => ({ host, port: port || String(DEFAULTS.port) })
 const isSameAddress = (one: Address, other: Address): boolean => one.host === other.host && one.port === other.port
 

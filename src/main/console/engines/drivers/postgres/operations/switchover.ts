@@ -47,6 +47,7 @@ import {
 } from './server'
 import {
   asFollower,
+  FILE_KEYWORDS,
   pointedAt,
   replicationAddressOf,
   streamingNames,
@@ -72,8 +73,6 @@ export interface SwitchoverFacts {
 const EXPECTED_PAUSE_MS = 1_500
 const CHECKPOINT_TIMEOUT_MS = 1_800_000
 const BIN_DIR = `select to_json(setting)::text from pg_config where name = 'BINDIR'`
-/** Keywords that name files on the standby's own host. */
-const FILE_KEYWORDS = ['passfile', 'sslcert', 'sslkey', 'sslrootcert', 'sslcrl']
 
 const primaryIdOf = ({ derivation: { leader } }: ClusterSnapshot): string | null =>
   'value' in leader ? leader.value : null

@@ -1,0 +1,133 @@
+/** Reads a member's data directory, and saves its lost writes before Patroni erases them. */
+import type { Explanation } from '../../../../../../contract/plans'
+import { PRIVILEGES, shellQuote } from '../../../../../ssh/shell'
+import type { Rejoin, Repair } from '../../../../operations/repair/hook'
+import { directoryOf } from '../../../../operations/repair/host'
+import { addressOf } from '../../../../operations/repair/own-commands'
+import { amountOf, provenCondition } from '../../../../operations/repair/steps'
+import { joined, OperationError, text, type Condition, type Step } from '../../../../operations/verb'
+import { retry } from '../../../../platform/time/wait'
+import { targetOf, type Identity } from '../../postgres/operations/repair/directory'
+import { examine, saveWalStep, type Examined } from '../../postgres/operations/repair/lost-wal'
+import type { History } from '../../postgres/operations/repair/timelines'
+import { ask, type PatroniContext, type PatroniControl } from './control'
+
+const SAVED = 'lost-writes-saved'
+/** A new leader writes the history in its next cycle. */
+const NEXT_CYCLE = { timeoutMs: 5_000, intervalMs: 500 }
+
+export interface Located {
+  readonly identity: Identity
+  readonly history: History
+}
+export type Files = Located & { readonly examined: Examined | null }
+
+/** From the configuration file that its start command names. */
+async function configuredDirectory(context: PatroniContext, { member, service }: Repair): Promise<string | undefined> {
+  const file = /(?:^|[\s'"])(\/[^\s'"]+\.(?:ya?ml|json))\b/.exec(service.start)?.[1]
+  if (file === undefined) return undefined
+  const script = `${PRIVILEGES}\nas_reader ${shellQuote(file)} grep -oE 'data_dir"?: *[^ ,}]+' ${shellQuote(file)}`
+  const [only, another] = (await context.shell(member.id, script)).output.matchAll(/^data_dir"?: *['"]?(\/[^\s'"]+)/gm)
+  return another === undefined ? only?.[1] : undefined
+}
+
+/** Without its own port, those of all other members at its address must be known. */
+function portTest({ cluster, member }: Repair): string {
+  const reports = [...cluster.moment.observations, ...(cluster.lastResponses ?? [])]
+  const portOf = (id: string): number =>
+    Number(reports.find((each) => each.nodeId === id && each.clientAddress)?.clientAddress?.replace(/.*:/, ''))
+  if (portOf(member.id) > 0) return `[ "$port" = ${portOf(member.id)} ]`
+  const neighbours = cluster.moment.expected.filter(
+    ({ id }) => id !== member.id && addressOf(cluster, id).host === addressOf(cluster, member.id).host,
+  )
+  return neighbours.map(({ id }) => (portOf(id) > 0 ? `[ "$port" != ${portOf(id)} ]` : 'false')).join(' && ') || 'true'
+}
+
+export async function locate(context: PatroniContext, repair: Rejoin): Promise<Located> {
+  const { leader, service } = repair
+  const directory = directoryOf(repair, service.pgdata ?? (await configuredDirectory(context, repair)))
+  return ask(leader, async () => {
+    const control = context.control(leader.id)
+    const status = await control.status()
+    const timeline = Number(status.timeline ?? NaN)
+    const isPartial = (lines: readonly (readonly bigint[])[]): boolean =>
+      Number(lines.at(-1)?.[0] ?? 0) !== timeline - 1
+    const lines = await retry(() => control.history(), isPartial, { ...NEXT_CYCLE, signal: context.signal })
+    const switches = lines.map(([each, at]) => ({ timeline: Number(each), at: String(at) }))
+    if (!status.database_system_identifier || isPartial(lines))
+      throw new Error('it has not published the history of its timeline')
+    const major = Math.floor((status.server_version ?? 0) / 10_000)
+    return {
+      identity: {
+        directory,
+        systemId: status.database_system_identifier,
+        major,
+        isOwnPort: portTest(repair),
+        mayBeEmpty: true,
+      },
+      history: { timeline, switches },
+    }
+  })
+}
+
+export async function readFiles(context: PatroniContext, repair: Rejoin): Promise<Files> {
+  const located = await locate(context, repair)
+  return { ...located, examined: await examine(context, targetOf(repair, located.identity), located.history) }
+}
+
+/** Its files, or why they cannot be read. Null without a leader to compare them with. */
+export type Rescue = Files | Explanation | null
+
+export const inspectRescue = async (context: PatroniContext, { leader, ...repair }: Repair): Promise<Rescue> =>
+  leader &&
+  readFiles(context, { ...repair, leader }).catch((error: Error) =>
+    error instanceof OperationError ? error.explanation : { message: text(error.message, error.message) },
+  )
+
+/** False if it was last seen as a standby, or the cluster has never changed its primary. */
+function mayHaveLostWrites({ cluster: { moment, lastResponses = [] }, member, leader }: Repair): boolean {
+  const last = lastResponses.find(({ nodeId }) => nodeId === member.id)?.groups[0]
+  const fence = moment.observations.find(({ nodeId }) => nodeId === leader?.id)?.groups[0]?.fence
+  const wasFollowing = typeof last?.leaderId === 'string' && last.leaderId !== member.id
+  return !wasFollowing && !(fence && 'value' in fence && fence.value === 1n)
+}
+
+interface PlannedRescue {
+  readonly steps: readonly Step<PatroniControl>[]
+  readonly conditions: readonly Condition<PatroniControl>[]
+  readonly warnings: readonly Explanation['message'][]
+}
+
+export function planRescue(repair: Repair, rescue: Rescue): PlannedRescue {
+  const [{ name }, nothing] = [repair.member, { steps: [], conditions: [], warnings: [] }]
+  if (rescue !== null && 'identity' in rescue) {
+    const [{ examined, history }, target] = [rescue, targetOf(repair, rescue.identity)]
+    if (!examined?.hasDiverged) return nothing
+    const amount = amountOf(examined.lost)
+    return {
+      steps: [saveWalStep(target, examined, history)],
+      conditions: [provenCondition(target)],
+      warnings: [
+        text(
+          `${name} has diverged by ${amount.en}. That WAL is saved before Patroni can erase it.`,
+          `${name} 已分叉，多出 ${amount['zh-CN']}。这些 WAL 会在 Patroni 清除之前被保存。`,
+        ),
+      ],
+    }
+  }
+  if (!mayHaveLostWrites(repair)) return nothing
+  const risk = text(`Patroni may erase writes that only ${name} has.`, `Patroni 可能清除仅 ${name} 拥有的写入。`)
+  if (rescue === null)
+    return { ...nothing, warnings: [joined(text('Another member may be promoted.', '其他成员可能被提升。'), risk)] }
+  const waiver = text(
+    `Or copy its pg_wal yourself, and confirm that with --waive ${SAVED}.`,
+    `或自行复制其 pg_wal，再用 --waive ${SAVED} 确认。`,
+  )
+  const check = (): never => {
+    throw new OperationError({ message: joined(risk, rescue.message), advice: joined(rescue.advice, waiver) })
+  }
+  return {
+    ...nothing,
+    conditions: [{ code: SAVED, text: text('Its lost writes are saved', '其丢失的写入已保存'), canWaive: true, check }],
+  }
+}

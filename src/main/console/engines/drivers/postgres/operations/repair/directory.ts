@@ -1,0 +1,72 @@
+/** The shell functions for a data directory, and the proof of whose it is. Pure. */
+import { shellQuote } from '../../../../../../ssh/shell'
+import type { Repair, Target } from '../../../../../operations/repair/hook'
+import { addressOf } from '../../../../../operations/repair/own-commands'
+import { isLocalHost } from '../../identity'
+
+/**
+ * `configured ARGUMENT…` runs postgres with the options of its last start, which on Debian name its configuration.
+ * `own` is `find` for the files that a rewind or a copy would replace by the primary's. While the data is incomplete,
+ * they and the settings are in "$home/own".
+ */
+const FUNCTIONS = String.raw`export TZ=UTC PGCONNECT_TIMEOUT=3
+configured() { { printf '%s\n' -D "$dir"; sed 's/" "/\n/g; s/"$//; s/ "/\n/' "$options" | sed '1d; /^-D$/,+1d'; } | xargs -d '\n' postgres "$@"; }
+setting() { if is_marked; then cat "$home/own/$1"; else configured -C "$1" | tail -n 1; fi 2>/dev/null; }
+own() {
+  entries "$dir" \( -type d \( -name log -o -name pg_log -o -name '*.d' -o -name 'conf*' -o -name ssl -o -name tls -o -name 'cert*' \) \
+    -o ! -xtype d ! -type s ! -name PG_VERSION ! -name 'backup_*' ! -name 'tablespace_map*' ! -name postmaster.pid ! -name '*.signal' \) "$@"
+}`
+
+export const KEEP_OWN = `if ! is_marked; then
+  rm -rf "$home/own"; mkdir -p "$home/own/files"; own -exec cp -a -t "$home/own/files" {} +
+  for name in primary_conninfo primary_slot_name; do setting $name >"$home/own/$name"; done; sync -f "$home"
+fi`
+export const RESTORE_OWN = `if is_marked && [ -n "$(ls -A "$home/own/files")" ]; then
+  own -exec rm -rf {} +; entries "$home/own/files" -exec cp -a -t "$dir" {} +
+fi`
+
+export interface Identity {
+  readonly directory: string
+  readonly systemId: string
+  readonly major: number
+  /** A shell test that tells it from other members on its host, by "$port". */
+  readonly isOwnPort: string
+  /** An empty directory proves nothing, so the server or its start command must have named it. */
+  readonly mayBeEmpty: boolean
+}
+
+export const reportedDirectory = ({ moment, lastResponses = [] }: Repair['cluster'], id: string): string | undefined =>
+  [...moment.observations, ...lastResponses].flatMap(({ nodeId, extras: { data_directory: path } }) =>
+    nodeId === id && typeof path === 'string' ? path : [],
+  )[0]
+
+/** All members share the system identifier, so the directory must also have the member's name, or address and port. */
+function proofOf({ cluster, member }: Repair, { systemId, isOwnPort, mayBeEmpty }: Identity): string {
+  const [{ host }, reported] = [addressOf(cluster, member.id), reportedDirectory(cluster, member.id)]
+  const isShared = cluster.moment.expected.some(
+    ({ id }) => id !== member.id && reportedDirectory(cluster, id) === reported,
+  )
+  // Every host has a loopback address.
+  const isByPath = reported !== undefined && !(isShared && isLocalHost(host))
+  const isHere = `has_address ${shellQuote(host)} || fail "This host does not have the address" ${shellQuote(`${host}.`)}`
+  return `${reported === undefined ? '' : `[ "$dir" = "$(readlink -m ${shellQuote(reported)})" ] || fail "Its data is not in $dir, but in" ${shellQuote(`${reported}.`)}`}
+[ -r "$dir" ] || fail "$dir is missing, or $(id -un) may not read it."
+if [ -z "$(entries "$dir" -print -quit)" ]; then ${mayBeEmpty ? isHere : 'fail "$dir is empty."'}
+else
+  [ "$(od -An -tu8 -N8 "$dir/global/pg_control" | tr -d ' ')" = ${shellQuote(systemId)} ] || fail "$dir does not hold the data of this cluster."
+  [ -O "$dir/PG_VERSION" ] || fail "$dir does not belong to $(id -un)."
+  if [ "$(setting cluster_name)" != ${shellQuote(member.name)} ]; then
+    ${isHere}
+    port=$(sed -n 4p "$dir/postmaster.pid" 2>/dev/null | grep . || setting port)
+    ${isByPath ? ':' : `[ -n "$port" ] && ${isOwnPort} || fail "Nothing shows that $dir, with the port $port, is its directory."`}
+  fi
+fi`.trim()
+}
+
+export function targetOf(repair: Repair, identity: Identity): Target {
+  const [{ directory, major }, { binDir }] = [identity, repair.service]
+  const prelude = `options=$dir/postmaster.opts; ! is_marked || options=$home/own/files/postmaster.opts
+PATH=${binDir === undefined ? '' : `${shellQuote(binDir)}:`}$(sed -n '1s|/post[a-z]*\\( ".*\\)*$|:|p' "$options" 2>/dev/null)/usr/lib/postgresql/${major}/bin:/usr/pgsql-${major}/bin:$PATH
+${FUNCTIONS}`
+  return { ...repair, directory, prelude, proof: proofOf(repair, identity) }
+}

@@ -1,0 +1,228 @@
+/** Finds, lists and saves the WAL that only one member has. */
+import { LISTED_WRITES_MAX, type FoundWrites } from '../../../../../../../contract/lost-writes'
+import type { Target } from '../../../../../operations/repair/hook'
+import { fieldsOf, PLAN_AGAIN, readHost } from '../../../../../operations/repair/host'
+import { proven } from '../../../../../operations/repair/shell'
+import { saveStep } from '../../../../../operations/repair/steps'
+import { OperationError, text, type Context, type Step } from '../../../../../operations/verb'
+import { formatLsn } from '../server'
+import { forkOf, hex, parseLsn, parseSwitches, segmentOf, type Fork, type History } from './timelines'
+
+type Shell = Pick<Context<unknown>, 'shell'>
+
+/** What a member's files say. */
+export interface Disk extends History {
+  readonly wasPrimary: boolean
+  readonly segmentBytes: number
+  readonly checkpoint: string
+  readonly redo: string
+  /** Its WAL reaches at least this far. */
+  readonly end: string
+  /** With wal_log_hints or checksums. */
+  readonly logsHints: boolean
+  readonly fork: Fork | null
+}
+
+export interface Examined extends Disk {
+  readonly hasDiverged: boolean
+  /** The redo position of the last checkpoint before the fork; null if that WAL is gone. */
+  readonly rewindFrom: string | null
+  readonly lost: FoundWrites
+}
+
+/** A plan has to be quick. The step that saves has no such limit. */
+const SCAN_SECONDS = 4
+
+const CONTROL = String.raw`[ -e "$dir/PG_VERSION" ] && ! is_marked || exit 0
+for program in pg_controldata pg_waldump; do
+  $program --version | grep -qE "\) $(cat "$dir/PG_VERSION")([^0-9]|$)" || fail "No $program of its version was found. Set --bin-dir."
+done
+control=$(pg_controldata "$dir") || exit; echo "$control"
+case $control in *WARNING*) fail 'Its control file is damaged.' ;; esac
+t=$(echo "$control" | sed -n "s/.*'s [Tt]ime[Ll]ine[ID]*: *//p" | sort -n | tail -n 1); echo "timeline=$t"
+[ "$t" = 1 ] || cut -f1,2 "$dir/pg_wal/$(printf %08X "$t").history" || fail "The history of its timeline $t is missing."
+[ ! -e "$dir/backup_label" ] || echo label=yes`
+
+/** Null if the directory is empty or incomplete. */
+async function readDisk(context: Shell, target: Target, leader: History): Promise<Disk | null> {
+  const output = await readHost(context, target, `${proven(target)}\n${CONTROL}`)
+  const { timeline, label } = fieldsOf(output)
+  if (timeline === undefined) return null
+  const field = (name: string): string => new RegExp(`^${name}: *(.*)$`, 'm').exec(output)?.[1] ?? ''
+  const own = { timeline: Number(timeline), switches: parseSwitches(output) }
+  const wasPrimary = !label && !/^(in archive|shut down in) recovery/.test(field('Database cluster state'))
+  const [checkpoint, replayed] = [
+    parseLsn(field('Latest checkpoint location')),
+    parseLsn(field('Minimum recovery ending location')),
+  ]
+  return {
+    ...own,
+    wasPrimary,
+    segmentBytes: Number(field('Bytes per WAL segment')),
+    checkpoint: String(checkpoint),
+    redo: String(parseLsn(field("Latest checkpoint's REDO location"))),
+    end: String(replayed > checkpoint ? replayed : checkpoint + 1n),
+    logsHints: field('wal_log_hints setting') === 'on' || Number(field('Data page checksum version')) > 0,
+    fork: forkOf(own, leader, wasPrimary),
+  }
+}
+
+/**
+ * `segments TIMELINE FIRST` lists the files in "$wal" that hold what their names say, unlike recycled ones. `records
+ * OPTION…` prints the records after the fork, and `gap` if some cannot be read.
+ */
+function walFunctions({ switches, timeline, segmentBytes }: Disk, fork: Fork): string {
+  const later = switches.flatMap((each, i) =>
+    each.timeline < fork.timeline ? [] : { timeline: switches[i + 1]?.timeline ?? timeline, at: each.at },
+  )
+  const dumps = [fork, ...later]
+    .filter(({ at }, i) => at !== later[i]?.at)
+    .map((each) => `dump ${each.timeline} ${segmentOf(each.at, segmentBytes)} ${formatLsn(each.at)} "$@"`)
+  return `address() { h=\${1#????????}; echo $((0x\${h%????????} << 32 | 0x\${h#????????} * ${segmentBytes})); }
+start_of() { a=$(address "$1"); printf '%X/%X' $((a >> 32)) $((a & 0xFFFFFFFF)); }
+segments() {
+  ls "$wal/" | grep -E "^$1[0-9A-F]{16}$" | awk -v first="x$2" '"x" substr($0, 9) >= first' | while read -r f; do
+    [ $(($(od -An -tu8 -j8 -N8 "$wal/$f") + 0)) != "$(address "$f")" ] || echo "$f" || break
+  done
+}
+dump() {
+  n=$1; t=$(printf %08X "$1"); first=$(segments "$t" "$2" | head -n 1); from=$3
+  [ "$first" = "$t$2" ] || { echo gap; [ -n "$first" ] || return 0; from=$(start_of "$first"); }
+  shift 3; timeout "$seconds" pg_waldump -p "$wal" -t "$n" -s "$from" "$@" || [ $? != 124 ] || printf '\\ngap\\n'
+} 2>/dev/null
+records() { ${dumps.join('; ')}; }
+commits() { records -r Transaction | sed -n '/^gap/p; /desc: COMMIT/p'; }`
+}
+
+const SUMMARIZE = String.raw`awk '/^gap/ { print "gap=yes"; next }
+  { last = substr($0, 1, 200); if (++n <= ${LISTED_WRITES_MAX}) print last }
+  END { if (n > ${LISTED_WRITES_MAX}) print last; print "count=" n + 0 }'`
+
+function parseCommits(output: string, path: string): FoundWrites {
+  const { count, gap } = fieldsOf(output)
+  const commits = [
+    ...output.matchAll(/tx: +(\d+), lsn: ([\dA-F/]+),.*desc: COMMIT\w* (?:(\d+): )?([\d-]{10}) ([\d:.]{12})/g),
+  ]
+  const [fromMs, toMs] = [commits[0], commits.at(-1)].map((each) => Date.parse(`${each?.[4]}T${each?.[5]}Z`))
+  if (count === '0' && !gap) return NONE
+  return {
+    state: 'on-disk',
+    count: gap || count === undefined ? null : Number(count),
+    unit: 'transactions',
+    path,
+    ...(fromMs && toMs ? { fromMs, toMs } : {}),
+    listed: commits.slice(0, LISTED_WRITES_MAX).map(([, xid, at, prepared]) => `xid ${prepared ?? xid} at ${at}`),
+  }
+}
+
+const NONE: FoundWrites = { state: 'none', count: 0, unit: 'transactions' }
+
+export async function examine(context: Shell, target: Target, leader: History): Promise<Examined | null> {
+  const disk = await readDisk(context, target, leader)
+  if (!disk?.fork) return disk && { ...disk, hasDiverged: false, rewindFrom: null, lost: NONE }
+  const { fork } = disk
+  const lastCommon = `first=$(segments ${hex(fork.timeline)} 0 | head -n 1)
+[ -z "$first" ] || timeout $seconds pg_waldump -p "$wal" -t ${fork.timeline} -s "$(start_of "$first")" -e ${formatLsn(fork.at)} -r XLOG |
+  sed -n 's/.*CHECKPOINT_[A-Z]* redo \\([0-9A-F/]*\\);.*/redo=\\1/p' | tail -n 1`
+  const output = await readHost(
+    context,
+    target,
+    `wal=$dir/pg_wal; seconds=${SCAN_SECONDS}\n${walFunctions(disk, fork)}
+echo "records=$(records -n 1 | grep -c ^rmgr)"; commits | ${SUMMARIZE}
+echo "oldest=$(segments '.{8}' 0 | head -n 1 | cut -c9-)"
+${BigInt(disk.checkpoint) < BigInt(fork.at) ? `echo redo=${formatLsn(disk.redo)}` : lastCommon}`,
+  )
+  const { records, redo, oldest } = fieldsOf(output)
+  const hasDiverged =
+    fork.isTwin || records !== '0' || disk.timeline !== fork.timeline || BigInt(disk.end) > BigInt(fork.at)
+  const hasCommon = redo && oldest && oldest <= segmentOf(parseLsn(redo), disk.segmentBytes)
+  const path = `${target.directory}/pg_wal`
+  return {
+    ...disk,
+    hasDiverged,
+    rewindFrom: hasCommon ? String(parseLsn(redo)) : null,
+    lost: hasDiverged ? parseCommits(fork.isTwin ? '' : output, path) : NONE,
+  }
+}
+
+/** For a member that has not diverged, it looks for a saved copy, and for the label that a rewind or a copy leaves. */
+export async function findLostWal(context: Shell, target: Target, leader: History): Promise<FoundWrites> {
+  const [examined, last] = [await examine(context, target, leader), leader.switches.at(-1)]
+  if (examined?.hasDiverged || last === undefined) return examined?.lost ?? NONE
+  const output = await readHost(
+    context,
+    target,
+    `copy=$(grep -lxF '${last.timeline} ${formatLsn(last.at)}' "$home"/*/lost-writes/fork | head -n 1)
+[ -z "$copy" ] || { echo "copy=\${copy%/*}"; ${SUMMARIZE} <"\${copy%/*}/commits.txt"; }
+[ "$(setting archive_mode)" = off ] || ! { setting archive_command; setting archive_library | sed 's/^./%p/'; } | grep -q %p || echo archives=yes
+cat "$dir/backup_label" || cat "$dir/backup_label.old" || :`,
+  )
+  const { copy, archives } = fieldsOf(output)
+  const saved = copy === undefined ? null : parseCommits(output, copy)
+  if (saved) return saved.state === 'none' ? saved : { ...saved, state: 'saved' }
+  const labelled = parseInt(/^START WAL LOCATION.*file (\w{8})/m.exec(output)?.[1] ?? '0', 16)
+  if (examined !== null && labelled < (output.includes('METHOD: pg_rewind') ? last.timeline : leader.timeline))
+    return NONE
+  const erased = { ...NONE, count: null }
+  return archives && examined
+    ? { ...erased, state: 'archived', path: hex(last.timeline) + segmentOf(last.at, examined.segmentBytes) }
+    : { ...erased, state: 'gone' }
+}
+
+const SAVE_LOGS = `logs=$(setting log_directory || :); case $logs in /*) ;; *) logs=$dir/\${logs:-log} ;; esac
+ls -t "$logs" 2>/dev/null | head -n 4 | while read -r f; do mkdir -p "$saved/logs"; tail -c 16M "$logs/$f" >"$saved/logs/$f" || :; done`
+
+/** It saves from the last common checkpoint on, which a rewind needs, and a shutdown may recycle. */
+export function saveWalStep<Control>(
+  target: Target,
+  examined: Examined | null,
+  leader: History,
+  after = '',
+): Step<Control> {
+  const fork = examined?.fork
+  const script = fork
+    ? `! is_marked || fail "Another repair has changed $dir."
+wal=$dir/pg_wal; seconds=0\n${walFunctions(examined, fork)}
+mkdir -p "$saved/pg_wal"; cp "$dir/global/pg_control" "$saved"
+for f in $(segments '.{8}' ${segmentOf((examined.hasDiverged || examined.wasPrimary ? examined.rewindFrom : null) ?? fork.at, examined.segmentBytes)}) $(ls "$wal/" | grep -E 'history$|partial$'); do
+  cp "$wal/$f" "$saved/part" || { rm -f "$saved/part"; exit 1; }; mv "$saved/part" "$saved/pg_wal/$f"
+done
+wal=$saved/pg_wal; commits >"$saved/commits.txt"; ${SUMMARIZE} <"$saved/commits.txt"
+${examined.hasDiverged || examined.wasPrimary ? `echo '${fork.timeline} ${formatLsn(fork.at)}' >"$saved/fork"` : ''}`
+    : ''
+  const step = saveStep<Control>(target, {
+    script: [script, SAVE_LOGS, after].join('\n').trim(),
+    found: (_context, output) =>
+      fork && (examined.hasDiverged || fieldsOf(output)['count'] !== '0')
+        ? parseCommits(fork.isTwin ? '' : output, '')
+        : NONE,
+  })
+  const { name } = target.member
+  const shapeOf = (disk: Disk | null): string => [disk?.timeline, disk?.fork?.timeline, disk?.fork?.at].join()
+  return {
+    ...step,
+    async send(context) {
+      if (shapeOf(await readDisk(context, target, leader)) === shapeOf(examined)) return step.send?.(context)
+      const message = text(
+        `The timeline of ${name} has changed since the plan was made.`,
+        `生成计划之后，${name} 的时间线已发生变化。`,
+      )
+      throw new OperationError({ message, advice: PLAN_AGAIN }, { hadNoEffect: true })
+    },
+  }
+}
+
+/** A shutdown's checkpoint recycles WAL, so that of a running primary is saved before it too. */
+export const aroundStop = <Control>(stop: Step<Control>, save: Step<Control>, isRunning: boolean): Step<Control>[] => [
+  ...(isRunning
+    ? [
+        {
+          ...save,
+          id: 'save-before-stop',
+          send: async (context: Context<Control>) => save.send?.({ ...context, report: () => undefined }),
+        },
+      ]
+    : []),
+  stop,
+  save,
+]

@@ -1,0 +1,189 @@
+/** Plans the rejoin of a server. */
+import * as v from 'valibot'
+import type { Refusal } from '../../../../../../../contract/operations'
+import { planCopy, rateOf } from '../../../../../operations/repair/copy'
+import type { Rejoin, RejoinPart } from '../../../../../operations/repair/hook'
+import { fieldsOf, PLAN_AGAIN, readHost, survey } from '../../../../../operations/repair/host'
+import { provenCondition, stopStep } from '../../../../../operations/repair/steps'
+import { joined, text } from '../../../../../operations/verb'
+import { json } from '../../queries'
+import { timelineOf } from '../../wal-positions'
+import type { PostgresControl } from '../control'
+import { CHECKPOINT, privilegesCondition, REPLICATION } from '../privileges'
+import { createSlotsStep, dropSlotsStep, type PgStep } from '../promotion-steps'
+import { readStatus, upstreamOf, type Member, type PgContext } from '../server'
+import { KEEP_OWN, targetOf, type Identity } from './directory'
+import { aroundStop, examine, saveWalStep } from './lost-wal'
+import { HAS_LINKS, linksRefusal, mustRewind, summaryOf, whyCopy, type Evidence } from './method'
+import {
+  connectionTo,
+  exportPassword,
+  findRewindLogin,
+  findSource,
+  identify,
+  readHistory,
+  REWIND_FUNCTIONS,
+  type LoginKind,
+  type Source,
+} from './source'
+import { CHECKPOINT_TIMELINE, checkpointStep, configureStep, hasCaughtUp, rewindStep, startStandbyStep } from './steps'
+import { segmentOf } from './timelines'
+
+export interface Facts extends Evidence {
+  readonly leader: Member
+  readonly identity: Identity
+  readonly source: Source
+  readonly rewindLogin: LoginKind | null
+  readonly bytes: number
+  readonly needsCheckpoint: boolean
+  /** Its slots for members that stream from elsewhere now. They would retain WAL for ever. */
+  readonly staleSlots: readonly string[]
+}
+
+const OLDEST_SEGMENT = `select to_json(min(substr(name, 9) collate "C"))::text from pg_ls_waldir() where length(name) = 24`
+const STORAGE = json(`select (select sum(pg_database_size(oid)) from pg_database)::float8 as bytes,
+  (select count(*) > 2 from pg_tablespace) as "hasTablespaces"`)
+const LAYOUT = `${HAS_LINKS}; echo slots=$(ls "$dir/pg_replslot"); [ -z "$(setting restore_command)" ] || echo restores=yes`
+
+export async function inspect(context: PgContext, repair: Rejoin): Promise<Facts> {
+  const { leader, identity } = await identify(context, repair)
+  const [target, control] = [targetOf(repair, identity), context.control(leader.id)]
+  const [found, source, { links, slots = '', restores }] = await Promise.all([
+    survey(context, target),
+    findSource(context, target, leader),
+    readHost(context, target, LAYOUT).then(fieldsOf),
+  ])
+  const history = await readHistory(context, target, source, leader)
+  const [examined, rewindLogin, oldestSegment, checkpointed, storage] = await Promise.all([
+    examine(context, target, history),
+    findRewindLogin(context, target, source),
+    restores ? null : control.read(OLDEST_SEGMENT, v.string()),
+    control.read(CHECKPOINT_TIMELINE, v.number()),
+    control.read(STORAGE, v.object({ bytes: v.number(), hasTablespaces: v.boolean() })),
+  ])
+  return {
+    leader,
+    identity,
+    source,
+    found,
+    history,
+    examined,
+    rewindLogin,
+    oldestSegment,
+    bytes: storage.bytes,
+    hasLinks: links !== undefined || storage.hasTablespaces,
+    needsCheckpoint: checkpointed !== history.timeline,
+    staleSlots: source.otherSlots.filter((slot) => slots.split(' ').includes(slot)),
+  }
+}
+
+function slotSteps({ leader, source: { slot } }: Facts): PgStep[] {
+  const existing = leader.server.slots.find(({ name }) => name === slot)
+  if (slot === '' || existing?.isUsable || existing?.isActive) return []
+  const drop = { ...dropSlotsStep(leader, [slot]), id: 'drop-lost-slot' }
+  return [
+    ...(existing ? [drop] : []),
+    { ...createSlotsStep(leader, [slot]), undo: async (context) => drop.send?.(context) },
+  ]
+}
+
+const GRANT = `GRANT EXECUTE ON FUNCTION ${REWIND_FUNCTIONS.join(', ')} TO ROLE`
+const NO_LOGIN = text(`A rewind needs a login with: ${GRANT}.`, `回退需要具有以下权限的账号：${GRANT}。`)
+const NO_FULL_PAGES = text('A rewind needs full_page_writes.', '回退需要 full_page_writes。')
+const BY_HAND = text(
+  'By hand: stop it, rename its data, WAL and tablespace directories, run pg_basebackup --write-recovery-conf with --waldir, and restore its configuration files.',
+  '手动步骤：停止它，重命名其数据、WAL 和表空间目录，运行带 --waldir 的 pg_basebackup --write-recovery-conf，再恢复其配置文件。',
+)
+
+function whyRefuse({ member, request }: Rejoin, { leader, examined, history }: Facts): Refusal | null {
+  const isLater = examined?.wasPrimary && examined.timeline >= history.timeline
+  if (!isLater || leader.server.standbys.length > 0 || request.rebuild) return null
+  return {
+    code: 'conditions-not-met',
+    message: text(
+      `${member.name} may be the later primary: it wrote on timeline ${examined.timeline}, and nobody follows ${leader.name} on ${history.timeline}.`,
+      `${member.name} 可能是较新的主库：它在时间线 ${examined.timeline} 上写入，而时间线 ${history.timeline} 上的 ${leader.name} 没有跟随者。`,
+    ),
+    advice: text(
+      'If its data is to be replaced all the same, plan with --rebuild.',
+      '若仍要替换其数据，请使用 --rebuild 生成计划。',
+    ),
+  }
+}
+
+export function plan(repair: Rejoin, facts: Facts): RejoinPart<PostgresControl> | Refusal {
+  const { cluster, member, request } = repair
+  const { leader, source, found, examined, history, rewindLogin, staleSlots } = facts
+  const [target, rate] = [targetOf(repair, facts.identity), rateOf(request)]
+  const ending = { hasCaughtUp: (context: PgContext) => hasCaughtUp(context, member, leader, history.timeline) }
+  if (upstreamOf(cluster, member.id) === leader.id && examined?.hasDiverged === false && !request.rebuild)
+    return { summary: summaryOf(repair, facts, null), steps: [], ...ending }
+  const why = whyCopy(
+    repair,
+    facts,
+    leader.server.settings.full_page_writes === 'off' ? NO_FULL_PAGES : rewindLogin ? null : NO_LOGIN,
+  )
+  const refusal =
+    whyRefuse(repair, facts) ?? (why && (facts.hasLinks || found.hasMounts) ? linksRefusal(repair, why, BY_HAND) : null)
+  if (refusal) return refusal
+  const copy =
+    why &&
+    planCopy<PostgresControl>(target, found, {
+      bytes: facts.bytes,
+      secrets: (context) => exportPassword(context, target, source),
+      script: `pg_basebackup -w -d ${connectionTo(source)} -D "$new" --checkpoint=fast --no-manifest${rate ? ` --max-rate=${Math.floor(rate / 1_024)}k` : ''}
+touch "$new/standby.signal"`,
+    })
+  const forkSegment = examined?.fork ? segmentOf(examined.fork.at, examined.segmentBytes) : ''
+  const rewind = !copy && rewindLogin && mustRewind(facts) ? [rewindStep(target, source, rewindLogin, forkSegment)] : []
+  const checkpoint = rewind.length > 0 && facts.needsCheckpoint ? [checkpointStep(leader, history.timeline)] : []
+  const [slots, replacing] = [slotSteps(facts), copy?.steps ?? rewind]
+  const dropping = replacing.length === 0 && staleSlots.length > 0 ? [dropSlotsStep(member, staleSlots)] : []
+  const privileges =
+    checkpoint.length > 0 ? [REPLICATION, CHECKPOINT] : slots.length + dropping.length > 0 ? [REPLICATION] : []
+  const save = saveWalStep<PostgresControl>(target, examined, history, replacing.length > 0 ? KEEP_OWN : '')
+  return {
+    summary: summaryOf(repair, facts, why && joined(why, copy?.space)),
+    ...(copy?.loss && { loss: copy.loss }),
+    warnings: [
+      ...(rate && rewind.length > 0 ? [text('pg_rewind has no rate limit.', 'pg_rewind 不支持限速。')] : []),
+      ...(found.isEmpty && !found.isIncomplete
+        ? [
+            text(
+              `It gets the configuration files that ${leader.name} has in its data directory.`,
+              `它将使用 ${leader.name} 数据目录中的配置文件。`,
+            ),
+          ]
+        : []),
+    ],
+    conditions: [
+      provenCondition(target),
+      ...(privileges.length > 0 ? [privilegesCondition([leader], privileges, leader.server.versionNumber)] : []),
+    ],
+    steps: [
+      ...aroundStop(stopStep(target), save, found.isInUse && mustRewind(facts)),
+      ...slots,
+      ...checkpoint,
+      ...replacing,
+      configureStep(target, source, leader, replacing.length > 0),
+      startStandbyStep(target),
+      ...dropping,
+    ],
+    ...ending,
+    async guard(context, { id }) {
+      const control = context.control(leader.id)
+      const lacksWal =
+        id === 'rewind' &&
+        facts.oldestSegment !== null &&
+        (await control.read(OLDEST_SEGMENT, v.string())) > forkSegment
+      if (!lacksWal && Number(timelineOf(await readStatus(control))) === history.timeline) return null
+      return {
+        message: text(
+          `${leader.name} has recycled WAL or changed its timeline since the plan was made.`,
+          `生成计划之后，${leader.name} 已回收 WAL 或更换了时间线。`,
+        ),
+        advice: PLAN_AGAIN,
+      }
+    },
+  }
+}

@@ -1,0 +1,196 @@
+/** How a member's host logs in at the leader, and what it learns there. */
+import * as v from 'valibot'
+import { shellQuote } from '../../../../../../ssh/shell'
+import type { Rejoin, Target } from '../../../../../operations/repair/hook'
+import { directoryOf, fieldsOf, readHost } from '../../../../../operations/repair/host'
+import { addressOf } from '../../../../../operations/repair/own-commands'
+import { proven } from '../../../../../operations/repair/shell'
+import { responds } from '../../../../../operations/restart/readiness'
+import { OperationError, text } from '../../../../../operations/verb'
+import { formatConninfo, parseConninfo, secretsOf, withoutSecrets, type Conninfo } from '../../conninfo'
+import { findDataDirectory } from '../data-directory'
+import {
+  allMembers,
+  applicationNameOf,
+  hasUpstream,
+  readConninfo,
+  readMember,
+  readResponding,
+  upstreamOf,
+  type Member,
+  type PgContext,
+} from '../server'
+import { FILE_KEYWORDS, pointedAt, replicationAddressOf } from '../succession'
+import { reportedDirectory, targetOf, type Identity } from './directory'
+import { hex, parseSwitches, type History } from './timelines'
+
+export interface Source {
+  /** The member's primary_conninfo, without secrets. */
+  readonly conninfo: Conninfo
+  /** The member whose primary_conninfo has the secrets; null for its own files. */
+  readonly secretsFrom: string | null
+  /** '' for none. */
+  readonly slot: string
+  /** The slots of members that stream from elsewhere. */
+  readonly otherSlots: readonly string[]
+}
+
+export async function identify(context: PgContext, repair: Rejoin): Promise<{ leader: Member; identity: Identity }> {
+  const { cluster, member, service } = repair
+  const [leader, reported] = [await readMember(context, repair.leader), reportedDirectory(cluster, member.id)]
+  const directory = directoryOf(
+    repair,
+    service.pgdata ?? reported ?? (await findDataDirectory(context, cluster, member, service))?.path,
+  )
+  const identity = {
+    directory,
+    systemId: leader.server.systemId,
+    major: Math.floor(leader.server.versionNumber / 10_000),
+    isOwnPort: `[ "$port" = ${shellQuote(addressOf(cluster, member.id).port)} ]`,
+    mayBeEmpty: reported !== undefined || service.start.split(/[\s'"=]/).includes(directory),
+  }
+  return { leader, identity }
+}
+
+async function readOwn(context: PgContext, target: Target): Promise<{ conninfo: Conninfo; slot: string }> {
+  const script = `${proven(target)}\nprintf 'conninfo=%s\\nslot=%s\\n' "$(setting primary_conninfo)" "$(setting primary_slot_name)"`
+  const { conninfo = '', slot = '' } = fieldsOf(await readHost(context, target, script))
+  return { conninfo: parseConninfo(conninfo), slot }
+}
+
+/** It logs in as the other standbys do, with its own name, slot and files. */
+export async function findSource(context: PgContext, target: Target, leader: Member): Promise<Source> {
+  const { cluster, member } = target
+  const others = allMembers(cluster).filter(
+    ({ id }) => id !== member.id && id !== leader.id && responds(cluster.moment, id),
+  )
+  const [own, standbys] = await Promise.all([readOwn(context, target), readResponding(context, others)])
+  const peer = standbys.find(({ id, server }) => upstreamOf(cluster, id) === leader.id && hasUpstream(server))
+  const model = peer ?? (hasUpstream(leader.server) ? leader : null)
+  const { application_name: modelName, ...template } = model?.server.conninfo ?? withoutSecrets(own.conninfo)
+  const kept = Object.entries(own.conninfo).filter(([keyword]) => FILE_KEYWORDS.includes(keyword))
+  const name = [own.conninfo['application_name'], modelName && member.name].find(
+    (each) => each && !standbys.some(({ server }) => applicationNameOf(server) === each),
+  )
+  const otherSlots = [
+    leader,
+    ...standbys.filter(({ id }) => ![null, member.id].includes(upstreamOf(cluster, id))),
+  ].flatMap(({ server }) => server.settings.primary_slot_name || [])
+  const fromName = member.name.toLowerCase().replace(/\W/g, '_').slice(0, 55)
+  const slots = own.slot || otherSlots.length > 0 ? [own.slot, fromName, `${fromName}_standby`] : []
+  const isAddressed = peer !== undefined || (model === null && 'host' in template)
+  return {
+    conninfo: {
+      ...(isAddressed ? template : pointedAt(template, replicationAddressOf(cluster, leader, member))),
+      ...Object.fromEntries(kept),
+      ...(name && { application_name: name }),
+      ...(cluster.replicationUser !== null && { user: cluster.replicationUser }),
+    },
+    secretsFrom: model?.id ?? null,
+    slot: slots.find((each) => /^\w+$/.test(each) && !otherSlots.includes(each)) ?? '',
+    otherSlots,
+  }
+}
+
+/** They are read when they are needed, and never stored. */
+export async function readSecrets(context: PgContext, target: Target, { secretsFrom }: Source): Promise<Conninfo> {
+  const conninfo =
+    secretsFrom === null ? (await readOwn(context, target)).conninfo : await readConninfo(context.control(secretsFrom))
+  const password = target.leader && context.control(target.leader.id).access.replication?.password
+  return { ...secretsOf(conninfo), ...(password && { password }) }
+}
+
+export type LoginKind = 'replication' | 'operator'
+
+export async function exportPassword(
+  context: PgContext,
+  target: Target,
+  source: Source,
+  kind: LoginKind = 'replication',
+): Promise<string> {
+  const password =
+    kind === 'operator'
+      ? target.leader && context.control(target.leader.id).access.auth?.password
+      : (await readSecrets(context, target, source))['password']
+  return password ? `export PGPASSWORD=${shellQuote(password)}` : ''
+}
+
+/** A shell word. Under the member's name, a copy would count as a synchronous standby. */
+export const connectionTo = ({ conninfo }: Source, more: Conninfo = {}): string =>
+  shellQuote(formatConninfo({ ...conninfo, application_name: 'quorate_rejoin', ...more }))
+
+export const sqlConnection = ({ cluster }: Target, source: Source, kind: LoginKind): string =>
+  connectionTo(source, { dbname: 'postgres', ...(kind === 'operator' && { user: cluster.operatorUser ?? '' }) })
+
+export const REWIND_FUNCTIONS = [
+  'pg_ls_dir(text, boolean, boolean)',
+  'pg_stat_file(text, boolean)',
+  'pg_read_binary_file(text)',
+  'pg_read_binary_file(text, bigint, bigint, boolean)',
+]
+
+export async function findRewindLogin(context: PgContext, target: Target, source: Source): Promise<LoginKind | null> {
+  const held = REWIND_FUNCTIONS.map((each) => `has_function_privilege('${each}', 'EXECUTE')`).join(' and ')
+  const query = shellQuote(`select not pg_is_in_recovery() and ${held}`)
+  for (const kind of ['replication', 'operator'] as const) {
+    // The operator's password goes to a host only if it is of use there.
+    const control = context.control(target.leader?.id ?? '')
+    if (
+      kind === 'operator' &&
+      !(await control.readAsOperator(`select to_json(${held})::text`, v.boolean()).catch(() => false))
+    )
+      break
+    const script = `${await exportPassword(context, target, source, kind)}\npsql -XwAt -d ${sqlConnection(target, source, kind)} -c ${query} || :`
+    if ((await readHost(context, target, script)).trim() === 't') return kind
+  }
+  return null
+}
+
+/** Asks over a replication connection from the member's host, and so shows that it can stream. */
+export async function readHistory(
+  context: PgContext,
+  target: Target,
+  source: Source,
+  { name, server }: Member,
+): Promise<History> {
+  const { timeline, systemId } = server
+  const script = `${await exportPassword(context, target, source)}
+psql -XwAt -d ${connectionTo(source, { replication: 'true' })} -c IDENTIFY_SYSTEM ${timeline > 1 ? `-c 'TIMELINE_HISTORY ${timeline}'` : ''} 2>&1 | cut -f1,2`
+  const output = await readHost(context, target, script)
+  const switches = parseSwitches(output)
+  if (output.includes(`${systemId}|${timeline}|`) && (timeline === 1 || switches.length > 0))
+    return { timeline, switches }
+  const [{ host }, reason] = [target.service, output.replace(/\s+/g, ' ').trim().slice(0, 300)]
+  throw new OperationError({
+    message: text(`${host} cannot replicate from ${name}: ${reason}`, `${host} 无法从 ${name} 复制：${reason}`),
+    advice: text(
+      `Check pg_hba.conf on ${name}, or set a login: quorate cluster operator CLUSTER --replication-user USER --replication-password-file FILE`,
+      `请检查 ${name} 的 pg_hba.conf，或设置账号：quorate cluster operator CLUSTER --replication-user USER --replication-password-file FILE`,
+    ),
+  })
+}
+
+/** Without a replication login, the leader's own host still has the file. */
+export async function findHistory(
+  context: PgContext,
+  repair: Rejoin,
+  identity: Identity,
+  leader: Member,
+): Promise<History> {
+  const [target, service, { timeline, settings }] = [
+    targetOf(repair, identity),
+    repair.cluster.services[leader.id],
+    leader.server,
+  ]
+  if (timeline === 1) return { timeline, switches: [] }
+  try {
+    return await readHistory(context, target, await findSource(context, target, leader), leader)
+  } catch (error) {
+    if (!(error instanceof OperationError) || service === undefined || !settings.data_directory) throw error
+    const there = { ...target, member: leader, service, directory: settings.data_directory }
+    return {
+      timeline,
+      switches: parseSwitches(await readHost(context, there, `cut -f1,2 "$dir/pg_wal/${hex(timeline)}.history"`)),
+    }
+  }
+}

@@ -1,0 +1,125 @@
+/** The steps that make a stopped server a standby of the leader. */
+import * as v from 'valibot'
+import { shellQuote } from '../../../../../../ssh/shell'
+import type { Target } from '../../../../../operations/repair/hook'
+import { jobStep } from '../../../../../operations/repair/job'
+import { addressOf } from '../../../../../operations/repair/own-commands'
+import { hostStep, startStep } from '../../../../../operations/repair/steps'
+import { OperationError, text } from '../../../../../operations/verb'
+import { formatConninfo, type Conninfo } from '../../conninfo'
+import { timelineOf } from '../../wal-positions'
+import { readLog, type PgStep } from '../promotion-steps'
+import { reaches, readPosition, readSetting, readStatus, type Named, type PgContext } from '../server'
+import { RESTORE_OWN } from './directory'
+import { exportPassword, readSecrets, sqlConnection, type LoginKind, type Source } from './source'
+
+const CHECKPOINT_TIMEOUT_MS = 1_800_000
+const REPLAY_TIMEOUT_MS = 3_000
+export const CHECKPOINT_TIMELINE = 'select to_json(timeline_id)::text from pg_control_checkpoint()'
+
+/** pg_rewind reads the timeline from the control file. The slot keeps the checkpoint from recycling the WAL since. */
+export function checkpointStep({ id, name }: Named, timeline: number): PgStep {
+  const statements = [`SELECT pg_create_physical_replication_slot('quorate_rejoin', true, true)`, 'CHECKPOINT']
+  return {
+    id: 'checkpoint',
+    memberId: id,
+    title: text(`Write a checkpoint on ${name}`, `在 ${name} 上写入检查点`),
+    command: statements.map((each) => `${each};`).join('\n'),
+    timeoutMs: CHECKPOINT_TIMEOUT_MS,
+    isDone: async (context) => (await context.control(id).read(CHECKPOINT_TIMELINE, v.number())) === timeline,
+    send: (context) => context.control(id).execute(statements),
+  }
+}
+
+/** `forkSegment` is without the timeline. */
+export const rewindStep = (target: Target, source: Source, login: LoginKind, forkSegment: string): PgStep =>
+  jobStep(target, {
+    id: 'rewind',
+    title: text(`Rewind ${target.member.name}`, `回退 ${target.member.name}`),
+    isPointOfNoReturn: true,
+    secrets: (context) => exportPassword(context, target, source, login),
+    script: `! is_marked || fail 'A rewind that has failed cannot be repeated. A new plan copies the data anew.'
+unused; unchanged; [ -s "$saved/fork" ] || fail "$saved is gone."
+source=${sqlConnection(target, source, login)}
+[ "$(psql -XwAt -d "$source" -c 'select pg_is_in_recovery()')" = f ] || fail 'The primary cannot be reached.'
+restore_wal() {
+  for f in $(ls "$saved/pg_wal" | awk -v end="x$1" 'length == 24 && "x" substr($0, 9) < end'); do
+    [ -e "$dir/pg_wal/$f" ] || cp "$saved/pg_wal/$f" "$dir/pg_wal/"
+  done
+}
+mark
+if ! pg_controldata "$dir" | grep -q 'state: *shut down'; then
+  # Crash recovery. Without its pg_hba.conf, nothing else can start the server meanwhile.
+  printf "\\nhba_file = '/rejoin-in-progress'\\n" >>"$dir/postgresql.auto.conf"
+  rm -f "$dir/standby.signal" "$dir/recovery.signal"
+  configured --single template1 -c wal_keep_size=1TB
+fi
+# PostgreSQL does not start in a directory with this mode.
+chmod o+x "$dir"
+restore_wal G; own -exec rm -rf {} +; rm -f "$dir/postmaster.pid"
+pg_rewind --no-ensure-shutdown -D "$dir" --source-server="$source"
+touch "$dir/standby.signal"; restore_wal ${forkSegment}`,
+  })
+
+const line = (name: string, value: string): string => shellQuote(`${name} = '${value.replace(/['\\]/g, '$&$&')}'`)
+
+export function configureStep(target: Target, source: Source, leader: Named, hasNewData: boolean): PgStep {
+  const { id, name } = target.member
+  const assign = (secrets: Conninfo): string =>
+    `conninfo=${line('primary_conninfo', formatConninfo({ ...source.conninfo, ...secrets }))}`
+  const script = `unused; ${hasNewData ? '' : '! is_marked || fail "Another repair has changed $dir."; '}touch "$dir/standby.signal"
+${RESTORE_OWN}
+auto=$dir/postgresql.auto.conf; touch "$auto"
+{ awk '!/^ *primary_(conninfo|slot_name)[ =]/' "$auto"; printf '%s\\n' "$conninfo" ${line('primary_slot_name', source.slot)}; } >"$auto.new"
+# An emptied directory has the configuration of the primary now.
+if is_marked && [ -z "$(ls -A "$home/own/files")" ] && [ -e "$dir/postgresql.conf" ]; then
+  printf '%s\\n' ${line('port', addressOf(target.cluster, id).port)} ${line('cluster_name', name)} >>"$auto.new"
+fi
+chmod --reference="$auto" "$auto.new"; sync "$auto.new"; mv "$auto.new" "$auto"
+chmod g-w,o= "$dir"; sync -f "$dir"; unmark; rm -rf "$home/own"`
+  return hostStep(target, {
+    id: 'configure',
+    title: text(
+      `Make ${name} a standby of ${leader.name}, with its own settings`,
+      `将 ${name} 设为 ${leader.name} 的备库，并保留其自身设置`,
+    ),
+    script,
+    command: `${assign({})} # and any password\n${script}`,
+    secrets: async (context) => assign(await readSecrets(context, target, source)),
+  })
+}
+
+/** A start command for another directory would bring the former primary back. */
+export const startStandbyStep = (target: Target): PgStep => ({
+  ...startStep(target),
+  advice: readLog(target.member),
+  async isDone(context) {
+    const { id, name } = target.member
+    const state = await context.control(id).state()
+    if (state !== 'primary') return state === 'standby'
+    throw new OperationError({
+      message: text(
+        `${name} runs as a second primary, and not from ${target.directory}.`,
+        `${name} 正作为第二个主库运行，且使用的不是 ${target.directory}。`,
+      ),
+      advice: text('Stop it immediately, and correct its host commands.', '请立即停止它，并更正其主机命令。'),
+    })
+  },
+})
+
+/** A standby that is delayed on purpose only has to receive the position. */
+export async function hasCaughtUp(
+  context: PgContext,
+  member: Named,
+  leader: Named,
+  timeline: number,
+): Promise<boolean> {
+  const control = context.control(member.id)
+  const stage = (await readSetting(control, 'recovery_min_apply_delay')) === '0' ? 'replayed' : 'received'
+  const [before, goal] = [await readPosition(control, stage), await readPosition(context.control(leader.id), 'flushed')]
+  const isThere = await reaches(control, stage, goal, REPLAY_TIMEOUT_MS)
+  const status = await readStatus(control)
+  if (isThere && status.receiver?.isStreaming && Number(timelineOf(status)) === timeline) return true
+  if ((await readPosition(control, stage)) > before) return false
+  throw new Error(`${member.name} replays nothing from ${leader.name}.`)
+}
