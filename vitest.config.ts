@@ -184,6 +184,7 @@ export default defineConfig({
         extends: true,
         test: { name: 'footprint', ...PATIENT, include: ['bench/footprint/*.test.ts'], sequence: { groupOrder: 7 } },
       },
+      { extends: true, test: { name: 'logs', ...PATIENT, include: ['bench/logs/*.test.ts'] } },
       // Real clusters share two cores with what they are asked.
       {
         extends: true,

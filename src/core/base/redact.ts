@@ -19,7 +19,7 @@ const SECRETS: readonly Rule[] = [
   [/\b(Bearer |Authorization\W{1,4}\w+ )[\w.~+/=-]{6,}/gi, '$1?'],
   [
     new RegExp(
-      String.raw`((?:${SECRET_WORD})(?:\\?["'])? ?(?:=>?|:) {0,8})(?!(?:YES|NO)\))(?:${QUOTED}|(?:\\.|[^\s"'])+)`,
+      String.raw`((?:${SECRET_WORD})(?:\\?["'])? ?(?:=>?|:|changed to) {0,8})(?!(?:YES|NO)\))(?:${QUOTED}|(?:\\.|[^\s"'])+)`,
       'gi',
     ),
     '$1?',

@@ -14,6 +14,9 @@ export interface LogFilter {
   readonly limit: number
 }
 
+const problemsOf = (page: LogPage | null): string | undefined =>
+  page?.sources.flatMap(({ member, kind, problem }) => (problem ? [member, kind, problem.code] : [])).join()
+
 /** A null filter reads nothing. New entries are fetched only while `isFollowing`. */
 export function useLogs(filter: () => LogFilter | null, isFollowing: Readonly<Ref<boolean>>) {
   const [client, time] = [useConsole(), useTime()]
@@ -43,6 +46,11 @@ export function useLogs(filter: () => LogFilter | null, isFollowing: Readonly<Re
         if (ended.signal.aborted) return
         failure.value = result.ok ? null : result.error
         if (!result.ok) return
+        // A source that has become readable has earlier entries too.
+        if (sinceMs !== null && problemsOf(result.value) !== problemsOf(page.value)) {
+          sinceMs = null
+          return read()
+        }
         const isCut = result.value.sources.some(({ isTruncated }) => isTruncated)
         // Earlier entries would hide the gap that a truncated read leaves.
         const earlier = sinceMs === null || isCut ? [] : (page.value?.entries ?? [])
