@@ -53,6 +53,7 @@ const TESTS = [
   command('promtool', 'promtool', 'prometheus'),
   command('prometheus', 'prometheus'),
   command('sshd', 'openssh-server'),
+  command('sudo', 'sudo'),
   command('nft', 'nftables'),
   command('ip', 'iproute2'),
   command('nginx', 'nginx-light'),

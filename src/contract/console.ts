@@ -15,7 +15,7 @@ import { functionsContract } from './functions'
 import { groupsContract } from './groups'
 import { healthContract } from './health'
 import { historyContract } from './history'
-import { hostsContract } from './hosts'
+import { hostAccessContract, hostsContract } from './hosts'
 import { incidentsContract } from './incidents'
 import { loadContract } from './load'
 import { logsContract } from './logs'
@@ -74,6 +74,7 @@ export const consoleContract = {
   ...configContract,
   ...resourcesContract,
   ...hostsContract,
+  ...hostAccessContract,
   ...historyContract,
   ...healthContract,
   ...incidentsContract,

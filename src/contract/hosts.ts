@@ -1,8 +1,13 @@
 /** SSH hosts: their list, the connection trace of each, and the prompts that a connection shows to the user. */
 import * as v from 'valibot'
+import type { Failure } from '../core/base'
 import type { HostFigures } from '../core/host'
+import type { ExpectedMember, MemberLocation } from '../core/observation'
+import { addressHostOf, type ClusterDerivation } from '../core/observe'
 import { ADMIN_VIEW, call, notForwarded, stream, visibleEntries, type Sees } from './define'
+import { clusterId, nodeId } from './fields'
 import { marked } from './marks'
+import { serviceSchema, SERVICES_MAX, type Service } from './operation-settings'
 import type { SshConnectionStep } from './ssh-connection'
 
 /** A host of an SSH configuration, resolved without connecting. */
@@ -16,7 +21,7 @@ export interface KnownHost {
   readonly via: readonly string[]
 }
 
-/** A host on which managed clusters run, or through which clusters are observed. */
+/** A host on which members run, or through which clusters are observed. */
 export interface UsedHost extends KnownHost {
   /** The SSH configuration that defines it. Default: the user's own. */
   readonly sshConfig?: string
@@ -136,5 +141,79 @@ export const hostsContract = notForwarded({
       keep: v.exactOptional(v.boolean()),
     }),
     [],
+  ),
+})
+
+/** A member on its host, whether or not Quorate has access to that. */
+export interface MemberOnHost {
+  readonly clusterId: string
+  readonly nodeId: string
+  readonly name: string
+  readonly host: string
+  readonly address: string | null
+  readonly zone: string | null
+  readonly hasAccess: boolean
+  readonly isLeader: boolean
+  readonly state: 'up' | 'down' | 'stopped' | 'unknown'
+}
+
+/** Leaves out the members whose host is unknown. */
+export function hostedMembersOf(
+  { clusterId, topology }: Pick<ClusterDerivation, 'clusterId' | 'topology'>,
+  members: readonly ExpectedMember[],
+  locate: (member: ExpectedMember) => MemberLocation,
+  hasAccess: (nodeId: string) => boolean,
+): MemberOnHost[] {
+  const nodes = new Map(topology.nodes.map((node) => [node.id, node]))
+  return members.flatMap((member) => {
+    const [{ id, name, endpoint }, { host, zone = null }, node] = [member, locate(member), nodes.get(member.id)]
+    const seen =
+      node === undefined || node.isUnobserved || (node.stale && node.reachability === 'ok')
+        ? 'unknown'
+        : node.reachability
+    const isUnknown = seen === 'unknown' || seen === 'tunnel-down' || seen === 'auth-failed'
+    const state = isUnknown ? 'unknown' : seen === 'ok' ? 'up' : seen === 'stopped' ? seen : 'down'
+    const isLeader = state === 'up' && node?.role === 'leader' && !node.isDeposed
+    const address = addressHostOf(endpoint) ?? null
+    return host
+      ? { clusterId, nodeId: id, name: name || id, host, address, zone, hasAccess: hasAccess(id), isLeader, state }
+      : []
+  })
+}
+
+export interface HostSuggestion extends Pick<Service, 'sshConfig'> {
+  readonly nodeId: string
+  readonly name: string
+  readonly endpoint: string
+  /** Empty if none matches. */
+  readonly host: string
+  /** The member already has this host. */
+  readonly isApproved: boolean
+}
+
+export interface ServiceProposal {
+  readonly nodeId: string
+  /** Null if the host cannot be reached, or does not run the member. */
+  readonly service: Service | null
+  readonly problems: readonly Failure[]
+}
+
+/** The user may have to compare host keys, and enter passwords. */
+export const DETECT_TIMEOUT_MS = 300_000
+
+const approvedHost = marked(v.object({ nodeId, ...v.pick(serviceSchema, ['host', 'sshConfig']).entries }), 'local')
+
+export const hostAccessContract = notForwarded({
+  'hosts.members': call<readonly MemberOnHost[]>('read', { scope: visibleEntries })(v.object({}), []),
+  /** Connects to no host. */
+  'hosts.suggest': call<readonly HostSuggestion[]>('admin', ADMIN_VIEW)(
+    v.object({ clusterId, sshConfig: marked(sshConfig, 'local') }),
+    ['config-unreadable'],
+  ),
+  /** Connects to these hosts, and changes nothing. `operations.setServices` saves the result. */
+  'hosts.detect': call<readonly ServiceProposal[]>('admin', { scope: 'console' })(
+    v.object({ clusterId, members: v.pipe(v.array(approvedHost), v.maxLength(SERVICES_MAX)) }),
+    [],
+    DETECT_TIMEOUT_MS,
   ),
 })

@@ -35,6 +35,7 @@ export interface ManagerStatus {
 const line = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(4_096))
 
 export const LOG_FILES_MAX = 16
+export const SERVICES_MAX = 1_000
 const hostPath = v.pipe(line, v.regex(/^\/\P{Cc}*$/u, 'Give an absolute path on the host.'))
 const unitName = v.pipe(line, v.regex(/^\w[\w.:@\\-]{0,255}$/, 'Give the name of a unit or a container.'))
 
@@ -51,6 +52,7 @@ export const serviceSchema = marked(
     /** Of Docker. Paths are the host's all the same. */
     container: v.exactOptional(marked(unitName, 'audited')),
     logFiles: v.exactOptional(v.pipe(v.array(marked(hostPath, 'audited')), v.maxLength(LOG_FILES_MAX))),
+    configFile: v.exactOptional(hostPath),
     /** Two names for the data directory: see `dataDirectoryOf`. */
     dataDir: v.exactOptional(hostPath),
     pgdata: v.exactOptional(line),
@@ -67,6 +69,8 @@ export const dataDirectoryOf = ({ pgdata, dataDir }: Service): string | undefine
 
 export const isControlled = (service: Service): service is ControlledService =>
   service.stop !== undefined && service.start !== undefined
+
+export const withoutCommands = ({ stop: _stop, start: _start, ...service }: Service): Service => service
 
 /** Returns the services that have host commands, which are all that operations see. */
 export const controlledServices = (services: Readonly<Record<string, Service>>): Record<string, ControlledService> =>
@@ -115,7 +119,16 @@ export const operationSettingsContract = {
     [],
   ),
   'operations.setLogins': settingsCall(v.object({ clusterId, operator: login, replication: login }), []),
-  /** Null removes the member's commands. */
+  /** Sets those of several members, with one approval. */
+  'operations.setServices': settingsCall(
+    v.object({
+      clusterId,
+      services: v.pipe(v.array(v.object({ nodeId, service: serviceSchema })), v.maxLength(SERVICES_MAX)),
+    }),
+    ['not-approved'],
+    RECEIVER_LIMITS.consentTimeoutMs,
+  ),
+  /** Null removes the member's host access. */
   'operations.setService': settingsCall(
     v.object({ clusterId, nodeId, service: v.nullable(serviceSchema) }),
     ['not-approved'],

@@ -1,6 +1,7 @@
 /** The figures of a host, read from what its kernel prints. */
 import { isUnknown, unknown, type Measured } from '../observation'
 import type { Frame } from './frames'
+import { volumesOf, type MeasuredVolume } from './volumes'
 
 export interface Space {
   readonly usedBytes: number
@@ -17,6 +18,9 @@ export interface HostFigures {
   readonly memory: Measured<Space>
   /** Of the disk that holds the home folder. */
   readonly disk: Measured<Space>
+  /** Those with the data and logs of attached members. */
+  readonly volumes?: readonly MeasuredVolume[]
+  readonly uptimeMs: Measured<number>
   readonly receivedPerSecond: Measured<number>
   readonly sentPerSecond: Measured<number>
   /** How far its clock is ahead of the console's, and by how much that may be wrong. */
@@ -107,7 +111,12 @@ export const shareOf = (space: Measured<Space>): Measured<number> =>
   isUnknown(space) ? space : space.usedBytes / space.totalBytes
 
 /** @param before the previous frame, for rates; null for the first frame */
-export function figuresOf(frame: Frame, before: Frame | null, askedAtMs: number): HostFigures {
+export function figuresOf(
+  frame: Frame,
+  before: Frame | null,
+  askedAtMs: number,
+  paths: readonly string[] = [],
+): HostFigures {
   const { lines } = frame
   const first = (name: keyof typeof PATTERNS): number | undefined => numbersIn(lines, name)?.[0]
   const [now, then] = [countersOf(frame), before === null ? null : countersOf(before)]
@@ -124,6 +133,8 @@ export function figuresOf(frame: Frame, before: Frame | null, askedAtMs: number)
     load: first('load') ?? unknown('not-reported'),
     memory: spaceOf(total === undefined || free === undefined ? undefined : total - free, free),
     disk: spaceOf(used, available),
+    ...(paths.length > 0 && { volumes: volumesOf(lines, paths, before?.lines) }),
+    uptimeMs: now.seconds >= 0 ? Math.round(now.seconds * 1000) : unknown('not-reported'),
     receivedPerSecond: ratio(growth('received'), growth('seconds')),
     sentPerSecond: ratio(growth('sent'), growth('seconds')),
     clock: clockOf(frame, askedAtMs),

@@ -59,6 +59,7 @@ describe('figures', () => {
     ).toEqual({
       cpuShare: 0.5,
       cores: 4,
+      uptimeMs: 1_005_000,
       load: 1.5,
       memory: { usedBytes: 600 * 1024, totalBytes: 1000 * 1024 },
       disk: { usedBytes: 600 * 1024, totalBytes: 800 * 1024 },
@@ -95,7 +96,7 @@ describe('figures', () => {
   ])('of garbage are unknown: %j', (text) => {
     const figures = figuresOf(frameOf(text, 'now'), frameOf(text), ASKED)
     expect(Object.values(figures).map((each) => typeof each === 'object' && 'unknown' in each)).toEqual(
-      Array(8).fill(true),
+      Array(9).fill(true),
     )
   })
 })

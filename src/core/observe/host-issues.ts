@@ -8,7 +8,11 @@ const issuesOfHost = issueFinder((rule) => rule.detectOnHost)
 
 /** Returns the issues of hosts. An unreachable host keeps its issues: missing data is not a recovery. */
 export const hostIssuesOf = (clusterId: string, hosts: readonly HostStatus[], thresholds: Thresholds): HealthIssue[] =>
-  hosts.flatMap((host) => issuesOfHost(host, { clusterId, name: host.name }, thresholds))
+  hosts.flatMap((host) =>
+    issuesOfHost(host, { clusterId, name: host.name }, thresholds).map((issue) =>
+      host.nodeIds?.length ? { ...issue, nodeIds: host.nodeIds } : issue,
+    ),
+  )
 
 /**
  * True if the members' observations already show the state of the route to a host. If it is broken, their own issue
@@ -18,7 +22,7 @@ export const hostIssuesOf = (clusterId: string, hosts: readonly HostStatus[], th
 function isRouteKnown(name: string, { expected, observations }: ClusterMoment, hosts: readonly HostStatus[]): boolean {
   return observations.some(({ nodeId, reachability }) => {
     const own = expected.find(({ id }) => id === nodeId)?.host
-    const isThere = own === name || !hosts.some((host) => host.name === own)
+    const isThere = own === name || !hosts.some((host) => host.name === own && !host.isOffRoute)
     return (
       reachability === 'tunnel-down' || (isThere && ['ok', 'refused', 'timeout', 'auth-failed'].includes(reachability))
     )
@@ -41,7 +45,7 @@ export function withHostIssues(
   const deduplicated = hosts.map((host) => ({
     ...host,
     clock: hostsWithClockIssue.has(host.name) ? null : host.clock,
-    isReachable: host.isReachable || isRouteKnown(host.name, moment, hosts),
+    isReachable: host.isReachable || host.isOffRoute === true || isRouteKnown(host.name, moment, hosts),
   }))
   return [...issues, ...hostIssuesOf(clusterId, deduplicated, thresholds)]
 }

@@ -14,6 +14,7 @@ export { advanceDataLossState, type DataLossState } from './data-loss'
 export { domainsOf, impactOf, lossOf, type ClusterDomain, type ClusterImpact, type ImpactSubject } from './impact'
 export {
   addressHostOf,
+  createLocator,
   locationOf,
   sshHostOf,
   withLocation,

@@ -8,6 +8,7 @@ import {
   managerSettingSchema,
   MODES,
   serviceArguments,
+  serviceFlag,
   serviceSchema,
   type ManagerStatus,
   type Mode,
@@ -20,6 +21,7 @@ import { fail, filterByName, ok, type Result } from '../../core/base'
 import type { ConsoleClient } from '../../wire/client'
 import { engineOf } from '../console/engines'
 import { clusterOutcome } from './attached-clusters'
+import { detectServices, type DetectFlags } from './detect-services'
 import { findCluster } from './find-cluster'
 import { dataOption, jsonOption } from './flags'
 import { withConsole } from './managed-clusters'
@@ -27,7 +29,7 @@ import { failed, type Finish, type Outcome } from './outcome'
 import { engineTokenFile, secretFileOf, tokenFileOption } from './engine-token'
 import { readPassword } from './password-file'
 import { isRemote } from './running-console'
-import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions, type SshFlags } from './ssh-options'
+import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions } from './ssh-options'
 import { useTunnels } from './tunnels'
 
 interface Flags {
@@ -44,7 +46,7 @@ interface OperatorFlags extends Flags {
 }
 
 type CriticalFlags = Flags & { readonly approval?: boolean }
-type ServiceFlags = Flags & SshFlags & Partial<Service>
+type ServiceFlags = Flags & DetectFlags & Partial<Service> & { readonly logFile?: string[]; readonly detect?: boolean }
 type Member = { readonly id: string; readonly name: string; readonly endpoint: string }
 
 const usageError = (message: string, hint: string): Outcome => failed({ code: 'usage', message, hint })
@@ -188,15 +190,38 @@ async function runOperator(name: string, flags: OperatorFlags, environment: Node
 
 /** Undefined: the commands stay as they are. Null: they are removed. */
 function parseService(flags: ServiceFlags): Result<Service | null | undefined> {
-  const { host, stop, start, pgdata, binDir, runAs } = flags
-  const given = Object.entries({ host, stop, start, pgdata, binDir, runAs, sshConfig: sshOptions(flags).sshConfig })
-  const fields = Object.fromEntries(given.filter(([, value]) => value !== undefined))
-  if (Object.keys(fields).length === 0) return ok(flags.none === true ? null : undefined)
+  const given = Object.entries({ ...flags, logFiles: flags.logFile, sshConfig: sshOptions(flags).sshConfig })
+  const fields = Object.fromEntries(given.filter(([key, value]) => key in serviceSchema.entries && value !== undefined))
+  const keys = Object.keys(fields)
+  if (flags.detect)
+    return flags.none || flags.host === '' || keys.some((key) => key !== 'host' && key !== 'sshConfig')
+      ? fail('usage', '--detect finds the settings itself.', 'Give it only --host, --yes and the options for SSH.')
+      : ok(undefined)
+  if (keys.length === 0) return ok(flags.none === true ? null : undefined)
   if (flags.none === true) return fail('usage', '--none removes the commands.', 'Give either --none or commands.')
+  if ((flags.stop === undefined) !== (flags.start === undefined))
+    return fail(
+      'usage',
+      `--${flags.stop === undefined ? 'stop' : 'start'} is missing.`,
+      'Give --stop and --start together.',
+    )
   const parsed = v.safeParse(serviceSchema, fields)
   if (parsed.success) return ok(parsed.output)
-  const flag = (v.getDotPath(parsed.issues[0]) ?? '').replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)
-  return fail('usage', `--${flag} is missing, empty or too long.`, 'Give --host, --stop and --start together.')
+  const [{ path: keyPath, type, message }] = parsed.issues
+  const flag = serviceFlag(String(keyPath?.[0].key))
+  return type === 'regex'
+    ? fail('usage', `${flag} is invalid.`, message)
+    : fail('usage', `${flag} is missing, empty or too long.`, 'Give at least --host, or use --detect.')
+}
+
+/** On the same host, what is not given stays. New commands replace the settings that they run with. */
+function merged(before: Service | undefined, given: Service): Service {
+  if (before?.host !== given.host) return given
+  const replaced = [
+    ...(given.stop === undefined ? [] : ['pgdata', ...(before.dataDir ? [] : ['sshConfig', 'binDir', 'runAs'])]),
+    ...((given.pgdata ?? given.dataDir) ? ['pgdata', 'dataDir'] : []),
+  ]
+  return { ...Object.fromEntries(Object.entries(before).filter(([key]) => !replaced.includes(key))), ...given }
 }
 
 function findMember(members: readonly Member[], text: string, cluster: ClusterInfo): Result<Member> {
@@ -232,14 +257,14 @@ async function connectionWarning({ host, sshConfig }: Service, flags: ServiceFla
   )
   if (tried.ok) return {}
   const { message, hint = '' } = tried.error
-  return { stderr: `Warning: the commands are saved, but cannot run now. ${message} ${hint}\n` }
+  return { stderr: `Warning: the host is saved, but cannot be reached now. ${message} ${hint}\n` }
 }
 
 async function runService(name: string, memberName: string | undefined, flags: ServiceFlags): Promise<Outcome> {
   const parsed = parseService(flags)
   if (!parsed.ok) return failed(parsed.error)
-  const savesChanges = parsed.value !== undefined
-  if (savesChanges && memberName === undefined)
+  const savesChanges = parsed.value !== undefined || flags.detect === true
+  if (parsed.value !== undefined && memberName === undefined)
     return usageError('Host commands belong to one member.', 'Name the member after the cluster.')
   return withCluster(flags, name, { kind: 'attached', savesChanges }, async (client, cluster) => {
     const clusterId = cluster.id
@@ -250,11 +275,17 @@ async function runService(name: string, memberName: string | undefined, flags: S
     const { expected } = view.value.moment
     const former = Object.keys(before.value.services).filter((id) => !expected.some((each) => each.id === id))
     const members = [...expected, ...former.map((id) => ({ id, name: id, endpoint: 'no longer a member' }))]
-    if (memberName === undefined) return servicesOutcome(cluster, members, before.value)
+    if (memberName === undefined)
+      return flags.detect
+        ? detectServices(client, cluster, undefined, flags)
+        : servicesOutcome(cluster, members, before.value)
     const member = findMember(members, memberName, cluster)
     if (!member.ok) return failed(member.error)
+    if (flags.detect) return detectServices(client, cluster, member.value.id, flags)
     if (parsed.value === undefined) return servicesOutcome(cluster, [member.value], before.value)
-    const service = parsed.value && (await withSshConfig(client, clusterId, parsed.value))
+    const service =
+      parsed.value &&
+      (await withSshConfig(client, clusterId, merged(before.value.services[member.value.id], parsed.value)))
     const saved = await client.call('operations.setService', { clusterId, nodeId: member.value.id, service })
     if (!saved.ok) return failed(saved.error)
     const outcome = servicesOutcome(cluster, [member.value], saved.value)
@@ -301,15 +332,25 @@ export function operationSettingsCommands(
       .option('--replication-password-file <file>', 'file with the password of that user')
       .option('--none', 'remove both logins')
       .action(async (name: string, flags: OperatorFlags) => finish(await runOperator(name, flags, environment))),
-    command('service', 'show or set the shell commands that stop and start a member on its SSH host')
+    command('service', 'show, set or detect the SSH host of a member, with its unit, files and host commands')
       .argument('[member]', 'id, name or address; default: show all')
       .option('--host <host>', 'the host of your SSH configuration that runs the member')
       .option('--stop <command>', 'stops the member, and exits when it has stopped')
       .option('--start <command>', 'starts the member in the background, and exits')
-      .option('--pgdata <directory>', 'its data directory, for verbs that run the programs of its engine')
-      .option('--bin-dir <directory>', 'the directory of those programs')
+      .option('--detect', 'propose the hosts, and then the unit or container, data directory and log files on each')
+      .option('--yes', 'with --detect: approve both without a prompt')
+      .option('--unit <unit>', 'its systemd unit')
+      .option('--container <name>', 'its Docker container')
+      .option('--log-file <file>', 'a log file on the host; repeatable', (file, files: string[] = []) => [
+        ...files,
+        file,
+      ])
+      .option('--config-file <file>', 'its configuration file on the host')
+      .option('--data-dir <directory>', 'its data directory on the host')
+      .option('--pgdata <directory>', 'another name for --data-dir')
+      .option('--bin-dir <directory>', "the directory of its engine's programs")
       .option('--run-as <user>', 'the system user that owns the data')
-      .option('--none', "remove the member's commands")
+      .option('--none', "remove the member's host access")
       .addOption(sshConfigOption())
       .addOption(acceptNewOption())
       .addOption(allowCommandsOption())

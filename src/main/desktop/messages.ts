@@ -74,8 +74,9 @@ const EN = {
   mayReadSecret: 'Read these secrets, and send them to this cluster?',
   mayReadSecretDetail: 'Allow it only if you have just chosen the file or changed the address.',
   mayAddFunction: 'Save this function, and run it on its events?',
-  mayRunOnHost: 'Let operations run these commands?',
-  mayRunOnHostDetail: 'They run on that host with your SSH login. Allow them only if you have just entered them.',
+  mayRunOnHost: 'Allow this host access?',
+  mayRunOnHostDetail:
+    'Quorate reads these files, and operations run these commands, with your SSH login. Allow it only if you have just asked for it.',
   refuse: 'Do not allow',
   allow: 'Allow',
 } as const
@@ -156,8 +157,9 @@ const ZH: DesktopMessages = {
   mayReadSecret: '读取这些密钥，并发送给此集群？',
   mayReadSecretDetail: '仅当你刚刚选择了该文件或修改了地址时才允许。',
   mayAddFunction: '保存此函数，并在其事件发生时运行？',
-  mayRunOnHost: '允许运维操作运行这些命令？',
-  mayRunOnHostDetail: '它们将以你的 SSH 登录身份在该主机上运行。仅当这是你刚刚输入的命令时才允许。',
+  mayRunOnHost: '允许此主机访问？',
+  mayRunOnHostDetail:
+    'Quorate 将以你的 SSH 登录身份读取这些文件，并在运维操作中运行这些命令。仅当这是你刚刚发起的请求时才允许。',
   refuse: '不允许',
   allow: '允许',
 }

@@ -33,21 +33,22 @@ q_become() {
   elif sudo -nlu "$q_user" -- "$@"; then q_as="sudo -nHu $q_user --"
   else sudo -nl runuser && q_as="sudo -n runuser -u $q_user --"; fi
 } </dev/null >/dev/null 2>&1
-q_deny() { echo "quorate: no permission. $2 to sudoers: $(id -un) ALL=($1) NOPASSWD: $3" >&2; return ${NO_PERMISSION}; }
+q_deny() { echo "quorate: no permission. Add $1" >&2; return ${NO_PERMISSION}; }
+q_sudoers() { q_deny "to sudoers: $(id -un) ALL=($1) NOPASSWD: $2"; }
 q_visible() { q_path=$1; until [ -e "$q_path" ] || [ "$q_path" = . ]; do q_path=$(dirname -- "$q_path"); done; }
 owner_of() { q_visible "$1"; ls -ldL -- "$q_path" | awk '{ print $3 }'; }
 as_user() {
   if q_become "$@"; then shift; $q_as "$@"
-  elif [ "$1" = root ]; then q_deny root Add "$(command -v "$2" || echo ALL)"
-  else q_deny "$1" Add ALL; fi
+  elif [ "$1" = root ]; then q_sudoers root "$(command -v "$2" || echo ALL)"
+  else q_sudoers "$1" ALL; fi
 }
 as_reader() {
   q_visible "$1"; shift
   if [ -r "$q_path" ] && { [ ! -d "$q_path" ] || [ -x "$q_path" ]; }; then "$@"; return; fi
   q_owner=$(owner_of "$q_path")
   if q_become "$q_owner" "$@" || q_become root "$@"; then $q_as "$@"; return; fi
-  q_deny "$q_owner" "$(ls -ldL -- "$q_path" | awk -v me="$(id -un)" '
-    { print ($1 ~ /^....r/ && $4 != "root" ? "Add " me " to the group " $4 ", or add" : "Add") }')" ALL
+  q_group=$(ls -ldL -- "$q_path" | awk '$1 ~ /^....r/ && $4 != "root" { print $4 }')
+  if [ -n "$q_group" ]; then q_deny "$(id -un) to the group $q_group."; else q_sudoers "$q_owner" ALL; fi
 }`
 
 /** Returns the remedy that a function of `PRIVILEGES` printed, or null if it had permission. */

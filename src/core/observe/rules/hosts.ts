@@ -6,6 +6,26 @@ const exhausted =
   ({ [metric]: value }, limit) =>
     value === null || value < limit ? null : { message, parameters: percentages(value, limit), cause, advice, value }
 
+/** Judges the worst of the members' volumes. */
+const onVolume =
+  (
+    metric: 'share' | 'inodeShare' | 'latencyMs',
+    message: string,
+    cause: string,
+    advice: string,
+  ): Detector<HostStatus> =>
+  ({ volumes = [] }, limit) => {
+    const value = Math.max(...volumes.map((each) => each[metric] ?? -Infinity))
+    const mount = volumes.find((each) => each[metric] === value)?.mount
+    if (mount === undefined || value < limit) return null
+    const figures = metric === 'latencyMs' ? { tookMs: Math.round(value), limitMs: limit } : percentages(value, limit)
+    return { message, parameters: { mount, ...figures }, cause, advice, value }
+  }
+
+const fullVolume = onVolume('share', 'issue.host-volume', 'cause.disk-fills', 'advice.free-disk')
+const fullHome = exhausted('diskShare', 'issue.host-disk', 'cause.disk-fills', 'advice.free-disk')
+const REBOOT_SHOWN_MS = 600_000
+
 export const HOST_RULES = [
   {
     code: 'host-away',
@@ -44,19 +64,109 @@ export const HOST_RULES = [
     limit: { value: 0.9, unit: 'share', threshold: 'hostDiskShare' },
     needs: 'ssh',
     family: 'space',
-    detectOnHost: exhausted('diskShare', 'issue.host-disk', 'cause.disk-fills', 'advice.free-disk'),
+    detectOnHost: (host, limit) => fullVolume(host, limit) ?? fullHome(host, limit),
     translations: {
       en: {
         title: 'Host disk nearly full',
         description: 'Members stop when they cannot write.',
         'issue.host-disk': 'The disk of {name} is {share} % full; the limit is {limit} %.',
+        'issue.host-volume': 'The volume {mount} of {name} is {share} % full; the limit is {limit} %.',
         'advice.free-disk': 'Free some space on the host: a member stops when it cannot write.',
       },
       'zh-CN': {
         title: '主机磁盘将满',
         description: '成员无法写入时会停止。',
         'issue.host-disk': '{name} 的磁盘已用 {share} %，上限为 {limit} %。',
+        'issue.host-volume': '{name} 的卷 {mount} 已用 {share} %，上限为 {limit} %。',
         'advice.free-disk': '请在该主机上释放空间：成员无法写入时会停止。',
+      },
+    },
+  },
+  {
+    code: 'host-inodes',
+    pendingForMs: 5_000,
+    resolveAfterMs: 60_000,
+    notify: true,
+    limit: { value: 0.9, unit: 'share', threshold: 'hostInodeShare' },
+    needs: 'ssh',
+    isAttachedOnly: true,
+    family: 'space',
+    detectOnHost: onVolume('inodeShare', 'issue.host-inodes', 'cause.host-inodes', 'advice.free-inodes'),
+    translations: {
+      en: {
+        title: 'Host inodes low',
+        description: 'Members stop when they cannot create a file.',
+        'issue.host-inodes': 'The volume {mount} of {name} uses {share} % of its inodes; the limit is {limit} %.',
+        'cause.host-inodes': 'The volume holds many small files.',
+        'advice.free-inodes': 'Find the directory with the most files, and remove those that are not needed.',
+      },
+      'zh-CN': {
+        title: '主机 inode 不足',
+        description: '成员无法创建文件时会停止。',
+        'issue.host-inodes': '{name} 的卷 {mount} 已用 {share} % 的 inode，上限为 {limit} %。',
+        'cause.host-inodes': '该卷上有大量小文件。',
+        'advice.free-inodes': '请找出文件最多的目录，并删除不需要的文件。',
+      },
+    },
+  },
+  {
+    code: 'host-io',
+    pendingForMs: 60_000,
+    resolveAfterMs: 60_000,
+    notify: false,
+    limit: { value: 100, unit: 'ms', threshold: 'hostIoMs' },
+    needs: 'ssh',
+    isAttachedOnly: true,
+    family: 'disk',
+    detectOnHost: onVolume('latencyMs', 'issue.host-io', 'cause.host-io', 'advice.host-io'),
+    translations: {
+      en: {
+        title: 'Host I/O slow',
+        description: 'Commits wait for the volume.',
+        'issue.host-io': 'I/O on the volume {mount} of {name} takes {tookMs}; the limit is {limitMs}.',
+        'cause.host-io': 'The device is saturated, throttled or failing.',
+        'advice.host-io': 'Check what else uses the volume, such as a backup, and its I/O limits.',
+      },
+      'zh-CN': {
+        title: '主机 I/O 缓慢',
+        description: '提交需要等待该卷。',
+        'issue.host-io': '{name} 的卷 {mount} 的 I/O 耗时 {tookMs}，上限为 {limitMs}。',
+        'cause.host-io': '设备已饱和、被限流或出现故障。',
+        'advice.host-io': '请检查还有什么在使用该卷（例如备份），以及它的 I/O 限额。',
+      },
+    },
+  },
+  {
+    code: 'host-rebooted',
+    severity: 'info',
+    pendingForMs: 0,
+    resolveAfterMs: 0,
+    // The failure of its members has notified already.
+    notify: false,
+    needs: 'ssh',
+    detectOnHost: ({ rebootedAgoMs }) =>
+      (rebootedAgoMs ?? Infinity) < REBOOT_SHOWN_MS
+        ? {
+            severity: 'info',
+            message: 'issue.host-rebooted',
+            cause: 'cause.host-rebooted',
+            advice: 'advice.host-rebooted',
+          }
+        : null,
+    translations: {
+      en: {
+        title: 'Host rebooted',
+        description: 'A host has rebooted in the last ten minutes.',
+        'issue.host-rebooted': '{name} has rebooted.',
+        'cause.host-rebooted': 'Maintenance, a power failure or a kernel panic.',
+        'advice.host-rebooted': 'If it was not planned, read the journal of the previous boot.',
+      },
+      'zh-CN': {
+        title: '主机已重启',
+        description: '主机在最近十分钟内重启过。',
+        'issue.host-rebooted': '{name} 已重启。',
+        'cause.host-rebooted': '维护、断电或内核崩溃。',
+        'advice.host-rebooted': '如果不是计划内的，请查看上一次启动的系统日志。',
       },
     },
   },

@@ -8,7 +8,17 @@ export type LimitUnit = 'ms' | 'share' | 'entries' | 'days' | 'changes' | 'bytes
 export interface HostStatus {
   readonly name: string
   readonly isReachable: boolean
-  /** Null if unknown. */
+  /** The cluster's members on it. */
+  readonly nodeIds?: readonly string[]
+  /** The console does not reach the cluster through it, so a failure of SSH says nothing about the members. */
+  readonly isOffRoute?: boolean
+  /** Those with the members' data and logs. */
+  readonly volumes?: readonly ({ readonly mount: string } & Readonly<
+    Record<'share' | 'inodeShare' | 'latencyMs', number | null>
+  >)[]
+  /** Null unless the console has seen it reboot. */
+  readonly rebootedAgoMs?: number | null
+  /** Of the home directory, where no volume is known. Null if unknown. */
   readonly diskShare: number | null
   readonly memoryShare: number | null
   readonly cpuShare: number | null

@@ -88,7 +88,11 @@ export class AlertingModule implements Module {
     const applicableRules: Health['handlers']['health.rules'] = (scope) => {
       const [rules, { clusterId }] = [this.health.handlers['health.rules'](scope), scope]
       return rules.ok && clusterId !== undefined
-        ? ok(rules.value.filter(({ code }) => canFire(code, engines.attached(clusterId))))
+        ? ok(
+            rules.value.filter(({ code }) =>
+              canFire(code, engines.attached(clusterId), this.#modules.hosts.members.inCluster(clusterId).length > 0),
+            ),
+          )
         : rules
     }
     const addSilence: Health['handlers']['silences.add'] = (...request) => {

@@ -85,6 +85,10 @@ export class ClustersModule implements Module {
       stored: resources.of(placementCollection),
       listedZonesOf: this.registry.zonesOf,
       hostZones: () => settings.get().zones,
+      sshHostsOf: (clusterId, members) =>
+        new Map(
+          modules.hosts.members.residents(clusterId, members).map(({ nodeId, service }) => [nodeId, service.host]),
+        ),
       viaOf: (clusterId) => targetOf(clusterId)?.via,
       loaded: () => modules.engines.loaded(),
       onPlaced: this.live.expected,

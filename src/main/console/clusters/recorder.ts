@@ -196,7 +196,7 @@ function loadSamples(sample: LoadSample): readonly Sample[] {
 
 function hostSamples(nodeId: string, atMs: number, values: HostFigures): readonly Sample[] {
   const { cpuShare, load, memory, disk, receivedPerSecond, sentPerSecond, clock } = values
-  const measured: readonly (readonly [Sample['metric'], Measured<number>])[] = [
+  const measured: readonly (readonly [Sample['metric'], Measured<number> | null, mount?: string])[] = [
     ['host-cpu-share', cpuShare],
     ['host-load', load],
     ['host-memory-share', shareOf(memory)],
@@ -204,6 +204,14 @@ function hostSamples(nodeId: string, atMs: number, values: HostFigures): readonl
     ['host-received-per-second', receivedPerSecond],
     ['host-sent-per-second', sentPerSecond],
     ['host-clock-ms', isUnknown(clock) ? clock : clock.aheadMs],
+    ['host-uptime-ms', values.uptimeMs],
+    ...(values.volumes ?? []).flatMap(({ mount, inodes, latencyMs, ...space }) => [
+      ['host-volume-share', shareOf(space), mount] as const,
+      ['host-inode-share', inodes && inodes.used / inodes.total, mount] as const,
+      ['host-io-ms', latencyMs, mount] as const,
+    ]),
   ]
-  return measured.flatMap(([metric, value]) => (isUnknown(value) ? [] : [{ nodeId, metric, atMs, value }]))
+  return measured.flatMap(([metric, value, peerId]) =>
+    value === null || isUnknown(value) ? [] : [{ nodeId, metric, atMs, value, ...(peerId && { peerId }) }],
+  )
 }

@@ -55,7 +55,10 @@ export class EnginesModule implements Module {
         ]
         live.observe(annotators.reduce((annotated, each) => each.annotate(annotated), observation))
       },
-      onExpected: (clusterId, expected) => placements.expect(clusterId, expected),
+      onExpected: (clusterId, expected) => {
+        modules.operations.settings.followMembers(clusterId, expected)
+        placements.expect(clusterId, expected)
+      },
       onAttaching: (clusterId) => {
         // The settings of its former id may have outlived a crash during the detachment.
         platform.resources.of(operationSettingsCollection).forget(clusterId, false)

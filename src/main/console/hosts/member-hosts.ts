@@ -1,6 +1,9 @@
 /** The approved host of each member of an attached cluster, and the one way to read from it. */
 import type { Service } from '../../../contract/operation-settings'
 import { fail, ok, type Result } from '../../../core/base'
+import type { MemberHostState } from '../../../core/host'
+import type { ExpectedMember } from '../../../core/observation'
+import { addressHostOf } from '../../../core/observe'
 import { PRIVILEGES, runScript, type Connection, type ScriptResult, type SshConnectionPool } from '../../ssh'
 
 export type HostName = Pick<Service, 'host' | 'sshConfig'>
@@ -22,14 +25,18 @@ export interface ReadOptions {
 export interface MemberHostsPorts {
   readonly clusterIds: () => readonly string[]
   readonly servicesOf: (clusterId: string) => Readonly<Record<string, Service>>
+  readonly state: (clusterId: string, nodeId: string, signal?: AbortSignal) => Promise<Result<MemberHostState>>
   readonly network: (sshConfig: string | null) => Pick<SshConnectionPool, 'connect'>
 }
 
 export class MemberHosts {
+  /** Reads the member's process and volumes now. Fails without host access, or if the host does not respond. */
+  readonly state: MemberHostsPorts['state']
   readonly #ports: MemberHostsPorts
 
   constructor(ports: MemberHostsPorts) {
     this.#ports = ports
+    this.state = ports.state
   }
 
   /** Null without host access. */
@@ -43,6 +50,22 @@ export class MemberHosts {
       nodeId,
       service,
     }))
+  }
+
+  /**
+   * Returns those of `members` that run on their SSH host. One that has nothing but the commands of members at several
+   * addresses only controls them from afar.
+   */
+  residents(clusterId: string, members: readonly ExpectedMember[]): HostedMember[] {
+    const hosted = this.inCluster(clusterId)
+    if (hosted.length === 0) return hosted
+    const addresses = new Map(members.map(({ id, endpoint }) => [id, addressHostOf(endpoint)]))
+    const current = hosted.filter(({ nodeId }) => addresses.has(nodeId))
+    return current.filter(
+      ({ nodeId, service: { host, unit, container, logFiles, dataDir, pgdata } }) =>
+        (unit ?? container ?? logFiles ?? dataDir ?? pgdata) !== undefined ||
+        current.every((each) => each.service.host !== host || addresses.get(each.nodeId) === addresses.get(nodeId)),
+    )
   }
 
   /** Returns the members of all clusters that have this SSH host. */

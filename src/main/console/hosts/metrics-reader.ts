@@ -11,6 +11,8 @@ import type { Connection } from '../../ssh'
 
 export interface HostMetricsReaderOptions {
   readonly connect: () => Promise<Result<Connection, SshErrorCode>>
+  /** Returns the paths whose volumes are measured. */
+  readonly paths?: () => readonly string[]
   /** Console clock, in Unix milliseconds. */
   readonly nowMs: () => number
   /** Called when the connection opens or closes, or new metrics arrive. */
@@ -26,6 +28,9 @@ export class HostMetricsReader {
   transport: string | null = null
   lastSeenAtMs: number | null = null
   metrics: HostFigures | null = null
+  /** True once its uptime has gone back. */
+  hasRebooted = false
+  private paths: readonly string[] = []
   private readonly options: HostMetricsReaderOptions
   private stream: Duplex | null = null
   private isConnecting = false
@@ -63,7 +68,8 @@ export class HostMetricsReader {
     } else if (this.requestedAtMs === null) {
       this.requestCount += 1
       this.requestedAtMs = this.options.nowMs()
-      this.stream.write(`${this.requestCount}\n`)
+      this.paths = this.options.paths?.() ?? []
+      this.stream.write(`${[this.requestCount, ...this.paths].join('\t')}\n`)
     }
   }
 
@@ -99,7 +105,9 @@ export class HostMetricsReader {
 
   private handleFrame(frame: Frame): void {
     if (this.requestedAtMs === null || frame.asked !== String(this.requestCount)) return
-    this.metrics = figuresOf(frame, this.previousFrame, this.requestedAtMs)
+    const uptimeMs = Number(this.metrics?.uptimeMs)
+    this.metrics = figuresOf(frame, this.previousFrame, this.requestedAtMs, this.paths)
+    this.hasRebooted ||= Number(this.metrics.uptimeMs) < uptimeMs
     this.lastSeenAtMs = frame.heardAtMs
     this.previousFrame = frame
     this.requestedAtMs = null

@@ -2,10 +2,14 @@
 import { parseFromAgent } from '../../../contract/agent'
 import { Kubernetes } from '../../kubernetes'
 import { openConnectionPool, removeStaleTunnels, Tunnels } from '../../ssh'
+import type { ClusterUpdate } from '../clusters/live'
 import type { Module, Modules } from '../module'
+import { runsForCommand } from '../options'
 import { Hosts, localHost, watchNetworkChanges, type Roaming } from '.'
 import { openAllowedCommands } from './allowed-commands'
 import { createConnectionTraces } from './connection-traces'
+import { hostAccessHandlers } from './detection/handlers'
+import { MemberProcesses } from './detection/processes'
 import { hostHandlers } from './handlers'
 import { MemberHosts } from './member-hosts'
 import { createPromptBroker, type PromptBroker } from './prompts'
@@ -16,16 +20,20 @@ export class HostsModule implements Module {
   readonly prompts: PromptBroker
   readonly hosts: Hosts
   readonly members: MemberHosts
+  readonly processes: MemberProcesses
   readonly used: UsedHosts
   readonly kubernetes = new Kubernetes({ mayRun: (prompt) => this.prompts.questions.mayRun(prompt) })
   readonly network = (sshConfig: string | null): ReturnType<Hosts['network']> => this.hosts.network(sshConfig)
   readonly tunnels = (via: string, sshConfig: string | null): Tunnels => new Tunnels(this.network(sshConfig), via)
   readonly #traces = createConnectionTraces()
   readonly #roaming: Roaming
+  readonly #modules: Modules
 
   constructor(modules: Modules) {
     const { options, directory, document, settings } = modules.platform
     const { log, nowMs } = options
+    const placed = (clusterId: string) => modules.clusters.placements.membersOf(clusterId)
+    this.#modules = modules
     this.prompts = createPromptBroker(openAllowedCommands(document), openSavedSecrets(document, options.secrets, log))
     this.hosts = new Hosts({
       local: localHost({ directory: directory.file('sandboxes'), fork: options.forkAgent, parse: parseFromAgent, log }),
@@ -44,10 +52,30 @@ export class HostsModule implements Module {
     })
     this.members = new MemberHosts({
       clusterIds: () => modules.clusters.registry.list().map(({ id }) => id),
+      state: (...args) => this.processes.state(...args),
       servicesOf: (clusterId) => modules.operations.settings.settings(clusterId).services,
       network: this.network,
     })
+    this.processes = new MemberProcesses({
+      nowMs,
+      hosts: this.members,
+      endpointOf: (clusterId, nodeId) => placed(clusterId).find(({ id }) => id === nodeId)?.endpoint,
+      signatureOf: async (clusterId) =>
+        (await modules.engines.engineOf(clusterId)?.loadDiscovery?.())?.DISCOVERY.traces,
+      figuresOf: (service) => this.used.figuresOf({ ...service, name: service.host }),
+    })
     this.used = new UsedHosts({
+      attached: {
+        placed,
+        hosted: (clusterId) =>
+          runsForCommand(options.mode) ? [] : this.members.residents(clusterId, placed(clusterId)),
+        pathsOf: (member) => Object.values(this.processes.directoriesOf(member)).flat(),
+        onHostResponse: (member) => {
+          const observations = modules.clusters.live.lastPublishedView(member.clusterId)?.moment.observations
+          if (observations?.some(({ nodeId, reachability }) => nodeId === member.nodeId && reachability === 'ok'))
+            this.processes.refresh(member)
+        },
+      },
       nowMs,
       onStep: this.#traces.recordStep,
       onMetrics: (...args) => modules.clusters.activeRecorder?.recordHostMetrics(...args),
@@ -64,7 +92,18 @@ export class HostsModule implements Module {
   }
 
   handlers() {
-    return hostHandlers({ prompts: this.prompts, traces: this.#traces, used: this.used })
+    return {
+      ...hostHandlers({ prompts: this.prompts, traces: this.#traces, used: this.used }),
+      ...hostAccessHandlers(this.#modules),
+    }
+  }
+
+  onUpdate({ observations }: ClusterUpdate): void {
+    for (const observation of observations) this.processes.observe(observation)
+  }
+
+  forget(clusterId: string): void {
+    this.processes.forget(clusterId)
   }
 
   resume(): void {

@@ -10,17 +10,19 @@ import {
 } from '../../../contract/hosts'
 import type { ManagedClusterState } from '../../../contract/managed'
 import { shareOf, type HostFigures } from '../../../core/host'
-import { knownOr } from '../../../core/observation'
-import type { HostStatus } from '../../../core/observe'
+import { knownOr, type ExpectedMember } from '../../../core/observation'
+import { addressHostOf, sshHostOf, type HostStatus } from '../../../core/observe'
 import { resolveWithoutCommands, traceStep, createStagger, type SshConnectionPool } from '../../ssh'
 import { HostMetricsReader } from '.'
 import { createTopic } from '../../../wire/topic'
+import type { HostedMember } from './member-hosts'
 import type { ConnectionTraces } from './connection-traces'
 
 /** Changes within this time are published together. */
 const PUBLISH_DELAY_MS = 100
 /** Delay between the work for two hosts, so that the window's calls are served in between. */
 const STAGGER_MS = 2
+const PATHS_MAX = 64
 
 export interface UsedHostsOptions {
   readonly network: (config: string | null) => Pick<SshConnectionPool, 'connect' | 'isConnected'>
@@ -29,6 +31,13 @@ export interface UsedHostsOptions {
   readonly stateOf: (clusterId: string) => Pick<ManagedClusterState, 'nodes' | 'sshConfig'> | null
   /** Returns null if the cluster is not attached. */
   readonly targetOf: (clusterId: string) => Pick<Target, 'via' | 'sshConfig'> | null
+  /** The members of attached clusters. */
+  readonly attached?: {
+    readonly placed: (clusterId: string) => readonly ExpectedMember[]
+    readonly hosted: (clusterId: string) => readonly HostedMember[]
+    readonly pathsOf: (member: HostedMember) => readonly string[]
+    readonly onHostResponse: (member: HostedMember) => void
+  }
   /** Receives the reason why a connection to a host failed. */
   readonly onStep: ConnectionTraces['recordStep']
   readonly nowMs: () => number
@@ -36,13 +45,23 @@ export interface UsedHostsOptions {
   readonly onMetrics: (name: string, atMs: number, metrics: HostFigures) => void
 }
 
+/** What one cluster has on a host. */
+interface Use {
+  /** The console reaches the cluster or its members through the host. */
+  isRoute: boolean
+  readonly nodeIds: string[]
+  readonly hosted: HostedMember[]
+  readonly paths: string[]
+}
+
 interface HostUsage extends Pick<UsedHost, 'name' | 'sshConfig'> {
-  readonly runs: UsedHost['runs']
+  /** By cluster id. */
+  readonly uses: Map<string, Use>
   /**
    * True if every cluster on the host was deliberately stopped. The host is then not contacted until the user requests
    * it.
    */
-  readonly isIdle: boolean
+  isIdle: boolean
 }
 
 interface Entry {
@@ -76,6 +95,7 @@ const keyOf = ({ name, sshConfig }: Pick<HostUsage, 'name' | 'sshConfig'>): stri
 export class UsedHosts {
   private readonly options: UsedHostsOptions
   private readonly entries = new Map<string, Entry>()
+  private byCluster = new Map<string, Entry[]>()
   private readonly topic = createTopic<readonly UsedHost[]>()
   private readonly stagger = createStagger(STAGGER_MS)
   private readonly timer: NodeJS.Timeout
@@ -90,26 +110,44 @@ export class UsedHosts {
     return [...this.entries.values()].map(({ known, usage, reader: { transport, lastSeenAtMs, metrics } }) => ({
       ...known,
       ...configOf(usage),
-      runs: usage.runs,
+      runs: Array.from(usage.uses, ([clusterId, { nodeIds }]) => ({ clusterId, members: nodeIds })),
       transport,
       heardAtMs: lastSeenAtMs,
       figures: metrics,
     }))
   }
 
-  /** Returns the status of each host of a cluster. */
+  /** Returns the status of each host of a cluster. Of a mere jump host, only whether it responds counts. */
   statusesFor(clusterId: string): readonly HostStatus[] {
-    const used = [...this.entries.values()].filter(
-      ({ usage }) => !usage.isIdle && usage.runs.some((each) => each.clusterId === clusterId),
-    )
-    return used.map(({ usage: { name }, reader: { metrics, unresponsiveForMs } }) => ({
-      name,
-      isReachable: unresponsiveForMs <= HOST_UNREACHABLE_AFTER_MS,
-      clock: metrics && knownOr(metrics.clock, null),
-      diskShare: metrics && knownOr(shareOf(metrics.disk), null),
-      memoryShare: metrics && knownOr(shareOf(metrics.memory), null),
-      cpuShare: metrics && knownOr(metrics.cpuShare, null),
-    }))
+    return (this.byCluster.get(clusterId) ?? []).flatMap(({ usage: { name, uses, isIdle }, reader }) => {
+      const use = uses.get(clusterId)
+      if (use === undefined || isIdle) return []
+      const metrics = use.nodeIds.length > 0 ? reader.metrics : null
+      const volumes = (metrics?.volumes ?? [])
+        .filter(({ paths }) => paths.some((path) => use.paths.includes(path)))
+        .map(({ mount, usedBytes, totalBytes, inodes, latencyMs }) => ({
+          mount,
+          share: usedBytes / totalBytes,
+          inodeShare: inodes && inodes.used / inodes.total,
+          latencyMs,
+        }))
+      return {
+        name,
+        nodeIds: use.nodeIds,
+        isOffRoute: !use.isRoute,
+        isReachable: reader.unresponsiveForMs <= HOST_UNREACHABLE_AFTER_MS,
+        clock: metrics && knownOr(metrics.clock, null),
+        diskShare: metrics && use.isRoute && volumes.length === 0 ? knownOr(shareOf(metrics.disk), null) : null,
+        volumes,
+        memoryShare: metrics && knownOr(shareOf(metrics.memory), null),
+        cpuShare: metrics && knownOr(metrics.cpuShare, null),
+        rebootedAgoMs: metrics && reader.hasRebooted ? knownOr(metrics.uptimeMs, null) : null,
+      }
+    })
+  }
+
+  figuresOf(host: Pick<HostUsage, 'name' | 'sshConfig'>): HostFigures | null {
+    return this.entries.get(keyOf(host))?.reader.metrics ?? null
   }
 
   /** Calls the listener now and after each change. Returns the unsubscribe function. */
@@ -141,6 +179,7 @@ export class UsedHosts {
   /** Refreshes the set of hosts, then polls each of them. */
   private poll(): void {
     const usages = this.collectUsages()
+    this.byCluster = new Map()
     for (const [key, { reader }] of this.entries) {
       if (usages.has(key)) continue
       reader.close()
@@ -150,6 +189,7 @@ export class UsedHosts {
     for (const [key, usage] of usages) {
       const entry = this.entries.get(key) ?? this.add(key, usage)
       entry.usage = usage
+      for (const id of usage.uses.keys()) this.byCluster.set(id, [...(this.byCluster.get(id) ?? []), entry])
       // Something else has reconnected to the host while its reader is still backing off.
       if (
         !usage.isIdle &&
@@ -164,37 +204,40 @@ export class UsedHosts {
 
   private collectUsages(): ReadonlyMap<string, HostUsage> {
     const usages = new Map<string, HostUsage>()
-    const use = (
-      host: Pick<HostUsage, 'name' | 'sshConfig'>,
-      { id: clusterId, paused }: ClusterInfo,
-      members: readonly string[],
-    ): void => {
-      const key = keyOf(host)
-      const before = usages.get(key)
-      usages.set(key, {
-        ...host,
-        runs: [...(before?.runs ?? []), { clusterId, members }],
-        isIdle: paused && before?.isIdle !== false,
-      })
-    }
-    for (const cluster of this.options.clusters()) {
-      const target = this.options.targetOf(cluster.id)
-      if (target?.via !== undefined && !isKubernetesAddress(target.via))
-        use({ ...configOf(target), name: target.via }, cluster, [])
-      const state = this.options.stateOf(cluster.id)
-      const names = new Set(state?.nodes.flatMap(({ host }) => host ?? []))
-      for (const name of names)
-        use(
-          { ...configOf(state), name },
-          cluster,
-          state?.nodes.flatMap(({ host, nodeId }) => (host === name ? [nodeId] : [])) ?? [],
-        )
+    const { clusters, targetOf, stateOf, attached } = this.options
+    for (const { id, paused } of clusters()) {
+      const useOf = (host: Pick<HostUsage, 'name' | 'sshConfig'>, isRoute: boolean): Use => {
+        const usage = usages.get(keyOf(host)) ?? { ...host, uses: new Map<string, Use>(), isIdle: true }
+        const use = usage.uses.get(id) ?? { isRoute, nodeIds: [], hosted: [], paths: [] }
+        usages.set(keyOf(host), usage)
+        usage.uses.set(id, use)
+        usage.isIdle &&= paused
+        use.isRoute ||= isRoute
+        return use
+      }
+      const [target, state, hosted] = [targetOf(id), stateOf(id), attached?.hosted(id) ?? []]
+      for (const member of hosted) {
+        const use = useOf({ ...configOf(member.service), name: member.service.host }, false)
+        use.nodeIds.push(member.nodeId)
+        use.hosted.push(member)
+        use.paths.push(...(attached?.pathsOf(member) ?? []))
+      }
+      if (target?.via !== undefined && !isKubernetesAddress(target.via)) {
+        const via = { ...configOf(target), name: target.via }
+        const [use, address] = [useOf(via, true), this.entries.get(keyOf(via))?.known.address ?? '']
+        for (const { id: nodeId, host, endpoint } of attached?.placed(id) ?? []) {
+          const isThere = host === sshHostOf(via.name) || addressHostOf(endpoint) === address
+          if (isThere && !hosted.some((each) => each.nodeId === nodeId)) use.nodeIds.push(nodeId)
+        }
+      }
+      for (const { host, nodeId } of state?.nodes ?? [])
+        if (host) useOf({ ...configOf(state), name: host }, true).nodeIds.push(nodeId)
     }
     return usages
   }
 
   private add(key: string, usage: HostUsage): Entry {
-    const { network, nowMs, onStep, onMetrics } = this.options
+    const { network, nowMs, onStep, onMetrics, attached } = this.options
     const { name, sshConfig = null } = usage
     const entry: Entry = {
       usage,
@@ -202,7 +245,12 @@ export class UsedHosts {
       reader: new HostMetricsReader({
         nowMs,
         onChange: () => this.schedulePublish(),
-        onMetrics: (metrics, atMs) => onMetrics(name, atMs, metrics),
+        paths: () => [...new Set([...entry.usage.uses.values()].flatMap(({ paths }) => paths))].slice(0, PATHS_MAX),
+        onMetrics: (metrics, atMs) => {
+          onMetrics(name, atMs, metrics)
+          for (const { hosted } of entry.usage.uses.values())
+            for (const member of hosted) attached?.onHostResponse(member)
+        },
         connect: async () => {
           const connection = await network(sshConfig).connect(name)
           // A failure along the route is otherwise reported only for the jump host.

@@ -37,6 +37,7 @@ export class OperationsModule implements Module {
       members: (clusterId) => engines.attached(clusterId)?.observed.expected ?? [],
       network: modules.hosts.network,
     })
+    modules.platform.resources.of(operationSettingsCollection).watch(() => placements.refresh())
     const approvals = ha.openList('approvals', approvalsSchema)
     const expiry = modules.platform.clock.expiry(() => approvals.get().map(({ expiresAtMs }) => expiresAtMs))
     this.approvals = new Approvals(approvals, expiry, {
@@ -89,7 +90,7 @@ export class OperationsModule implements Module {
   }
 
   forget(clusterId: string): void {
-    this.settings.managers.forget(clusterId)
+    this.settings.forget(clusterId)
   }
 
   stop(): Promise<void> {

@@ -8,7 +8,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, watch } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { promisify } from 'node:util'
-import type { Service } from '../../../../src/contract/operation-settings'
+import { serviceArguments, type ControlledService, type Service } from '../../../../src/contract/operation-settings'
 import { shellQuote } from '../../../../src/main/ssh/shell'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
@@ -20,16 +20,12 @@ export interface HostCommands {
   /**
    * `stop` returns once the process has ended, and `start` once it is spawned. Both do nothing if that is so already.
    */
-  serviceOf(name: string): Service
+  serviceOf(name: string): ControlledService
   close(): Promise<void>
 }
 
 /** The flags of `quorate cluster service`. */
-export const serviceFlags = (service: Service): string[] =>
-  Object.entries(service).flatMap(([key, value]) => [
-    `--${key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`,
-    value,
-  ])
+export const serviceFlags = (service: Service): string[] => serviceArguments(service).flat()
 
 /** `stopSignal` asks the engine for a clean shutdown. */
 export async function startHostCommands(

@@ -216,7 +216,7 @@ function alertSymptom(snapshot: IncidentSnapshot, alert: AlertState): Symptom {
     likelyCause: alert.cause,
     family: isFull ? 'space' : issue?.isEffect || isStall ? 'effect' : familyOf(code),
     cause: isFull ? 'disk-full' : key.startsWith(PARTITION_KEY_PREFIX) ? 'partition' : code,
-    nodeIds: [...(onHost ?? issue?.nodeIds ?? [nodeId, peerId].filter((id) => id !== null))],
+    nodeIds: [...(issue?.nodeIds ?? onHost ?? [nodeId, peerId].filter((id) => id !== null))],
     isConfirmed: alert.phase === 'firing',
     isPresent: issue !== undefined,
     relatedKeys: snapshot.derivation.issues.flatMap((each) =>

@@ -1,6 +1,6 @@
 /**
  * Places the members of every cluster. For each level the first of these counts: the user's assignment to the member,
- * the engine's tags, the zone that the user gave its host, the member's address.
+ * the engine's tags, the zone that the user gave its host, the member's SSH host, the member's address.
  */
 import * as v from 'valibot'
 import { clusterId as clusterIdSchema, nodeId as nodeIdSchema } from '../../../../contract/fields'
@@ -13,7 +13,7 @@ import {
   type MemberLocation,
   type NodeObservation,
 } from '../../../../core/observation'
-import { locationOf, sshHostOf, withLocation } from '../../../../core/observe'
+import { addressHostOf, locationOf, sshHostOf, withLocation } from '../../../../core/observe'
 import type { Handlers } from '../../../../wire/handlers'
 import { defineCollection, type Collection } from '../../platform/resources'
 
@@ -47,6 +47,8 @@ export interface PlacementPorts {
   readonly stored: Collection<StoredPlacement>
   /** The zones in the list of clusters, by member id. An entry in `stored` replaces one. */
   readonly listedZonesOf: (clusterId: string) => ReadonlyMap<string, string>
+  /** The SSH hosts of attached members, by member id. */
+  readonly sshHostsOf?: (clusterId: string, members: readonly ExpectedMember[]) => ReadonlyMap<string, string>
   /** The zones of hosts, by host name or SSH destination. */
   readonly hostZones: () => Readonly<Record<string, string>>
   /** The SSH destination through which a cluster is observed. */
@@ -157,9 +159,16 @@ export class Placements {
       this.#zonesByHost(),
       this.#ports.viaOf(clusterId),
     ]
+    const sshHosts = this.#ports.sshHostsOf?.(clusterId, members)
     return members.map((member) => {
-      const placed = withLocation(member, { ...reported.get(member.id), ...assigned.get(member.id) }, via)
-      const domain = placed.domain ?? zones.get(placed.host ?? '') ?? zones.get(member.host ?? '')
+      const host = sshHostOf(sshHosts?.get(member.id) ?? '')
+      const placed = withLocation(
+        member,
+        { ...(host && { host }), ...reported.get(member.id), ...assigned.get(member.id) },
+        via,
+      )
+      const names = [placed.host, member.host, host, host && addressHostOf(member.endpoint)]
+      const domain = placed.domain ?? names.flatMap((name) => zones.get(name ?? '') ?? [])[0]
       return domain === undefined ? placed : { ...placed, domain }
     })
   }

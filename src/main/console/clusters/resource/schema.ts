@@ -78,7 +78,8 @@ const loginOrToken = (source: Source) =>
   )
 
 function service(source: Source) {
-  const { host, stop, start, unit, container, logFiles, dataDir, pgdata, binDir, runAs } = serviceSchema.entries
+  const { host, stop, start, unit, container, logFiles, configFile, dataDir, pgdata, binDir, runAs } =
+    serviceSchema.entries
   return v.pipe(
     v.strictObject({
       host: required(host, 'The SSH host that runs the member. Quorate reads its metrics and logs.'),
@@ -88,6 +89,7 @@ function service(source: Source) {
       unit: optional(unit.wrapped, 'Its systemd unit.'),
       container: optional(container.wrapped, 'Its Docker container.'),
       logFiles: optional(logFiles.wrapped, 'Its log files on the host.'),
+      configFile: optional(configFile.wrapped, 'Its configuration file on the host.'),
       dataDir: optional(dataDir.wrapped, 'Its data directory on the host.'),
       pgdata: optional(pgdata.wrapped, 'Another name for dataDir.'),
       binDir: optional(binDir.wrapped, "The directory of the database's programs on the host."),

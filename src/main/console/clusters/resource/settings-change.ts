@@ -144,10 +144,8 @@ export class SettingsChange {
       byId.set(id, { ...byId.get(id), ...keys })
     }
     const services = [...byId].flatMap(([nodeId, { service }]) => (service ? [{ nodeId, service }] : []))
-    for (const { nodeId, service } of services) {
-      const refusal = await operations.settings.whyUnapproved(cluster, nodeId, service, caller)
-      if (refusal !== null) return refusal
-    }
+    const refusal = await operations.settings.whyUnapproved(cluster, services, caller)
+    if (refusal !== null) return refusal
     this.#changeOperations({ services })
     this.#writes.push([platform.resources.of(placementCollection), () => clusters.placements.assign(cluster.id, byId)])
     return null

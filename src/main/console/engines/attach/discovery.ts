@@ -1,28 +1,20 @@
 /** How an engine is recognised in pasted text and on a host. Each driver defines this in its own `discovery.ts`. */
 import type { Result } from '../../../../core/base'
+import type { ProcessSignature } from '../../../../core/host'
 import type { ConnectionErrorCode } from '../../../../contract/engines'
 import type { ParsedSetting, CliTool } from './shell-parser'
 import type { Tunnels } from '../ports'
 
 /** The processes, files and ports that identify an engine on a host. */
-export interface HostSignature {
-  /** Shell patterns for its process names as the kernel reports them, at most 15 characters. */
-  readonly programs: readonly string[]
-  /** Must match the command line, if other software runs a program of the same name. */
-  readonly command?: RegExp
-  /** Shell patterns for the usual paths of its configuration files. */
-  readonly files: readonly string[]
-  /**
-   * Extracts the port that Quorate needs from a command line, or from the lines of a file that contain "port" or
-   * "listen".
-   */
-  readonly port: RegExp
+export interface HostSignature extends ProcessSignature {
   /** Extracts a socket file from a command line. If that names none, the engine's default is tried. */
   readonly socketFile?: RegExp
 }
 
 export interface EngineDiscovery {
   readonly traces: HostSignature
+  /** Asks a member for its configuration file, where its process does not show that. It takes the driver's control. */
+  readonly configFileOf?: (control: never) => Promise<string | undefined>
   readonly tool?: CliTool
   /**
    * Schemes of the engine's application port, which is not the polled one. Only host and credentials are taken from

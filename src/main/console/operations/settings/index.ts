@@ -6,10 +6,12 @@ import type { CommonErrorCode } from '../../../../contract/define'
 import { loginSchema, type Login } from '../../../../contract/engines'
 import { clusterId as clusterIdSchema, nodeId as nodeIdSchema } from '../../../../contract/fields'
 import {
+  isControlled,
   managerSettingSchema,
   MODES,
   serviceArguments,
   serviceSchema,
+  withoutCommands,
   type ManagerStatus,
   type NewLogin,
   type OperationSettings,
@@ -19,7 +21,8 @@ import {
 import type { SecretStore } from '../../../../contract/ports'
 import { commandLine } from '../../../../contract/receivers'
 import { fail, ok, type Result } from '../../../../core/base'
-import type { Caller, Handlers } from '../../../../wire/handlers'
+import type { ExpectedMember } from '../../../../core/observation'
+import { isLocalUser, type Caller, type Handlers } from '../../../../wire/handlers'
 import { runScript, sshError, type SshConnectionPool } from '../../../ssh'
 import type { Logins, OperationsPorts } from '../ports'
 import { defineCollection, type Collection } from '../../platform/resources'
@@ -64,6 +67,11 @@ export interface OperationSettingsPorts extends ManagerPorts {
   readonly mayRun?: ((lines: string, host: string) => Promise<boolean>) | undefined
 }
 
+interface ServiceChange {
+  readonly nodeId: string
+  readonly service: Service | null
+}
+
 const NO_CLUSTER = fail('not-found', 'There is no such cluster.', 'It may have been removed.')
 const MANAGED = fail(
   'invalid-input',
@@ -76,6 +84,10 @@ const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}]/u
 export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' | 'logins' | 'shell'> {
   readonly managers: Managers
   readonly #ports: OperationSettingsPorts
+  /** The latest detection of each cluster. */
+  readonly detected = new Map<string, readonly ServiceChange[]>()
+  /** By cluster and member id. */
+  readonly #endpoints = new Map<string, ReadonlyMap<string, string>>()
   #isPrompting = false
 
   constructor(ports: OperationSettingsPorts) {
@@ -106,31 +118,64 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
         ...(replication !== undefined && { replication: await seal(replication) }),
       })
     },
-    'operations.setService': async ({ clusterId, nodeId, service }, { caller }) => {
-      const cluster = this.#ports.cluster(clusterId)
-      if (!cluster) return NO_CLUSTER
-      if (cluster.isManaged) return MANAGED
-      if (service && !this.#ports.members(clusterId).some(({ id }) => id === nodeId))
-        return fail('not-found', 'The cluster has no such member.', 'It may have been removed.')
-      const refusal =
-        service && (await this.whyUnapproved({ id: clusterId, name: cluster.name }, nodeId, service, caller))
-      if (refusal) return refusal
-      const others = this.#find(clusterId).services.filter((each) => each.nodeId !== nodeId)
-      return this.#changed(clusterId, { services: service ? [...others, { nodeId, service }] : others })
-    },
+    'operations.setService': ({ clusterId, ...change }, { caller }) => this.#setServices(clusterId, [change], caller),
+    'operations.setServices': ({ clusterId, services }, { caller }) => this.#setServices(clusterId, services, caller),
   } satisfies Handlers<typeof operationSettingsContract>
 
-  /** New host commands come from a terminal, or need the user's consent. */
+  /**
+   * New commands and files come from a terminal, or need the user's consent outside any page. The files that the
+   * console detected itself need neither, since no page has named them.
+   */
   async whyUnapproved(
     cluster: Pick<ClusterInfo, 'id' | 'name'>,
-    nodeId: string,
-    service: Service,
-    { channel }: Caller,
+    services: StoredSettings['services'],
+    caller: Caller,
   ): Promise<Result<never, 'not-approved'> | null> {
-    const isUnchanged = isDeepStrictEqual(service, this.settings(cluster.id).services[nodeId])
-    if (isUnchanged || channel === 'terminal' || (await this.#promptForApproval(service))) return null
-    const command = ['quorate', 'cluster', 'service', cluster.name, nodeId, ...serviceArguments(service).flat()]
+    const saved = this.settings(cluster.id).services
+    const detected = (isLocalUser(caller) && this.detected.get(cluster.id)) || []
+    const asked = services.filter(({ nodeId, service }) => {
+      const [before, found] = [saved[nodeId], detected.find((each) => each.nodeId === nodeId)?.service]
+      const addsNoCommands =
+        before && isControlled(before) && before.host === service.host && before.sshConfig === service.sshConfig
+      return ![
+        before,
+        found && withoutCommands(found),
+        addsNoCommands && found && { ...found, stop: before.stop, start: before.start },
+      ].some((each) => isDeepStrictEqual(each, service))
+    })
+    const [first] = asked
+    if (first === undefined || caller.channel === 'terminal') return null
+    if (await this.#promptForApproval(asked.map(({ service }) => service))) return null
+    const command = [
+      'quorate',
+      'cluster',
+      'service',
+      cluster.name,
+      first.nodeId,
+      ...serviceArguments(first.service).flat(),
+    ]
     return fail('not-approved', 'The commands were not approved.', `Run in a terminal: ${commandLine(command)}`)
+  }
+
+  /** A member that rejoins with a new id at its old address keeps its host. Call it when the members change. */
+  followMembers(clusterId: string, members: readonly ExpectedMember[]): void {
+    const entry = this.#ports.stored.get(clusterId)
+    const has = (id: string): boolean => entry?.services.some(({ nodeId }) => nodeId === id) === true
+    const endpoints = new Map([...(this.#endpoints.get(clusterId) ?? [])].filter(([id]) => has(id)))
+    for (const { id, endpoint } of members) if (endpoint) endpoints.set(id, endpoint)
+    this.#endpoints.set(clusterId, endpoints)
+    if (entry === undefined || this.#ports.stored.isDeclared(entry)) return
+    const services = entry.services.map((each) => {
+      const successor = members.find(({ id, endpoint }) => endpoint === endpoints.get(each.nodeId) && !has(id))
+      return successor && !members.some(({ id }) => id === each.nodeId) ? { ...each, nodeId: successor.id } : each
+    })
+    if (!isDeepStrictEqual(services, entry.services)) this.change(clusterId, { services })
+  }
+
+  forget(clusterId: string): void {
+    this.managers.forget(clusterId)
+    this.detected.delete(clusterId)
+    this.#endpoints.delete(clusterId)
   }
 
   change(clusterId: string, change: Partial<StoredSettings>): Result<unknown, CommonErrorCode> {
@@ -174,6 +219,25 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
     return runScript(connection.value, `${await prelude()}\n${script}`, signal, { isSpared: true })
   }
 
+  async #setServices(
+    clusterId: string,
+    changes: readonly ServiceChange[],
+    caller: Caller,
+  ): Promise<Result<OperationSettings, CommonErrorCode | 'not-approved'>> {
+    const cluster = this.#ports.cluster(clusterId)
+    if (!cluster) return NO_CLUSTER
+    if (cluster.isManaged) return MANAGED
+    const byId = new Map(changes.map(({ nodeId, service }) => [nodeId, service]))
+    const services = [...byId].flatMap(([nodeId, service]) => (service ? { nodeId, service } : []))
+    if (!services.every(({ nodeId }) => this.#ports.members(clusterId).some(({ id }) => id === nodeId)))
+      return fail('not-found', 'The cluster has no such member.', 'It may have been removed.')
+    if (services.some(({ service: { stop, start } }) => (stop === undefined) !== (start === undefined)))
+      return fail('invalid-input', 'Give stop and start together.')
+    const refusal = await this.whyUnapproved({ id: clusterId, name: cluster.name }, services, caller)
+    const others = this.#find(clusterId).services.filter(({ nodeId }) => !byId.has(nodeId))
+    return refusal ?? this.#changed(clusterId, { services: [...others, ...services] })
+  }
+
   #managerSetting(clusterId: string): string {
     return this.#ports.stored.get(clusterId)?.manager ?? 'auto'
   }
@@ -205,11 +269,19 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
   }
 
   /** Allows one prompt at a time, so that a page cannot flood the screen with dialogs. */
-  async #promptForApproval(service: Service): Promise<boolean> {
+  async #promptForApproval(services: readonly Service[]): Promise<boolean> {
     const { mayRun } = this.#ports
-    const lines = serviceArguments(service).map(commandLine)
+    // Members with the same settings share a paragraph, so that the dialog fits on the screen.
+    const flags = services.map((service) => serviceArguments(service).map(commandLine))
+    const lines = [...Map.groupBy(flags, (each) => JSON.stringify(each.slice(1))).values()].flatMap((alike) => [
+      alike.map(([host]) => host).join(', '),
+      ...(alike[0] ?? []).slice(1),
+      '',
+    ])
     if (mayRun === undefined || this.#isPrompting || lines.some((line) => INVISIBLE.test(line))) return false
     this.#isPrompting = true
-    return mayRun(lines.join('\n'), service.host).finally(() => (this.#isPrompting = false))
+    return mayRun(lines.join('\n').trim(), services.map(({ host }) => host).join(', ')).finally(
+      () => (this.#isPrompting = false),
+    )
   }
 }

@@ -40,6 +40,7 @@ export const hostsOf = (clusterId: string, nodeIds: readonly string[], nowMs: nu
           figures: {
             cpuShare: 0.2 + 0.1 * at,
             cores: 8,
+            uptimeMs: 86_400_000,
             load: 1.4,
             memory: { usedBytes: 9 * GIB, totalBytes: 16 * GIB },
             disk: { usedBytes: (60 + 33 * at) * GIB, totalBytes: 100 * GIB },

@@ -59,7 +59,7 @@ export default {
         resetRule: 'Reset rule',
         useRuleSet: 'Choose rule set',
       },
-      hosts: { retry: 'Reconnect host', answer: 'Answer SSH prompt' },
+      hosts: { retry: 'Reconnect host', answer: 'Answer SSH prompt', detect: 'Detect members on hosts' },
       incidents: { note: 'Add note' },
       load: { start: 'Start load', adjust: 'Adjust load', stop: 'Stop load' },
       sandbox: {
@@ -90,6 +90,7 @@ export default {
         setMode: 'Change mode',
         setManager: 'Set manager',
         setLogins: 'Set logins',
+        setServices: 'Set up host access',
         setService: 'Set host commands',
         plan: 'Make plan',
         apply: 'Apply plan',

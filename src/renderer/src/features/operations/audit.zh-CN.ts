@@ -49,7 +49,7 @@ export default {
         dismiss: '忽略失败事件',
       },
       health: { acknowledge: '确认告警', setRule: '更改规则', resetRule: '重置规则', useRuleSet: '选择规则集' },
-      hosts: { retry: '重连主机', answer: '回应 SSH 提示' },
+      hosts: { retry: '重连主机', answer: '回应 SSH 提示', detect: '在主机上检测成员' },
       incidents: { note: '添加备注' },
       load: { start: '启动负载', adjust: '调整负载', stop: '停止负载' },
       sandbox: {
@@ -80,6 +80,7 @@ export default {
         setMode: '更改模式',
         setManager: '设置管理程序',
         setLogins: '设置账号',
+        setServices: '设置主机访问',
         setService: '设置主机命令',
         plan: '生成计划',
         apply: '执行计划',

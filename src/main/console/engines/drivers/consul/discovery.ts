@@ -7,6 +7,11 @@ export const DISCOVERY: EngineDiscovery = {
     command: / agent\b/,
     files: ['/etc/consul.d/*.hcl', '/etc/consul.d/*.json'],
     port: /(?: -https?-port[ =]|\bhttps?"?\s*[=:]\s*)(\d+)/,
+    layout: {
+      units: /consul/,
+      dataFile: /^(.+)\/raft\/(?:raft\.db|wal\/)/,
+      dataDir: /(?: -data-dir[ =]|\bdata_dir"?\s*[=:]\s*)["']?([^\s"']+)/,
+    },
   },
   tool: cliTool('consul', {
     flags: { '--http-addr': 'address', '--ca-file': 'ca', '--token-file': 'token-file' },

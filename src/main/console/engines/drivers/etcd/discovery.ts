@@ -17,6 +17,11 @@ export const DISCOVERY: EngineDiscovery = {
     programs: ['etcd'],
     files: ['/etc/default/etcd', '/etc/etcd/*.conf', '/etc/etcd/*.yml', '/etc/etcd/*.yaml'],
     port: /(?:listen-client-urls|LISTEN_CLIENT_URLS)\W+https?:\/\/[^\s,]+:(\d+)/,
+    layout: {
+      units: /etcd/,
+      dataFile: /^(.+)\/member\/snap\/db$/,
+      dataDir: /(?:data-dir|DATA_DIR)[ =:]+["']?([^\s"']+)/,
+    },
   },
   tool: {
     programs: ['etcdctl'],

@@ -35,6 +35,12 @@ export const DISCOVERY = {
     programs: ['mariadbd', 'mysqld'],
     files: ['/etc/mysql/mariadb.conf.d/*server.cnf', '/etc/my.cnf.d/*server.cnf', '/etc/my.cnf'],
     port: /(?:^\s*|--)port\s*=\s*(\d+)/,
+    layout: {
+      units: /mysql|mariadb/,
+      worksInData: true,
+      dataDir: /(?:^\s*|--)datadir *= *["']?([^\s"']+)/,
+      logFile: /(?:^\s*|--)log[-_]error *= *["']?(\/[^\s"']+)/,
+    },
   },
   readFile,
   tool: {

@@ -31,6 +31,12 @@ export const DISCOVERY: EngineDiscovery = {
     programs: ['mongod'],
     files: ['/etc/mongod.conf', '/etc/mongodb.conf'],
     port: /(?:^\s*port\s*[:=]\s*|--port[ =])(\d+)/,
+    layout: {
+      units: /mongo/,
+      dataFile: /^(.+)\/mongod\.lock$/,
+      dataDir: /db[pP]ath[ =:]+["']?([^\s"']+)/,
+      logFile: /(?:logpath[ =]+|^\s+path: *)["']?([^\s"']+)/,
+    },
   },
   expandSetting,
   tool: {

@@ -5,5 +5,6 @@ export const DISCOVERY: EngineDiscovery = {
     programs: ['nats-server'],
     files: ['/etc/nats-server.conf', '/etc/nats/*.conf'],
     port: /(?:^(?:port|listen)\s*[:=]?\s*"?(?:\S*:)?| (?:-p|--port)[ =])(\d+)/,
+    layout: { units: /nats/, dataDir: /(?:store_dir| -sd)[ =:]+["']?([^\s"',}]+)/ },
   },
 }

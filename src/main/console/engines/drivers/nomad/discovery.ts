@@ -7,6 +7,11 @@ export const DISCOVERY: EngineDiscovery = {
     command: / agent\b/,
     files: ['/etc/nomad.d/*.hcl', '/etc/nomad.d/*.json'],
     port: /\bhttp"?\s*[=:]\s*(\d+)/,
+    layout: {
+      units: /nomad/,
+      dataFile: /^(.+)\/server\/raft\//,
+      dataDir: /(?: -data-dir[ =]|\bdata_dir"?\s*[=:]\s*)["']?([^\s"']+)/,
+    },
   },
   tool: cliTool('nomad', {
     flags: { '--address': 'address', '--ca-cert': 'ca' },

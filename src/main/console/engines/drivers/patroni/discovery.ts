@@ -14,6 +14,7 @@ import { matchGroups, sourceTextAt, syntheticText, type ParsedSetting } from '..
 import { loadTls } from '../../connection/tls'
 import type { Tunnels } from '../../ports'
 import { withTunnel } from '../../connection/tunnel'
+import { DISCOVERY as POSTGRES } from '../postgres/discovery'
 
 const SECTIONS = ['scope', 'ctl', 'restapi', 'dcs_api', 'etcd', 'etcd3']
 const SECTION_LINE = new RegExp(`^\\s*(${SECTIONS.join('|')}):(\\s|$)`, 'm')
@@ -228,6 +229,7 @@ export const DISCOVERY: EngineDiscovery = {
     command: /[/ ]patroni(\.py)?( |$)/,
     files: ['/etc/patroni/*.yml', '/etc/patroni/*.yaml', '/etc/patroni.yml'],
     port: /^\s*listen:\s*\S*:(\d+)/,
+    layout: { units: /patroni/, dataDir: /^\s*data_dir:\s*["']?([^\s"']+)/, server: POSTGRES.traces },
   },
   readFile,
   locate,

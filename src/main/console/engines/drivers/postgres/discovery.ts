@@ -51,6 +51,22 @@ export const DISCOVERY: EngineDiscovery = {
       '/var/lib/pgsql/*/data/postgresql.conf',
     ],
     port: /(?:^\s*port\s*=?|[ -]port=| -p)\s*'?(\d+)/,
+    layout: {
+      units: /postgres|patroni/,
+      worksInData: true,
+      dataDir: / -D ?(\S+)/,
+      // Debian's layout, unless Patroni has started the server.
+      packaged(settings) {
+        const [, version, name] =
+          / config_file=\/etc\/postgresql\/([\d.]+)\/([\w.-]+)\/postgresql\.conf/.exec(settings) ?? []
+        return version && name
+          ? {
+              logFile: `/var/log/postgresql/postgresql-${version}-${name}.log`,
+              control: `pg_ctlcluster ${version} ${name}`,
+            }
+          : null
+      },
+    },
   },
   tool: {
     programs: ['psql', 'pg_isready'],

@@ -6,6 +6,7 @@ export const DISCOVERY: EngineDiscovery = {
     command: /rabbit/,
     files: ['/etc/rabbitmq/*.conf', '/etc/rabbitmq/conf.d/*.conf'],
     port: /^\s*management\.(?:tcp|ssl|listener)\.port\s*=\s*(\d+)/,
+    layout: { units: /rabbitmq/, dataFile: /^(.+?)\/(?:msg_stores|quorum|coordination)\// },
   },
   applicationSchemes: ['amqp', 'amqps'],
 }

@@ -1,4 +1,5 @@
 import type { EngineDiscovery } from '../../attach/discovery'
+import type { RedisControl } from './operations/control'
 
 export const DISCOVERY: EngineDiscovery = {
   // A server replaces its process title with its address.
@@ -6,7 +7,14 @@ export const DISCOVERY: EngineDiscovery = {
     programs: ['redis-server', 'redis-sentinel', 'valkey-server', 'valkey-sentinel'],
     files: ['/etc/redis/*.conf', '/etc/redis.conf', '/etc/redis-sentinel.conf', '/etc/valkey/*.conf'],
     port: /(?:^(?:tls-)?port +|--(?:tls-)?port +|(?:redis|valkey)-\w+ \S*:)([1-9]\d*)/,
+    layout: {
+      units: /redis|valkey/,
+      worksInData: true,
+      dataDir: /(?:^|--)dir +["']?([^\s"']+)/,
+      logFile: /(?:^|--)logfile +["']?([^\s"']+)/,
+    },
   },
+  configFileOf: async (control: RedisControl) => (await control.info()).get('config_file'),
   tool: {
     programs: ['redis-cli', 'valkey-cli'],
     flags: {

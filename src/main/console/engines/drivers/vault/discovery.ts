@@ -7,6 +7,7 @@ export const DISCOVERY: EngineDiscovery = {
     command: / server\b/,
     files: ['/etc/vault.d/*.hcl', '/etc/vault.d/*.json'],
     port: /(?:listen-address[ =]|\baddress"?\s*[=:]\s*")[^\s"]*:(\d+)/,
+    layout: { units: /vault/, dataFile: /^(.+)\/vault\.db$/ },
   },
   tool: cliTool('vault', {
     flags: { '--address': 'address', '--ca-cert': 'ca' },

@@ -1,0 +1,109 @@
+/** `quorate cluster service --detect`: the user approves the hosts, and then what was detected on them. */
+import { stringify } from 'yaml'
+import type { ClusterInfo } from '../../contract/clusters'
+import { DETECT_TIMEOUT_MS, type HostSuggestion, type ServiceProposal } from '../../contract/hosts'
+import { serviceArguments } from '../../contract/operation-settings'
+import { commandLine } from '../../contract/receivers'
+import { ok } from '../../core/base'
+import type { ConsoleClient } from '../../wire/client'
+import { processTerminal } from '../terminal/prompts'
+import { clusterOutcome } from './attached-clusters'
+import { EXIT } from './exit-codes'
+import { exitCodeOf, failed, type Outcome } from './outcome'
+import { sshOptions, type SshFlags } from './ssh-options'
+import { useTunnels } from './tunnels'
+
+export interface DetectFlags extends SshFlags {
+  readonly data: string
+  readonly host?: string
+  readonly yes?: boolean
+  readonly json?: boolean
+}
+
+const formatHost = ({ name, endpoint, host }: HostSuggestion): string =>
+  `${name} (${endpoint}): ${host || 'no host; name it with MEMBER --detect --host HOST'}`
+
+const formatProposal = (name: string, { service, problems }: ServiceProposal): string[] => [
+  `${name}:${service ? '' : ' left as it is'}`,
+  ...(service ? serviceArguments(service).map((each) => `  ${commandLine(each)}`) : []),
+  ...problems.map(({ message, hint }) => `  ! ${message}${hint ? `\n    What to do: ${hint}` : ''}`),
+]
+
+/** Returns null if approved, and otherwise the outcome of the command. */
+async function unlessApproved(
+  { yes, json }: DetectFlags,
+  text: string,
+  question: string,
+  outcomeOf: (text: string) => Outcome,
+): Promise<Outcome | null> {
+  const terminal = processTerminal()
+  if (yes) return null
+  if (json || !terminal.answers) return outcomeOf(`${text}\n\n${question} To approve, add --yes. Nothing was changed.`)
+  terminal.printLine(`${text}\n`)
+  const answer = await terminal.prompt(`${question} [y/N] `, { isVisible: true, signal: new AbortController().signal })
+  return /^y(es)?$/i.test(answer?.trim() ?? '')
+    ? null
+    : { ...outcomeOf('Nothing was changed.'), exitCode: EXIT.refused }
+}
+
+/** Without `memberId`, it detects all members. */
+export async function detectServices(
+  client: ConsoleClient,
+  cluster: ClusterInfo,
+  memberId: string | undefined,
+  flags: DetectFlags,
+): Promise<Outcome> {
+  const [clusterId, { sshConfig }] = [cluster.id, sshOptions(flags)]
+  const suggested = await client.call('hosts.suggest', { clusterId, ...(sshConfig && { sshConfig }) })
+  if (!suggested.ok) return failed(suggested.error)
+  const all = suggested.value
+    .filter(({ nodeId }) => (memberId ?? nodeId) === nodeId)
+    .map((each) => (flags.host ? { ...each, host: flags.host, isApproved: true } : each))
+  const members = all.filter(({ host }) => host !== '')
+  if (members.length === 0)
+    return failed({ code: 'not-found', message: 'No SSH host matches a member.', hint: 'Name it with --host.' })
+  const memberOf = (id: string) => ({ id, name: all.find(({ nodeId }) => nodeId === id)?.name ?? id })
+  const hosts = all.map(({ nodeId, host }) => ({ member: memberOf(nodeId), host: host || null }))
+  const unapproved =
+    members.some(({ isApproved }) => !isApproved) &&
+    (await unlessApproved(flags, all.map(formatHost).join('\n'), 'Connect to these hosts over SSH?', (text) =>
+      clusterOutcome(text, cluster, { hosts, services: [], problems: [], saved: false }),
+    ))
+  if (unapproved) return unapproved
+
+  // This stores the consent for the console, which reports any failure.
+  if (flags.acceptNew || flags.allowCommands)
+    for (const { host, sshConfig: config } of new Map(members.map((each) => [each.host, each])).values())
+      await useTunnels({ via: host, ...(config && { sshConfig: config }) }, flags, flags.data, () =>
+        Promise.resolve(ok(null)),
+      )
+  const detected = await client.call('hosts.detect', { clusterId, members }, { timeoutMs: DETECT_TIMEOUT_MS })
+  if (!detected.ok) return failed(detected.error)
+  const services = detected.value.flatMap(({ nodeId, service }) => (service ? { nodeId, service } : []))
+  const outcomeOf = (text: string, saved = false): Outcome =>
+    clusterOutcome(text, cluster, {
+      hosts,
+      services: services.map(({ nodeId, service }) => ({ member: memberOf(nodeId), ...service })),
+      problems: detected.value.flatMap(({ nodeId, problems }) =>
+        problems.map(({ code, message, hint = null }) => ({ member: memberOf(nodeId), code, message, hint })),
+      ),
+      saved,
+    })
+  const text = [
+    ...detected.value.flatMap((each) => formatProposal(memberOf(each.nodeId).name, each)),
+    ...all.filter(({ host }) => host === '').map(formatHost),
+  ].join('\n')
+  if (services.length === 0)
+    return { ...outcomeOf(text), exitCode: exitCodeOf(detected.value[0]?.problems[0]?.code ?? '') }
+  if (cluster.isDeclared) {
+    const yaml = stringify({
+      members: Object.fromEntries(services.map(({ nodeId, service }) => [memberOf(nodeId).name, { service }])),
+    })
+    return outcomeOf(`${text}\n\nNothing was saved. Add this to ${cluster.name} in the configuration file:\n\n${yaml}`)
+  }
+  const declined = await unlessApproved(flags, text, 'Save this?', outcomeOf)
+  if (declined) return declined
+  const saved = await client.call('operations.setServices', { clusterId, services })
+  const summary = `Saved host access for ${services.length} of ${all.length} members.`
+  return saved.ok ? outcomeOf(flags.yes ? `${text}\n\n${summary}` : summary, true) : failed(saved.error)
+}

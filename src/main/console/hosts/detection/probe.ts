@@ -1,0 +1,236 @@
+/** Lists an engine's processes on a Linux host, and finds the one that listens on a member's address. Pure. */
+import { isIP } from 'node:net'
+import type { ProcessSignature } from '../../../../core/host'
+import { addressHostOf } from '../../../../core/observe'
+import { shellQuote } from '../../../ssh'
+
+const PROCESSES_MAX = 64
+/** The patterns of signatures are slow on long texts. */
+const LINE_CHARACTERS_MAX = 16_000
+
+export interface Sought {
+  readonly endpoint: string
+  readonly signature: ProcessSignature
+  /** The address that SSH connects to. Behind NAT, the host does not know it. */
+  readonly sshAddress: string
+  /** Where the member says that its configuration is. */
+  readonly configFile?: string | undefined
+}
+
+/** The values of the lines that begin with a word. */
+export type Facts = (word: string) => readonly string[]
+
+export interface HostProcess {
+  readonly pid: number
+  readonly uid: string
+  readonly user: string
+  readonly name: string
+  readonly isStopped: boolean
+  /** See `ProcessLayout`. */
+  readonly settings: string
+  readonly facts: Facts
+}
+
+export interface Probe {
+  readonly facts: Facts
+  readonly processes: readonly HostProcess[]
+}
+
+/** `hidden`: without privileges, the socket cannot be assigned to one of its user's processes. */
+export type Finding =
+  | { readonly kind: 'found'; readonly main: HostProcess; readonly server: HostProcess | undefined }
+  | { readonly kind: 'hidden'; readonly user: string }
+  | { readonly kind: 'absent' | 'other-program' | 'other-host' | 'unsupported' }
+
+export function splitAddress(endpoint: string): { readonly host: string; readonly port: number } {
+  const [, host = '', port = '0'] = /^\[?(.*?)\]?:(\d+)$/.exec(endpoint) ?? []
+  return { host, port: Number(port) }
+}
+
+/** Processes whose parent has the same name are left out, because some engines fork for each client. */
+export function probeScript({ endpoint, signature, configFile }: Sought): string {
+  const { host, port } = splitAddress(endpoint)
+  const programs = [...signature.programs, ...(signature.layout?.server?.programs ?? [])]
+  return String.raw`exec 2>/dev/null
+tag() { cut -c 1-${LINE_CHARACTERS_MAX} | head -n "$2" | sed "s/^/$1 /"; }
+settings() {
+  as_reader "$1" grep -D skip -iE '^[^#]*(port|listen|dir|path|log.?(file|error))' "$1" |
+    grep -viE 'pass|secret|token' | cut -c 1-300 | tag "$2" 60
+}
+[ -r /proc/net/tcp ] && echo "login $(id -un)"
+echo "groups $(id -Gn)"
+awk '/32 host LOCAL/ { print "local", last } { last = $2 }' /proc/net/fib_trie | head -n 500
+cut -c 1-32 /proc/net/if_inet6 | tag local 500
+${isIP(host) ? '' : `timeout 3 getent ahosts -- ${shellQuote(host)} | cut -d' ' -f1 | tag resolved 30`}
+listeners=$(cat /proc/net/tcp /proc/net/tcp6 |
+  awk '$4 == "0A" && $2 ~ /:${port.toString(16).toUpperCase().padStart(4, '0')}$/ { print $2, $8, $10 }')
+[ -z "$listeners" ] || echo "$listeners" | tag listens 64
+sockets=$(echo "$listeners" | cut -d' ' -f3 | paste -sd'|')
+table=$(grep -shE '^(Name|State|Pid|PPid|Uid):' /proc/[0-9]*/status | awk '
+  { field[$1] = $2 }
+  $1 == "Uid:" && field["State:"] != "Z" { print field["Pid:"], field["PPid:"], $3, field["State:"], field["Name:"] }')
+${configFile === undefined ? '' : `settings ${shellQuote(configFile)} reported`}
+echo "$table" | awk -v uid="$(echo "$listeners" | head -n 1 | cut -d' ' -f2)" '
+  { owner[$1] = $3; parent[$1] = $2; name[$1] = $5 }
+  END { for (p in name) if (owner[p] == uid && name[parent[p]] != name[p]) print "peer", p, name[p] }' | head -n 200
+count=0
+echo "$table" | awk '{ line[$1] = $0; parent[$1] = $2; name[$1] = $5 }
+  END { for (p in line) if (name[parent[p]] != name[p] || name[p] ~ /^python/) print line[p] }' | sort -n |
+while read -r pid parent uid state name; do
+  case $name in ${programs.join('|')}) ;; *) continue ;; esac
+  [ $((count += 1)) -le ${PROCESSES_MAX} ] || break
+  p=/proc/$pid; user=$(id -un "$uid") || user=$uid
+  echo "process $pid $uid $user $state $name"
+  words=$(tr '\000\n' '  ' <$p/cmdline)
+  printf '%s\n' "$words" | tag setting 1
+  children=$(echo "$table" | awk -v pid=$pid '$2 == pid { print $1 }' | head -n 200)
+  echo children $children
+  unit=$(grep -v /user@ $p/cgroup | sed -n 's#.*/\([^/]*\.service\)$#\1#p' | tail -n 1)
+  [ -z "$unit" ] || { printf 'unit %s\n' "$unit"; timeout 2 systemctl show -p MainPID -- "$unit" | tag main 1; }
+  id=$(grep -oE '[0-9a-f]{64}' $p/cgroup | tail -n 1)
+  if [ -n "$id" ] && ! grep -q $id /proc/self/cgroup; then
+    echo "contained $id"
+    format='{{.Name}} {{json .NetworkSettings.Ports}}{{range .NetworkSettings.Networks}} {{.IPAddress}}{{end}}
+{{range .Mounts}}{{.Destination}}:{{.Source}}{{println}}{{end}}'
+    grep -q docker $p/cgroup &&
+      { docker inspect -f "$format" $id || as_user root docker inspect -f "$format" $id; } | tag docker 40
+  else id=; fi
+  cwd=; for who in '' "$user" root; do cwd=$(as_user "$who" readlink $p/cwd) && break; done
+  if [ -n "$cwd" ]; then
+    printf '%s\n' "$cwd" | tag cwd 1
+    loggers=$(echo "$children" | sed 's#.*#/proc/&/cmdline#' | xargs grep -las ' logger' | sed 's/cmdline$/fd/')
+    open=$(as_user "$who" ls -lq $p/exe $p/cwd/ $p/fd $loggers)
+    printf '%s\n' "$open" | sed -nE "s/.* socket:\[($sockets)\]$/\1/p" | tag socket 64
+    printf '%s\n' "$open" | sed -n 's/^l\(...\).* \([^ ]*\) -> \(\/.*\)/\1 \2 \3/p' | sort | tag link 300
+  fi
+  set -f
+  [ -n "$id" ] || for word in $(printf '%s\n' "$words" | tr = ' '); do
+    case $word in *.conf | *.cfg | *.cnf | *.yml | *.yaml | *.hcl) ;; *) continue ;; esac
+    case $word in /*) ;; *) [ -n "$cwd" ] || continue; word=$cwd/$word ;; esac
+    printf 'config %s\n' "$word"; settings "$word" setting
+  done
+done
+echo 'process end'
+for file in ${signature.files.join(' ')}; do [ -f "$file" ] && settings "$file" usual; done`
+}
+
+const factsOf = (text: string): Facts => {
+  const lines = text.split('\n')
+  return (word) =>
+    lines.flatMap((line) => (line.startsWith(`${word} `) ? line.slice(word.length + 1, LINE_CHARACTERS_MAX) : []))
+}
+
+export function parseProbe(output: string): Probe {
+  const processes = output
+    .split(/^process /m)
+    .slice(1, PROCESSES_MAX + 1)
+    .flatMap((text) => {
+      const [, pid, uid = '', user = '', state, name = ''] = /^(\d+) (\d+) (\S+) (\S) (.*)/.exec(text) ?? []
+      const facts = factsOf(text)
+      const settings = facts('setting')
+        .join('\n')
+        .slice(0, 2 * LINE_CHARACTERS_MAX)
+      return pid === undefined ? [] : { pid: Number(pid), uid, user, name, isStopped: state === 'T', settings, facts }
+    })
+  return { facts: factsOf(output), processes }
+}
+
+/** Spells an address in hexadecimal, and an IPv4 address the same whether or not it is mapped to IPv6. */
+function hexOf(address: string): string {
+  if (isIP(address) === 4) return Buffer.from(address.split('.').map(Number)).toString('hex')
+  const [head = '', tail = ''] = address.split('::').map((half) =>
+    half
+      .split(':')
+      .map((group) => (isIP(group) ? hexOf(group) : group.padStart(4, '0')))
+      .join(''),
+  )
+  return (isIP(address) ? head + tail.padStart(32 - head.length, '0') : address).toLowerCase().replace(/^0{20}ffff/, '')
+}
+
+/** The kernel prints each 32-bit word of an address in the host's byte order, which is taken to be little-endian. */
+const listenersOf = ({ facts }: Probe) =>
+  facts('listens').flatMap((line) => {
+    const [, hex, uid = '', socket = ''] = /^([0-9A-F]{8}|[0-9A-F]{32}):\w+ (\d+) (\d+)$/.exec(line) ?? []
+    return hex === undefined ? [] : { address: hexOf(Buffer.from(hex, 'hex').swap32().toString('hex')), uid, socket }
+  })
+
+export const processesOf = ({ processes }: Probe, { programs, command }: ProcessSignature): HostProcess[] =>
+  processes.filter(
+    ({ name, facts }) =>
+      programs.some((each) => (each.endsWith('*') ? name.startsWith(each.slice(0, -1)) : name === each)) &&
+      command?.test(facts('setting')[0] ?? '') !== false,
+  )
+
+export const valuesIn = (text: string, pattern: RegExp | undefined): string[] =>
+  pattern ? Array.from(text.matchAll(new RegExp(pattern, 'gm')), (match) => match[1] ?? '') : []
+
+const only = <Item>(items: readonly Item[]): Item | undefined => (items.length === 1 ? items[0] : undefined)
+
+/** A manager detaches its server, so the two are related only by their data directory, unit or container. */
+function serverOf(probe: Probe, main: HostProcess, { layout }: ProcessSignature): HostProcess | undefined {
+  if (layout?.server === undefined) return main
+  const [servers, [dataDir]] = [processesOf(probe, layout.server), valuesIn(main.settings, layout.dataDir)]
+  const shares = ({ facts }: HostProcess, word: string): boolean =>
+    facts(word).some((each) => main.facts(word).includes(each))
+  const isRelated = (server: HostProcess): boolean =>
+    dataDir === undefined
+      ? shares(server, 'contained') || (shares(server, 'unit') && main.facts('main')[0] === `MainPID=${main.pid}`)
+      : valuesIn(server.settings, layout.server?.layout?.dataDir)[0] === dataDir
+  return only(servers.filter(isRelated))
+}
+
+/** They listen on no port, though they may run as the member's user. */
+const BYSTANDERS = /^(\w{0,2}sh|su|sudo|sleep|tail|less|systemd|\(sd-pam\)|\w+_safe|logger|epmd|erl_\w+|inet_gethost)$/
+
+export function findProcess(probe: Probe, { endpoint, signature, sshAddress }: Sought): Finding {
+  const { host, port } = splitAddress(endpoint)
+  if (port === 0 || probe.facts('login').length === 0) return { kind: 'unsupported' }
+  const found = (main: HostProcess): Finding => ({ kind: 'found', main, server: serverOf(probe, main, signature) })
+  const candidates = processesOf(probe, signature)
+  const names = isIP(host) ? [host] : probe.facts('resolved')
+  const addresses = names.map(hexOf)
+  const isLocal =
+    addressHostOf(endpoint) === undefined ||
+    [host, ...names].includes(sshAddress) ||
+    addresses.some((each) => /^7f.{6}$/.test(each) || probe.facts('local').map(hexOf).includes(each))
+  const container = only(
+    candidates.filter(({ facts }) => {
+      const [, ports = '', ...own] = (facts('docker')[0] ?? '').split(' ')
+      const isPublished = ['0.0.0.0', ...names].some((each) => ports.includes(`"${each}","HostPort":"${port}"`))
+      return (isLocal && isPublished) || own.some((each) => names.includes(each))
+    }),
+  )
+  if (container) return found(container)
+  if (!isLocal) return { kind: 'other-host' }
+
+  const all = listenersOf(probe)
+  const listener =
+    all.find(({ address }) => addresses.includes(address)) ??
+    all.find(({ address }) => /^0+$/.test(address)) ??
+    // Behind NAT, or where a host's own name resolves to loopback.
+    (host === sshAddress || !isIP(host)
+      ? only(all.filter(({ address }) => !/^(7f.{6}|0+1)$/.test(address)))
+      : undefined)
+  const owner = listener && candidates.find(({ facts }) => facts('socket').includes(listener.socket))
+  if (owner) return found(owner)
+  const hidden = candidates.filter(({ uid, facts }) => uid === listener?.uid && facts('cwd').length === 0)
+  if (hidden[0] === undefined) {
+    const isInContainer = candidates.some(({ facts }) => facts('contained').length > facts('docker').length)
+    return isInContainer ? { kind: 'hidden', user: 'root' } : { kind: listener ? 'other-program' : 'absent' }
+  }
+
+  // A pooler may run as the same user, and on the same port of another address.
+  const isPortShared = all.filter(({ address }) => address.length === listener?.address.length).length > 1
+  const naming = hidden.filter(({ settings, facts }) => {
+    const isUsual = candidates.length === 1 && facts('config').length === 0 && !signature.port.test(settings)
+    const text = isUsual ? probe.facts('usual').join('\n') : settings
+    const namesAddress = text.split(/[^\w.-]+/).includes(host)
+    return valuesIn(text, signature.port).includes(String(port)) && (!isPortShared || namesAddress)
+  })
+  const peers = probe
+    .facts('peer')
+    .map((line) => line.split(' '))
+    .filter(([, name = '']) => !BYSTANDERS.test(name) && !signature.layout?.server?.programs.includes(name))
+  const inferred = only(naming) ?? hidden.find(({ pid }) => only(peers)?.[0] === String(pid))
+  return inferred ? found(inferred) : { kind: 'hidden', user: hidden[0].user }
+}

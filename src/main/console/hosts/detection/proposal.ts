@@ -1,0 +1,125 @@
+/** Turns a member's process into the service to approve, and names the permissions that the SSH user lacks. */
+import type { ServiceProposal } from '../../../../contract/hosts'
+import { isControlled, LOG_FILES_MAX, type Service } from '../../../../contract/operation-settings'
+import { fail, type Failure } from '../../../../core/base'
+import { missingPermission, shellQuote } from '../../../ssh'
+import type { MemberHosts } from '../member-hosts'
+import type { Layout } from './layout'
+import type { Examined } from './processes'
+
+type Proposed = Pick<ServiceProposal, 'service' | 'problems'>
+
+const JOURNAL_GROUP = 'systemd-journal'
+
+const commandOf = (words: readonly string[]): string =>
+  words.map((word) => (/^[\w@./-]+$/.test(word) ? word : shellQuote(word))).join(' ')
+
+const sudoersHint = (login: string, user: string, commands = 'ALL'): string =>
+  `Add to sudoers: ${login} ALL=(${user}) NOPASSWD: ${commands}`
+
+function withoutProcess(service: Service, { finding, probe, sought: { endpoint } }: Examined): Proposed {
+  const { host } = service
+  const keep = ({ error }: { error: Failure }): Proposed => ({ service, problems: [error] })
+  const refuse = ({ error }: { error: Failure }): Proposed => ({ service: null, problems: [error] })
+  switch (finding.kind) {
+    case 'other-host':
+      return refuse(
+        fail('other-host', `${endpoint} is not an address of ${host}.`, 'Name the host that runs the member.'),
+      )
+    case 'other-program':
+      return refuse(
+        fail(
+          'other-program',
+          `On ${host}, no visible process of this engine listens on ${endpoint}.`,
+          'If a pooler or a proxy does, enter the host and the files of the member yourself.',
+        ),
+      )
+    case 'hidden':
+      return keep(
+        fail(
+          'no-permission',
+          `The SSH user cannot see which process listens on ${endpoint}.`,
+          sudoersHint(probe.facts('login')[0] ?? '', finding.user),
+        ),
+      )
+    case 'absent':
+      return keep(
+        fail('not-running', `On ${host}, nothing listens on ${endpoint}.`, 'Detect again once the member runs.'),
+      )
+    default:
+      return keep(fail('unsupported', 'Detection needs Linux, and a member with a TCP port.'))
+  }
+}
+
+/** Prints `may` if sudo permits both commands, and a line for each log. Nothing is stopped or started. */
+function permissionScript({ logFiles = [] }: Service, control: Layout['control']): string {
+  const permits = (action: string): string =>
+    commandOf(['sudo', '-nlu', control?.user ?? '', ...(control?.words(action) ?? [])])
+  return [
+    control ? `{ ${permits('stop')} && ${permits('start')}; } >/dev/null 2>&1 && echo may` : '',
+    control ? `echo "program $(command -v ${control.words('')[0] ?? ''})"` : '',
+    'command -v journalctl >/dev/null && ! as_user root journalctl --version >/dev/null 2>&1 && echo no-journal',
+    ...logFiles.map(shellQuote).map((file, at) => `echo "log ${at} $(as_reader ${file} head -c 0 ${file} 2>&1)"`),
+  ].join('\n')
+}
+
+/** The commands that `before` has stay, and so does whatever was not detected. */
+export async function propose(
+  hosts: Pick<MemberHosts, 'read'>,
+  before: Service,
+  examined: Examined,
+): Promise<Proposed> {
+  const { probe, layout, finding } = examined
+  if (layout === null || finding.kind !== 'found') return withoutProcess(before, examined)
+  const { dataDir, ...fields } = layout.fields
+  const logFiles = [...new Set([...(fields.logFiles ?? []), ...(before.logFiles ?? [])])].slice(0, LOG_FILES_MAX)
+  let service: Service = {
+    ...before,
+    ...fields,
+    ...(dataDir && (before.pgdata === undefined ? { dataDir } : { pgdata: dataDir })),
+    ...(logFiles.length > 0 && { logFiles }),
+  }
+  const control = isControlled(before) ? null : layout.control
+  const checked = await hosts.read(before, permissionScript(service, control))
+  if (!checked.ok) return { service, problems: [checked.error] }
+  const lines = checked.value.output.split('\n')
+  const after = (start: string): string => lines.find((line) => line.startsWith(start))?.slice(start.length) ?? ''
+  const [login = '', groups = ''] = [probe.facts('login')[0], probe.facts('groups')[0]]
+  const isIn = (...names: string[]): boolean => groups.split(' ').some((each) => names.includes(each))
+  const problems: { readonly error: Failure }[] = []
+  if (control) {
+    const isDirect = ['root', control.user].includes(login) || (service.container !== undefined && isIn('docker'))
+    const sudo = isDirect ? [] : ['sudo', '-n', ...(control.user === 'root' ? [] : ['-u', control.user])]
+    const command = (action: string): string => commandOf([...sudo, ...control.words(action)])
+    const needed = ['stop', 'start'].map((action) => [after('program '), ...control.words(action).slice(1)].join(' '))
+    if (isDirect || lines.includes('may')) service = { ...service, stop: command('stop'), start: command('start') }
+    else
+      problems.push(
+        fail(
+          'no-permission',
+          'The SSH user may not stop and start the member.',
+          sudoersHint(login, control.user, needed.join(', ')),
+        ),
+      )
+  } else if (!isControlled(service))
+    problems.push(
+      fail('no-commands', 'The member has no unit or container.', 'For restarts, enter its host commands yourself.'),
+    )
+  if (finding.main.facts('cwd').length === 0)
+    problems.push(
+      fail(
+        'no-permission',
+        'The SSH user cannot see the open files of the member.',
+        sudoersHint(login, finding.main.user),
+      ),
+    )
+  for (const [at, file] of logFiles.entries()) {
+    const remedy = missingPermission(after(`log ${at} `))
+    if (remedy !== null) problems.push(fail('no-permission', `The SSH user cannot read ${file}.`, remedy))
+  }
+  if (service.unit && lines.includes('no-journal') && !isIn('adm', JOURNAL_GROUP, 'wheel'))
+    problems.push(
+      fail('no-permission', 'The SSH user cannot read the journal.', `Add ${login} to the group ${JOURNAL_GROUP}.`),
+    )
+  return { service, problems: problems.map(({ error }) => error) }
+}
