@@ -12,6 +12,8 @@ export const OUTLOOK_KINDS = [
   'transaction-ids',
   'slot',
   'host-disk',
+  'host-inodes',
+  'host-memory',
   'certificate',
   'catches-up',
   'falls-off-log',

@@ -32,6 +32,12 @@ export const SIGNALS = {
   'lag-seconds': { unit: 'seconds', changeMin: 10, siblings: 'all', past: 'highest' },
   'link-latency': { unit: 'ms', changeMin: 25, siblings: 'all', past: 'highest' },
   'link-loss': { unit: 'share', changeMin: 0.02, siblings: 'all', past: 'highest' },
+  'host-cpu': { unit: 'share', changeMin: 0.3, siblings: 'role', past: 'highest' },
+  'host-memory': { unit: 'share', changeMin: 0.1, siblings: 'role', past: 'highest' },
+  'host-volume': { unit: 'share', changeMin: 0.1, siblings: 'all', past: 'highest' },
+  'host-inodes': { unit: 'share', changeMin: 0.1, siblings: 'all', past: 'highest' },
+  'host-io': { unit: 'ms', changeMin: 25, siblings: 'all', past: 'highest' },
+  'host-clock': { unit: 'ms', changeMin: 250, siblings: 'all', past: 'highest' },
 } as const satisfies Record<string, Signal>
 export type SignalName = keyof typeof SIGNALS
 
@@ -52,6 +58,8 @@ const LAG_UNITS = [
 const SILENT: readonly NodeObservation['reachability'][] = ['timeout', 'refused', 'ended']
 
 export interface WatchedMoment {
+  /** The metrics of hosts, each under a member that runs there. */
+  readonly hosts?: readonly (readonly [metric: string, signal: SignalName, nodeId: string, value: number])[]
   readonly atMs: number
   readonly observations: readonly NodeObservation[]
   readonly lag: readonly ({ readonly nodeId: string } & Readonly<
@@ -78,7 +86,7 @@ function lossShare(before: NodeObservation | undefined, after: NodeObservation, 
 
 /** Returns the readings by metric name. `responses` holds each member's last response before this moment. */
 export function readingsOf(
-  { atMs, observations, lag }: WatchedMoment,
+  { atMs, observations, lag, hosts = [] }: WatchedMoment,
   responses: ReadonlyMap<string, NodeObservation>,
   engineSignals: EngineSignals = [],
 ): Map<string, Readings> {
@@ -112,6 +120,7 @@ export function readingsOf(
       }
     }
   }
+  for (const reading of hosts) put(...reading)
   for (const each of lag) {
     const [field, metric] = LAG_UNITS.find(([unit]) => !isUnknown(each[unit])) ?? LAG_UNITS[0]
     if (responding.has(each.nodeId)) put(metric, metric, each.nodeId, each[field])

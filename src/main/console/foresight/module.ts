@@ -15,7 +15,7 @@ export class ForesightModule implements Module {
     const { options, document, ha } = platform
     const { registry, live, recorder } = clusters
     const sources = { nowMs: options.nowMs, registry, live, recorder }
-    this.anomalies = new Anomalies(clusters.engineMetrics)
+    this.anomalies = new Anomalies(clusters.engineMetrics, (clusterId) => hosts.used.statusesFor(clusterId))
     this.outlook = openOutlook({ ...sources, hosts: hosts.used, certificate: () => platform.certificate })
     this.#tuner = openTuner({
       ...sources,

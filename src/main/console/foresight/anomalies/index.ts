@@ -10,7 +10,7 @@ import {
   type MetricAnomaly,
 } from '../../../../core/foresight'
 import type { ClusterMoment } from '../../../../core/observation'
-import type { ClusterDerivation, HealthIssue, LocalizedMessage } from '../../../../core/observe'
+import type { ClusterDerivation, HealthIssue, HostStatus, LocalizedMessage } from '../../../../core/observe'
 
 /** After an operation or a start, members catch up and warm their caches. */
 const SETTLE_MS = 10 * UNIT_MS.s
@@ -29,11 +29,28 @@ interface Watched {
 const sentenceOf = (anomaly: MetricAnomaly, { expected }: ClusterMoment): LocalizedMessage =>
   describeMetricAnomaly(anomaly, expected.find(({ id }) => id === anomaly.nodeId)?.name ?? anomaly.nodeId)
 
+/** A value that is not finite is unknown. */
+function hostReadings({ nodeIds: [nodeId] = [], isReachable, volumes = [], clock, ...host }: HostStatus) {
+  if (nodeId === undefined || !isReachable) return []
+  const worst = (metric: 'share' | 'inodeShare' | 'latencyMs'): number =>
+    Math.max(...volumes.map((each) => each[metric] ?? -Infinity))
+  return [
+    ['host-cpu-share', 'host-cpu', nodeId, host.cpuShare ?? NaN],
+    ['host-memory-share', 'host-memory', nodeId, host.memoryShare ?? NaN],
+    ['host-volume-share', 'host-volume', nodeId, host.diskShare ?? worst('share')],
+    ['host-inode-share', 'host-inodes', nodeId, worst('inodeShare')],
+    ['host-io-ms', 'host-io', nodeId, worst('latencyMs')],
+    ['host-clock-ms', 'host-clock', nodeId, clock ? Math.max(0, Math.abs(clock.aheadMs) - clock.uncertaintyMs) : NaN],
+  ] as const
+}
+
 export class Anomalies {
+  private readonly hostsOf: (clusterId: string) => readonly HostStatus[]
   private readonly signalsOf: (clusterId: string) => EngineSignals
   private readonly clusters = new Map<string, Watched>()
 
-  constructor(signalsOf: Anomalies['signalsOf']) {
+  constructor(signalsOf: Anomalies['signalsOf'], hostsOf: Anomalies['hostsOf'] = () => []) {
+    this.hostsOf = hostsOf
     this.signalsOf = signalsOf
   }
 
@@ -55,7 +72,10 @@ export class Anomalies {
     }
     const hour = Math.floor(atMs / UNIT_MS.h)
     if (hour !== cluster.hour) Object.assign(cluster, { hour, recorded: 0 })
-    const found = cluster.watch.add({ atMs, observations, lag }).slice(0, RECORDED_PER_HOUR_MAX - cluster.recorded)
+    const hosts = this.hostsOf(clusterId).flatMap(hostReadings)
+    const found = cluster.watch
+      .add({ atMs, observations, lag, hosts })
+      .slice(0, RECORDED_PER_HOUR_MAX - cluster.recorded)
     cluster.recorded += found.length
     return found.map((anomaly) => ({
       atMs: anomaly.sinceMs,

@@ -56,6 +56,8 @@ export function dueAtMs({ kind, forecast }: Prediction, nowMs: number): number {
 export function issueOf(prediction: Prediction, days: number, wasRaised: boolean, nowMs: number): HealthIssue | null {
   const { clusterId, key, kind, nodeId, name, forecast, sentence } = itemAt(prediction, nowMs)
   if (kind === 'certificate' || kind === 'catches-up' || forecast.kind !== 'expected') return null
+  // A cache that warms up looks the same as a leak.
+  if (kind === 'host-memory') return null
   // A range that includes "never" is no reason to alert.
   if (forecast.latestMs === null && !wasRaised) return null
   if ((wasRaised ? forecast.earliestMs : forecast.atMs) - nowMs > days * UNIT_MS.d) return null

@@ -111,6 +111,29 @@ function lagTargets(lag: FollowerLag, { clusterId: historyId, observations }: Cl
   return [target('catches-up', calm), ...(retained === null ? [] : [target('falls-off-log', retained)])]
 }
 
+function hostTargets({ name, diskShare, memoryShare, volumes = [] }: HostStatus): Draft[] {
+  const target = (
+    kind: Draft['kind'],
+    metric: Trend['key']['metric'],
+    value: number | null,
+    mount?: string,
+  ): Draft[] => {
+    const key = { nodeId: name, metric, ...(mount && { peerId: mount }) }
+    const series = { historyId: HOSTS_HISTORY_ID, key, unit: 'share', limit: 1 } as const
+    return typeof value === 'number'
+      ? [{ kind, nodeId: null, name: mount ? `${name} (${mount})` : name, value, series }]
+      : []
+  }
+  return [
+    ...target('host-disk', 'host-disk-share', diskShare),
+    ...target('host-memory', 'host-memory-share', memoryShare),
+    ...volumes.flatMap(({ mount, share, inodeShare }) => [
+      ...target('host-disk', 'host-volume-share', share, mount),
+      ...target('host-inodes', 'host-inode-share', inodeShare, mount),
+    ]),
+  ]
+}
+
 export function targetsOf({ moment, derivation, metrics, hosts }: TargetSources): Target[] {
   const nameOf = (nodeId: string): string => moment.expected.find(({ id }) => id === nodeId)?.name ?? nodeId
   // One member's alarm stops the writes of all, just below their quota.
@@ -118,11 +141,7 @@ export function targetsOf({ moment, derivation, metrics, hosts }: TargetSources)
   const drafts = [
     ...moment.observations.flatMap((each) => memberTargets(each, nameOf(each.nodeId), metrics, isFull)),
     ...derivation.lag.flatMap((lag) => lagTargets(lag, moment)),
-    ...hosts.flatMap(({ name, diskShare: value }): Draft[] => {
-      const key = { nodeId: name, metric: 'host-disk-share' } as const
-      const series = { historyId: HOSTS_HISTORY_ID, key, unit: 'share', limit: 1 } as const
-      return value === null ? [] : [{ kind: 'host-disk', nodeId: null, name, value, series }]
-    }),
+    ...hosts.flatMap(hostTargets),
   ]
   return drafts.map(({ slot = null, ...draft }) => ({
     ...draft,
