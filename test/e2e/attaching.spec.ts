@@ -74,7 +74,7 @@ test('what runs on a host is offered, and attached through that host', async ({ 
     await page.evaluate(() => {
       location.hash = '#/hosts'
     })
-    await page.getByRole('button', { name: 'deploy@db1' }).click()
+    await page.getByRole('button', { name: 'deploy@db1', exact: true }).click()
     await page.getByRole('button', { name: '发现引擎' }).click()
     await expect(offer).toBeVisible({ timeout: 60_000 })
     await page.screenshot({ path: screenshotPath('hosts-what-runs-zh') })

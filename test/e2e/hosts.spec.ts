@@ -90,7 +90,7 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   await page.getByRole('navigation', { name: 'Clusters' }).getByRole('link', { name: 'Hosts' }).click()
   // The table of failure domains has a row of that name too.
   const row = page.getByRole('row', { name: /^db1/ }).filter({ hasNot: page.getByRole('checkbox') })
-  await expect(row).toContainText(/Connected.*Cluster.*n1, n2, n3.*\d %.*\d %/)
+  await expect(row).toContainText(/Healthy.*Cluster.*n1.*n2.*n3.*\d %.*\d %/)
   await host.away(true)
   await row.getByRole('button', { name: 'Why?' }).click({ timeout: 30_000 })
   await expect(page.getByText('check the port, and that the SSH server runs')).toBeVisible()
@@ -111,7 +111,7 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   await expect(async () => {
     const again = page.getByRole('button', { name: 'Try again' })
     if (await again.isVisible()) await again.click({ timeout: 5_000 })
-    await expect(row).toContainText('Connected', { timeout: 5_000 })
+    await expect(row).toContainText('Healthy', { timeout: 5_000 })
   }).toPass({ timeout: 45_000 })
   await expect(page.getByText('(not post-quantum), cipher')).toBeVisible()
   await expect(page.getByRole('slider', { name: 'Utilization' })).toHaveAttribute('aria-valuetext', /Memory\D+\d+ %/)

@@ -44,6 +44,16 @@ export const hostsOf = (clusterId: string, nodeIds: readonly string[], nowMs: nu
             load: 1.4,
             memory: { usedBytes: 9 * GIB, totalBytes: 16 * GIB },
             disk: { usedBytes: (60 + 33 * at) * GIB, totalBytes: 100 * GIB },
+            volumes: [
+              {
+                mount: '/data',
+                paths: [],
+                usedBytes: (60 + 33 * at) * GIB,
+                totalBytes: 100 * GIB,
+                inodes: null,
+                latencyMs: 2,
+              },
+            ],
             receivedPerSecond: 240_000,
             sentPerSecond: 310_000,
             clock: { aheadMs: 38 * at, uncertaintyMs: 6 },

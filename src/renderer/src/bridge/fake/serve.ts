@@ -10,11 +10,12 @@ import { LOAD_DEFAULTS } from '../../../../contract/load'
 import type { ManagedClusterState } from '../../../../contract/managed'
 import { isSilenceActive, silenceEndMs, type Silence } from '../../../../contract/silences'
 import { SETTINGS_DEFAULTS, type SystemStatus } from '../../../../contract/system'
-import { domainsOf, impactOf, listGroups, type ImpactSubject } from '../../../../core/observe'
+import { domainsOf, impactOf, locationOf, listGroups, type ImpactSubject } from '../../../../core/observe'
 import { optionsOf, PROTOCOLS } from '../../../../core/protocols'
 import { channelPair, type Channel } from '../../../../wire/channel'
 import type { Connector } from '../../../../wire/client'
 import type { Handlers, StreamSink } from '../../../../wire/handlers'
+import { hostedMembersOf } from '../../../../contract/hosts'
 import { serveChannel } from '../../../../wire/serve'
 import { idsOf, outageOf, type FakeCluster } from './cluster'
 import { hostsOf, CONNECTION_TRACES } from './hosts'
@@ -454,6 +455,12 @@ function systemHandlers(fakeState: FakeState): PartialHandlers {
         })),
       ),
     'dependencies.get': () => ok({ on: null, suggested: null }),
+    'hosts.members': () =>
+      ok(
+        subjectsOf(fakeState).flatMap(({ derivation, moment }) =>
+          hostedMembersOf(derivation, moment.expected, locationOf, () => true),
+        ),
+      ),
     'hosts.list': () => ok([]),
     'hosts.used': (_input, sink) =>
       fakeState.watch(sink, () =>

@@ -17,7 +17,6 @@ import {
 import { Button, Checkbox, Panel } from '../../ui'
 import { useInterval } from '../../ui/clock'
 import type { DomainRow } from './model'
-import OutcomeMark from './OutcomeMark.vue'
 import { REFRESH_MS } from './useDomains'
 
 const ROWS_MAX = 100
@@ -52,7 +51,7 @@ function planLeaderChange({ clusterId, operation, leaderChanges: [change] }: Imp
 
 <template>
   <div class="domains">
-    <Panel flush :heading="t('hosts.impact.domains')">
+    <Panel flush :heading="t('hosts.impact.domains')" :note="t('hosts.impact.prediction')">
       <table>
         <thead>
           <tr>
@@ -73,7 +72,7 @@ function planLeaderChange({ clusterId, operation, leaderChanges: [change] }: Imp
             <td>{{ t(`hosts.impact.levels.${level}`) }}</td>
             <td class="members">{{ members }}</td>
             <td v-if="outcome">
-              <OutcomeMark :outcome="outcome" /><span class="faint clusters">{{ namesOf(clusterIds) }}</span>
+              {{ t(`hosts.impact.outcomes.${outcome}`) }}<span class="faint clusters">{{ namesOf(clusterIds) }}</span>
             </td>
             <td v-else class="faint">{{ t('hosts.impact.notAssessed') }}</td>
           </tr>
@@ -95,7 +94,7 @@ function planLeaderChange({ clusterId, operation, leaderChanges: [change] }: Imp
       <div v-else aria-live="polite">
         <article v-for="impact of affected" :key="impact.clusterId">
           <strong>{{ impact.clusterName }}</strong>
-          <OutcomeMark :outcome="impact.outcome" />
+          <span>{{ t(`hosts.impact.outcomes.${impact.outcome}`) }}</span>
           <span class="why">{{ formatMessage(impact.sentence) }}</span>
           <Button
             v-if="impact.operation && access.can('operate', impact.clusterId)"
@@ -119,6 +118,9 @@ function planLeaderChange({ clusterId, operation, leaderChanges: [change] }: Imp
   grid-template-columns: repeat(auto-fit, minmax(min(100%, 440px), 1fr));
   align-items: start;
   gap: var(--space-3);
+}
+.domains > .panel {
+  border: 1px dashed var(--line-control);
 }
 table {
   width: 100%;
@@ -150,7 +152,6 @@ td > .checkbox {
 }
 .clusters {
   margin-left: var(--space-2);
-  vertical-align: middle;
 }
 p,
 article {

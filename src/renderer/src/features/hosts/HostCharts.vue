@@ -28,6 +28,15 @@ const CHARTS: readonly { id: string; metrics: readonly Metric[]; ceiling: number
       text: (share) => format.value.percent(share),
     },
     {
+      id: 'host-volume-share',
+      metrics: ['host-volume-share'],
+      ceiling: 1,
+      text: (share) => format.value.percent(share),
+    },
+    { id: 'host-inode-share', metrics: ['host-inode-share'], ceiling: 1, text: (share) => format.value.percent(share) },
+    { id: 'host-io-ms', metrics: ['host-io-ms'], ceiling: 10, text: (ms) => format.value.milliseconds(ms) },
+    { id: 'host-uptime-ms', metrics: ['host-uptime-ms'], ceiling: 60_000, text: (ms) => format.value.duration(ms) },
+    {
       id: 'network',
       metrics: ['host-received-per-second', 'host-sent-per-second'],
       ceiling: 1_000,
@@ -52,15 +61,15 @@ const charts = computed(() =>
     lines: chart.metrics.flatMap((id, i) =>
       (series.value ?? [])
         .filter(({ key }) => key.metric === id)
-        .map((each) => ({
-          id,
-          label: t(`hosts.page.charts.${id}`),
-          colour: i + 1,
+        .map((each, volume) => ({
+          id: `${id}${each.key.peerId ?? ''}`,
+          label: each.key.peerId ?? t(`hosts.page.charts.${id}`),
+          colour: i + volume + 1,
           dashed: i === 1,
           points: peaksOf(magnitudeOf(each)),
         })),
     ),
-  })),
+  })).filter(({ lines }) => lines.length > 0),
 )
 </script>
 
@@ -74,7 +83,7 @@ const charts = computed(() =>
       :title="t('replication.historyUnavailable')"
     />
     <p v-else-if="series?.length === 0" class="whole faint">{{ t('hosts.page.charts.none') }}</p>
-    <div v-for="{ id, lines, ceiling, text } of series?.length ? charts : []" :key="id" class="chart">
+    <div v-for="{ id, lines, ceiling, text } of charts" :key="id" class="chart">
       <h3>{{ t(`hosts.page.charts.${id}`) }}</h3>
       <TimeChart
         :label="t(`hosts.page.charts.${id}`)"

@@ -1,152 +1,118 @@
 <script setup lang="ts">
-/**
- * One host: its status, its route, what runs on it, and its metrics. When expanded, it shows the connection trace and
- * the metric history.
- */
+/** One host: its state, members and metrics. When expanded, it shows the connection trace and the history. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { ChevronRight } from 'lucide-vue-next'
-import type { UsedHost } from '../../../../contract/hosts'
+import { ChevronRight, Crown } from 'lucide-vue-next'
 import { isUnknown, unknown } from '../../../../core/observation'
-import { useAccess, useClusters, useFormat, useHosts, useTime } from '../../composables'
+import type { LocalizedMessage } from '../../../../core/observe'
 import EngineDiscovery from '../../components/engines/EngineDiscovery.vue'
-import { FormattedNumber, Sparkline, StateMark } from '../../ui'
-import HostCharts from './HostCharts.vue'
-import { failureOf, hopsOf, type HostState } from './model'
-import UsageBar from './UsageBar.vue'
+import HostAccessButton from '../../components/hosts/HostAccessButton.vue'
+import MaintenanceButton from '../../components/maintenance/MaintenanceButton.vue'
+import { useAccess, useClusters, useFormat, useHosts, useMessageFormatter, useSystem, useTime } from '../../composables'
+import { FormattedNumber } from '../../ui'
+import ConditionMark from './ConditionMark.vue'
 import ConnectionTraceTable from './ConnectionTraceTable.vue'
-import { TREND_MS } from './useCpuTrends'
+import HostCharts from './HostCharts.vue'
+import HostFacts from './HostFacts.vue'
+import { failureOf, hopsOf, type Condition, type HostState, type Machine } from './model'
+import UsageBar from './UsageBar.vue'
 
 const props = defineProps<{
-  host: UsedHost
-  state: HostState
-  trend: readonly (number | null)[] | undefined
+  machine: Machine
+  ssh: HostState | null
+  condition: Condition
+  alert: LocalizedMessage | null
   opened: boolean
   columns: number
 }>()
 const emit = defineEmits<{ toggle: [] }>()
-const MARKS = {
-  reached: 'quorate',
-  connecting: 'starting',
-  asking: 'unknown',
-  silent: 'unknown',
-  failed: 'no-quorum',
-  idle: 'stopped',
-} as const
-const access = useAccess()
 const i18n = useI18n()
 const { t } = i18n
-const router = useRouter()
-const format = useFormat()
-const clusters = useClusters()
-const time = useTime()
-const hostStore = useHosts()
-const hops = computed(() => hopsOf([...props.host.via, props.host.name], hostStore.ways))
-const statusText = computed(() => {
-  const code = props.state === 'failed' ? failureOf(hops.value)?.code : null
+const [access, clusters, hostStore, router, system] = [useAccess(), useClusters(), useHosts(), useRouter(), useSystem()]
+const [format, formatMessage, time] = [useFormat(), useMessageFormatter(), useTime()]
+const host = computed(() => props.machine.host)
+const address = computed(() => host.value?.address ?? props.machine.members[0]?.address)
+const hops = computed(() => hopsOf([...(host.value?.via ?? []), props.machine.name], hostStore.ways))
+const sshText = computed(() => {
+  const code = props.ssh === 'failed' ? failureOf(hops.value)?.code : null
   if (code && i18n.te(`failures.${code}.text`, 'en')) return t(`failures.${code}.text`).replace(/[.。]$/, '')
-  return t(`hosts.page.states.${props.state}`, {
-    span: format.value.duration(time.nowMs - (props.host.heardAtMs ?? time.nowMs)),
+  return t(`hosts.page.states.${props.ssh}`, {
+    span: format.value.duration(time.nowMs - (host.value?.heardAtMs ?? time.nowMs)),
   })
 })
-/** The host's metrics; null unless it is reachable, because the last values are stale. */
-const metrics = computed(() => (props.state === 'reached' ? props.host.figures : null))
-const unavailable = unknown('unreachable')
-const network = computed(() => {
-  const { receivedPerSecond = unavailable, sentPerSecond = unavailable } = metrics.value ?? {}
-  if (isUnknown(receivedPerSecond) || isUnknown(sentPerSecond))
-    return { value: receivedPerSecond as typeof unavailable, title: undefined }
-  const rate = (bytes: number): string => `${format.value.bytes(bytes)}/s`
-  return {
-    value: rate(receivedPerSecond + sentPerSecond),
-    title: t('hosts.page.network', { received: rate(receivedPerSecond), sent: rate(sentPerSecond) }),
-  }
+/** Null unless the host responds, because the last values are stale. */
+const metrics = computed(() => (props.ssh === 'reached' ? host.value?.figures : null))
+const missing = computed(() =>
+  unknown(props.ssh === 'failed' || props.ssh === 'silent' ? 'unreachable' : 'not-measured'),
+)
+const cpu = computed(() => metrics.value?.cpuShare ?? missing.value)
+/** The fullest volume. Managed members keep their data in the home directory. */
+const disk = computed(() => {
+  const isManaged = props.machine.members.some(({ clusterId }) => clusters.byId(clusterId)?.isManaged)
+  const [fullest] = (metrics.value?.volumes ?? []).toSorted(
+    (a, b) => b.usedBytes / b.totalBytes - a.usedBytes / a.totalBytes,
+  )
+  return fullest ?? (isManaged ? metrics.value?.disk : null) ?? missing.value
 })
-const load = computed(() => {
-  const { load: loadAverage = unavailable, cores = unavailable } = metrics.value ?? {}
-  return isUnknown(loadAverage) || isUnknown(cores)
-    ? undefined
-    : t('hosts.page.load', { load: format.value.number(loadAverage, 1), cores })
-})
-const clock = computed(() => {
-  const { clock: offset = unavailable } = metrics.value ?? {}
-  if (isUnknown(offset)) return { value: offset, title: undefined, isOff: false }
-  const [ahead, unsure] = [Math.round(offset.aheadMs), Math.max(1, Math.ceil(offset.uncertaintyMs))]
-  // An offset within the uncertainty caused by network latency counts as zero.
-  const isOff = Math.abs(ahead) > unsure
-  const value = `${isOff ? `${ahead > 0 ? '+' : '−'}${format.value.number(Math.abs(ahead))}` : 0} ± ${format.value.number(unsure)}`
-  return {
-    value,
-    isOff,
-    title: t(`hosts.page.clock.${isOff ? (ahead > 0 ? 'ahead' : 'behind') : 'same'}`, {
-      span: format.value.milliseconds(Math.abs(ahead)),
-      unsure: format.value.milliseconds(unsure),
-    }),
-  }
-})
+const withoutAccess = computed(() => props.machine.members.find(({ hasAccess }) => !hasAccess)?.clusterId)
+const routed = computed(() =>
+  host.value?.runs.flatMap((run) => (run.members[0] ? [] : clusters.byId(run.clusterId)?.name)),
+)
 </script>
 
 <template>
-  <tr :class="state">
+  <tr>
     <th scope="row" class="host">
-      <button type="button" data-host :aria-expanded="opened" @click="emit('toggle')">
-        <ChevronRight class="turns" :size="13" aria-hidden="true" />{{ host.name }}</button
-      ><small>{{ host.address }}</small>
+      <button v-if="host" type="button" data-host :aria-expanded="opened" @click="emit('toggle')">
+        <ChevronRight class="turns" :size="13" aria-hidden="true" />{{ machine.name }}</button
+      ><strong v-else>{{ machine.name }}</strong><small v-if="address !== machine.name">{{ address }}</small>
     </th>
-    <td class="state">
-      <StateMark bare :state="MARKS[state]" aria-hidden="true" />{{ statusText
-      }}<button v-if="state === 'failed' || state === 'silent'" type="button" class="why" @click="emit('toggle')">
-        {{ t('hosts.page.why') }}
-      </button>
+    <td class="zone">{{ system.settings.zones[machine.name] ?? machine.members.find(({ zone }) => zone)?.zone }}</td>
+    <td>
+      <ConditionMark :condition="condition">{{ t(`hosts.page.conditions.${condition}`) }}</ConditionMark>
+      <p v-if="ssh && ssh !== 'reached'" class="faint">
+        {{ sshText
+        }}<button v-if="ssh === 'failed' || ssh === 'silent'" type="button" class="why" @click="emit('toggle')">
+          {{ t('hosts.page.why') }}
+        </button>
+      </p>
+      <p v-else-if="alert" class="faint">{{ formatMessage(alert) }}</p>
     </td>
-    <td class="way">
-      <template v-for="jump of host.via" :key="jump">{{ jump }}<ChevronRight :size="12" aria-hidden="true" /></template
-      >{{ host.via.length ? host.name : t('hosts.page.direct') }}
+    <td class="members">
+      <div>
+        <RouterLink
+          v-for="{ clusterId, nodeId, name, state, isLeader } of machine.members"
+          :key="`${clusterId}/${nodeId}`"
+          :class="state"
+          :to="{ name: 'topology', params: { clusterId } }"
+        >
+          <span class="cluster">{{ clusters.byId(clusterId)?.name }}</span> {{ name }}
+          <Crown v-if="isLeader" :size="12" role="img" aria-hidden="false" :aria-label="t('hosts.page.leader')" />
+          <span v-if="state !== 'up'" class="cluster">{{ t(`hosts.page.members.${state}`) }}</span>
+        </RouterLink>
+        <span v-if="routed?.length" class="faint">{{ t('hosts.page.jump', { names: routed.join(', ') }) }}</span>
+        <HostAccessButton v-if="withoutAccess" :key="withoutAccess" :cluster-id="withoutAccess" size="s" />
+      </div>
     </td>
-    <td class="runs">
-      <span v-for="{ clusterId, members } of host.runs" :key="clusterId"
-        ><RouterLink :to="{ name: 'topology', params: { clusterId } }">{{ clusters.byId(clusterId)?.name }}</RouterLink
-        ><small>{{ members.join(', ') || t('hosts.page.observed') }}</small></span
-      >
+    <td class="cpu">
+      <FormattedNumber :label="t('hosts.page.columns.cpu')" :value="isUnknown(cpu) ? cpu : format.percent(cpu)" />
     </td>
-    <td class="cpu" :title="load">
-      <span
-        ><Sparkline
-          v-if="trend && metrics"
-          class="trend"
-          :values="trend"
-          :min="0"
-          :max="1"
-          :width-px="56"
-          :label="t('hosts.page.cpuTrend', { span: format.duration(TREND_MS) })" /><FormattedNumber
-          :label="t('hosts.page.columns.cpu')"
-          :value="
-            metrics === null
-              ? unavailable
-              : isUnknown(metrics.cpuShare)
-                ? metrics.cpuShare
-                : format.percent(metrics.cpuShare)
-          "
-      /></span>
-    </td>
-    <td class="memory"><UsageBar :label="t('hosts.page.columns.memory')" :space="metrics?.memory ?? unavailable" /></td>
-    <td class="disk"><UsageBar :label="t('hosts.page.columns.disk')" :space="metrics?.disk ?? unavailable" warns /></td>
-    <td class="network" :title="network.title">
-      <FormattedNumber :label="t('hosts.page.columns.network')" :value="network.value" />
-    </td>
-    <td class="clock" :title="clock.title" :class="{ off: clock.isOff }">
-      <FormattedNumber :label="t('hosts.page.columns.clock')" :value="clock.value" />
-    </td>
+    <td class="memory"><UsageBar :label="t('hosts.page.columns.memory')" :space="metrics?.memory ?? missing" /></td>
+    <td class="disk"><UsageBar :label="t('hosts.page.columns.disk')" :space="disk" warns /></td>
+    <td class="actions"><MaintenanceButton v-if="machine.members.length" :host="machine.name" /></td>
   </tr>
-  <tr v-if="opened">
+  <tr v-if="opened && host && ssh">
     <td :colspan="columns" class="steps">
-      <ConnectionTraceTable :host="host" :hops="hops" :state="state" /><EngineDiscovery
+      <HostFacts v-if="metrics" :figures="metrics" />
+      <ConnectionTraceTable :host="host" :hops="hops" :state="ssh" /><EngineDiscovery
         v-if="access.canAll('admin')"
         class="found"
         :via="host.name"
         :ssh-config="host.sshConfig"
-        @attach="router.push({ name: 'attach', query: { address: $event, via: host.name, sshConfig: host.sshConfig } })"
+        @attach="
+          router.push({ name: 'attach', query: { address: $event, via: machine.name, sshConfig: host?.sshConfig } })
+        "
       /><HostCharts v-if="access.canAll('read')" :name="host.name" />
     </td>
   </tr>
@@ -156,7 +122,7 @@ const clock = computed(() => {
 th,
 td {
   height: 36px;
-  padding: 3px var(--space-3);
+  padding: 3px var(--space-2);
   border-top: 1px solid var(--line);
   text-align: left;
   font-weight: var(--weight-normal);
@@ -200,71 +166,51 @@ small {
 .why:hover {
   text-decoration: underline;
 }
-td.state {
-  color: var(--text-2);
-  white-space: nowrap;
-}
-.failed td.state {
-  min-width: 180px;
-  white-space: normal;
-}
-td.state > :first-child {
-  margin-right: 6px;
-  vertical-align: -2px;
-}
-.failed > * {
-  background: var(--state-lost-soft);
-}
-.failed .state {
-  color: var(--state-lost);
-  font-weight: var(--weight-medium);
-}
-.silent .state,
-.asking .state {
+.host strong {
+  margin-left: 13px;
   color: var(--text-1);
-  font-weight: var(--weight-medium);
+  font-weight: var(--weight-strong);
 }
-.way {
-  color: var(--text-2);
-  white-space: nowrap;
+.members {
+  width: 45%;
 }
-.way svg {
-  display: inline;
-  margin: 0 3px;
-  color: var(--text-3);
-  vertical-align: -1px;
+.members > div,
+.members a {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-1);
 }
-.runs {
-  width: 28%;
-}
-.runs span {
-  display: inline-block;
-  margin-right: var(--space-3);
-}
-.runs a {
+.members a {
+  min-height: 24px;
+  padding: 0 6px;
+  border: 1px dashed var(--line-control);
+  border-radius: var(--radius-s);
   color: var(--text-1);
+  text-decoration: none;
+}
+.members a.up {
+  border-color: transparent;
+  background: var(--surface-1);
+}
+.members a.down {
+  border-color: var(--state-lost);
+}
+.members a svg {
+  color: var(--accent);
+}
+.cluster {
+  color: var(--text-2);
+}
+.zone {
+  white-space: nowrap;
 }
 .cpu,
 .memory,
 .disk,
-.network,
-.clock {
+.actions {
   text-align: right;
   white-space: nowrap;
-}
-.cpu > span {
-  display: flex;
-  align-items: center;
-  justify-content: flex-end;
-  gap: var(--space-2);
-}
-.cpu > span > :last-child {
-  min-width: 40px;
-  justify-content: flex-end;
-}
-.off {
-  color: var(--state-risk);
-  font-weight: var(--weight-medium);
 }
 .found {
   margin: var(--space-3) 0;
@@ -274,33 +220,16 @@ td.state > :first-child {
   padding: var(--space-3);
   background: var(--surface-1);
 }
-@media (max-width: 1280px) {
-  .trend {
-    display: none;
-  }
-}
 @media (max-width: 1180px) {
-  .network {
-    display: none;
-  }
-}
-@media (max-width: 1040px) {
-  .way {
+  .cpu,
+  .memory {
     display: none;
   }
 }
 @media (max-width: 860px) {
-  .cpu,
-  .memory,
-  .clock {
-    display: none;
-  }
-}
-@media (max-width: 700px) {
+  .host small,
+  .zone,
   .disk {
-    display: none;
-  }
-  .host small {
     display: none;
   }
 }

@@ -1,48 +1,87 @@
 <script setup lang="ts">
-/** Remote hosts: their metrics, what runs on each, and why one is unreachable. */
-import { computed, ref, shallowRef } from 'vue'
+/** Hosts: their state and members now, their maintenance, and apart from that, what their loss would do. */
+import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useRouter } from 'vue-router'
 import { Plus } from 'lucide-vue-next'
 import type { UsedHost } from '../../../../contract/hosts'
-import { useAccess, useHosts, useStream, useSystem, useTime } from '../../composables'
-import { Button, EmptyState, LoadingState, Panel, StateMark, TextInput } from '../../ui'
+import MaintenanceCard from '../../components/maintenance/MaintenanceCard.vue'
+import {
+  useAccess,
+  useAlerts,
+  useClusters,
+  useConsole,
+  useHosts,
+  useRequest,
+  useStream,
+  useTime,
+} from '../../composables'
+import { useMaintenance } from '../../composables/maintenance/useMaintenance'
+import { Button, EmptyState, LoadingState, Panel, TextInput } from '../../ui'
+import { useInterval } from '../../ui/clock'
+import AddHostDialog from './AddHostDialog.vue'
+import ConditionMark from './ConditionMark.vue'
 import DomainImpact from './DomainImpact.vue'
 import HostRow from './HostRow.vue'
-import { needsAttention, stateOf, zonesOf } from './model'
-import { useCpuTrends } from './useCpuTrends'
-import { useDomains } from './useDomains'
+import { conditionOf, CONDITIONS, machinesOf, stateOf, type Condition } from './model'
+import { REFRESH_MS, useDomains } from './useDomains'
 
-const COLUMNS = ['host', 'state', 'way', 'runs', 'cpu', 'memory', 'disk', 'network', 'clock'] as const
-const access = useAccess()
+const COLUMNS = ['host', 'zone', 'state', 'members', 'cpu', 'memory', 'disk', 'actions'] as const
 const { t } = useI18n()
-const router = useRouter()
-const hosts = useHosts()
-const time = useTime()
+const [access, alerts, client, clusters] = [useAccess(), useAlerts(), useConsole(), useClusters()]
+const [hosts, maintenance, time] = [useHosts(), useMaintenance(), useTime()]
 const used = shallowRef<readonly UsedHost[] | null>(null)
 useStream('hosts.used', {}, (all) => (used.value = all))
-const rows = computed(() =>
-  (used.value ?? []).map((host) => ({
-    key: JSON.stringify([host.name, host.sshConfig]),
-    host,
-    state: stateOf(host, hosts.stateOf(host.name), time.nowMs),
-  })),
+const {
+  run,
+  busy,
+  value: members,
+} = useRequest(async (signal) => {
+  const listed = await client.call('hosts.members', {}, { signal })
+  return listed.ok ? listed : { ok: true, value: [] }
+})
+watch(
+  () => clusters.list?.length,
+  () => void run(),
+  { immediate: true },
 )
-const trends = useCpuTrends()
-const filter = ref('')
-const shown = computed(() =>
-  rows.value.filter(({ host: { name, address, via } }) =>
-    [name, address, ...via].join(' ').includes(filter.value.trim()),
+useInterval(REFRESH_MS, () => void (busy.value || run()))
+const machines = computed(() => machinesOf(used.value ?? [], members.value ?? []))
+const hostAlerts = computed(() =>
+  alerts.active?.filter(
+    ({ code, phase, severity }) => code.startsWith('host-') && phase === 'firing' && severity !== 'info',
   ),
 )
-const system = useSystem()
-const zones = computed(() => zonesOf(shown.value, system.settings.zones))
-const domains = useDomains()
-const shownDomains = computed(() => domains.value.filter(({ name }) => name.includes(filter.value.trim())))
-const problemHosts = computed(() =>
-  rows.value.filter(({ state }) => needsAttention(state)).map(({ host }) => host.name),
+const rows = computed(() =>
+  machines.value.map((machine) => {
+    const ssh = machine.host && stateOf(machine.host, hosts.stateOf(machine.name), time.nowMs)
+    const alert = hostAlerts.value?.find(({ by }) => by.includes(machine.name))?.sentence ?? null
+    const condition: Condition = maintenance.of(machine.name)
+      ? 'maintenance'
+      : conditionOf(machine, ssh, alert !== null)
+    return { machine, ssh, alert, condition }
+  }),
 )
-const reachableCount = computed(() => rows.value.filter(({ state }) => state === 'reached').length)
+const counts = computed(() =>
+  (Object.keys(CONDITIONS) as Condition[])
+    .map((condition) => ({ condition, n: rows.value.filter((row) => row.condition === condition).length }))
+    .filter(({ n }) => n > 0),
+)
+const filter = ref('')
+const matches = (...texts: unknown[]): boolean =>
+  texts.join(' ').toLowerCase().includes(filter.value.trim().toLowerCase())
+const shown = computed(() =>
+  rows.value.filter(({ machine: { name, host, members: own } }) =>
+    matches(
+      name,
+      host?.address,
+      host?.via,
+      own.map((each) => [each.name, each.address, each.zone, clusters.byId(each.clusterId)?.name]),
+    ),
+  ),
+)
+const domains = useDomains()
+const shownDomains = computed(() => domains.value.filter(({ name }) => matches(name)))
+const isAdding = ref(false)
 const opened = ref<string | null>(null)
 const toggle = (key: string): void => void (opened.value = opened.value === key ? null : key)
 
@@ -62,11 +101,9 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
     <header class="head">
       <h1>{{ t('hosts.page.title') }}</h1>
       <p v-if="rows.length" class="sentence" role="status">
-        <StateMark bare :state="problemHosts.length > 0 ? 'at-risk' : 'quorate'" :size-px="16" aria-hidden="true" />
-        <span
-          ><strong>{{ t('hosts.page.reached', { n: reachableCount, all: rows.length }, reachableCount) }}</strong>
-          {{ problemHosts.length > 0 ? t('hosts.page.away', { names: problemHosts.join(', ') }) : '' }}</span
-        >
+        <ConditionMark v-for="{ condition, n } of counts" :key="condition" :condition="condition">{{
+          t(`hosts.page.counts.${condition}`, { n })
+        }}</ConditionMark>
       </p>
       <TextInput
         v-if="rows.length || domains.length"
@@ -77,17 +114,12 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
         :placeholder="t('hosts.page.filter')"
         @keydown.esc="filter = ''"
       />
-      <Button
-        v-if="rows.length && access.canAll('admin')"
-        @press="router.push({ name: 'welcome', query: { on: 'hosts' } })"
-        ><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('hosts.page.create') }}</Button
+      <Button v-if="rows.length && access.canAll('admin')" variant="primary" @press="isAdding = true"
+        ><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('hosts.add.open') }}</Button
       >
-      <Button v-if="rows.length && access.canAll('admin')" variant="primary" @press="router.push('/attach')">{{
-        t('attach.found.look')
-      }}</Button>
     </header>
     <p v-if="!time.isLive && (rows.length || domains.length)"><strong>{{ t('hosts.page.present') }}</strong></p>
-    <LoadingState v-if="used === null" />
+    <LoadingState v-if="used === null || members === null" />
     <EmptyState v-else-if="filter && shown.length + shownDomains.length === 0" :title="t('hosts.page.nothingFits')"
       ><Button @press="filter = ''">{{ t('hosts.page.all') }}</Button></EmptyState
     >
@@ -99,39 +131,35 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
         <thead>
           <tr>
             <th v-for="column of COLUMNS" :key="column" scope="col" :class="column">
-              {{ t(`hosts.page.columns.${column}`) }}
+              <span :class="{ 'visually-hidden': column === 'actions' }">{{ t(`hosts.page.columns.${column}`) }}</span>
             </th>
           </tr>
         </thead>
-        <tbody v-for="zone of zones" :key="zone.name">
-          <tr v-if="zones.length > 1 || zone.name" class="zone">
-            <th scope="rowgroup" :colspan="COLUMNS.length">
-              {{ zone.name || t('hosts.page.noZone')
-              }}<small>{{ t('hosts.page.count', { n: zone.rows.length }, zone.rows.length) }}</small>
-            </th>
-          </tr>
+        <tbody>
           <HostRow
-            v-for="{ key, host, state } of zone.rows"
-            :key="key"
-            :host="host"
-            :state="state"
-            :trend="trends.get(host.name)"
-            :opened="opened === key"
+            v-for="row of shown"
+            :key="row.machine.key"
+            v-bind="row"
+            :opened="opened === row.machine.key"
             :columns="COLUMNS.length"
-            @toggle="toggle(key)"
+            @toggle="toggle(row.machine.key)"
           />
         </tbody>
       </table>
     </Panel>
     <p v-if="shown.length" class="faint note">{{ t('hosts.page.note') }}</p>
+    <MaintenanceCard v-for="each of maintenance.shown" :key="each.id" :maintenance="each" />
     <DomainImpact v-if="domains.length" v-show="shownDomains.length" :rows="shownDomains" />
-    <EmptyState v-if="used?.length === 0" :title="t('hosts.page.none')" :text="t('hosts.page.noneHint')">
-      <template v-if="access.canAll('admin')">
-        <Button variant="primary" @press="router.push('/attach')">{{ t('attach.found.look') }}</Button>
-        <Button @press="router.push({ name: 'welcome', query: { on: 'hosts' } })">{{ t('hosts.page.create') }}</Button>
-        <Button @press="router.push('/adopt')">{{ t('hosts.takeUp.title') }}</Button>
-      </template>
+    <EmptyState
+      v-if="used && members && rows.length === 0"
+      :title="t('hosts.page.none')"
+      :text="t('hosts.page.noneHint')"
+    >
+      <Button v-if="access.canAll('admin')" variant="primary" @press="isAdding = true">{{
+        t('hosts.add.open')
+      }}</Button>
     </EmptyState>
+    <AddHostDialog v-if="isAdding" :members="members ?? []" @close="isAdding = false" />
   </div>
 </template>
 
@@ -146,89 +174,42 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
 .page > .empty {
   flex: 1;
 }
-.head {
-  display: grid;
-  grid-template-columns: minmax(0, 1fr) 180px;
-  grid-auto-flow: column;
-  align-items: center;
-  gap: 2px var(--space-3);
-}
-.head h1 {
-  grid-area: 1 / 1;
-}
+.head,
 .sentence {
   display: flex;
-  gap: var(--space-2);
-  grid-area: 2 / 1;
-  font-size: var(--text-l);
-  overflow-wrap: anywhere;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2) var(--space-4);
 }
-.sentence > :first-child {
-  margin-top: 2px;
+.head > .filter {
+  width: 210px;
 }
-.sentence strong {
-  font-weight: var(--weight-strong);
-}
-.filter,
-.head > button {
-  grid-row: 1 / 3;
+.sentence {
+  flex: 1 1 auto;
 }
 table {
   width: 100%;
 }
 th {
   height: 30px;
-  padding: 0 var(--space-3);
+  padding: 0 var(--space-2);
   text-align: left;
   white-space: nowrap;
 }
 .cpu,
 .memory,
 .disk,
-.network,
-.clock {
-  text-align: right;
-}
-.zone > * {
-  border-top: 1px solid var(--line);
-  background: var(--surface-1);
-  color: var(--text-2);
-}
-.zone th {
-  color: var(--text-1);
-  font-weight: var(--weight-strong);
-}
-small {
-  margin-left: 6px;
-}
 .note {
   text-align: right;
 }
 @media (max-width: 1180px) {
-  .network {
-    display: none;
-  }
-}
-@media (max-width: 1040px) {
-  .way {
+  .cpu,
+  .memory {
     display: none;
   }
 }
 @media (max-width: 860px) {
-  .cpu,
-  .memory,
-  .clock {
-    display: none;
-  }
-}
-@media (max-width: 700px) {
-  .head {
-    grid-template-columns: minmax(0, 1fr);
-    grid-auto-flow: row;
-  }
-  .head > * {
-    grid-area: auto !important;
-  }
+  .zone,
   .disk {
     display: none;
   }

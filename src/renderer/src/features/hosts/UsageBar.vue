@@ -28,7 +28,9 @@ const title = computed(() =>
 
 <template>
   <span class="share" :class="{ full: warns && (share ?? 0) >= FULL_SHARE }" :title="title">
-    <span v-if="share !== null" class="bar" aria-hidden="true"><span :style="{ width: `${share * 100}%` }" /></span>
+    <span v-if="warns && share !== null" class="bar" aria-hidden="true"
+      ><span :style="{ width: `${share * 100}%` }"
+    /></span>
     <FormattedNumber :label="label" :value="share === null ? (space as { unknown: string }) : format.percent(share)" />
   </span>
 </template>

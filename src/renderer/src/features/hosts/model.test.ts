@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { SshConnectionStep } from '../../../../contract/ssh-connection'
-import { domainRowsOf, failureOf, hopsOf, reportOf, stateOf, zonesOf } from './model'
+import { conditionOf, domainRowsOf, failureOf, hopsOf, machinesOf, reportOf, stateOf } from './model'
 
 const NOW = 1_000_000
 const step = (name: SshConnectionStep['step'], code: string | null = null): SshConnectionStep<string> => ({
@@ -24,27 +24,26 @@ it.each([
   expect(stateOf({ transport, heardAtMs: ageMs === null ? null : NOW - ageMs }, way, NOW)).toBe(state)
 })
 
-it('puts hosts that fail together together', () => {
-  const row = (name: string, ...members: string[]) => ({
-    host: {
-      name,
-      user: '',
-      address: '',
-      port: 22,
-      via: [],
-      transport: null,
-      heardAtMs: null,
-      figures: null,
-      runs: [{ clusterId: 'west', members }],
-    },
-  })
-  const rows = [row('db1', 'n1'), row('db2', 'n2'), row('db3', 'n3'), row('db4')]
+it('joins SSH hosts with placed ones, and judges a host by its members first', () => {
+  const used = [
+    { name: 'bastion', runs: [{ clusterId: 'a', members: [] }] },
+    { name: 'ops@db1', runs: [{ clusterId: 'a', members: ['n1'] }] },
+  ]
+  const members = [
+    { clusterId: 'a', nodeId: 'n1', host: 'blade7', state: 'down' },
+    { clusterId: 'b', nodeId: 'n1', host: 'blade7', state: 'down' },
+    { clusterId: 'a', nodeId: 'n2', host: 'db2', state: 'up' },
+  ]
   expect(
-    zonesOf(rows, { db1: 'rack b', db2: 'rack a', db3: 'rack b' }).map(({ name, rows: own }) => [name, own.length]),
+    machinesOf(used as never, members as never).map((each) => [
+      each.name,
+      each.members.length,
+      conditionOf(each, each.host && 'reached', false),
+    ]),
   ).toEqual([
-    ['rack a', 1],
-    ['rack b', 2],
-    ['', 1],
+    ['db2', 1, 'no-access'],
+    ['ops@db1', 2, 'down'],
+    ['bastion', 0, 'healthy'],
   ])
 })
 

@@ -1,9 +1,20 @@
 /** Rows of the host list, and a host's connection trace as hops and steps. Pure. */
-import { HOST_UNREACHABLE_AFTER_MS, type HostConnectionTrace, type UsedHost } from '../../../../contract/hosts'
+import {
+  HOST_UNREACHABLE_AFTER_MS,
+  type HostConnectionTrace,
+  type MemberOnHost,
+  type UsedHost,
+} from '../../../../contract/hosts'
 import { SSH_CONNECTION_STEPS, type SshConnectionStep } from '../../../../contract/ssh-connection'
 import { nameKey, present } from '../../../../core/base'
 import { DOMAIN_LEVELS } from '../../../../core/observation'
-import { IMPACT_OUTCOMES, type ClusterDomain, type FailureDomain, type ImpactOutcome } from '../../../../core/observe'
+import {
+  IMPACT_OUTCOMES,
+  sshHostOf,
+  type ClusterDomain,
+  type FailureDomain,
+  type ImpactOutcome,
+} from '../../../../core/observe'
 import type { HostConnectionState } from '../../composables/hosts/connection-state'
 
 const BY_NAME = new Intl.Collator('en', { numeric: true })
@@ -22,14 +33,57 @@ export function stateOf(
   return way === 'waiting' ? 'idle' : 'connecting'
 }
 
-/** Groups hosts by zone. The name is empty for hosts without one. */
-export function zonesOf<Row extends { readonly host: UsedHost }>(
-  rows: readonly Row[],
-  zones: Readonly<Record<string, string>>,
-): readonly { readonly name: string; readonly rows: readonly Row[] }[] {
-  return [...Map.groupBy(rows, ({ host }) => zones[host.name] ?? '')]
-    .map(([name, own]) => ({ name, rows: own }))
-    .sort((one, other) => Number(one.name === '') - Number(other.name === '') || one.name.localeCompare(other.name))
+export interface Machine {
+  readonly key: string
+  readonly name: string
+  /** Null without host access. */
+  readonly host: UsedHost | null
+  readonly members: readonly MemberOnHost[]
+}
+
+/** Joins the SSH hosts with those that members are placed on. Jump hosts come last. */
+export function machinesOf(used: readonly UsedHost[], members: readonly MemberOnHost[]): readonly Machine[] {
+  const byMember = new Map(
+    used.flatMap((host) =>
+      host.runs.flatMap((run) => run.members.map((id) => [`${run.clusterId}/${id}`, host] as const)),
+    ),
+  )
+  const own = ({ clusterId, nodeId }: MemberOnHost): UsedHost | undefined => byMember.get(`${clusterId}/${nodeId}`)
+  const byName = new Map<string, UsedHost | undefined>([
+    ...members.filter(own).map((member) => [member.host, own(member)] as const),
+    ...used.map((host) => [sshHostOf(host.name), host] as const),
+  ])
+  const groups = Map.groupBy(members, (member) => own(member) ?? byName.get(member.host) ?? member.host)
+  return Array.from(new Set([...used, ...groups.keys()]), (each): Machine => ({
+    members: groups.get(each) ?? [],
+    ...(typeof each === 'string'
+      ? { key: each, name: each, host: null }
+      : { key: JSON.stringify([each.name, each.sshConfig]), name: each.name, host: each }),
+  })).sort((one, other) => Number(!one.members[0]) - Number(!other.members[0]) || BY_NAME.compare(one.name, other.name))
+}
+
+/** Worst first, each with its mark. */
+export const CONDITIONS = {
+  down: 'no-quorum',
+  degraded: 'at-risk',
+  unknown: 'unknown',
+  maintenance: 'stopped',
+  healthy: 'quorate',
+  'no-access': 'unknown',
+} as const
+export type Condition = keyof typeof CONDITIONS
+
+/** The members come first: SSH may work while all of them are down. `ssh` is null without host access. */
+export function conditionOf(
+  { members }: Pick<Machine, 'members'>,
+  ssh: HostState | null,
+  hasAlert: boolean,
+): Condition {
+  const has = (state: MemberOnHost['state']): boolean => members.some((each) => each.state === state)
+  if (has('down') && !has('up')) return 'down'
+  if (has('down') || hasAlert) return 'degraded'
+  if (has('unknown')) return 'unknown'
+  return ssh === null ? 'no-access' : ssh === 'reached' ? 'healthy' : 'unknown'
 }
 
 /** A failure domain, with the worst outcome of losing it and the clusters that have it. Null if one is not assessed. */
@@ -56,10 +110,6 @@ export function domainRowsOf(domains: readonly ClusterDomain[]): readonly Domain
       DOMAIN_LEVELS.indexOf(other.level) - DOMAIN_LEVELS.indexOf(one.level) || BY_NAME.compare(one.name, other.name),
   )
 }
-
-/** Returns whether a host needs the user's attention. Such hosts are named in the page summary. */
-export const needsAttention = (state: HostState): boolean =>
-  state === 'failed' || state === 'silent' || state === 'asking'
 
 export interface Hop {
   readonly name: string

@@ -3,6 +3,7 @@
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { OperationSettings, Service } from '../../../../contract/operation-settings'
+import HostAccessButton from '../../components/hosts/HostAccessButton.vue'
 import { useDerivation } from '../../composables'
 import { Button, DataTable, Panel, type Column } from '../../ui'
 import ServiceDialog from './ServiceDialog.vue'
@@ -33,6 +34,7 @@ const edited = shallowRef<Row | null>(null)
 
 <template>
   <Panel flush :heading="t('operations.services.heading')" :note="t('operations.services.note')">
+    <template #tools><HostAccessButton :cluster-id="clusterId" size="s" /></template>
     <DataTable :label="t('operations.services.heading')" :rows="rows" :columns="columns" :row-key="(row) => row.id">
       <template #cell-member="{ row }">{{ row.name }}</template>
       <template #cell-host="{ row }"

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Sets or removes the host commands of a member. */
+/** Sets or removes the host access of a member. */
 import { computed, reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { serviceArguments, type Service } from '../../../../contract/operation-settings'
@@ -15,27 +15,33 @@ const props = defineProps<{
   service?: Service
 }>()
 const emit = defineEmits<{ close: [] }>()
-const REQUIRED = ['host', 'stop', 'start'] as const
-const OPTIONAL = ['sshConfig', 'pgdata', 'binDir', 'runAs'] as const
+const MAIN = ['host', 'stop', 'start'] as const
+const OPTIONAL = [
+  'unit',
+  'container',
+  props.service?.pgdata ? 'pgdata' : 'dataDir',
+  'configFile',
+  'binDir',
+  'runAs',
+  'sshConfig',
+] as const
 const { t } = useI18n()
 const formatFailure = useFailureFormatter()
 const client = useConsole()
 const { save, busy, failure } = useOperationSettings(props.clusterId)
 const form = reactive({
-  host: '',
-  stop: '',
-  start: '',
-  sshConfig: '',
-  pgdata: '',
-  binDir: '',
-  runAs: '',
+  ...(Object.fromEntries([...MAIN, ...OPTIONAL].map((name) => [name, ''])) as Record<keyof Service, string>),
   ...props.service,
+  logFiles: props.service?.logFiles?.join('\n') ?? '',
 })
 const hasOptional = OPTIONAL.some((name) => form[name] !== '')
-const isComplete = computed(() => REQUIRED.every((name) => form[name].trim() !== ''))
+const isComplete = computed(() => form.host.trim() !== '')
 const entered = computed((): Service => {
-  const optional = OPTIONAL.filter((name) => form[name].trim() !== '').map((name) => [name, form[name]] as const)
-  return { host: form.host, stop: form.stop, start: form.start, ...Object.fromEntries(optional) }
+  const given = [...MAIN, ...OPTIONAL]
+    .filter((name) => form[name].trim() !== '')
+    .map((name) => [name, form[name]] as const)
+  const logFiles = form.logFiles.split('\n').filter((line) => line.trim() !== '')
+  return { host: form.host, ...Object.fromEntries(given), ...(logFiles.length > 0 && { logFiles }) }
 })
 const clusterName = useClusters().byId(props.clusterId)?.name ?? props.clusterId
 
@@ -61,12 +67,15 @@ function submit(): void {
   >
     <div class="fields">
       <Field
-        v-for="name of REQUIRED"
+        v-for="name of MAIN"
         :key="name"
-        required
+        :required="name === 'host'"
         :label="t(`operations.services.${name}`)"
         :hint="t(`operations.services.hints.${name}`)"
         ><TextInput v-model="form[name]" mono @enter="submit"
+      /></Field>
+      <Field :label="t('operations.services.logFiles')" :hint="t('operations.services.hints.logFiles')"
+        ><TextInput v-model="form.logFiles" mono :rows="2"
       /></Field>
       <details :open="hasOptional">
         <summary>{{ t('operations.services.more') }}</summary>

@@ -1,0 +1,78 @@
+<script setup lang="ts">
+/** A host is added with what runs on it: members of an attached cluster, engines to attach, or a managed cluster. */
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import type { MemberOnHost } from '../../../../contract/hosts'
+import EngineDiscovery from '../../components/engines/EngineDiscovery.vue'
+import HostAccessButton from '../../components/hosts/HostAccessButton.vue'
+import { useClusters, useConsole, useRequest } from '../../composables'
+import { Button, Dialog, Field, TextInput } from '../../ui'
+
+const SUGGESTIONS_MAX = 12
+const props = defineProps<{ members: readonly MemberOnHost[] }>()
+const emit = defineEmits<{ close: [] }>()
+const { t } = useI18n()
+const [client, clusters, router] = [useConsole(), useClusters(), useRouter()]
+const entered = ref('')
+const host = computed(() => entered.value.trim())
+const { run, value: known } = useRequest((signal) => client.call('hosts.list', {}, { signal }))
+void run()
+const suggestions = computed(() =>
+  known.value?.filter(({ name }) => name.includes(host.value)).slice(0, SUGGESTIONS_MAX),
+)
+const withoutAccess = computed(() =>
+  (clusters.list ?? []).filter(({ id, isManaged, site }) => {
+    const own = props.members.filter(({ clusterId }) => clusterId === id)
+    return !isManaged && !site && (own.length === 0 || own.some(({ hasAccess }) => !hasAccess))
+  }),
+)
+</script>
+
+<template>
+  <Dialog :open="true" :width-px="640" :title="t('hosts.add.title')" @update:open="emit('close')">
+    <div class="fields">
+      <h3 v-if="withoutAccess.length">{{ t('hosts.add.attached') }}</h3>
+      <div v-for="{ id, name } of withoutAccess" :key="id" class="cluster" role="group" :aria-label="name">
+        {{ name }}<HostAccessButton :cluster-id="id" size="s" @saved="emit('close')" />
+      </div>
+      <h3>{{ t('hosts.add.other') }}</h3>
+      <Field :label="t('operations.services.host')" :hint="t('operations.services.hints.host')"
+        ><TextInput v-model="entered" mono
+      /></Field>
+      <div v-if="suggestions?.length" class="known" role="group" :aria-label="t('hosts.add.known')">
+        <Button v-for="{ name } of suggestions" :key="name" size="s" @press="entered = name">{{ name }}</Button>
+      </div>
+      <EngineDiscovery
+        v-if="host"
+        :via="host"
+        @attach="router.push({ name: 'attach', query: { address: $event, via: host } })"
+      />
+    </div>
+    <template #foot>
+      <Button @press="router.push({ name: 'welcome', query: { on: 'hosts' } })">{{ t('hosts.page.create') }}</Button>
+      <Button @press="router.push('/adopt')">{{ t('hosts.takeUp.title') }}</Button>
+      <Button @press="emit('close')">{{ t('ui.cancel') }}</Button>
+    </template>
+  </Dialog>
+</template>
+
+<style scoped>
+.fields {
+  display: grid;
+  gap: var(--space-3);
+}
+h3 {
+  font-size: var(--text-m);
+}
+.cluster,
+.known {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2);
+}
+.cluster {
+  justify-content: space-between;
+}
+</style>
