@@ -46,6 +46,14 @@ const PARTS = {
   verbs: byEngine('verbs'),
   nemesis: byEngine('nemesis', { env: { TEST_CONCURRENCY: '4' }, reporter: 'verbose' }),
   maintenance: { argv: vitest('--project=nightly', 'test/nightly/maintenance'), env: {} },
+  causes: {
+    engines: enginesIn('nemesis'),
+    of: (engine) => ({
+      argv: vitest('--project=nightly', 'test/nightly/causes/causes'),
+      env: { BED_DRIVERS: engine },
+      reporter: 'verbose',
+    }),
+  },
   cases: { argv: vitest('--project=nightly', 'test/nightly/cases'), env: {} },
   'current-engines': { argv: vitest('--project=engines'), env: CURRENT, before: ensureCurrentEngines },
   'old-engines': {

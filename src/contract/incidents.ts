@@ -3,6 +3,7 @@ import * as v from 'valibot'
 import type { MetricAnomaly } from '../core/foresight'
 import type { ClusterDerivation, AttentionLevel, LocalizedMessage } from '../core/observe'
 import { call, stream, type Sees, visibleItem } from './define'
+import { visibleDiagnosis, visibleEvidence, type Diagnosis, type Evidence } from './diagnosis'
 import { clusterId, timeMs } from './fields'
 import { marked } from './marks'
 
@@ -104,6 +105,8 @@ export interface Incident {
   /** Message keys. */
   readonly likelyCause: string
   readonly advice: string
+  /** Omitted until the first evidence is read, and where none is captured. */
+  readonly diagnosis?: Diagnosis
   readonly cost: IncidentCost
   /** Oldest first. For a long incident the middle is omitted; `counts` includes everything. */
   readonly parts: readonly IncidentPart[]
@@ -185,7 +188,8 @@ function visibleMessages({ what, clusterId, dependents = [] }: Incident, sees: S
  * An incident can span a coordination store and its dependents. If the store is hidden, the incident becomes that of
  * the first visible dependent.
  */
-export function visibleIncident(incident: Incident, sees: Sees): Incident | undefined {
+export function visibleIncident(whole: Incident, sees: Sees): Incident | undefined {
+  const incident = whole.diagnosis ? { ...whole, diagnosis: visibleDiagnosis(whole.diagnosis, sees) } : whole
   const { dependents = [], lostWrites, changedFirst, impact, ...own } = incident
   // The incident that it was merged into takes its place, under the same id.
   if (own.partOf !== undefined && !sees(clusterOfIncidentId(own.partOf))) return undefined
@@ -244,6 +248,11 @@ export const incidentsContract = {
     [],
   ),
   'incidents.get': call<Incident>('read', { scope: visibleIncident })(v.object({ incidentId }), []),
+  /** The saved logs, sessions and host state. They hold users' data, so a viewer may not read them. */
+  'incidents.evidence': call<Evidence>('operate', { scope: visibleEvidence, isAudited: false })(
+    v.object({ incidentId }),
+    [],
+  ),
   /** Adds a note under the caller's name, also to a resolved incident. */
   'incidents.note': call<IncidentNote>('operate', { scope: 'cluster' })(
     v.object({

@@ -1,4 +1,6 @@
 /** The documented JSON of alerts, incidents, plans and runs (docs/reference/json.md). */
+import { diagnosisMessages, quotedLines, rootCauseOf, type Diagnosis, type Evidence } from '../../contract/diagnosis'
+import { entryText } from '../../contract/logs'
 import type { Translations } from '../../contract/engines'
 import { alertMembersOf, type AlertState } from '../../contract/health'
 import type { RecordedEvent } from '../../contract/history'
@@ -51,8 +53,29 @@ export function publicAlert(alert: AlertState, cluster: string | null) {
   }
 }
 
-export const publicIncident = ({ impact, ...incident }: Incident, nameOf: NameOf) => ({
+function publicDiagnosis(diagnosis: Diagnosis, evidence: Evidence | undefined) {
+  const quote = (ids: readonly string[]) =>
+    quotedLines(evidence, ids).map((line) => {
+      const { atMs, member, program, severity, detail } = line
+      return { atMs, member, program, severity, text: entryText(line), detail }
+    })
+  return {
+    cause: rootCauseOf(diagnosis)?.kind ?? 'unknown',
+    summary: diagnosisMessages(diagnosis).map(formatInEnglish).join(' '),
+    ...diagnosis,
+    chain: diagnosis.chain.map(({ sentence, lineIds, ...link }) => ({
+      ...link,
+      sentence: formatInEnglish(sentence),
+      ...(evidence && { lines: quote(lineIds) }),
+    })),
+    ...(evidence && { otherErrors: quote(evidence.unrecognisedIds) }),
+  }
+}
+
+/** With `evidence`, the diagnosis quotes its lines. */
+export const publicIncident = ({ impact, ...incident }: Incident, nameOf: NameOf, evidence?: Evidence) => ({
   ...incident,
+  diagnosis: incident.diagnosis ? publicDiagnosis(incident.diagnosis, evidence) : null,
   title: titledMessagesOf({ ...incident, ...(impact && { impact }) })
     .slice(0, 1)
     .map(formatInEnglish)

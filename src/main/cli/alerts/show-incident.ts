@@ -2,24 +2,28 @@
 import { writeFile } from 'node:fs/promises'
 import path from 'node:path'
 import { Option, type Command } from 'commander'
+import { rootCauseOf, type Evidence } from '../../../contract/diagnosis'
 import { REPORT_LANGUAGES, titledMessagesOf, type Incident, type ReportLanguage } from '../../../contract/incidents'
 import { fail, ok, oneLine, type Result } from '../../../core/base'
 import { formatDuration, formatTimeOfDay } from '../../../core/observe'
 import { formatInEnglish } from '../../console/platform/messages'
-import { publicIncident } from '../../public-json/records'
+import { inEnglish, publicIncident } from '../../public-json/records'
 import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
 import { printed, type Outcome, type Finish } from '../outcome'
 import { formatColumns } from '../columns'
+import { formatDiagnosis, formatEvidence } from './diagnosis'
 import { localTime, withHistory, historyCommand, messageOutcome, type HistoryContext } from './history-access'
 
 interface Flags {
   readonly html?: string
+  readonly evidence?: true
   readonly lang: ReportLanguage
 }
 
 export const incidentSummary = (incident: Incident): string => titledMessagesOf(incident).map(formatInEnglish).join(' ')
 
-export function formatIncident(incident: Incident, nameOf: HistoryContext['nameOf']): string {
+export function formatIncident(incident: Incident, nameOf: HistoryContext['nameOf'], evidence?: Evidence): string {
+  const root = rootCauseOf(incident.diagnosis)
   const { cluster, dependents, sinceMs, untilMs, likelyCause, advice, parts, changedFirst } = publicIncident(
     incident,
     nameOf,
@@ -33,7 +37,7 @@ export function formatIncident(incident: Incident, nameOf: HistoryContext['nameO
         ? `not yet${incident.isRecovering ? ', recovering' : ''}`
         : `${localTime(untilMs)} (${formatDuration(untilMs - sinceMs)})`,
     ],
-    ['Likely cause', likelyCause],
+    root ? ['Cause', formatInEnglish(root.sentence)] : ['Likely cause', likelyCause],
     ['What to do', advice],
     ...changedFirst.map(({ atMs, sentence }, at) => [
       at === 0 ? 'Changed first' : 'Then',
@@ -49,19 +53,28 @@ export function formatIncident(incident: Incident, nameOf: HistoryContext['nameO
     oneLine(incidentSummary(incident)),
     ...[facts, timelineRows]
       .filter((rows) => rows.length > 0)
-      .map((rows) => formatColumns(rows.map((row) => row.map(oneLine)))),
+      .map((rows) => formatColumns(rows.map((row) => row.map(oneLine))))
+      .toSpliced(1, 0, ...(incident.diagnosis ? formatDiagnosis(incident.diagnosis, evidence) : [])),
   ].join('\n\n')
 }
 
 async function show(
   incidentId: string,
-  { html, lang }: Flags,
+  { html, lang, evidence: showsAll }: Flags,
   { client, nameOf }: HistoryContext,
 ): Promise<Result<Outcome>> {
   const found = await client.call('incidents.get', { incidentId })
   if (!found.ok) return found
-  const incident = publicIncident(found.value, nameOf)
-  if (html === undefined) return ok(printed(formatIncident(found.value, nameOf), EXIT.ok, { incident }))
+  // A viewer gets the diagnosis without its lines.
+  const saved = await client.call('incidents.evidence', { incidentId })
+  if (showsAll && !saved.ok) return saved
+  const evidence = saved.ok ? saved.value : undefined
+  const incident = publicIncident(found.value, nameOf, evidence)
+  if (html === undefined) {
+    const all = showsAll && evidence
+    const text = [formatIncident(found.value, nameOf, evidence), ...(all ? formatEvidence(all) : [])].join('\n\n')
+    return ok(printed(text, EXIT.ok, { incident, ...(all && { evidence: inEnglish(all.members) }) }))
+  }
   const report = await client.call('incidents.report', { incidentId, language: lang })
   if (!report.ok) return report
   const file = path.resolve(html)
@@ -81,6 +94,7 @@ async function show(
 export const showIncidentCommand = (dataDirectory: string, finish: Finish): Command =>
   historyCommand('show', 'show one incident in full, or export it as a report', dataDirectory)
     .argument('<id>', 'as `quorate incidents` lists it')
+    .addOption(new Option('--evidence', 'add all saved log lines, sessions and host state').conflicts('html'))
     .option('--html <file>', 'write one self-contained file with summary, timeline, topology and charts')
     .addOption(new Option('--lang <language>', 'of that file').choices(REPORT_LANGUAGES).default('en'))
     .action(async (id: string, flags: Flags, self: Command) =>

@@ -107,7 +107,15 @@ export class AlertingModule implements Module {
       ...this.incidents.handlers,
       ...this.notifier.handlers,
       ...this.receivers.handlers,
-      ...reportHandlers({ options, recorder, incidents: this.incidents, describe, thresholds, engineMetrics }),
+      ...reportHandlers({
+        options,
+        recorder,
+        incidents: this.incidents,
+        evidenceOf: (incident) => this.#modules.diagnosis.causes.evidenceOf(incident),
+        describe,
+        thresholds,
+        engineMetrics,
+      }),
       'health.rules': applicableRules,
       'silences.add': addSilence,
     }

@@ -11,6 +11,7 @@ import type { Logins } from '../operations/ports'
 import type { RepairHook } from '../operations/repair/hook'
 import type { RestartHook } from '../operations/restart'
 import type { Verb } from '../operations/verb'
+import type { CauseTable } from './cause-table'
 import type { EngineLogs } from './log-format'
 import type { PrometheusMapping } from './prometheus-series'
 import type { EngineDiscovery } from './attach/discovery'
@@ -159,6 +160,8 @@ export interface EngineSpec extends EngineDescription {
   loadLogs?(): Promise<{ readonly LOGS: EngineLogs }>
   /** Loads the engine's verbs. Default: only the generic restart. */
   loadOperations?(): Promise<{ readonly OPERATIONS: EngineOperations }>
+  /** The log lines that explain its failures. */
+  loadCauses?(): Promise<{ readonly CAUSES: CauseTable }>
   /** Loads the code that lists and ends sessions, through the control of `loadOperations`. */
   loadSessions?(): Promise<{ readonly SESSIONS: EngineSessions }>
   /** What only the other attached clusters reveal about a member. Runs for every observation. */

@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import { ROLES } from '../../../contract/access'
 import { clusterId, timeMs } from '../../../contract/fields'
+import { diagnosisSchema } from '../../../contract/diagnosis'
 import { INCIDENTS_LISTED_MAX } from '../../../contract/incidents'
 import { SITE_LIMITS, siteAddressSchema } from '../../../contract/sites'
 import { enabledKey } from '../platform/resources'
@@ -102,6 +103,7 @@ export const incidentSchema = v.looseObject({
   faultIds: v.array(v.string()),
   alertIds: v.array(v.string()),
   parts: v.array(v.looseObject({ atMs: number, sentence: message })),
+  diagnosis: v.exactOptional(diagnosisSchema),
   cost: v.looseObject({}),
   counts: v.looseObject({}),
   dependents: v.exactOptional(v.array(v.looseObject({ clusterId }))),

@@ -6,7 +6,7 @@ import { INCIDENTS_LISTED_MAX } from '../../../contract/incidents'
 import { silenceSchema } from '../../../contract/silences'
 import { parseDuration, parseTime, type Result } from '../../../core/base'
 import { publicOutlookItem } from '../../public-json/outlook'
-import { publicAlert, publicIncident, type NameOf } from '../../public-json/records'
+import { inEnglish, publicAlert, publicIncident, type NameOf } from '../../public-json/records'
 import { clusterField, clusterNamed, requireCluster } from './clusters'
 import { RESOURCES } from './responses'
 import { ApiError, described, route, type Call } from './route'
@@ -95,7 +95,20 @@ export const ALERT_ROUTES = [
     response: { incident: RESOURCES.Incident },
     handle: async ({ call, parameter }) => {
       const incident = await call('incidents.get', { incidentId: parameter })
-      return { incident: publicIncident(incident, (await recordedClusters(call)).nameOf) }
+      const evidence = await unless('forbidden', call('incidents.evidence', { incidentId: parameter }), undefined)
+      return { incident: publicIncident(incident, (await recordedClusters(call)).nameOf, evidence) }
+    },
+  }),
+  route({
+    id: 'getIncidentEvidence',
+    method: 'GET',
+    path: '/incidents/{id}/evidence',
+    summary: 'The logs, sessions and host state that were saved with an incident',
+    through: 'incidents.evidence',
+    response: { evidence: v.array(v.looseObject({})) },
+    handle: async ({ call, parameter }) => {
+      await call('incidents.get', { incidentId: parameter })
+      return { evidence: inEnglish((await call('incidents.evidence', { incidentId: parameter })).members) }
     },
   }),
   route({

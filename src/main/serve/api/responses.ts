@@ -78,6 +78,7 @@ export const RESOURCES = {
     what: text,
     isRecovering: v.boolean(),
     likelyCause: text,
+    diagnosis: v.nullable(v.looseObject({ cause: text, summary: text, chain: objects, unread: objects })),
     advice: text,
     nodeIds: v.array(text),
     alertIds: v.array(text),

@@ -182,6 +182,7 @@ export function toIncidentCard(record: IncidentRecord): Incident {
     ...(record.untilMs === null && record.recovery?.areBack && !isOutage(record) && { isRecovering: true }),
     likelyCause: (record.current ?? head).likelyCause,
     advice: adviceOf(record),
+    ...(record.diagnosis && { diagnosis: record.diagnosis }),
     cost: costOf(record),
     parts: parts.sort((one, other) => one.atMs - other.atMs),
     isSilenced: all.every(({ isSilenced }) => isSilenced),

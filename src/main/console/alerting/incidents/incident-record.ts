@@ -1,6 +1,7 @@
 /** The record of an incident, in memory and in the history. */
 import * as v from 'valibot'
 import { incidentNoteSchema, INCIDENT_PART_KINDS, type IncidentPart } from '../../../../contract/incidents'
+import { diagnosisSchema } from '../../../../contract/diagnosis'
 import type { ConsoleMessageKey } from '../../../../contract/console-messages'
 import type { LocalizedMessage } from '../../../../core/observe'
 import { INCIDENT_LIMITS } from './limits'
@@ -127,6 +128,7 @@ const baseRecordSchema = v.object({
   changedFirst: v.exactOptional(
     v.array(v.object({ atMs: number, kind: v.string(), metric: v.string(), nodeId: v.nullable(v.string()), sentence })),
   ),
+  diagnosis: v.exactOptional(diagnosisSchema),
   needsYou: v.boolean(),
   isSilenced: v.boolean(),
   isNotified: v.boolean(),

@@ -9,6 +9,7 @@ import {
   type incidentsContract,
 } from '../../../../contract/incidents'
 import { isFiringUnsilenced, type AlertState } from '../../../../contract/health'
+import type { Diagnosis } from '../../../../contract/diagnosis'
 import type { LoadSample } from '../../../../contract/load'
 import { fail, ok, type Result } from '../../../../core/base'
 import type { HealthIssue, LocalizedMessage } from '../../../../core/observe'
@@ -71,6 +72,13 @@ function fitIntoMessage(newestFirst: readonly Incident[]): Incident[] {
           ...incident,
           parts: [],
           changedFirst: [],
+          ...(incident.diagnosis && {
+            diagnosis: {
+              ...incident.diagnosis,
+              chain: incident.diagnosis.chain.filter(({ isCause }) => isCause).slice(0, 1),
+              unread: [],
+            },
+          }),
           ...(incident.notes && { notes: incident.notes.slice(-1) }),
           alertIds: [],
           faultIds: incident.faultIds.slice(0, 1),
@@ -191,6 +199,16 @@ export class Incidents {
     if (parent) this.ports.store?.save(parent)
     for (const viewer of this.viewers) viewer(toIncidentCard(parent ?? withoutParent(record)))
     return ok(note)
+  }
+
+  setDiagnosis(id: string, diagnosis: Diagnosis): void {
+    const record = this.recordOf(id)
+    if (record === undefined || JSON.stringify(record.diagnosis) === JSON.stringify(diagnosis)) return
+    record.diagnosis = diagnosis
+    const incident = toIncidentCard(record)
+    if (incident.untilMs === null) return this.saveAndPublish(record)
+    this.ports.store?.save(record)
+    for (const viewer of this.viewers) viewer(incident)
   }
 
   observe(snapshot: IncidentSnapshot): void {

@@ -1,9 +1,16 @@
 /** Joins the report of an incident to the history. */
 import type { ClusterInfo } from '../../../../contract/clusters'
+import { hasAccess, type Sees } from '../../../../contract/define'
+import { visibleEvidence, type Evidence } from '../../../../contract/diagnosis'
 import type { EngineMetric } from '../../../../contract/engines'
 import type { SeriesQuery } from '../../../../contract/history'
-import { affectedClusterIds, type incidentsContract } from '../../../../contract/incidents'
-import { ok } from '../../../../core/base'
+import {
+  affectedClusterIds,
+  visibleIncident,
+  type Incident,
+  type incidentsContract,
+} from '../../../../contract/incidents'
+import { isSameName, ok } from '../../../../core/base'
 import type { Thresholds } from '../../../../core/observe'
 import type { Handlers } from '../../../../wire/handlers'
 import type { Recorder } from '../../clusters/recorder'
@@ -16,6 +23,7 @@ interface Sources {
   readonly options: Pick<ConsoleOptions, 'version' | 'nowMs'>
   readonly recorder: Recorder
   readonly incidents: Incidents
+  readonly evidenceOf: (incident: Incident) => Promise<Evidence>
   readonly describe: (clusterId: string) => Pick<ClusterInfo, 'name' | 'engine'> | undefined
   readonly thresholds: (clusterId: string) => Thresholds
   readonly engineMetrics: (clusterId: string) => readonly EngineMetric[]
@@ -39,14 +47,19 @@ function recordedCluster(id: string, { recorder, describe, thresholds, engineMet
 }
 
 export const reportHandlers = (sources: Sources): Pick<Handlers<typeof incidentsContract>, 'incidents.report'> => ({
-  'incidents.report': ({ incidentId, language }) => {
+  'incidents.report': async ({ incidentId, language }, { caller }) => {
     const found = sources.incidents.find(incidentId)
     if (!found.ok) return found
+    // The evidence covers the cluster's store, which the caller may not see.
+    const sees: Sees = (id) =>
+      caller.clusters?.some((name) => isSameName(name, sources.describe(id ?? '')?.name ?? '')) ?? true
+    const evidence = hasAccess(caller.access, 'operate') ? await sources.evidenceOf(found.value) : undefined
     const { version, nowMs } = sources.options
     const clusters = affectedClusterIds(found.value).map((id) => recordedCluster(id, sources))
     return ok({
       html: renderIncidentReport({
-        incident: found.value,
+        incident: visibleIncident(found.value, sees) ?? found.value,
+        evidence: evidence && visibleEvidence(evidence, sees),
         clusters,
         language,
         version,

@@ -1,4 +1,12 @@
 /** Renders an incident as one self-contained HTML file. */
+import {
+  diagnosisMessages,
+  quotedLines,
+  rootCauseOf,
+  unreadMessage,
+  type Evidence,
+} from '../../../../contract/diagnosis'
+import { entryText } from '../../../../contract/logs'
 import { titledMessagesOf, type Incident, type ReportLanguage } from '../../../../contract/incidents'
 import { CHINESE } from '../../../../contract/zh-CN'
 import { formatDuration, formatTimeOfDay, type LocalizedMessage } from '../../../../core/observe'
@@ -12,6 +20,8 @@ export type { RecordedCluster } from './evidence'
 
 export interface ReportInput {
   readonly incident: Incident
+  /** Only for an operator. */
+  readonly evidence?: Evidence | undefined
   /** The incident's own cluster first, then those that depend on it. */
   readonly clusters: readonly RecordedCluster[]
   readonly language: ReportLanguage
@@ -78,7 +88,7 @@ function renderFacts({ incident, clusters, language, formatMessages }: ReportInp
       words.withoutWrites,
       outages.map(({ clusterId, leaderlessMs }) => nameOf(clusterId) + formatSpan(leaderlessMs, language)).join(', '),
     ],
-    [words.cause, formatMessages([{ key: likelyCause, parameters: {} }])],
+    [words.cause, rootCauseOf(incident.diagnosis) ? '' : formatMessages([{ key: likelyCause, parameters: {} }])],
     [words.advice, formatMessages([{ key: advice, parameters: {} }])],
   ]
   return html`<dl>${rows.map(([name, text]) => text !== '' && html`<dt>${name}</dt><dd>${text}</dd>`)}</dl>`
@@ -101,6 +111,25 @@ function renderEventTable({
     ? null
     : html`<table><thead><tr><th>${words.time}</th>${hasDependents && html`<th>${words.cluster}</th>`}<th>${words.what}</th></tr></thead><tbody>${rows}</tbody></table>
     ${omitted > 0 && html`<p class="note">${words.leftOut}${omitted}</p>`}`
+}
+
+function renderDiagnosis({ incident: { diagnosis }, evidence, language, formatMessages }: ReportInput): Markup | null {
+  if (diagnosis === undefined) return null
+  const words = REPORT_MESSAGES[language]
+  const quote = (ids: readonly string[] = []): Markup[] =>
+    quotedLines(evidence, ids).map(
+      (line) =>
+        html`<p class="note">${formatTimeOfDay(line.atMs)} ${line.member} ${line.program} <code>${entryText(line)}</code></p>`,
+    )
+  const links = diagnosis.chain.map(
+    ({ sentence, lineIds }) => html`<li>${formatMessages([sentence])}${quote(lineIds)}</li>`,
+  )
+  const errors = quote(evidence?.unrecognisedIds)
+  const unread = diagnosis.unread.map(
+    (each) => html`<p>${formatMessages([unreadMessage(each)])} ${each.message} ${each.hint ?? ''}</p>`,
+  )
+  return html`<h2>${words.why}</h2>${!rootCauseOf(diagnosis) && html`<p>${formatMessages(diagnosisMessages(diagnosis).slice(0, 1))}</p>`}<ol>${links}</ol>
+    ${errors.length > 0 && html`<h3>${words.otherErrors}</h3>${errors}`}${unread.length > 0 && html`<h3>${words.unread}</h3>${unread}`}`
 }
 
 function renderNotes({ incident: { notes = [] }, language }: ReportInput): Markup | null {
@@ -171,7 +200,7 @@ export function renderIncidentReport(input: ReportInput): string {
 <html lang="${language}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
 <title>${clusters[0]?.name ?? ''}: ${headline}</title><style>${STYLE}</style></head>
-<body><main><p class="note">${words.title} · ${incident.id}</p><h1>${headline}</h1><p class="summary">${formatMessages(titledMessagesOf(incident).slice(1))}</p>${renderFacts(input)}${renderNotes(input)}
+<body><main><p class="note">${words.title} · ${incident.id}</p><h1>${headline}</h1><p class="summary">${formatMessages(titledMessagesOf(incident).slice(1))}</p>${renderFacts(input)}${renderDiagnosis(input)}${renderNotes(input)}
 <h2>${words.changedFirst}</h2>${renderChanges(input)}
 <h2>${words.timeline}</h2>${forEach((section) => renderTimeline(section, language))}${renderEventTable(input)}
 <h2>${words.topology}</h2><p class="note">${words.arrows}</p>${forEach((section) => renderTopologies(section, incident.untilMs !== null))}

@@ -2,6 +2,9 @@
 import { fromJson, toJson } from '../../../../core/base'
 import type { Sqlite } from './database'
 
+/** The scope of incidents' captures. They are large, so they are not cached. */
+export const CAPTURES = 'capture'
+
 export interface Documents {
   get(key: string): unknown
   keys(): readonly string[]
@@ -25,7 +28,9 @@ export class DocumentCache {
   /** Loads the documents from the file. Values already in memory are newer and take precedence. */
   load(db: Sqlite): void {
     for (const { scope, key, value } of db
-      .prepare<[], { scope: string; key: string; value: string }>('SELECT scope, key, value FROM document')
+      .prepare<[], { scope: string; key: string; value: string }>(
+        `SELECT scope, key, value FROM document WHERE scope != '${CAPTURES}'`,
+      )
       .all()) {
       const known = this.scope(scope)
       if (!known.has(key)) known.set(key, value)

@@ -114,6 +114,9 @@ export class History {
     list: (query: IncidentQuery) => this.readOr([], (stores) => stores.incidents.list(query)),
     get: (id: string) => this.readOr(undefined, (stores) => stores.incidents.get(id)),
     save: (incident: StoredIncident) => this.saveAll([incident], (stores) => stores.incidents.save(incident)),
+    capture: (id: string) => this.readOr(undefined, (stores) => stores.incidents.capture(id)),
+    saveCapture: (incident: StoredIncident, capture: object) =>
+      this.saveAll([incident], (stores) => stores.incidents.saveCapture(incident.id, capture)),
   }
 
   status(): HistoryStatus {

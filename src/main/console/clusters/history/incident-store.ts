@@ -1,7 +1,9 @@
 /** Stores the current state of each incident. The caller validates the rows that it reads. */
+import { deflateSync, inflateSync } from 'node:zlib'
 import type { InputOf } from '../../../../contract/define'
 import type { Incident, incidentsContract } from '../../../../contract/incidents'
 import type { Sqlite } from './database'
+import { CAPTURES, readDocument, saveDocument } from './documents'
 
 export type StoredIncident = Pick<Incident, 'id' | 'clusterId' | 'sinceMs' | 'untilMs'>
 export type IncidentQuery = InputOf<(typeof incidentsContract)['incidents.list']>
@@ -46,12 +48,32 @@ export class IncidentStore {
       .run(incident.id, incident.clusterId, incident.sinceMs, incident.untilMs, JSON.stringify(incident))
   }
 
+  /** Returns the evidence that was saved with an incident; undefined if it is missing or damaged. */
+  capture(id: string): unknown {
+    const packed = String(readDocument(this.db, CAPTURES, id))
+    try {
+      return JSON.parse(inflateSync(Buffer.from(packed, 'base64')).toString())
+    } catch {
+      return undefined
+    }
+  }
+
+  saveCapture(id: string, capture: object): void {
+    const packed = deflateSync(JSON.stringify(capture), { level: 1 }).toString('base64')
+    saveDocument(this.db, CAPTURES, id, JSON.stringify(packed))
+  }
+
+  /** Call it after incidents are deleted. */
+  dropOrphanedCaptures(): void {
+    this.db.prepare('DELETE FROM document WHERE scope = ? AND key NOT IN (SELECT id FROM incident)').run(CAPTURES)
+  }
+
   dropBefore(cutoffMs: number, rowsMax: number): boolean {
-    return (
-      this.db
-        .prepare('DELETE FROM incident WHERE id IN (SELECT id FROM incident WHERE until_ms < ? LIMIT ?)')
-        .run(cutoffMs, rowsMax).changes === rowsMax
-    )
+    const { changes } = this.db
+      .prepare('DELETE FROM incident WHERE id IN (SELECT id FROM incident WHERE until_ms < ? LIMIT ?)')
+      .run(cutoffMs, rowsMax)
+    if (changes > 0) this.dropOrphanedCaptures()
+    return changes === rowsMax
   }
 
   private select(where: string, parameters: object): unknown[] {

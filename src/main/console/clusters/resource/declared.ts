@@ -32,9 +32,11 @@ export function declareSettings(
   )
   declareIn(
     resources.of(operationSettingsCollection),
-    ({ mode, manager, operator, replication, members }, clusterId) => {
+    ({ mode, manager, capture, operator, replication, members }, clusterId) => {
       const services = members.flatMap(([nodeId, { service }]) => (service ? [{ nodeId, service }] : []))
-      return [{ clusterId, mode, manager, operator: loginOf(operator), replication: loginOf(replication), services }]
+      return [
+        { clusterId, mode, manager, capture, operator: loginOf(operator), replication: loginOf(replication), services },
+      ]
     },
   )
   declareIn(resources.of(placementCollection), ({ members }, clusterId) =>

@@ -225,6 +225,10 @@ export const clusterSchema = (source: Source) =>
         v.union([marked(v.boolean(), 'audited'), loginOrToken(source)]),
         'Enables the periodic test write: with this login or token, or with none if true.',
       ),
+      capture: optional(
+        marked(v.boolean(), 'audited'),
+        'Saves logs, sessions and host state with its incidents. Default: true.',
+      ),
       prometheus: optional(prometheus(source), 'A Prometheus server that fills gaps in the charts.'),
       ruleSet: optional(
         marked(v.picklist(RULE_SET_NAMES), 'audited'),
@@ -256,6 +260,7 @@ export const clusterSchema = (source: Source) =>
       members: Object.entries(keys.members ?? {}),
       dependsOn: keys.dependsOn ?? null,
       canary: keys.canary ? { login: keys.canary === true ? null : keys.canary } : null,
+      capture: keys.capture ?? true,
       prometheus: keys.prometheus ?? null,
       ruleSet: keys.ruleSet ?? null,
       rules: keys.rules ?? {},

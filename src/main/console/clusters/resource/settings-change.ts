@@ -119,6 +119,7 @@ export class SettingsChange {
     const { spec, changes, before } = this.#request
     const change: Partial<StoredSettings> = {
       ...('mode' in changes && { mode: spec.mode }),
+      ...('capture' in changes && { capture: spec.capture }),
       ...('manager' in changes && { manager: spec.manager }),
     }
     for (const role of (['operator', 'replication'] as const).filter((each) => each in changes)) {

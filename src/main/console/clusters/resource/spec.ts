@@ -114,6 +114,7 @@ export function specOf(cluster: ClusterEntry, clusters: Pick<Clusters, 'nameOf'>
     members: membersOf(settings),
     dependsOn: dependsOn && clusters.nameOf(dependsOn),
     canary: canary && (Object.keys(canaryLogin).length === 0 || canaryLogin),
+    capture: operations?.capture === false ? false : null,
     prometheus:
       prometheus &&
       compact({

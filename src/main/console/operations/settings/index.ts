@@ -39,6 +39,8 @@ const entrySchema = v.object({
   clusterId: clusterIdSchema,
   mode: v.picklist(MODES),
   manager: v.exactOptional(managerSettingSchema),
+  /** False: its incidents save no evidence. */
+  capture: v.exactOptional(v.boolean()),
   operator: v.nullable(storedLoginSchema),
   replication: v.nullable(storedLoginSchema),
   /** In a declared entry, `nodeId` may also be the member's name. */

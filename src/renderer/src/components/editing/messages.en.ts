@@ -105,6 +105,7 @@ export default {
         operator: 'Login for operations',
         replication: 'Login for replication',
         members: 'Members',
+        capture: 'Save logs, sessions and host state with incidents',
         dependsOn: 'Depends on',
         canary: 'Canary writes',
         prometheus: 'Prometheus server',

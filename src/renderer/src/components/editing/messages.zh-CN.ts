@@ -105,6 +105,7 @@ export default {
         operator: '用于操作的账号',
         replication: '用于复制的账号',
         members: '成员',
+        capture: '随事故保存日志、会话和主机状态',
         dependsOn: '依赖于',
         canary: '金丝雀写入',
         prometheus: 'Prometheus 服务器',

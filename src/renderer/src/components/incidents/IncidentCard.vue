@@ -4,6 +4,7 @@ import { computed, nextTick, ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { BellOff, Check, ChevronRight, Clock3, FileDown } from 'lucide-vue-next'
+import { rootCauseOf } from '../../../../contract/diagnosis'
 import { awaitsAcknowledgement, type AlertState } from '../../../../contract/health'
 import type { Incident, IncidentPart } from '../../../../contract/incidents'
 import { CONSOLE } from '../../../../core/observe'
@@ -12,6 +13,7 @@ import { Badge, Button, CopyButton, TextInput } from '../../ui'
 import { useAlerts, useClusters, useConsole, useFormat, useTime, useToasts } from '../../composables/index'
 import AdviceActions from '../operations/AdviceActions.vue'
 import TriggeredRuns from '../functions/TriggeredRuns.vue'
+import IncidentCause from './IncidentCause.vue'
 import IncidentMark from './IncidentMark.vue'
 import IncidentNotes from './IncidentNotes.vue'
 import IncidentEntries from './IncidentEntries.vue'
@@ -66,6 +68,12 @@ const silenceEndsAtMs = computed(() =>
   Math.min(...incidentAlerts.value.map(({ silencedUntilMs }) => silencedUntilMs ?? Infinity)),
 )
 const hasAdvice = computed(() => time.isLive && needsResponse.value)
+
+const rootCause = computed(() => rootCauseOf(props.incident.diagnosis))
+const downtimeMs = computed(() => {
+  const { leaderlessMs, leaderlessSinceMs } = props.incident.cost
+  return leaderlessMs + Math.max(0, time.atMs - (leaderlessSinceMs ?? Infinity))
+})
 
 const expandedOverride = ref<boolean | null>(null)
 const isExpanded = computed(() => expandedOverride.value ?? (props.leading && !props.brief))
@@ -189,101 +197,121 @@ async function acknowledge(): Promise<void> {
           ><q v-if="lastAcknowledgement.note">{{ lastAcknowledgement.note }}</q></template
         >
       </p>
-      <dl>
-        <template v-if="!brief"
-          ><dt>{{ t('incidents.cause') }}</dt>
-          <dd>{{ formatMessage({ key: incident.likelyCause, parameters: {} }) }}</dd></template
-        >
-        <template v-if="!brief && precursors.length > 0"
-          ><dt>{{ t('incidents.changedFirst') }}</dt>
-          <dd>
-            <ol class="changes">
-              <li v-for="({ atMs, sentence }, at) of precursors" :key="at">
-                <time class="faint tabular">{{ format.clock(atMs) }}</time> {{ formatMessage(sentence) }}
-              </li>
-            </ol>
-          </dd></template
-        >
-        <template v-if="needsResponse"
-          ><dt>{{ t('incidents.advice') }}</dt>
-          <dd>{{ formatMessage({ key: incident.advice, parameters: {} }) }}</dd></template
-        >
+      <dl v-if="!brief || rootCause" class="facts">
+        <div v-if="rootCause || incident.diagnosis">
+          <dt>{{ t('incidents.why.cause') }}</dt>
+          <dd class="strong">
+            {{ formatMessage(rootCause?.sentence ?? { key: 'diagnosis.unknown', parameters: {} }) }}
+          </dd>
+        </div>
+        <div v-if="!rootCause">
+          <dt>{{ t('incidents.cause') }}</dt>
+          <dd>{{ formatMessage({ key: incident.likelyCause, parameters: {} }) }}</dd>
+        </div>
+        <div v-if="!brief && downtimeMs > 0" class="figure">
+          <dt>{{ t('incidents.report.writeless') }}</dt>
+          <dd class="strong tabular">{{ format.duration(downtimeMs) }}</dd>
+        </div>
       </dl>
-      <div class="tools">
-        <AdviceActions
-          v-if="hasAdvice"
-          :cluster-id="incident.clusterId"
-          :advice="incident.advice"
-          :alerts="incidentAlerts"
-          :primary="leading"
-        />
-        <Button size="s" :variant="leading && !hasAdvice ? 'primary' : 'default'" @press="open(visibleAtMs(incident))"
-          ><template #icon><Clock3 :size="13" aria-hidden="true" /></template>{{ t('incidents.openMoment') }}</Button
-        >
-        <CopyButton :text="() => incidentText.report(incident)" :label="t('incidents.copy')" />
-        <Button v-if="isRecorded && !brief" size="s" :busy="isSaving" @press="saveReport"
-          ><template #icon><FileDown :size="13" aria-hidden="true" /></template>{{ t('incidents.save') }}</Button
-        >
-        <template v-if="hasAdvice && access.can('operate', incident.clusterId)">
-          <Button v-if="displayStatus !== 'silenced' && displayStatus !== 'over'" size="s" @press="emit('silence')"
-            ><template #icon><BellOff :size="13" aria-hidden="true" /></template>{{ t('incidents.silence') }}</Button
-          >
-          <Button v-if="!brief && unacknowledged.length > 0 && note === null" size="s" @press="editNote('')">{{
-            t('incidents.acknowledge')
-          }}</Button>
-        </template>
-      </div>
-      <form
-        v-if="note !== null && time.isLive"
-        class="note"
-        @submit.prevent="acknowledge"
-        @keydown.esc.stop="editNote(null)"
-      >
-        <TextInput
-          ref="field"
-          v-model="note"
-          :label="t('incidents.note')"
-          :placeholder="t('incidents.noteHint')"
-          :maxlength="500"
-        />
-        <Button type="submit">{{ t('incidents.acknowledge') }}</Button>
-        <Button variant="quiet" @press="editNote(null)">{{ t('page.cancel') }}</Button>
-      </form>
     </div>
-    <IncidentEntries
-      v-if="brief && steps.length > 0"
-      class="section steps"
-      :parts="steps"
-      :view-ms="time.viewMs"
-      :cluster-of="clusterOf"
-      @open="open"
-    />
-    <div v-if="incident.parts.length > (brief ? steps.length : 0)" class="section">
-      <button type="button" class="fold" :aria-expanded="isExpanded" @click="expandedOverride = !isExpanded">
-        <ChevronRight :size="13" aria-hidden="true" />{{
-          counted.length > 0
-            ? t('incidents.parts', { list: counted.join(t('incidents.comma')) })
-            : t('incidents.course')
-        }}
-      </button>
-      <template v-if="isExpanded">
+    <div class="body">
+      <div class="response">
+        <template v-if="needsResponse">
+          <h3>{{ t('incidents.advice') }}</h3>
+          <p>{{ formatMessage({ key: incident.advice, parameters: {} }) }}</p>
+        </template>
+        <div class="tools">
+          <AdviceActions
+            v-if="hasAdvice"
+            :cluster-id="incident.clusterId"
+            :advice="incident.advice"
+            :alerts="incidentAlerts"
+            :primary="leading"
+          />
+          <Button size="s" :variant="leading && !hasAdvice ? 'primary' : 'default'" @press="open(visibleAtMs(incident))"
+            ><template #icon><Clock3 :size="13" aria-hidden="true" /></template>{{ t('incidents.openMoment') }}</Button
+          >
+          <CopyButton :text="() => incidentText.report(incident)" :label="t('incidents.copy')" />
+          <Button v-if="isRecorded && !brief" size="s" :busy="isSaving" @press="saveReport"
+            ><template #icon><FileDown :size="13" aria-hidden="true" /></template>{{ t('incidents.save') }}</Button
+          >
+          <template v-if="hasAdvice && access.can('operate', incident.clusterId)">
+            <Button v-if="displayStatus !== 'silenced' && displayStatus !== 'over'" size="s" @press="emit('silence')"
+              ><template #icon><BellOff :size="13" aria-hidden="true" /></template>{{ t('incidents.silence') }}</Button
+            >
+            <Button v-if="!brief && unacknowledged.length > 0 && note === null" size="s" @press="editNote('')">{{
+              t('incidents.acknowledge')
+            }}</Button>
+          </template>
+        </div>
+        <form
+          v-if="note !== null && time.isLive"
+          class="note"
+          @submit.prevent="acknowledge"
+          @keydown.esc.stop="editNote(null)"
+        >
+          <TextInput
+            ref="field"
+            v-model="note"
+            :label="t('incidents.note')"
+            :placeholder="t('incidents.noteHint')"
+            :maxlength="500"
+          />
+          <Button type="submit">{{ t('incidents.acknowledge') }}</Button>
+          <Button variant="quiet" @press="editNote(null)">{{ t('page.cancel') }}</Button>
+        </form>
+      </div>
+      <div class="story">
+        <IncidentCause
+          v-if="incident.diagnosis && !brief"
+          class="ruled"
+          :incident="incident"
+          :diagnosis="incident.diagnosis"
+        />
+        <div v-if="!brief && precursors.length > 0" class="ruled changes">
+          <h3>{{ t('incidents.changedFirst') }}</h3>
+          <ol>
+            <li v-for="({ atMs, sentence }, at) of precursors" :key="at">
+              <time class="faint tabular">{{ format.clock(atMs) }}</time> {{ formatMessage(sentence) }}
+            </li>
+          </ol>
+        </div>
         <IncidentEntries
-          :parts="incident.parts"
+          v-if="brief && steps.length > 0"
+          class="section steps"
+          :parts="steps"
           :view-ms="time.viewMs"
           :cluster-of="clusterOf"
-          :note-of="noteOf"
           @open="open"
         />
-        <p v-if="omittedPartCount(incident) > 0" class="left-out faint">
-          {{ t('incidents.leftOut', { count: omittedPartCount(incident) }) }}
-        </p>
-      </template>
+        <div v-if="incident.parts.length > (brief ? steps.length : 0)" class="section">
+          <button type="button" class="fold" :aria-expanded="isExpanded" @click="expandedOverride = !isExpanded">
+            <ChevronRight :size="13" aria-hidden="true" />{{
+              counted.length > 0
+                ? t('incidents.parts', { list: counted.join(t('incidents.comma')) })
+                : t('incidents.course')
+            }}
+          </button>
+          <template v-if="isExpanded">
+            <IncidentEntries
+              :parts="incident.parts"
+              :view-ms="time.viewMs"
+              :cluster-of="clusterOf"
+              :note-of="noteOf"
+              @open="open"
+            />
+            <p v-if="omittedPartCount(incident) > 0" class="left-out faint">
+              {{ t('incidents.leftOut', { count: omittedPartCount(incident) }) }}
+            </p>
+          </template>
+        </div>
+        <IncidentNotes v-if="isRecorded && !brief" :incident="incident" />
+        <TriggeredRuns
+          v-if="isRecorded && !brief && access.canAll('admin') && clusters.byId(incident.clusterId)?.site === undefined"
+          :incident-id="incident.id"
+        />
+      </div>
     </div>
-    <IncidentNotes v-if="isRecorded && !brief" :incident="incident" />
-    <TriggeredRuns
-      v-if="isRecorded && !brief && access.canAll('admin') && clusters.byId(incident.clusterId)?.site === undefined"
-      :incident-id="incident.id"
-    />
   </article>
 </template>
 
@@ -338,26 +366,67 @@ h2 time {
 .life {
   column-gap: var(--space-3);
 }
-dl {
+.facts {
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-2) var(--space-4);
+  margin: var(--space-2) 0 0;
+}
+.facts > div {
+  flex: 1 1 auto;
+  max-width: 100%;
+}
+.facts > .figure {
+  flex: 0 1 300px;
+}
+.strong {
+  font-weight: var(--weight-medium);
+}
+.card:not(.brief) .strong {
+  font-size: var(--text-l);
+}
+/* The response comes first for the keyboard, and stands above the story where the card is narrow. */
+.body {
+  display: flex;
+  flex-flow: row-reverse wrap;
+}
+.response {
   display: grid;
-  grid-template-columns: max-content minmax(0, 1fr);
-  align-items: baseline;
-  gap: 2px var(--space-3);
-  margin: var(--space-1) 0 6px;
+  flex: 1 1 324px;
+  grid-template-columns: minmax(0, 1fr);
+  align-content: start;
+  gap: var(--space-2);
+  padding: var(--space-3);
+  border-top: 1px solid var(--line);
+  box-shadow: -1px 0 var(--line);
 }
-.brief dl {
-  display: block;
+.brief .response {
+  gap: 2px;
+  padding-top: 0;
+  border-top: 0;
 }
+.story {
+  flex: 999 1 520px;
+  min-width: 0;
+}
+.ruled {
+  border-top: 1px solid var(--line);
+}
+.brief h3,
 dt {
   color: var(--text-3);
   font-size: var(--text-s);
 }
 .changes {
+  padding: var(--space-3);
+}
+.changes ol {
   padding: 0;
   list-style: none;
 }
 .note {
   display: flex;
+  flex-wrap: wrap;
   gap: var(--space-2);
   max-width: 560px;
   margin-top: var(--space-2);
@@ -388,11 +457,6 @@ dt {
 }
 .left-out {
   padding: 3px var(--space-3) 3px 33px;
-}
-@media (max-width: 640px) {
-  dl {
-    display: block;
-  }
 }
 @media (max-height: 760px) {
   .steps:not(:last-child) {

@@ -80,7 +80,7 @@ onScopeDispose(router.afterEach(({ query }) => applyRouteQuery(query)))
     <FailureNotice v-if="failure" :words="describeFailure(failure)" :title="t('incidents.unavailable')" />
     <LostWrites :cluster-id="clusterId" />
     <div class="columns">
-      <div class="column wide">
+      <div class="column wide" :class="{ whole: !form && (open.length > 0 || selected) }">
         <IncidentList
           v-if="isRead || open.length + lone.length > 0"
           v-model:chosen="selected"
@@ -132,5 +132,8 @@ onScopeDispose(router.afterEach(({ query }) => applyRouteQuery(query)))
 }
 .wide {
   flex: 6 1 520px;
+}
+.whole {
+  flex-basis: 100%;
 }
 </style>

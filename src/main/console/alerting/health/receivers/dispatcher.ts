@@ -15,6 +15,7 @@ import { mayContinue, type Evidence } from './endings'
 import type { Outgoing } from './entry'
 import {
   alertLetter,
+  diagnosisAnnotation,
   fingerprintOf,
   incidentAnnotations,
   testLetter,
@@ -235,6 +236,10 @@ export class Dispatcher {
         const alert = heard === null ? undefined : this.alerts.get(id)
         const annotations = {
           ...(alert ? alertLetter(alert, this.wordingOf(alert.clusterId, language)) : letter).annotations,
+          ...diagnosisAnnotation(
+            [...this.incidents.values()].find(({ alertIds }) => alertIds.includes(id)) ?? {},
+            language,
+          ),
         }
         // The state of the cluster when the page was sent would contradict its end.
         if (resolvedAtMs !== null && isTitled) delete annotations['situation']

@@ -14,6 +14,10 @@ export type StoredEntry = v.InferOutput<typeof entrySchema>
 
 export interface Entry extends StoredEntry {
   attempts: number
+  /** Identifies its incident and the diagnosed cause, once that is known. */
+  cause?: string | undefined
+  /** This console has sent a message about it, and so knows whether that named the cause. */
+  hasSent?: true
   /** It is silenced. */
   isQuiet: boolean
   /** Nothing is sent before this time. */

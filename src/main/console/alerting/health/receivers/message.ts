@@ -1,6 +1,7 @@
 /** What is queued about an alert or an incident, and its form for webhooks and commands. */
 import { createHash } from 'node:crypto'
 import * as v from 'valibot'
+import { diagnosisMessages, rootCauseOf } from '../../../../../contract/diagnosis'
 import { timeMs } from '../../../../../contract/fields'
 import { alertMembersOf, type AlertState } from '../../../../../contract/health'
 import { titledMessagesOf, type Incident, type ReportLanguage } from '../../../../../contract/incidents'
@@ -81,8 +82,19 @@ export function alertLetter(alert: AlertState, wording: Wording): Letter {
   }
 }
 
-export const incidentAnnotations = (incident: Incident, wording: Wording): Letter['annotations'] =>
-  annotationsOf(titledMessagesOf(incident), [incident.likelyCause, incident.advice], wording)
+export const diagnosisAnnotation = (
+  { diagnosis }: Pick<Incident, 'diagnosis'>,
+  language: ReportLanguage,
+): Letter['annotations'] =>
+  diagnosis && rootCauseOf(diagnosis) ? { diagnosis: notificationText(diagnosisMessages(diagnosis), language) } : {}
+
+export function incidentAnnotations(incident: Incident, wording: Wording): Letter['annotations'] {
+  const guess = rootCauseOf(incident.diagnosis) ? [] : [incident.likelyCause]
+  return {
+    ...annotationsOf(titledMessagesOf(incident), [...guess, incident.advice], wording),
+    ...diagnosisAnnotation(incident, wording.language),
+  }
+}
 
 /** `site` tells apart the clusters of one name at different sites. Servers of one site derive the same fingerprint. */
 export const incidentLetter = (incident: Incident, severity: Severity, site: string, wording: Wording): Letter => ({

@@ -37,6 +37,8 @@ export interface Subject {
   /** `idle`: nothing in it fires that the receiver wants. */
   readonly state: 'firing' | 'silenced' | 'idle'
   readonly severity: Severity
+  /** As in an entry. */
+  readonly cause?: string | undefined
   /** As in a letter. */
   readonly keys?: string[] | undefined
   readonly letter: () => Letter
@@ -90,6 +92,7 @@ export class Outbox {
   private lastRepeat = { atMs: 0, pauseMs: 0 }
   private failure: Receiver['failure']
   private deliveredAtMs: number | null = null
+  private toldCauses: readonly string[] = []
   private givenUp = 0
   private restarts = 0
   private isFull = false
@@ -240,13 +243,13 @@ export class Outbox {
     return entry
   }
 
-  private add({ id, letter: write, keys }: Subject): void {
+  private add({ id, letter: write, keys, cause }: Subject): void {
     const letter = { ...write(), ...(keys && { keys: keys.slice(0, OUTBOX_LIMITS.keysMax) }) }
     // The end of one incident must not end the page of another with the same cause.
     for (const other of this.entries.values())
       if (other.resolvedAtMs === null && other.letter.fingerprint === letter.fingerprint)
         letter.fingerprint = fingerprintOf(id)
-    this.entries.set(id, toEntry({ id, letter, heard: null, resolvedAtMs: null }))
+    this.entries.set(id, { ...toEntry({ id, letter, heard: null, resolvedAtMs: null }), cause })
   }
 
   /** Leaves the pages that the receiver has, as it has them. A message that is on its way may yet become one. */
@@ -257,7 +260,10 @@ export class Outbox {
       else letter.labels['severity'] = heard
   }
 
-  private needsFiringMessage({ isQuiet, heard, letter }: Entry): boolean {
+  private needsFiringMessage({ isQuiet, heard, letter, resolvedAtMs, cause, hasSent }: Entry): boolean {
+    // No alert waits for its cause, which follows in a message of its own.
+    if (!isQuiet && resolvedAtMs === null && cause !== undefined && hasSent && !this.toldCauses.includes(cause))
+      return true
     const severity = severityOf(letter)
     if (isQuiet || heard === severity) return false
     return heard === null || severity === 'critical' || this.ports.policy().sendsEscalation
@@ -335,6 +341,9 @@ export class Outbox {
     }
     this.remainders.record(outgoing, failure)
     if (entry.lostTo !== undefined) for (const each of this.lost()) each.attempts = 0
+    entry.hasSent = true
+    if (outgoing.cause !== undefined)
+      this.toldCauses = [...this.toldCauses, outgoing.cause].slice(-OUTBOX_LIMITS.entriesMax)
     Object.assign(entry, { attempts: 0, heard: severity, lostTo: undefined })
     this.ports.shared()?.record(entry, resolvedAtMs === null ? null : this.ports.nowMs())
     // An incident may have reopened while its end was on the way.
@@ -452,9 +461,10 @@ const hasLostEnd = ({ resolvedAtMs, heard, lostTo, isEndRetried }: Entry): boole
   resolvedAtMs !== null && heard !== null && lostTo !== undefined && !isEndRetried
 
 /** An entry's severity only rises, and its keys only grow. */
-function update(entry: Entry, { state, severity, keys = [] }: Subject): void {
+function update(entry: Entry, { state, severity, cause, keys = [] }: Subject): void {
   const { letter } = entry
   entry.resolvedAtMs = null
+  entry.cause = cause
   if (state !== 'idle') entry.isQuiet = state === 'silenced'
   if (SEVERITIES.indexOf(severity) > SEVERITIES.indexOf(severityOf(letter))) letter.labels['severity'] = severity
   if (letter.keys) letter.keys = [...new Set([...letter.keys, ...keys])].slice(0, OUTBOX_LIMITS.keysMax)

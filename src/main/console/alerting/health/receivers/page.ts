@@ -38,7 +38,7 @@ const WORDS = {
 } as const
 
 /** A whole page stays below the smallest limit of any service: the 4,096 bytes of ntfy. */
-const BYTES_MAX = { title: 400, line: 1_000 } as const
+const BYTES_MAX = { title: 400, diagnosis: 400, line: 1_000 } as const
 
 function clip(text: string, bytesMax: number): string {
   const { read } = new TextEncoder().encodeInto(text, new Uint8Array(bytesMax))
@@ -57,7 +57,7 @@ export function asUnobserved(notification: Notification, language: ReportLanguag
 
 export function toPage({ letter, resolvedAtMs, link }: Notification, language: ReportLanguage): Page {
   const words = WORDS[language]
-  const { summary = '', details, situation, description, outcome } = letter.annotations
+  const { summary = '', diagnosis, details, situation, description, outcome } = letter.annotations
   const status = resolvedAtMs === null ? severityOf(letter) : 'resolved'
   const span = (resolvedAtMs === null ? words.since : words.until.replace('{end}', utc(resolvedAtMs))).replace(
     '{start}',
@@ -73,9 +73,13 @@ export function toPage({ letter, resolvedAtMs, link }: Notification, language: R
       ),
       BYTES_MAX.title,
     ),
-    lines: [details, situation, resolvedAtMs === null ? description : '', span].flatMap((line) =>
-      line ? [clip(oneLine(line), BYTES_MAX.line)] : [],
-    ),
+    lines: [
+      diagnosis && clip(diagnosis, BYTES_MAX.diagnosis),
+      details,
+      situation,
+      resolvedAtMs === null ? description : '',
+      span,
+    ].flatMap((line) => (line ? [clip(oneLine(line), BYTES_MAX.line)] : [])),
     link: link === null ? null : { url: link, text: words.open },
   }
 }

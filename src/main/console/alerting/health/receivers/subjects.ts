@@ -1,4 +1,5 @@
 /** Routing: which open alerts or incidents concern a receiver, and how they are worded for it. */
+import { rootCauseOf } from '../../../../../contract/diagnosis'
 import { CONSOLE_ALERTS_ID, isFiringUnsilenced, type AlertState } from '../../../../../contract/health'
 import { affectedClusterIds, type Incident, type ReportLanguage } from '../../../../../contract/incidents'
 import { KIND_TRAITS, SEVERITIES, type ReceiverKind, type Severity } from '../../../../../contract/receivers'
@@ -37,6 +38,18 @@ const rank = (severity: Severity): number => SEVERITIES.indexOf(severity)
 const standsAlone = ({ clusterId, needsAcknowledgement }: AlertState): boolean =>
   clusterId === CONSOLE_ALERTS_ID || needsAcknowledgement === true
 
+function causeOf({ id, diagnosis }: Incident): string | undefined {
+  const root = rootCauseOf(diagnosis)
+  return root && `${id} ${root.kind}`
+}
+
+function withCauses(alerts: readonly Subject[], incidents: readonly Incident[]): Subject[] {
+  const causes = new Map(
+    incidents.flatMap((incident) => incident.alertIds.map((id) => [id, causeOf(incident)] as const)),
+  )
+  return alerts.map((alert) => ({ ...alert, cause: causes.get(alert.id) }))
+}
+
 export function subjectsFor(route: Route, situation: Situation): Subject[] {
   const { alerts, incidents, site, nameOf, wordingOf, isShared } = situation
   const isSkipped = (clusterId: string): boolean =>
@@ -67,6 +80,7 @@ export function subjectsFor(route: Route, situation: Situation): Subject[] {
     const subject = subjectOf(id, clusterId, parts)
     return {
       ...subject,
+      cause: causeOf(incident),
       letter: () => incidentLetter(incident, subject.severity, site, wordingOf(clusterId, route.language)),
     }
   }
@@ -75,7 +89,7 @@ export function subjectsFor(route: Route, situation: Situation): Subject[] {
     case 'beats':
       return []
     case 'alerts':
-      return open.filter(({ clusterId }) => concerns(clusterId)).map(ofAlert)
+      return withCauses(open.filter(({ clusterId }) => concerns(clusterId)).map(ofAlert), incidents)
     case 'incidents':
       return [
         ...incidents.filter((incident) => affectedClusterIds(incident).some(concerns)).map(ofIncident),

@@ -47,5 +47,6 @@ export const CONSUL: EngineSpec = {
   },
   loadLogs: () => import('../hashicorp/logs'),
   loadDiscovery: () => import('./discovery'),
+  loadCauses: () => import('../hashicorp/causes'),
   loadOperations: () => import('./operations'),
 }

@@ -55,5 +55,6 @@ export const ETCD: EngineSpec = {
   },
   loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
+  loadCauses: () => import('./causes'),
   loadOperations: () => import('./operations'),
 }

@@ -8,5 +8,6 @@ export const MARIADB: EngineSpec = {
   loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
   loadSessions: () => import('./sessions'),
+  loadCauses: () => import('./causes'),
   loadOperations: () => import('./operations'),
 }

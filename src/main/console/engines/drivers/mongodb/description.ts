@@ -69,5 +69,6 @@ export const MONGODB: EngineSpec = {
   loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
   loadSessions: () => import('./sessions'),
+  loadCauses: () => import('./causes'),
   loadOperations: () => import('./operations'),
 }

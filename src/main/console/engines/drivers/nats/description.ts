@@ -33,5 +33,6 @@ export const NATS: EngineSpec = {
   metrics: METRICS,
   loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
+  loadCauses: () => import('./causes'),
   loadOperations: () => import('./operations'),
 }

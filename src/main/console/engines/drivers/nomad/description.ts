@@ -23,5 +23,6 @@ export const NOMAD: EngineSpec = {
   },
   loadLogs: () => import('../hashicorp/logs'),
   loadDiscovery: () => import('./discovery'),
+  loadCauses: () => import('../hashicorp/causes'),
   loadOperations: () => import('./operations'),
 }

@@ -45,5 +45,6 @@ export const POSTGRES: EngineSpec = {
   loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
   loadSessions: () => import('./sessions'),
+  loadCauses: () => import('./causes'),
   loadOperations: () => import('./operations'),
 }

@@ -30,5 +30,6 @@ export const RABBITMQ: EngineSpec = {
   ],
   metrics: METRICS,
   loadLogs: () => import('./logs'),
+  loadCauses: () => import('./causes'),
   loadDiscovery: () => import('./discovery'),
 }

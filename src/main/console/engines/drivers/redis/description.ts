@@ -72,5 +72,6 @@ export const REDIS: EngineSpec = {
   loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
   loadSessions: () => import('./sessions'),
+  loadCauses: () => import('./causes'),
   loadOperations: () => import('./operations'),
 }

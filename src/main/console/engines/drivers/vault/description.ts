@@ -65,5 +65,6 @@ export const VAULT: EngineSpec = {
   },
   loadLogs: () => import('../hashicorp/logs'),
   loadDiscovery: () => import('./discovery'),
+  loadCauses: () => import('../hashicorp/causes'),
   loadOperations: () => import('./operations'),
 }

@@ -40,5 +40,6 @@ export const ZOOKEEPER: EngineSpec = {
     source: 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html',
   },
   loadLogs: () => import('./logs'),
+  loadCauses: () => import('./causes'),
   loadDiscovery: () => import('./discovery'),
 }

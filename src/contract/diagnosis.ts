@@ -1,0 +1,126 @@
+/** Why an incident happened. A `Diagnosis` quotes nothing, so viewers and receivers get it. `Evidence` quotes. */
+import * as v from 'valibot'
+import type { MemberHostState, Space } from '../core/host'
+import type { LocalizedMessage } from '../core/observe'
+import type { Sees } from './define'
+import type { LogEntry } from './logs'
+import type { MemberSessions } from './sessions'
+
+const linkSchema = v.object({
+  /** docs/reference/causes.md lists the kinds. */
+  kind: v.string(),
+  /** False: a consequence, or an observation that leaves the cause open. */
+  isCause: v.boolean(),
+  atMs: v.number(),
+  clusterId: v.string(),
+  nodeIds: v.array(v.string()),
+  sentence: v.object({ key: v.string(), parameters: v.record(v.string(), v.union([v.string(), v.number()])) }),
+  lineIds: v.array(v.string()),
+})
+export type CauseLink = v.InferOutput<typeof linkSchema>
+
+const unreadSchema = v.object({
+  clusterId: v.string(),
+  /** Names. */
+  members: v.array(v.string()),
+  /** A `LogSourceKind`, or `sessions`. */
+  source: v.string(),
+  code: v.string(),
+  message: v.string(),
+  hint: v.exactOptional(v.string()),
+})
+export type UnreadSource = v.InferOutput<typeof unreadSchema>
+
+export const diagnosisSchema = v.object({
+  /** Causes come before their consequences. */
+  chain: v.array(linkSchema),
+  unread: v.array(unreadSchema),
+  savedLines: v.number(),
+})
+export type Diagnosis = v.InferOutput<typeof diagnosisSchema>
+
+export interface SavedMember {
+  readonly clusterId: string
+  readonly nodeId: string
+  readonly name: string
+  readonly lines: readonly LogEntry[]
+  /** The first state, and each that differed from the one before. */
+  readonly hostStates: readonly (MemberHostState & { readonly atMs: number })[]
+  /** The first reading, or the first with a lasting wait. */
+  readonly sessions: MemberSessions | null
+}
+
+export interface QuotedLine extends LogEntry {
+  readonly member: string
+}
+
+export interface Evidence {
+  readonly members: readonly SavedMember[]
+  /** Of the errors that no table knows. */
+  readonly unrecognisedIds: readonly string[]
+}
+
+/** Returns the saved lines with these ids, or all, merged by time. */
+export const quotedLines = (evidence: Evidence | null | undefined, ids?: readonly string[]): QuotedLine[] =>
+  (evidence?.members ?? [])
+    .flatMap(({ name, lines }) =>
+      lines.filter(({ id }) => ids?.includes(id) ?? true).map((line) => ({ ...line, member: name })),
+    )
+    .sort((one, other) => one.atMs - other.atMs)
+
+/** Undefined: the cause is unknown. */
+export const rootCauseOf = (diagnosis: Diagnosis | undefined): CauseLink | undefined =>
+  diagnosis?.chain.find(({ isCause }) => isCause)
+
+/** Returns the chain as sentences. */
+export const diagnosisMessages = (diagnosis: Diagnosis): LocalizedMessage[] => [
+  ...(rootCauseOf(diagnosis) ? [] : [{ key: 'diagnosis.unknown', parameters: {} }]),
+  ...diagnosis.chain.map(({ sentence }) => sentence),
+]
+
+export const unreadMessage = ({ members, source }: UnreadSource): LocalizedMessage => ({
+  key: `diagnosis.unread.${['kernel', 'journal', 'sessions', 'host'].includes(source) ? source : 'log'}`,
+  parameters: { names: members.join(', ') },
+})
+
+export const visibleDiagnosis = (diagnosis: Diagnosis, sees: Sees): Diagnosis => ({
+  ...diagnosis,
+  chain: diagnosis.chain.filter(({ clusterId }) => sees(clusterId)),
+  unread: diagnosis.unread.filter(({ clusterId }) => sees(clusterId)),
+})
+
+export function visibleEvidence(evidence: Evidence, sees: Sees): Evidence {
+  const members = evidence.members.filter(({ clusterId }) => sees(clusterId))
+  const unrecognised = quotedLines({ ...evidence, members }, evidence.unrecognisedIds)
+  return { members, unrecognisedIds: unrecognised.map(({ id }) => id) }
+}
+
+/** Returns what was saved about a member besides its log, as sentences with their times. */
+export function savedFacts({
+  name,
+  hostStates,
+  sessions,
+}: SavedMember): { atMs: number; sentence: LocalizedMessage }[] {
+  const message = (key: string, parameters = {}): LocalizedMessage => ({ key: `diagnosis.saved.${key}`, parameters })
+  const use = (key: string, { usedBytes, totalBytes, mount = '' }: Space & { mount?: string }): LocalizedMessage =>
+    message(key, { mount, percent: Math.floor((100 * usedBytes) / (totalBytes || 1)) })
+  const ofHost = hostStates.map(({ atMs, process, volumes, memory }) => {
+    const rest = [...(memory ? [use('memory', memory)] : []), ...volumes.map((each) => use('volume', each))]
+    return { atMs, sentence: { ...message(process, { name }), rest } }
+  })
+  if (sessions === null) return ofHost
+  const { atMs, connections, states } = sessions
+  return [...ofHost, { atMs, sentence: message('sessions', { name, connections, waiting: states.waiting }) }]
+}
+
+/** Returns the saved tree of blockers that a link is about, one line for each session. */
+export const quotedSessions = (
+  evidence: Evidence | null | undefined,
+  { kind, clusterId, nodeIds }: CauseLink,
+): string[] =>
+  (kind === 'lock' ? (evidence?.members ?? []) : [])
+    .filter((member) => member.clusterId === clusterId && nodeIds.includes(member.nodeId))
+    .flatMap(({ sessions }) => sessions?.blocking.slice(0, 5) ?? [])
+    .map(({ depth, id, user, application, state, statement }) =>
+      ['→'.repeat(depth), id, user, application, `[${state}]`, statement].filter(Boolean).join(' '),
+    )

@@ -1,0 +1,55 @@
+/** An incident's diagnosis and evidence, as paragraphs. */
+import {
+  quotedLines,
+  quotedSessions,
+  rootCauseOf,
+  savedFacts,
+  unreadMessage,
+  type Diagnosis,
+  type Evidence,
+} from '../../../contract/diagnosis'
+import { entryText } from '../../../contract/logs'
+import { oneLine } from '../../../core/base'
+import { formatTimeOfDay } from '../../../core/observe'
+import { formatInEnglish } from '../../console/platform/messages'
+
+const indented = (lines: readonly string[]): string[] => lines.map((line) => `   ${oneLine(line)}`)
+const paragraph = (title: string, lines: readonly string[]): string[] =>
+  lines.length === 0 ? [] : [[title, ...lines].join('\n')]
+
+const quote = (evidence: Evidence | undefined, ids?: readonly string[]): string[] =>
+  indented(
+    quotedLines(evidence, ids).map(
+      (line) => `${formatTimeOfDay(line.atMs)} ${line.member} ${line.program}: ${entryText(line)} ${line.detail}`,
+    ),
+  )
+
+export const formatDiagnosis = (diagnosis: Diagnosis, evidence: Evidence | undefined): string[] => [
+  ...paragraph('Why it happened', [
+    ...(rootCauseOf(diagnosis) ? [] : ['Cause unknown.']),
+    ...diagnosis.chain.flatMap((link, at) => [
+      `${at + 1}. ${oneLine(formatInEnglish(link.sentence))}`,
+      ...quote(evidence, link.lineIds),
+      ...indented(quotedSessions(evidence, link)),
+    ]),
+  ]),
+  ...paragraph('Other errors', quote(evidence, evidence?.unrecognisedIds)),
+  ...paragraph(
+    'Could not be read',
+    indented(
+      diagnosis.unread.map((each) => `${formatInEnglish(unreadMessage(each))} ${each.message} ${each.hint ?? ''}`),
+    ),
+  ),
+]
+
+export const formatEvidence = (evidence: Evidence): string[] => [
+  ...paragraph(
+    'Saved state',
+    indented(
+      evidence.members
+        .flatMap(savedFacts)
+        .map(({ atMs, sentence }) => `${formatTimeOfDay(atMs)} ${formatInEnglish(sentence)}`),
+    ),
+  ),
+  ...paragraph('Saved log lines', quote(evidence)),
+]

@@ -1,0 +1,61 @@
+/** All that is saved about an incident's cause. It is plain JSON, with times on the console's clock. */
+import type { SavedMember, UnreadSource } from '../../../../contract/diagnosis'
+
+/** A period in which a member did not respond to polls. */
+export interface Downtime {
+  /** Its last response before. Null if this console has had none. */
+  readonly upAtMs: number | null
+  readonly downAtMs: number
+  /** When a connection to it was first refused. */
+  readonly refusedAtMs: number | null
+  /** The last failed poll. */
+  readonly untilMs: number
+  readonly isOver: boolean
+}
+
+/** A host's TCP sockets. Addresses are hexadecimal, as in /proc/net/tcp. */
+export interface Sockets {
+  readonly atMs: number
+  readonly own: readonly string[]
+  /** The peers that acknowledge no retransmission. */
+  readonly silent: readonly string[]
+}
+
+export interface CapturedMember extends SavedMember {
+  readonly engine: string
+  readonly host: string | null
+  /** It led when the incident began. */
+  readonly wasLeader: boolean
+  readonly downtime: Downtime | null
+  readonly readAtMs: number | null
+  /** Its own log was read without an error or a gap, from the first of these times to the second. */
+  readonly logSpan: readonly [number, number] | null
+  readonly hostSilentAtMs: number | null
+  readonly sockets: Sockets | null
+  readonly unread: readonly Omit<UnreadSource, 'clusterId' | 'members'>[]
+}
+
+export interface Capture {
+  readonly clusterId: string
+  readonly sinceMs: number
+  /** Earlier lines are too old, or belong to the cluster's previous incident. */
+  readonly earliestMs: number
+  /** The members that the incident names. */
+  readonly nodeIds: readonly string[]
+  /** Its `cause`, then the rules of its alerts. */
+  readonly codes: readonly string[]
+  /** The stores of its clusters that had no quorum. */
+  readonly lostStores: readonly { readonly clusterId: string; readonly name: string; readonly atMs: number }[]
+  readonly members: readonly CapturedMember[]
+}
+
+export const TIMING = {
+  /** The error of a corrected time. Some logs have whole seconds. */
+  slackMs: 2_000,
+  /** Events this close are one failure. */
+  togetherMs: 15_000,
+  /** A member may respond for this long after a request to shut down. */
+  shutdownMs: 30_000,
+  /** A fault may precede its incident by this long, or be logged that much later: replication times out in 60 s. */
+  faultMs: 90_000,
+} as const

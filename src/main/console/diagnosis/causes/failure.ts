@@ -1,0 +1,153 @@
+/** Explains why a member's process ended or hung, and why it did not start again. Pure. */
+import { ENDINGS, FATAL_FAULTS, START_FAILURES } from '../../engines/cause-table'
+import { TIMING, type Capture } from './capture'
+import { between, cause, firstOf, fullVolume, noCause, type Finding, type Member } from './finding'
+import { isOwn, OOM_KILL, type Line } from './lines'
+
+const { slackMs, togetherMs, shutdownMs, faultMs } = TIMING
+
+/** The member failed between these times. `lines` are those of the process that ran then, and all later ones. */
+interface Failure {
+  readonly member: Member
+  readonly upAtMs: number
+  readonly downAtMs: number
+  readonly lines: readonly Line[]
+}
+
+/** The kernel logs every victim on the host, also another instance of the same engine. */
+function isVictim({ message }: Line, { table, hostStates, lines }: Member): boolean {
+  const [, pid = '', name = ''] = OOM_KILL.exec(message) ?? []
+  if (hostStates.some(({ pids, unit }) => pids.includes(Number(pid)) || unit?.['ExecMainPID'] === pid)) return true
+  if (table?.processes.test(name) !== true) return false
+  if (lines.some((each) => isOwn(each) && (each.pid === Number(pid) || each.message.includes(`(PID ${pid})`))))
+    return true
+  // Without any process ID to compare, the name must do.
+  return (
+    !hostStates.some(({ process, pids }) => process === 'absent' && pids.length > 0) &&
+    !lines.some((each) => isOwn(each) && each.pid !== null && (each.source === 'file' || each.source === 'journal'))
+  )
+}
+
+function failureOf(member: Member, { sinceMs, earliestMs }: Capture): Failure {
+  const { downtime } = member
+  const downAtMs = downtime?.downAtMs ?? sinceMs
+  // A manager goes on responding while its server is down, and a quick restart falls between two polls.
+  const upAtMs = downtime ? (downtime.upAtMs ?? -Infinity) : Math.max(earliestMs, sinceMs - togetherMs)
+  const recent = member.lines.filter(
+    (line) => line.atMs >= upAtMs - shutdownMs && (line.program !== 'kernel' || isVictim(line, member)),
+  )
+  // After a long gap in observation, only the last run counts.
+  const ranAtMs = Math.max(upAtMs, downAtMs - togetherMs)
+  const lines = recent.slice(recent.findLastIndex(({ kind, atMs }) => kind === 'ready' && atMs <= ranAtMs) + 1)
+  return { member, upAtMs, downAtMs, lines }
+}
+
+function hostFailure({ member, upAtMs, downAtMs, lines }: Failure): Finding | undefined {
+  const states = between(member.hostStates, downAtMs - togetherMs, Infinity)
+  const bootMs = states.find(({ bootedAtMs }) => (bootedAtMs ?? -Infinity) > upAtMs)?.bootedAtMs
+  // A host that lived on after the failure was rebooted as a remedy.
+  if (bootMs && member.downtime?.upAtMs && between([...states, ...lines], downAtMs + shutdownMs, bootMs).length === 0)
+    return cause('rebooted', member, downAtMs, firstOf(['stopped'], member, between(lines, 0, bootMs))?.lines)
+  const isFrozen =
+    between(states, 0, downAtMs + faultMs).find(({ process }) => process !== 'running')?.process === 'stopped'
+  return isFrozen && member.downtime?.refusedAtMs !== downAtMs ? cause('frozen', member, downAtMs) : undefined
+}
+
+function loggedEnd({ member, upAtMs, downAtMs, lines }: Failure): Finding | undefined {
+  const { downtime } = member
+  const restart = lines.findIndex(({ kind }) => kind === 'starting')
+  const lastRun = lines
+    .slice(0, restart < 0 ? undefined : restart)
+    .filter(({ kind, atMs }) => kind === 'stopped' || atMs >= upAtMs - slackMs)
+  const near = between(lastRun, 0, downAtMs + (downtime ? slackMs : togetherMs))
+  const end = firstOf(['stopped', 'killed', 'crashed'], member, near)
+  if (end && end.key !== 'killed') return end
+  // A host that is short of memory stalls before its kernel kills.
+  const goneAtMs = end?.atMs ?? (downtime ? (downtime.refusedAtMs ?? downtime.untilMs) : downAtMs)
+  const oom = firstOf(['out-of-memory'], member, between(lastRun, 0, Math.min(goneAtMs, downAtMs + faultMs) + slackMs))
+  const hasEnded = end ?? downtime ?? firstOf(['recovery'], member, lines)
+  return oom && hasEnded ? { ...oom, lines: [...oom.lines, ...(end?.lines ?? [])] } : end
+}
+
+/** Without a line: from systemd's record of the exit, or because a log that would tell of a shutdown does not. */
+function unloggedEnd({ member, upAtMs, downAtMs, lines }: Failure): Finding | undefined {
+  const { downtime, hostStates, logSpan, table } = member
+  const endedByMs = (downtime?.refusedAtMs ?? Infinity) <= downAtMs + togetherMs ? Infinity : downAtMs + togetherMs
+  const gone = between(hostStates, downAtMs - slackMs, endedByMs).find(({ process }) => process === 'absent')
+  const restart = between(lines, upAtMs, endedByMs).find(({ kind }) => kind === 'starting' || kind === 'recovery')
+  const seen = gone ?? restart
+  if (seen === undefined) return undefined
+  // The code 1 means that it called exit.
+  const { Result: result, ExecMainCode: code, ExecMainStatus: status } = (restart ? null : gone?.unit) ?? {}
+  if (result === 'oom-kill') return cause('out-of-memory', member, downAtMs)
+  if (result === 'core-dump') return cause('crashed', member, downAtMs)
+  if (result === 'signal' && status === '9') return cause('killed', member, downAtMs)
+  const lastRun = lines.slice(0, restart && lines.indexOf(restart))
+  const last = between(lastRun, upAtMs - slackMs, downAtMs + togetherMs)
+  const isTranslatable = ({ program, isClientText }: Line): boolean => program === table?.translated && !isClientText
+  const isSilent =
+    table?.lines.some(([kind]) => kind === 'stopped') &&
+    code !== '1' &&
+    logSpan !== null &&
+    logSpan[0] <= upAtMs &&
+    logSpan[1] >= seen.atMs &&
+    (downtime !== null || lines.some(({ kind }) => kind === 'recovery')) &&
+    !fullVolume(member, 'logs', seen.atMs) &&
+    !last.some(({ kind, severity }) =>
+      kind === null ? severity === 'fatal' : ENDINGS.some((each) => each === kind),
+    ) &&
+    (!last.some(isTranslatable) || member.lines.some((line) => isTranslatable(line) && line.kind !== null))
+  if (isSilent) return cause('killed.silently', member, downAtMs)
+  const exit = firstOf(['exited'], member, last) ?? (gone && cause('gone', member, downAtMs))
+  return exit && noCause(exit)
+}
+
+/** Returns the fault that made the process end itself. */
+function faultBefore(end: Finding, { member, lines }: Failure): Finding | undefined {
+  if (['stopped', 'killed', 'out-of-memory'].includes(end.key)) return undefined
+  const last = between(lines, end.atMs - togetherMs, end.atMs + slackMs)
+  const isSilent = end.key === 'killed.silently'
+  return (
+    firstOf(
+      FATAL_FAULTS,
+      member,
+      last.filter(({ severity }) => severity === 'fatal'),
+    ) ??
+    (isSilent
+      ? undefined
+      : (firstOf(FATAL_FAULTS, member, between(last, end.atMs - slackMs, Infinity)) ??
+        fullVolume(member, 'data', end.atMs + togetherMs)))
+  )
+}
+
+function failedStart({ member, upAtMs, lines }: Failure, end: Finding | undefined): Finding | undefined {
+  // A second instance that fails to start beside a running one explains nothing.
+  if (!end && !member.downtime?.refusedAtMs) return undefined
+  const later = between(lines, Math.min(upAtMs, end?.atMs ?? Infinity) - slackMs, Infinity)
+  const ready = later.findIndex(({ kind }) => kind === 'ready')
+  const whileDown = later.slice(0, ready < 0 ? undefined : ready)
+  const start = whileDown.findIndex(({ kind }) => kind === 'starting')
+  return (
+    firstOf(START_FAILURES, member, whileDown) ?? firstOf(FATAL_FAULTS, member, start < 0 ? [] : whileDown.slice(start))
+  )
+}
+
+/** Returns the findings in causal order; none if nothing shows that the member failed. */
+export function explainFailure(member: Member, capture: Capture): Finding[] {
+  const failure = failureOf(member, capture)
+  const ofHost = hostFailure(failure)
+  if (ofHost?.key === 'frozen') return [ofHost]
+  const end = ofHost ?? loggedEnd(failure) ?? unloggedEnd(failure)
+  const start = failedStart(failure, end)
+  if (end === undefined) return start ? [start] : []
+  const fault = ofHost ? undefined : faultBefore(end, failure)
+  if (fault)
+    return [{ ...fault, atMs: Math.min(fault.atMs, end.atMs) }, ...(end.lines.length > 0 ? [noCause(end)] : [])]
+  const isManagersDoing =
+    end.key === 'stopped' &&
+    between(failure.lines, end.atMs - shutdownMs, end.atMs + slackMs).some(({ kind, by }) => kind === 'demoted' && by)
+  if (isManagersDoing) return start ? [start] : []
+  if (start === undefined) return [end]
+  // A restart is routine, and its failure is the cause.
+  return [end.key === 'stopped' ? noCause(end) : end, { ...start, atMs: Math.max(start.atMs, end.atMs) }]
+}

@@ -1,0 +1,72 @@
+/** What the parts of a diagnosis share. */
+import type { DIAGNOSIS_MESSAGES } from '../../../../contract/diagnosis-messages'
+import type { Volume } from '../../../../core/host/member-state'
+import type { CauseTable, LineKind } from '../../engines/cause-table'
+import type { CapturedMember } from './capture'
+import type { Line } from './lines'
+
+export interface Member extends CapturedMember {
+  readonly lines: readonly Line[]
+  readonly table: CauseTable | undefined
+}
+
+type Suffix<Key> = Key extends `diagnosis.${infer Rest}` ? Rest : never
+
+export interface Finding {
+  /** Its kind, and after a dot the variant of its sentence. */
+  readonly key: Suffix<keyof typeof DIAGNOSIS_MESSAGES>
+  readonly member: Member
+  readonly atMs: number
+  readonly isCause: boolean
+  readonly lines: readonly Line[]
+  readonly parameters?: Readonly<Record<string, string | number>>
+}
+
+export const between = <Each extends { readonly atMs: number }>(
+  all: readonly Each[],
+  fromMs: number,
+  toMs: number,
+): Each[] => all.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs)
+
+export const cause = (key: Finding['key'], member: Member, atMs: number, lines: readonly Line[] = []): Finding => ({
+  key,
+  member,
+  atMs,
+  lines,
+  isCause: true,
+})
+
+export const noCause = (finding: Finding): Finding => ({ ...finding, isCause: false })
+
+/** Returns a finding for the first line that proves one of these kinds, with all lines of its kind. */
+export function firstOf(
+  kinds: readonly (LineKind & Finding['key'])[],
+  member: Member,
+  lines: readonly Line[],
+): Finding | undefined {
+  for (const { kind, atMs, isDetail } of lines) {
+    const key = kinds.find((each) => each === kind)
+    if (key === undefined || isDetail) continue
+    const quoted = lines.filter((each) => each.kind === kind)
+    const program = quoted.find(({ by }) => by)?.by
+    return { ...cause(key, member, atMs, quoted), ...(program && { parameters: { program } }) }
+  }
+  return undefined
+}
+
+const FULL_BELOW_BYTES = 1_024 * 1_024
+
+/** Returns a finding if the host showed such a volume full by then. */
+export function fullVolume(member: Member, holding: 'data' | 'logs', untilMs: number): Finding | undefined {
+  for (const { atMs, volumes } of between(member.hostStates, 0, untilMs))
+    for (const volume of volumes) {
+      const lack = volume.holds.includes(holding) && lackOf(volume)
+      if (lack) return { ...cause(`disk-full.${lack}`, member, atMs), parameters: { mount: volume.mount } }
+    }
+  return undefined
+}
+
+export function lackOf({ usedBytes, totalBytes, inodes }: Volume): 'space' | 'inodes' | null {
+  if (totalBytes - usedBytes < Math.min(FULL_BELOW_BYTES, totalBytes / 100)) return 'space'
+  return inodes !== null && inodes.used >= inodes.total ? 'inodes' : null
+}

@@ -1,0 +1,58 @@
+/** Joins the capture of evidence to the other modules. */
+import type { incidentsContract } from '../../../../contract/incidents'
+import { ok } from '../../../../core/base'
+import type { Handlers } from '../../../../wire/handlers'
+import type { Modules } from '../../module'
+import { operationSettingsCollection } from '../../operations/settings'
+import { readSessions } from '../sessions/handlers'
+import { Causes } from '.'
+
+export function openCauses(modules: Modules): Causes {
+  const { platform, clusters, engines, hosts, alerting } = modules
+  const stored = clusters.recorder.history?.incidents
+  return new Causes({
+    log: platform.options.log,
+    nowMs: platform.options.nowMs,
+    cluster: (clusterId) => {
+      const attached = engines.engines.attached(clusterId)
+      return (
+        attached && {
+          name: clusters.describe(clusterId)?.name ?? clusterId,
+          engine: attached.engine.id,
+          isCaptured: platform.resources.of(operationSettingsCollection).get(clusterId)?.capture !== false,
+          storeId: clusters.dependencies.dependencyOf(clusterId),
+          members: attached.observed.expected,
+        }
+      )
+    },
+    hostOf: (...member) => hosts.members.serviceOf(...member)?.host ?? null,
+    hostState: (...request) => hosts.members.state(...request),
+    onHost: async (clusterId, nodeId, script, signal) => {
+      const service = hosts.members.serviceOf(clusterId, nodeId)
+      const read = service && (await hosts.members.read(service, script, { signal }))
+      return read?.ok ? read.value.output : null
+    },
+    logs: (...request) => modules.diagnosis.logs.read(...request),
+    sessions: (...request) => readSessions(modules, ...request),
+    codesOf: ({ alertIds }) => alerting.health.open().flatMap(({ id, code }) => (alertIds.includes(id) ? code : [])),
+    previousEndMs: ({ clusterId, sinceMs }, fromMs) => {
+      const ends = alerting.incidents
+        .list({ clusterId, fromMs, toMs: sinceMs, limit: 20 })
+        .flatMap(({ untilMs }) => untilMs ?? [])
+      return Math.max(0, ...ends.filter((atMs) => atMs < sinceMs))
+    },
+    load: (incidentId) => stored?.capture(incidentId),
+    save: (incident, capture) => stored?.saveCapture(incident, capture),
+    publish: (incidentId, diagnosis) => alerting.incidents.setDiagnosis(incidentId, diagnosis),
+  })
+}
+
+export const causeHandlers = (
+  { alerting }: Modules,
+  causes: Causes,
+): Pick<Handlers<typeof incidentsContract>, 'incidents.evidence'> => ({
+  'incidents.evidence': async ({ incidentId }) => {
+    const found = alerting.incidents.find(incidentId)
+    return found.ok ? ok(await causes.evidenceOf(found.value)) : found
+  },
+})

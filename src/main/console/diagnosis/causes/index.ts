@@ -1,0 +1,275 @@
+/** Captures evidence while an incident is open, and gives the incident its diagnosis. Nothing waits for it. */
+import type { Diagnosis, Evidence } from '../../../../contract/diagnosis'
+import { affectedClusterIds, type Incident } from '../../../../contract/incidents'
+import type { Log } from '../../../../contract/ports'
+import type { ExpectedMember, NodeObservation } from '../../../../core/observation'
+import type { ClusterDerivation } from '../../../../core/observe'
+import { engineOf } from '../../engines'
+import { withTimeoutOr } from '../../platform/time/with-timeout'
+import { TIMING, type Capture } from './capture'
+import { diagnose, unrecognisedIds, type Tables } from './diagnose'
+import { readMember, type OpenMember, type Readers } from './read-member'
+import { Sightings } from './sightings'
+
+export interface CausePorts extends Readers {
+  readonly log: Log
+  /** Null unless it is attached. */
+  readonly cluster: (
+    clusterId: string,
+  ) => {
+    readonly name: string
+    readonly engine: string
+    readonly isCaptured: boolean
+    readonly storeId: string | null
+    readonly members: readonly ExpectedMember[]
+  } | null
+  readonly hostOf: (clusterId: string, nodeId: string) => string | null
+  /** Returns the rules of the incident's open alerts. */
+  readonly codesOf: (incident: Incident) => readonly string[]
+  /** Returns when the cluster's last incident before this one ended; 0 if none has since `fromMs`. */
+  readonly previousEndMs: (incident: Incident, fromMs: number) => number
+  readonly load: (incidentId: string) => unknown
+  readonly save: (incident: Incident, capture: Capture) => void
+  readonly publish: (incidentId: string, diagnosis: Diagnosis) => void
+}
+
+const LIMITS = {
+  membersMax: 16,
+  /** Incidents that are read at once. */
+  roundsMax: 4,
+  tickMs: 250,
+  /** A round publishes what it has after this long. A slower member joins a later round. */
+  roundMs: 3_000,
+  readMs: 30_000,
+  /** The pause between rounds is a quarter of the time since the last news, within these limits. */
+  pauseMs: { min: 2_000, whileDown: 20_000, max: 600_000 },
+  /** For this long after the last news, a member that is down or a host that is away is read often. */
+  vigilMs: 1_800_000,
+} as const
+
+/** These alerts state their own cause, and no log adds to it. */
+const SELF_EXPLAINING = /certificate|runs-out|clock|backup|maintenance|low-availability|pending-restart/
+
+const CAPTURE_OFF = { source: 'log', code: 'capture-off', message: 'Capture is turned off for this cluster.' }
+
+type OpenCapture = Omit<Capture, 'members'> & { readonly members: OpenMember[] }
+
+interface Job {
+  incident: Incident
+  capture: OpenCapture | null
+  /** These times are monotonic. */
+  newsAtMs: number
+  dueAtMs: number
+  isRunning: boolean
+  readonly reading: Set<OpenMember>
+  readonly stop: AbortController
+}
+
+const newsOf = ({ cause, nodeIds, untilMs, counts, dependents }: Incident): string =>
+  JSON.stringify([cause, nodeIds, untilMs, counts.member, counts.election, counts.alert, dependents?.length])
+
+export async function tablesFor({ members }: Capture): Promise<Tables> {
+  const load = async (engine: string) => [engine, (await engineOf({ engine })?.loadCauses?.())?.CAUSES] as const
+  return new Map(await Promise.all([...new Set(members.map(({ engine }) => engine))].map(load)))
+}
+
+export class Causes {
+  readonly #ports: CausePorts
+  readonly #sightings = new Map<string, Sightings>()
+  readonly #jobs = new Map<string, Job>()
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(ports: CausePorts) {
+    this.#ports = ports
+  }
+
+  observe(observations: readonly NodeObservation[], derivation: ClusterDerivation): void {
+    const sightings = this.#sightings.get(derivation.clusterId) ?? new Sightings()
+    this.#sightings.set(derivation.clusterId, sightings)
+    sightings.observe(observations, derivation)
+  }
+
+  onIncident(incident: Incident): void {
+    const { id, partOf, untilMs, cause, clusterId } = incident
+    if (partOf !== undefined) return this.#end(id)
+    const [job, nowMs] = [this.#jobs.get(id), performance.now()]
+    if (job !== undefined) {
+      if (newsOf(job.incident) !== newsOf(incident))
+        Object.assign(job, { newsAtMs: nowMs, dueAtMs: Math.min(job.dueAtMs, nowMs + LIMITS.pauseMs.min / 2) })
+      job.incident = incident
+    } else if (
+      (untilMs === null || !incident.diagnosis) &&
+      !SELF_EXPLAINING.test(cause) &&
+      this.#ports.cluster(clusterId)
+    ) {
+      const idle = { capture: null, isRunning: false, reading: new Set<OpenMember>() }
+      this.#jobs.set(id, { ...idle, incident, newsAtMs: nowMs, dueAtMs: nowMs, stop: new AbortController() })
+      this.#timer ??= setInterval(() => this.#tick(), LIMITS.tickMs).unref()
+    }
+  }
+
+  async evidenceOf({ id, diagnosis }: Incident): Promise<Evidence> {
+    const capture = this.#jobs.get(id)?.capture ?? this.#load(id)
+    if (capture === null || diagnosis === undefined) return { members: [], unrecognisedIds: [] }
+    return {
+      members: capture.members.map(({ clusterId, nodeId, name, lines, hostStates, sessions }) => ({
+        clusterId,
+        nodeId,
+        name,
+        lines,
+        hostStates,
+        sessions,
+      })),
+      unrecognisedIds: unrecognisedIds(capture, await tablesFor(capture), diagnosis),
+    }
+  }
+
+  forget(clusterId: string): void {
+    this.#sightings.delete(clusterId)
+    for (const [id, { incident }] of this.#jobs) if (incident.clusterId === clusterId) this.#end(id)
+  }
+
+  close(): void {
+    for (const id of this.#jobs.keys()) this.#end(id)
+  }
+
+  #load(incidentId: string): OpenCapture | null {
+    return (this.#ports.load(incidentId) ?? null) as OpenCapture | null
+  }
+
+  #end(incidentId: string): void {
+    this.#jobs.get(incidentId)?.stop.abort()
+    this.#jobs.delete(incidentId)
+    if (this.#jobs.size > 0) return
+    clearInterval(this.#timer)
+    this.#timer = undefined
+  }
+
+  #tick(): void {
+    const idle = [...this.#jobs.values()].filter(({ isRunning }) => !isRunning)
+    const due = idle
+      .filter(({ dueAtMs }) => dueAtMs <= performance.now())
+      .sort((one, other) => one.dueAtMs - other.dueAtMs)
+    for (const job of due.slice(0, LIMITS.roundsMax - (this.#jobs.size - idle.length))) {
+      Object.assign(job, { isRunning: true, dueAtMs: Infinity })
+      this.#round(job).catch((error: unknown) => {
+        this.#ports.log.error(`Capturing ${job.incident.id} failed: ${String(error)}`)
+        this.#end(job.incident.id)
+      })
+    }
+  }
+
+  async #round(job: Job): Promise<void> {
+    const { id, untilMs } = job.incident
+    const before = this.#update(job)
+    const tables = await tablesFor(before)
+    const reads = before.members.map((member) => this.#read(member, job, tables))
+    await withTimeoutOr(Promise.all(reads), untilMs === null ? LIMITS.roundMs : LIMITS.readMs, [])
+    if (job.stop.signal.aborted) return
+    const capture = this.#update(job)
+    this.#ports.save(job.incident, capture)
+    this.#ports.publish(id, diagnose(capture, tables))
+
+    const quietMs = performance.now() - job.newsAtMs
+    const isAway =
+      quietMs < LIMITS.vigilMs && capture.members.some((member) => isHostAway(member) || job.reading.has(member))
+    if (untilMs !== null && job.incident.untilMs !== null && !isAway) return this.#end(id)
+    const isDown = quietMs < LIMITS.vigilMs && capture.members.some(({ downtime }) => downtime?.isOver === false)
+    const { min, whileDown, max } = LIMITS.pauseMs
+    const pauseMs = Math.min(Math.max(min, quietMs / 4), isAway || isDown ? whileDown : max)
+    Object.assign(job, { isRunning: false, dueAtMs: Math.min(job.dueAtMs, performance.now() + pauseMs) })
+  }
+
+  async #read(member: OpenMember, { incident, reading, stop }: Job, tables: Tables): Promise<void> {
+    const [cluster, { sinceMs, untilMs }] = [this.#ports.cluster(member.clusterId), incident]
+    if (cluster?.isCaptured === false) member.unread = [CAPTURE_OFF]
+    const isDone = (member.readAtMs ?? 0) > (untilMs ?? Infinity) && !isHostAway(member)
+    if (!cluster?.isCaptured || isDone || reading.has(member)) return
+    reading.add(member)
+    member.readAtMs = this.#ports.nowMs()
+    await readMember(member, {
+      readers: this.#ports,
+      table: tables.get(member.engine),
+      sinceMs,
+      untilMs,
+      ports: cluster.members.flatMap(({ endpoint }) => Number(/:(\d+)$/.exec(endpoint)?.[1]) || []),
+      signal: AbortSignal.any([stop.signal, AbortSignal.timeout(LIMITS.readMs)]),
+    }).finally(() => reading.delete(member))
+  }
+
+  /** Brings the capture up to date with the incident and the polls. */
+  #update(job: Job): OpenCapture {
+    const [{ incident }, ports] = [job, this.#ports]
+    const { clusterId, sinceMs, nodeIds } = incident
+    const known = job.capture ?? this.#load(incident.id)
+    const fromMs = sinceMs - TIMING.faultMs
+    const affected = affectedClusterIds(incident)
+    const stores = [...new Set(affected.flatMap((id) => ports.cluster(id)?.storeId ?? []))]
+    const members = known?.members ?? []
+    const weightOf = ({ nodeId, downtime, wasLeader }: OpenMember): number =>
+      4 * Number(nodeIds.includes(nodeId)) + 2 * Number(downtime !== null) + Number(wasLeader)
+    const current = [...new Set([...affected, ...stores])].flatMap((id) => this.#membersOf(id, incident))
+    for (const now of current.sort((one, other) => weightOf(other) - weightOf(one))) {
+      const member = members.find((each) => each.clusterId === now.clusterId && each.nodeId === now.nodeId)
+      if (member === undefined && members.length < LIMITS.membersMax) members.push(now)
+      if (member === undefined) continue
+      member.host = now.host
+      // The first downtime counts. It may be from before this console's start.
+      const { downtime } = member
+      if (downtime === null || downtime.downAtMs === now.downtime?.downAtMs) member.downtime = now.downtime
+      else if (!downtime.isOver && this.#sightings.get(now.clusterId)?.members.get(now.nodeId)?.upAtMs)
+        member.downtime = { ...downtime, isOver: true }
+    }
+    const lostStores = stores.flatMap((id) => {
+      const lost = this.#sightings.get(id)?.quorumless
+      const isDuring =
+        lost &&
+        lost.untilMs >= sinceMs - TIMING.togetherMs &&
+        (id === clusterId || lost.atMs <= sinceMs + TIMING.shutdownMs)
+      return (
+        known?.lostStores.find((each) => each.clusterId === id) ??
+        (isDuring ? { clusterId: id, name: ports.cluster(id)?.name ?? id, atMs: lost.atMs } : [])
+      )
+    })
+    return (job.capture = {
+      clusterId,
+      sinceMs,
+      earliestMs: known?.earliestMs ?? Math.max(fromMs, ports.previousEndMs(incident, fromMs)),
+      nodeIds,
+      codes: [...new Set([incident.cause, ...(known?.codes ?? []), ...ports.codesOf(incident)])],
+      lostStores,
+      members,
+    })
+  }
+
+  #membersOf(clusterId: string, { sinceMs, untilMs }: Incident): OpenMember[] {
+    const { members = [], engine = '' } = this.#ports.cluster(clusterId) ?? {}
+    return members.map(({ id: nodeId, name }) => {
+      const { downtime, led } = this.#sightings.get(clusterId)?.members.get(nodeId) ?? {}
+      const isDuring =
+        downtime &&
+        downtime.downAtMs <= (untilMs ?? Infinity) &&
+        (!downtime.isOver || downtime.untilMs >= sinceMs - TIMING.slackMs)
+      return {
+        clusterId,
+        nodeId,
+        name,
+        engine,
+        host: this.#ports.hostOf(clusterId, nodeId),
+        wasLeader: !!led && led[0] < sinceMs && led[1] >= sinceMs - TIMING.shutdownMs,
+        downtime: isDuring ? downtime : null,
+        lines: [],
+        hostStates: [],
+        sessions: null,
+        readAtMs: null,
+        logSpan: null,
+        hostSilentAtMs: null,
+        sockets: null,
+        unread: [],
+      }
+    })
+  }
+}
+
+const isHostAway = ({ unread }: OpenMember): boolean =>
+  unread.some(({ source, code }) => source !== 'engine' && code === 'unreachable')

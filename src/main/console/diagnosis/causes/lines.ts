@@ -1,0 +1,87 @@
+/** Recognises log lines by the tables, and chooses those that are saved. Pure. */
+import type { LogEntry } from '../../../../contract/logs'
+import type { CauseTable, LineKind, LineOptions, LineRule } from '../../engines/cause-table'
+
+export interface Line extends LogEntry, LineOptions {
+  /** Null: no table knows it, or a client may have written it. */
+  readonly kind: LineKind | null
+}
+
+export const OOM_KILL = /(?:(?:Memory cgroup o|O)ut of memory[^:]*: )?Kill(?:ed)? process (\d+) \(([^)]*)\)/
+
+const SYSTEM_LINES: Readonly<Record<string, readonly LineRule[]>> = {
+  kernel: [['out-of-memory', OOM_KILL]],
+  systemd: [
+    [
+      'out-of-memory',
+      /\S+: (A process of this unit has been killed by the OOM|Failed with result 'oom-kill'|systemd-oomd killed)/,
+    ],
+    ['killed', /\S+: Main process exited, code=killed, status=9\b/],
+    ['crashed', /\S+: Main process exited, code=(dumped|killed, status=(4|6|7|8|11)\b)/],
+    ['exited', /\S+: (Main process exited|Deactivated successfully|Succeeded)/],
+    ['stopped', /Stopping /],
+    ['routine', /(\S+: Failed with result|Failed to start )/],
+  ],
+  runtime: [
+    ['out-of-memory', /Container terminated/, { field: /^reason=OOMKilled/ }],
+    ['killed', /Container terminated/, { field: /^exitCode=137$/ }],
+    ['exited', /Container terminated/],
+  ],
+}
+
+export const isOwn = ({ program }: LogEntry): boolean => !Object.hasOwn(SYSTEM_LINES, program)
+export const isError = ({ severity }: LogEntry): boolean => severity === 'error' || severity === 'fatal'
+
+const anchored = new WeakMap<RegExp, RegExp>()
+
+function matches({ message, code, fields }: LogEntry, [, match, { field } = {}]: LineRule): boolean {
+  if (match instanceof RegExp && !anchored.has(match))
+    anchored.set(match, new RegExp(`^(?:${match.source})`, match.flags))
+  const isMatch = match instanceof RegExp ? anchored.get(match)?.test(message) === true : match.includes(code ?? '')
+  return isMatch && (!field || Object.entries(fields).some(([name, value]) => field.test(`${name}=${value}`)))
+}
+
+export function recognise(entry: LogEntry, table: CauseTable | undefined): Line {
+  const rules = entry.isClientText ? [] : isOwn(entry) ? table?.lines : SYSTEM_LINES[entry.program]
+  const rule = rules?.find((each) => matches(entry, each))
+  return { ...entry, kind: rule?.[0] ?? null, ...rule?.[2] }
+}
+
+/** Equal for repetitions of a message. */
+export const shapeOf = ({ message }: LogEntry): string => message.replace(/[\da-f]*\d[\da-f]*/gi, '0').slice(0, 80)
+
+/** Per member. */
+export const SAVED = { linesMax: 200, charactersMax: 128 * 1_024, repeatsMax: 3, detailMax: 1_000 } as const
+
+/**
+ * Adds lines to an excerpt. Within the limits it prefers recognised lines, then errors, then those nearest to `atMs`.
+ * Repetitions come last, so that a flood displaces nothing.
+ */
+export function excerptOf(entries: readonly LogEntry[], table: CauseTable | undefined, atMs: number): LogEntry[] {
+  const distinct = new Map<string, LogEntry>()
+  // An estimated time is best at the first reading.
+  for (const entry of entries)
+    if (!distinct.has(entry.id)) distinct.set(entry.id, { ...entry, detail: entry.detail.slice(0, SAVED.detailMax) })
+  const repeats = new Map<string, number>()
+  const ranked = [...distinct.values()]
+    .sort((one, other) => Math.abs(one.atMs - atMs) - Math.abs(other.atMs - atMs))
+    .map((entry) => {
+      const { kind } = recognise(entry, table)
+      const key = `${kind} ${entry.atMs < atMs} ${shapeOf(entry)}`
+      const count = (repeats.get(key) ?? 0) + 1
+      repeats.set(key, count)
+      return {
+        entry,
+        rank: count > SAVED.repeatsMax ? 4 : kind && kind !== 'routine' ? 0 : isError(entry) ? 1 : kind ? 2 : 3,
+      }
+    })
+    .sort((one, other) => one.rank - other.rank)
+  let characters = 0
+  const kept = new Set(
+    ranked
+      .slice(0, SAVED.linesMax)
+      .map(({ entry }) => entry)
+      .filter((entry) => (characters += JSON.stringify(entry).length) <= SAVED.charactersMax),
+  )
+  return [...distinct.values()].filter((entry) => kept.has(entry)).sort((one, other) => one.atMs - other.atMs)
+}

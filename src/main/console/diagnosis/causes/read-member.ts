@@ -1,0 +1,112 @@
+/** Reads one member's host, logs and sessions, and adds them to what is saved about it. */
+import type { LogExcerpt, LogQuery } from '../../../../contract/logs'
+import type { MemberSessions } from '../../../../contract/sessions'
+import type { Result } from '../../../../core/base'
+import type { MemberHostState } from '../../../../core/host'
+import type { CauseTable } from '../../engines/cause-table'
+import { TIMING, type CapturedMember } from './capture'
+import { queuesOf } from './faults'
+import { lackOf } from './finding'
+import { excerptOf } from './lines'
+import { parseSockets, socketsScript } from './sockets'
+
+export interface Readers {
+  readonly nowMs: () => number
+  readonly logs: (query: LogQuery, signal: AbortSignal) => Promise<LogExcerpt>
+  readonly hostState: (clusterId: string, nodeId: string, signal: AbortSignal) => Promise<Result<MemberHostState>>
+  /** Returns the output of a script on the member's host; null if it could not be run. */
+  readonly onHost: (clusterId: string, nodeId: string, script: string, signal: AbortSignal) => Promise<string | null>
+  /** Null if the engine has none. Rejects if they are unreadable. */
+  readonly sessions: (clusterId: string, nodeId: string, signal: AbortSignal) => Promise<MemberSessions | null>
+}
+
+export type OpenMember = { -readonly [Key in keyof CapturedMember]: CapturedMember[Key] }
+
+export interface Reading {
+  readonly readers: Readers
+  readonly table: CauseTable | undefined
+  /** The incident's start, and its end unless it is open. */
+  readonly sinceMs: number
+  readonly untilMs: number | null
+  /** Of all members. */
+  readonly ports: readonly number[]
+  readonly signal: AbortSignal
+}
+
+const READ = { linesMax: 1_000, beforeMs: 120_000, unseenMs: 86_400_000, statesMax: 8, rowsMax: 20 } as const
+
+const essenceOf = ({ process, volumes, unit, pids }: MemberHostState): string =>
+  JSON.stringify([process, pids[0], volumes.map(lackOf), unit?.['Result']])
+
+async function readHost(member: OpenMember, { readers, signal }: Reading): Promise<void> {
+  if (member.host === null) return
+  const state = await readers.hostState(member.clusterId, member.nodeId, signal)
+  if (!state.ok) return
+  const [last, atMs] = [member.hostStates.at(-1), readers.nowMs()]
+  if (last && essenceOf(last) === essenceOf(state.value) && (state.value.bootedAtMs ?? 0) < last.atMs) return
+  member.hostStates = [...member.hostStates.slice(0, READ.statesMax - 1), { ...state.value, atMs }]
+}
+
+async function readSockets(member: OpenMember, { readers, ports, sinceMs, signal }: Reading): Promise<void> {
+  if (readers.nowMs() > sinceMs + TIMING.faultMs) return
+  const output = await readers.onHost(member.clusterId, member.nodeId, socketsScript(ports), signal)
+  if (output === null) return
+  const sockets = parseSockets(output, readers.nowMs())
+  member.sockets = { ...sockets, silent: [...new Set([...(member.sockets?.silent ?? []), ...sockets.silent])] }
+}
+
+async function readLogs(member: OpenMember, { readers, table, sinceMs, untilMs, signal }: Reading): Promise<void> {
+  const { clusterId, nodeId, downtime, logSpan } = member
+  const [atMs, failedAtMs] = [readers.nowMs(), downtime?.downAtMs ?? sinceMs]
+  const upAtMs = downtime ? Math.max(downtime.upAtMs ?? 0, sinceMs - READ.unseenMs) : sinceMs
+  const fromMs = logSpan ? logSpan[1] - TIMING.togetherMs : Math.min(sinceMs, upAtMs) - READ.beforeMs
+  const read = (toMs: number | null): Promise<LogExcerpt> =>
+    readers.logs(
+      { clusterId, nodeId, sinceMs: fromMs, ...(toMs !== null && { untilMs: toMs }), limit: READ.linesMax },
+      signal,
+    )
+  const startOf = ({ sources, entries }: LogExcerpt): number =>
+    sources.some(({ isTruncated }) => isTruncated) ? (entries[0]?.atMs ?? atMs) : fromMs
+  const latest = await read(untilMs && untilMs + TIMING.slackMs)
+  // The lines that follow a failure can outnumber the limit.
+  const onset =
+    startOf(latest) > Math.max(fromMs, upAtMs) && fromMs < failedAtMs ? await read(failedAtMs + TIMING.slackMs) : latest
+  member.lines = excerptOf([...member.lines, ...onset.entries, ...latest.entries], table, failedAtMs)
+  // A member that is down cannot serve its log, and need not if it has another.
+  const own = latest.sources.filter(({ kind }) => kind !== 'kernel' && kind !== 'engine')
+  if (own.length > 0 && own.every(({ problem }) => problem === null))
+    member.logSpan = [logSpan?.[0] ?? startOf(onset), atMs]
+  if (own.some(({ problem }) => problem?.code === 'unreachable')) member.hostSilentAtMs ??= atMs
+  member.unread = [
+    ...latest.sources.flatMap(({ kind, problem }) => (problem ? { source: kind, ...problem } : [])),
+    ...member.unread.filter(({ source }) => source === 'sessions'),
+  ]
+}
+
+async function readSessions(member: OpenMember, { readers, sinceMs, untilMs, signal }: Reading): Promise<void> {
+  const isLate = untilMs !== null || readers.nowMs() > sinceMs + 2 * TIMING.faultMs
+  if (member.downtime?.isOver === false || queuesOf(member.sessions).length > 0 || isLate) return
+  const others = (): OpenMember['unread'] => member.unread.filter(({ source }) => source !== 'sessions')
+  try {
+    const read = await readers.sessions(member.clusterId, member.nodeId, signal)
+    member.unread = others()
+    if (read === null || (member.sessions !== null && queuesOf(read).length === 0)) return
+    const saved = { ...read, omitted: { ...read.omitted } }
+    for (const list of ['blocking', 'clients', 'sessions'] as const) {
+      saved.omitted[list] += Math.max(0, read[list].length - READ.rowsMax)
+      Object.assign(saved, { [list]: read[list].slice(0, READ.rowsMax) })
+    }
+    member.sessions = saved
+  } catch (error) {
+    const message = error instanceof Error ? error.message : String(error)
+    if (member.sessions === null) member.unread = [...others(), { source: 'sessions', code: 'failed', message }]
+  }
+}
+
+export async function readMember(member: OpenMember, reading: Reading): Promise<void> {
+  await Promise.all([
+    // In this order, a process that was found gone has written its last line.
+    readHost(member, reading).then(() => Promise.all([readLogs(member, reading), readSockets(member, reading)])),
+    readSessions(member, reading),
+  ])
+}

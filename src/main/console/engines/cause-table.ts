@@ -1,0 +1,71 @@
+/** The form of a driver's table of the log lines that explain. `diagnosis/causes/` decides when a line is evidence. */
+
+/** How a process ended. `exited` gives no reason. */
+export const ENDINGS = ['stopped', 'killed', 'crashed', 'out-of-memory', 'exited'] as const
+/** They count only while the member is down. */
+export const START_FAILURES = ['bad-setting', 'port-in-use', 'no-permission'] as const
+/** They can end a process, or keep it from starting. */
+export const FATAL_FAULTS = ['disk-full', 'disk-error', 'corrupt', 'no-memory', 'setting-too-low'] as const
+export const CONSEQUENCES = ['peer-lost', 'quorum-lost', 'no-candidate', 'demoted', 'promoted', 'recovery'] as const
+
+export type Fault =
+  | (typeof FATAL_FAULTS)[number]
+  | 'quota'
+  | 'switchover'
+  | 'write-lock'
+  | 'log-removed'
+  | 'diverged'
+  | 'apply-failed'
+  | 'login-refused'
+  | 'buffer-limit'
+  | 'connection-limit'
+  | 'store-lost'
+  | 'slow-disk'
+
+/** `starting` and `ready` outdate a member's earlier lines. A `routine` line is never shown as an error. */
+export type LineKind =
+  | (typeof ENDINGS | typeof START_FAILURES | typeof CONSEQUENCES)[number]
+  | Fault
+  | 'starting'
+  | 'ready'
+  | 'routine'
+
+export interface LineOptions {
+  /** Must match one of the line's fields too, as `name=value`. */
+  readonly field?: RegExp
+  /** It proves nothing alone, and is quoted beside another line of its kind. */
+  readonly isDetail?: true
+  /** For `peer-lost`: the peer was silent, rather than closing or refusing the connection. */
+  readonly isTimeout?: true
+  /** The failover manager that did this. It stops a server to demote it. */
+  readonly by?: string
+  /** The fault is over. */
+  readonly clears?: Fault
+}
+
+/** A pattern is matched from the start of the message, because the rest may quote a client. Strings are codes. */
+export type LineRule = readonly [kind: LineKind, match: RegExp | readonly string[], options?: LineOptions]
+
+export interface CauseTable {
+  /** The names of its processes in the kernel's log. */
+  readonly processes: RegExp
+  /** The program whose messages may be in another language. */
+  readonly translated?: string
+  /** The first match counts. Only if they include `stopped` does a silent end prove a kill. */
+  readonly lines: readonly LineRule[]
+}
+
+const ERRNO = [
+  ['disk-full', 'no space left on device|disk quota exceeded'],
+  ['disk-error', 'input/output error|read-only file system'],
+  ['connection-limit', 'too many open files'],
+  ['port-in-use', 'address already in use'],
+] as const
+
+/** Returns rules for the messages in which an error of the operating system follows `start`. */
+export const systemErrors = (start: RegExp): LineRule[] =>
+  ERRNO.map(([kind, text]) => [kind, new RegExp(`(?:${start.source})(?:${text})`, 'i')])
+
+/** Like `systemErrors`, for the error fields of structured lines. */
+export const systemErrorFields = (message: RegExp, name: RegExp): LineRule[] =>
+  ERRNO.map(([kind, text]) => [kind, message, { field: new RegExp(`^(?:${name.source})=.*(?:${text})`, 'i') }])

@@ -1,0 +1,37 @@
+import { systemErrorFields, type CauseTable } from '../../cause-table'
+
+export const CAUSES: CauseTable = {
+  processes: /^mongo[ds]$/,
+  lines: [
+    ['stopped', ['23377'], { field: /^signal=(1|2|15)$/ }],
+    ['stopped', /Terminating via shutdown command/],
+    ['stopped', ['23378'], { isDetail: true }],
+    ...systemErrorFields(
+      /(WiredTiger|Fatal assertion|Writing fatal message|Error (setting up|accepting)|Failed to set up listener|DBException in initAndListen)/,
+      /(error|message)[\w.]*/,
+    ),
+    [
+      'bad-setting',
+      /(Unrecognized option|Error parsing (command line|YAML|INI|option)|BadValue: |Error during global init)/,
+    ],
+    ['crashed', /(Fatal assertion|Invariant failure|Writing fatal message|Got signal: )/],
+    ['exited', ['23138', '20565']],
+    ['connection-limit', /Connection refused because there are too many open connections/],
+    ['write-lock', /mongod is locked and no writes are allowed/],
+    ['routine', /fsyncUnlock completed\. mongod is now unlocked/, { clears: 'write-lock' }],
+    ['log-removed', /Too stale to catch up/],
+    ['switchover', /Attempting to step down in response to replSetStepDown/],
+    [
+      'peer-lost',
+      /Heartbeat failed after max retries/,
+      { field: /^error.*(ExceededTimeLimit|NetworkTimeout)/, isTimeout: true },
+    ],
+    ['peer-lost', /Heartbeat failed after max retries/],
+    ['quorum-lost', ['21809']],
+    ['promoted', ['21450']],
+    ['promoted', ['4615652'], { isDetail: true }],
+    ['recovery', /Detected unclean shutdown/],
+    ['starting', /MongoDB starting/],
+    ['ready', /Waiting for connections/],
+  ],
+}

@@ -1,0 +1,25 @@
+import type { CauseTable } from '../../cause-table'
+import { SHARED_LINES } from '../mariadb/causes'
+
+/** Codes are the same in every language. */
+export const CAUSES: CauseTable = {
+  processes: /^mysqld$/,
+  lines: [
+    ['stopped', ['MY-013172']],
+    ['stopped', ['MY-010910'], { isDetail: true }],
+    ['bad-setting', ['MY-000067', 'MY-000068', 'MY-000077']],
+    ...SHARED_LINES,
+    [
+      'peer-lost',
+      /Plugin group_replication reported: 'Member with address \S+ has become unreachable/,
+      { isTimeout: true },
+    ],
+    [
+      'quorum-lost',
+      /Plugin group_replication reported: '(This server is not able to reach a majority|Member was expelled)/,
+    ],
+    ['promoted', /Plugin group_replication reported: 'This server is working as primary member/],
+    ['recovery', ['MY-010229']],
+    ['starting', ['MY-010116', 'MY-015015']],
+  ],
+}

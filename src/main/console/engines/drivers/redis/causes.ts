@@ -1,0 +1,35 @@
+import { systemErrors, type CauseTable } from '../../cause-table'
+
+export const CAUSES: CauseTable = {
+  processes: /^(redis|valkey)-(server|sentinel)$/,
+  lines: [
+    ['stopped', /(Received SIG(TERM|INT) scheduling shutdown|User requested shutdown|\w+ is now ready to exit)/],
+    ['crashed', /(\w+ \S+ crashed by signal|=== \w+ BUG REPORT START|=== ASSERTION FAILED)/],
+    [
+      'bad-setting',
+      /(\*\*\* FATAL CONFIG FILE ERROR|Fatal error, can't open config file|(Module|Unresolved) Configuration)/,
+    ],
+    ['bad-setting', /(Reading the configuration file, at line|>>> |Bad directive|argument )/, { isDetail: true }],
+    ...systemErrors(
+      /(Error (writing|moving|trying)|Write error|Failed opening|Can't (open|persist)|Fail to fsync|Opening the temp|Accepting client|(Warning: )?Could not create|WARNING: Sentinel was not able).*: /,
+    ),
+    ['exited', /Can't recover from AOF write error/],
+    ['corrupt', /(Bad file format reading the append only|Wrong (RDB checksum|signature trying)|Short read or OOM)/],
+    ['no-memory', /(Out Of Memory allocating|Can't (save|rewrite)[^:]*: fork: Cannot allocate memory)/],
+    ['slow-disk', /Asynchronous AOF fsync is taking too long/],
+    ['buffer-limit', /Client id=\d+ .* flags=S .* for overcoming of output buffer limits/],
+    [
+      'login-refused',
+      /(Unable to AUTH to (MASTER|PRIMARY)|(MASTER|PRIMARY) aborted replication with an error: NOAUTH)/,
+    ],
+    ['switchover', /(Executing user requested FAILOVER|Manual failover requested by replica)/],
+    ['peer-lost', /((MASTER|PRIMARY) timeout|Disconnecting timedout replica|Timeout connecting)/, { isTimeout: true }],
+    ['peer-lost', /(\+[so]down |Connection with (master|primary|replica \S+) lost|Marking node .* as failing)/],
+    ['no-candidate', /-failover-abort-no-good-slave/],
+    ['promoted', /((MASTER|PRIMARY) MODE enabled|Failover election won)/],
+    ['starting', /oO0OoO0OoO0Oo \w+ is starting/],
+    ['ready', /(Ready to accept connections|Sentinel ID is)/],
+    ['routine', /AOF write error looks solved/, { clears: 'disk-full' }],
+    ['routine', /Error condition on socket for SYNC/],
+  ],
+}

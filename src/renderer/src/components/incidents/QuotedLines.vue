@@ -1,0 +1,45 @@
+<script setup lang="ts">
+/** Saved log lines, each with its time, member and program. */
+import type { QuotedLine } from '../../../../contract/diagnosis'
+import { entryText } from '../../../../contract/logs'
+import { useFormat } from '../../composables'
+
+defineProps<{ lines: readonly QuotedLine[]; withDetail?: boolean }>()
+const format = useFormat()
+const timeOf = ({ atMs, isTimeEstimated }: QuotedLine): string =>
+  isTimeEstimated ? `~${format.value.clock(atMs)}` : `${format.value.clock(atMs)}.${Math.floor((atMs % 1_000) / 100)}`
+</script>
+
+<template>
+  <ul v-if="lines.length > 0" class="quoted">
+    <li v-for="line of lines" :key="line.nodeId + line.id">
+      <time class="tabular">{{ timeOf(line) }}</time>
+      <span>{{ line.member }}</span>
+      <b>{{ line.program }}</b>
+      <code>{{ entryText(line) }}{{ withDetail && line.detail ? `\n${line.detail}` : '' }}</code>
+    </li>
+  </ul>
+</template>
+
+<style scoped>
+li {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: baseline;
+  gap: 0 var(--space-3);
+  padding: 2px var(--space-2);
+  color: var(--text-2);
+  font-size: var(--text-s);
+}
+b {
+  min-width: 8ch;
+  font-weight: var(--weight-medium);
+}
+code {
+  flex: 1 1 280px;
+  min-width: 0;
+  color: var(--text-1);
+  font-family: var(--font-mono);
+  white-space: pre-wrap;
+}
+</style>

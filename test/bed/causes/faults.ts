@@ -1,0 +1,121 @@
+/** Faults whose cause an incident must name. Each strikes the leader under a writer. */
+import { randomUUID } from 'node:crypto'
+import { withTimeoutOr } from '../../../src/main/console/platform/time/with-timeout'
+import type { Heal, Host } from '../host'
+import type { Site } from '../site'
+
+export interface Fault {
+  /** The right cause first. The others are true on the way to it, and so are not wrong. */
+  readonly causes: readonly [string, ...string[]]
+  /** The host that the cause must name. Default: the leader. */
+  readonly host?: string
+  readonly engines?: readonly string[]
+  /** Returns nothing if the site cannot be used again. */
+  begin(site: Site, leader: Host): Promise<Heal | undefined>
+}
+
+/** A file, and the text that spoils it. An engine without a file gets a flag. */
+const BAD_SETTINGS: Readonly<Record<string, readonly [file: string, text: string]>> = {
+  postgres: ['pg/postgresql.conf', "\nwork_mem = 'plenty'"],
+  patroni: ['pg/postgresql.base.conf', "\nwork_mem = 'plenty'"],
+  sentinel: ['redis-server.conf', '\nmaxmemory plenty'],
+  mariadb: ['my.cnf', '\nplenty=1'],
+  mysql: ['my.cnf', '\nplenty=1'],
+}
+/** 150 MiB, to use up the files that engines preallocate. */
+const FILLING_WRITES = 600
+
+async function stop(host: Host, service: string): Promise<Heal> {
+  await host.stop(service)
+  return () => host.start(service)
+}
+
+export const FAULTS: Readonly<Record<string, Fault>> = {
+  'lock-queue': {
+    causes: ['lock'],
+    engines: ['postgres', 'patroni', 'mariadb', 'mysql'],
+    async begin({ db }, { name }) {
+      const sessions = await Promise.all([db.open(name), db.open(name)])
+      const table = db.engine.port === 5432 ? 'written' : 'shop.written'
+      await sessions[0].query(`begin; select count(*) from ${table} where id = 'a-private-literal'`)
+      sessions[1]
+        .query(table === 'written' ? 'begin; lock table written' : `lock tables ${table} write`)
+        .catch(() => undefined)
+      return async () => sessions.forEach((each) => each.close())
+    },
+  },
+  'write-lock': {
+    causes: ['write-lock'],
+    engines: ['mongodb'],
+    async begin({ db }, { name }) {
+      const [take = '', release = ''] = db.engine.lock ?? []
+      await db.query(name, take)
+      return async () => void (await db.query(name, release))
+    },
+  },
+  stop: { causes: ['stopped'], begin: ({ db }, leader) => stop(leader, db.engine.service) },
+  // The lines of the stop are still recent.
+  kill: {
+    causes: ['killed'],
+    async begin({ db }, leader) {
+      if (db.engine.port === 5432)
+        await db.query(leader.name, "do $$ begin raise log 'received fast shutdown request'; end $$")
+      const heal = await leader.kill(db.engine.service)
+      await leader.kill('postgres')
+      return heal
+    },
+  },
+  'bad-setting': {
+    causes: ['bad-setting', 'stopped'],
+    async begin({ db: { engine } }, leader) {
+      const [file, text] = BAD_SETTINGS[engine.name] ?? [`/run/services/${engine.service}.sh`, ' --plenty=1']
+      await leader.stop(engine.service)
+      const before = leader.read(file)
+      leader.write(file, `${before.trimEnd()}${text}\n`)
+      await leader.start(engine.service)
+      return async () => {
+        await leader.stop(engine.service)
+        leader.write(file, before)
+        await leader.start(engine.service)
+      }
+    },
+  },
+  freeze: {
+    causes: ['frozen'],
+    async begin({ db }, leader) {
+      await leader.freeze(db.engine.service)
+      await leader.freeze('postgres')
+      return () => leader.thaw()
+    },
+  },
+  'store-loss': {
+    causes: ['stopped', 'store-down', 'store-lost'],
+    host: 'store',
+    engines: ['patroni'],
+    begin: ({ bed }) => stop(bed.host('store'), 'etcd'),
+  },
+  partition: {
+    causes: ['partition', 'store-lost'],
+    begin: ({ bed, db }, leader) =>
+      bed.drop(leader.name, [
+        ...db.hosts.flatMap((host) => (host === leader ? [] : host.name)),
+        ...(db.engine.hosts ?? []),
+      ]),
+  },
+  'full-disk': {
+    causes: ['disk-full'],
+    async begin({ db }, leader) {
+      await leader.fillDisk()
+      const { query } = await db.open(leader.name).catch(() => ({ query: null }))
+      // The fault begins with the first write that fails or hangs.
+      for (let count = 0; query && count < FILLING_WRITES; count += 1) {
+        const written = db.engine.writeBulk(query, randomUUID()).then(
+          () => true,
+          () => false,
+        )
+        if (!(await withTimeoutOr(written, 2_000, false))) break
+      }
+      return undefined
+    },
+  },
+}

@@ -1,0 +1,127 @@
+/**
+ * Brings about one fault after another on a cluster, and scores the causes that its incidents name at any time.
+ * The captures go to `test-results/causes`, for `test/bed/causes/replay.test.ts`.
+ */
+import { mkdirSync, writeFileSync } from 'node:fs'
+import path from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { brotliCompressSync } from 'node:zlib'
+import Sqlite from 'better-sqlite3'
+import { test } from 'vitest'
+import { diagnosisMessages, rootCauseOf } from '../../../src/contract/diagnosis'
+import type { Incident } from '../../../src/contract/incidents'
+import { IncidentStore } from '../../../src/main/console/clusters/history/incident-store'
+import type { Capture } from '../../../src/main/console/diagnosis/causes/capture'
+import { HISTORY_FILE } from '../../../src/main/console/platform/data-directory'
+import { formatInEnglish } from '../../../src/main/console/platform/messages'
+import { canRun, deploy, etcd, mariadb, mongodb, mysql, patroni, postgres, sentinel } from '../../bed'
+import { FAULTS, type Fault } from '../../bed/causes/faults'
+import { CLUSTER } from '../../bed/console'
+import { MEMBERS, type Engine } from '../../bed/engine'
+import { SENTINEL_PORT } from '../../bed/engines/sentinel'
+import type { Site } from '../../bed/site'
+
+const RESULTS = path.join(import.meta.dirname, '../../../test-results/causes')
+const WITHIN_MS = 30_000
+/** A fault lasts this long after its cause is named, so that its consequences can mislead. */
+const HOLD_MS = Number(process.env['CAUSES_HOLD_MS'] ?? 25_000)
+const HEAL_MS = 45_000
+
+const isChosen = (variable: string, name: string): boolean => process.env[variable]?.split(',').includes(name) ?? true
+
+async function prepare(engine: Engine): Promise<Site> {
+  const settings = (member: string) => (engine.port === 3306 && member === 'n1' ? ['read_only=0'] : [])
+  const site = await deploy(engine, { isDeclared: false, hasRoute: false, sshUser: 'sudoer', settings })
+  const { quorate, db } = site
+  if (engine === patroni) {
+    await quorate.succeed('cluster', 'attach', `etcd://${db.endpoint('store', etcd.port)}`, 'dcs')
+    await quorate.succeed('cluster', 'depends', CLUSTER, '--on', 'dcs')
+    await quorate.succeed('cluster', 'service', 'dcs', 'store', '--host', 'store')
+    await quorate.succeed('cluster', 'service', 'dcs', '--detect', '--yes')
+  }
+  for (const member of engine === sentinel ? MEMBERS : [])
+    await quorate.succeed('cluster', 'service', CLUSTER, db.endpoint(member, SENTINEL_PORT), '--host', member)
+  await quorate.succeed('cluster', 'service', CLUSTER, '--detect', '--yes')
+  await site.startWriter(undefined, { clients: 1, writeMs: 200, retryMs: 500, reconnectMs: 5_000 })
+  return site
+}
+
+function captureOf({ quorate }: Site, { id }: Incident): Capture | undefined {
+  const db = new Sqlite(path.join(quorate.dataDirectory, HISTORY_FILE), { readonly: true })
+  const capture = new IncidentStore(db).capture(id)
+  db.close()
+  return capture as Capture | undefined
+}
+
+async function play(site: Site, name: string, { causes, host, begin }: Fault) {
+  const [leader, fromMs] = [site.bed.host(await site.db.primary()), Date.now()]
+  const heal = await begin(site, leader)
+  const [beganMs, wrong] = [Date.now(), new Set<string>()]
+  let [rightMs, incidents] = [Infinity, [] as readonly Incident[]]
+  async function watch(isDone: () => boolean): Promise<void> {
+    do {
+      await delay(500)
+      incidents = await site.quorate.call('incidents.list', { clusterId: null, fromMs, toMs: null, limit: 20 })
+      for (const incident of incidents) {
+        const root = rootCauseOf(incident.diagnosis)
+        if (root === undefined) continue
+        const named = captureOf(site, incident)?.members.filter(({ nodeId }) => root.nodeIds.includes(nodeId))
+        const isThere = named?.every((each) => each.host === (host ?? leader.name))
+        if (root.kind === causes[0] && isThere) rightMs = Math.min(rightMs, Date.now() - beganMs)
+        else if (!causes.slice(1).includes(root.kind)) wrong.add(formatInEnglish(root.sentence))
+      }
+    } while (!isDone())
+  }
+  await watch(() => Date.now() - beganMs > (rightMs < Infinity ? rightMs + HOLD_MS : WITHIN_MS + HOLD_MS))
+  await heal?.()
+  const healedMs = Date.now()
+  const isOver = (): boolean => incidents.every(({ untilMs }) => untilMs !== null)
+  await watch(() => !heal || isOver() || Date.now() - healedMs > HEAL_MS)
+
+  const file = path.join(RESULTS, `${site.db.engine.name}.${name}`)
+  const captures = incidents.toReversed().flatMap((each) => captureOf(site, each) ?? [])
+  mkdirSync(RESULTS, { recursive: true })
+  writeFileSync(`${file}.json.br`, brotliCompressSync(JSON.stringify(captures)))
+  writeFileSync(`${file}.log`, site.bed.logs(20_000))
+  const stories = incidents.map(({ cause, sinceMs, diagnosis }) =>
+    [
+      `  ${cause} at ${sinceMs - beganMs} ms:`,
+      ...(diagnosis ? diagnosisMessages(diagnosis) : []).map(formatInEnglish),
+    ].join(' '),
+  )
+  const verdict = rightMs < Infinity ? `right after ${rightMs} ms` : 'not named'
+  console.log(
+    [
+      `${path.basename(file)} on ${leader.name}: ${verdict}`,
+      ...stories,
+      ...[...wrong].map((each) => `  WRONG: ${each}`),
+    ].join('\n'),
+  )
+  const leaks = /a-private-literal|bed-sesame/.test(JSON.stringify(captures))
+  return { name, isRight: rightMs <= WITHIN_MS, wrong: [...wrong], leaks, isHealed: heal !== undefined && isOver() }
+}
+
+for (const engine of [postgres, patroni, etcd, sentinel, mysql, mariadb, mongodb].filter(({ name }) =>
+  isChosen('BED_DRIVERS', name),
+))
+  test
+    .runIf(canRun(engine))
+    .concurrent(`${engine.name}: incidents name their causes`, { timeout: 1_150_000 }, async ({ expect }) => {
+      const results = []
+      let site: Site | undefined
+      try {
+        for (const [name, fault] of Object.entries(FAULTS)) {
+          if (fault.engines?.includes(engine.name) === false || !isChosen('CAUSES_FAULTS', name)) continue
+          site ??= await prepare(engine)
+          results.push(await play(site, name, fault))
+          if (!results.at(-1)?.isHealed) site = void (await site.close())
+        }
+      } finally {
+        await site?.close()
+      }
+      const [right, wrong] = [results.filter(({ isRight }) => isRight), results.filter((each) => each.wrong.length > 0)]
+      console.log(`${engine.name}: ${right.length} of ${results.length} right within 30 s, ${wrong.length} wrong`)
+      expect(wrong).toEqual([])
+      expect(results.filter(({ leaks }) => leaks)).toEqual([])
+      expect(right.length / results.length).toBeGreaterThanOrEqual(0.9)
+    })
