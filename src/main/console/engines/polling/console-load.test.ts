@@ -31,3 +31,11 @@ test.each([
     expect((await poll({ ok: false, connectionError: { reachability } }, active, idle)).isEvidence).toBe(is)
   },
 )
+
+test('a response that lacks its member list is evidence unless the console used up its time', async () => {
+  const progress = { requests: [{ name: 'MemberList', error: 'Deadline exceeded' }] }
+  const partial = { ok: true, response: { members: null, progress, report: { rttMs: 5 } } }
+  expect((await poll(partial, 1_450, 50)).isEvidence).toBe(false)
+  expect((await poll(partial, 700, 800)).isEvidence).toBe(true)
+  expect((await poll(partial, 90, 1)).isEvidence).toBe(true)
+})

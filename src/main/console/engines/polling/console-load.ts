@@ -20,7 +20,10 @@ export function watchOwnLoad(): (delayMs: number) => boolean {
   }
 }
 
-/** If the console was saturated during `poll`, a long RTT becomes unknown, and a timeout is no evidence. */
+/**
+ * If the console was saturated during `poll`, a long RTT becomes unknown. A timeout is then no evidence, nor is a
+ * response that ran out of time before the member list.
+ */
 export async function discountingOwnLoad(
   timeoutMs: number,
   poll: () => Promise<PollResult>,
@@ -30,6 +33,8 @@ export async function discountingOwnLoad(
   if (!outcome.ok)
     return { outcome, isEvidence: outcome.connectionError.reachability !== 'timeout' || !explains(timeoutMs) }
   const { response } = outcome
+  const hasFailedRequest = response.progress?.requests?.some(({ error }) => error !== null)
+  if (hasFailedRequest && response.members === null && explains(timeoutMs)) return { outcome, isEvidence: false }
   const { rttMs } = response.report
   if (typeof rttMs !== 'number' || rttMs <= HARMLESS_RTT_MS || !explains(rttMs)) return { outcome, isEvidence: true }
   const report = { ...response.report, rttMs: unknown('not-measured') }
