@@ -28,6 +28,7 @@ import { outlookContract } from './outlook'
 import { tuningContract } from './tuning'
 import { placementContract } from './placement'
 import { prometheusContract } from './prometheus'
+import { readinessContract } from './readiness'
 import { receiversContract } from './receivers'
 import { resourcesContract } from './resources'
 import { routesContract } from './routes'
@@ -66,6 +67,7 @@ export const consoleContract = {
   ...discoveryContract,
   ...drainGuardContract,
   ...outlookContract,
+  ...readinessContract,
   ...doctorContract,
   ...tuningContract,
   ...operationSettingsContract,

@@ -46,7 +46,18 @@ export interface Finding {
   readonly source: string | null
   /** What promoting one of `members` does: clients notice a change, it fails, or it certainly destroys data. */
   readonly onPromotion?: 'differs' | 'fails' | 'destroys'
-  readonly accepted?: { readonly reason: string; readonly by: string; readonly atMs: number }
+  /** One in the configuration file has no author or time. */
+  readonly accepted?: {
+    readonly id: string
+    readonly reason: string
+    readonly by: string | null
+    readonly atMs: number | null
+  }
+}
+
+export interface ReviewedFinding extends Finding {
+  /** Of its severity and values. */
+  readonly fingerprint: string
 }
 
 export interface Unchecked {
@@ -90,10 +101,12 @@ export interface Readiness {
   readonly clusterId: string
   /** Null before the first check. */
   readonly checkedAtMs: number | null
+  /** Why no member responds. */
+  readonly failure: 'unreachable' | 'auth-failed' | null
   /** One for each leader; none for a cluster without one. */
   readonly failovers: readonly Failover[]
   /** The open ones first, by severity. */
-  readonly findings: readonly Finding[]
+  readonly findings: readonly ReviewedFinding[]
   readonly unchecked: readonly Unchecked[]
   readonly passed: number
 }
@@ -131,7 +144,18 @@ export interface Parameters {
 
 export const needsAttention = ({ severity, accepted }: Finding): boolean => severity !== 'info' && !accepted
 
-const CHECK_TIMEOUT_MS = 90_000
+export const isReady = ({ findings, unchecked, failure }: Readiness): boolean =>
+  failure === null && !findings.some(needsAttention) && !unchecked.some(({ isUnread }) => isUnread)
+
+export const sentenceOf = ({ title, consequence }: Finding, language: keyof Translations): string =>
+  [title, consequence]
+    .map((each) => each[language] + (language === 'en' ? '. ' : '。'))
+    .join('')
+    .trim()
+
+export const SEVERITY_ORDER: readonly Severity[] = ['critical', 'warning', 'info']
+
+export const CHECK_TIMEOUT_MS = 90_000
 
 export const readinessContract = {
   /** With `isFresh`, or before the first check, it reads the members now. */

@@ -313,6 +313,12 @@ export interface GroupObservation {
   readonly canLoseMax?: number
   /** Reported by the leader, if the engine elects by a fixed order and regardless of progress: its next leader. */
   readonly successorId?: string
+  /** Reported by a follower: the engine promotes one with the lowest. Default: 0. */
+  readonly rank?: number
+  /** How much data the member keeps while it leads. Omitted if there is no limit. */
+  readonly limitBytes?: number
+  /** Reported by a follower: it holds more than `limitBytes`, and would delete the excess once it leads. */
+  readonly wouldEvict?: true
   readonly role: Measured<Role>
   readonly fence: Measured<Epoch>
   /** The leader according to this member; null if it reports that there is none. */

@@ -4,6 +4,7 @@ export const DIAGNOSIS_MESSAGE_PARAMETERS = {
   'stall.replay-stopped': [],
   'stall.syncing': [],
   'margin.stalled': ['names', 'reasonKey', 'count'],
+  'margin.evicts': ['names', 'count'],
   'margin.elects-stalled': ['name'],
   'margin.used-up': ['agreeing', 'voters'],
   'margin.standbys.used-up': ['count'],
@@ -20,6 +21,7 @@ export const DIAGNOSIS_MESSAGES_EN = {
   'stall.replay-stopped': 'no new writes are applied',
   'stall.syncing': 'the full copy keeps starting again',
   'margin.stalled': '{names} cannot take over: {reasonKey}.',
+  'margin.evicts': '{names} would evict data after a promotion.',
   'margin.elects-stalled': '{name} would still be elected, so the leader cannot be lost.',
   'margin.used-up': '{agreeing} of {voters} voters agree, but a fault has left no redundancy.',
   'margin.standbys.used-up':

@@ -98,7 +98,7 @@ interface Outage {
   readonly levels: readonly DomainLevel[]
 }
 
-function cohortsAt({ moment, thresholds, prior }: ImpactSubject): Cohort[] {
+export function cohortsAt({ moment, thresholds, prior }: ImpactSubject): Cohort[] {
   const ranking = groupRankingOf(moment, thresholds, prior)
   return ranking === null
     ? [cohortOf(deriveOnlyGroup(moment, moment.atMs, thresholds, prior), [''])]

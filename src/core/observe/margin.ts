@@ -1,6 +1,6 @@
 import { isDown, isUnknown, type ClusterMoment, type PeerObservation } from '../observation'
 import { accusationsOf, faultyAtLeast } from './accusations'
-import { hasFaultyMember, ineligibleMembers, unreliableIds, wouldElectStalled } from './promotion'
+import { evictingMembers, hasFaultyMember, ineligibleMembers, unreliableIds, wouldElectStalled } from './promotion'
 import {
   replicateMutually,
   hasUnreachableSource,
@@ -147,6 +147,18 @@ export function spareWithout(groupState: GroupState, gone = NOBODY): number {
   return Math.min(left.size - 1, left.size === orderedMembership.members.length ? Math.max(0, votes) : votes)
 }
 
+/** Returns how many members may fail before one that would delete data can become the leader. */
+function spareBeforeEviction(groupState: GroupState): number {
+  const [evicting, primary] = [evictingMembers(groupState), primaryOf(groupState)]
+  if (evicting.length === 0) return Infinity
+  const rankOf = ({ group }: MemberState): number => group?.rank ?? 0
+  const isChosenByHand = primary?.group?.failover === 'manual' && !primary.observation?.manager?.failsOver
+  const limit = isChosenByHand ? Infinity : Math.min(...evicting.map(rankOf))
+  return candidatesIn(groupState, reliableVoters(groupState, NOBODY)).filter(
+    (each) => each !== primary && !evicting.includes(each) && rankOf(each) < limit,
+  ).length
+}
+
 export function quorumStateOf(groupState: GroupState, prior: { readonly everLed: boolean }): QuorumState {
   const { voters, rule, quorum, configurationGroup } = groupState
   if (voters.length === 0) return 'unknown'
@@ -216,7 +228,7 @@ export function marginOf(groupState: GroupState, state: QuorumState): QuorumMarg
   const { voters, needed, quorum } = groupState
   const agreeing = agreeingVoters(groupState)
   const faulty = faultyAtLeast(accusationsOf(groupState), agreeing)
-  const spare = spareWithout(groupState) - faulty
+  const spare = Math.min(spareWithout(groupState) - faulty, spareBeforeEviction(groupState))
   const unpolled = groupState.view?.unasked ?? 0
   // Members that only the console cannot reach may provide the margin.
   const isUnseen =

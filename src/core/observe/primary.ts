@@ -16,7 +16,7 @@ import {
   type GroupState,
   type MemberState,
 } from './group-state'
-import { hasFaultyMember } from './promotion'
+import { evictingMembers, hasFaultyMember } from './promotion'
 import type { HealthIssue, LocalizedMessage } from './types'
 
 const primariesIn = ({ memberStates }: GroupState): MemberState[] =>
@@ -65,7 +65,7 @@ function unpolledStandbyMessages(groupState: GroupState): LocalizedMessage[] {
 
 function standbyMarginMessage(groupState: GroupState, canLose: number): LocalizedMessage {
   const count = standbyCount(groupState)
-  if (count === 0) return message('margin.plain', { canLose })
+  if (count === 0 || evictingMembers(groupState).length > 0) return message('margin.plain', { canLose })
   if (canLose > 0) return message('margin.standbys.whole', { count, canLose })
   if (candidatesAmong(groupState, groupState.leaderTerm?.agreeing ?? new Set()) <= 1)
     return message('margin.standbys.ineligible', { count })

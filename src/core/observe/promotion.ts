@@ -71,6 +71,15 @@ export function wouldElectStalled(groupState: GroupState, gone: ReadonlySet<stri
   return id !== undefined && !gone.has(id) && ineligibleMembers(groupState).get(id)?.isStalled === true
 }
 
+/** Returns the candidates whose promotion would delete data that the leader keeps. */
+export const evictingMembers = (groupState: GroupState): MemberState[] =>
+  groupState.voters.filter(
+    ({ id, group }) =>
+      group?.wouldEvict &&
+      (group.limitBytes ?? 0) < (primaryOf(groupState)?.group?.limitBytes ?? Infinity) &&
+      !ineligibleMembers(groupState).has(id),
+  )
+
 export const hasFaultyMember = (groupState: GroupState): boolean =>
   [...ineligibleMembers(groupState).values()].some(isFault) || unreliableIds(groupState).length > 0
 
@@ -96,6 +105,8 @@ export function ineligibleMessages(groupState: GroupState): LocalizedMessage[] {
     byReason.set(key, { why, members: [...(byReason.get(key)?.members ?? []), member] })
   }
   const messages = [...byReason.values()].map(({ why, members }) => ineligibleMessage(why, members))
+  const evicting = evictingMembers(groupState)
+  if (evicting.length > 0) messages.push(membersMessage('margin.evicts', evicting))
   if (!wouldElectStalled(groupState, new Set())) return messages
   const name = nameOf(groupState, primaryOf(groupState)?.group?.successorId ?? '')
   return [...messages, message('margin.elects-stalled', { name })]

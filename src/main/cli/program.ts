@@ -38,6 +38,8 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       events: async () => (await import('./alerts/list-commands')).eventsCommand(dataDirectory, finish),
       sessions: async () => (await import('./sessions-command')).sessionsCommand(dataDirectory, finish),
       logs: async () => (await import('./logs-command')).logsCommand(dataDirectory, watcher, finish),
+      readiness: async () => (await import('./readiness/commands')).readinessCommand(dataDirectory, finish),
+      parameters: async () => (await import('./readiness/commands')).parametersCommand(dataDirectory, finish),
       outlook: async () => (await import('./outlook-command')).outlookCommand(dataDirectory, finish),
       anomalies: async () => (await import('./anomalies/command')).anomaliesCommand(dataDirectory, finish),
       tune: async () => (await import('./tune-command')).tuneCommand(dataDirectory, finish),

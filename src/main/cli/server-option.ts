@@ -16,6 +16,8 @@ const REMOTE_COMMANDS = [
   'events',
   'anomalies',
   'outlook',
+  'readiness',
+  'parameters',
   'tune',
   'plan',
   'apply',

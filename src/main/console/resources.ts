@@ -6,6 +6,7 @@ import { silenceResource } from './alerting/health/silence-resource'
 import { clusterResource } from './clusters/resource'
 import { functionResource } from './functions/resource'
 import type { Resource } from './platform/resources'
+import { acceptanceResource } from './readiness/acceptance-resource'
 import { siteResource } from './sites/resource'
 import { serviceResource } from './traffic/discovery/resource'
 import { meshRuleResource } from './traffic/routes/mesh/resource'
@@ -22,4 +23,5 @@ export const RESOURCES: readonly Resource[] = [
   serviceResource,
   routeResource,
   meshRuleResource,
+  acceptanceResource,
 ]

@@ -132,6 +132,30 @@ export const CAPACITY_RULES = [
     },
   },
   {
+    code: 'not-ready',
+    enabled: false,
+    severity: 'varies',
+    pendingForMs: 0,
+    resolveAfterMs: 5_000,
+    notify: true,
+    translations: {
+      en: {
+        title: 'Readiness finding',
+        description: 'A readiness finding above info is open. Off by default.',
+        'issue.not-ready': 'The readiness finding {finding} is open ({names}).',
+        'cause.not-ready': 'A setting would do harm at the next failover or restart.',
+        'advice.not-ready': 'Apply the fix of the finding, or accept it with a reason.',
+      },
+      'zh-CN': {
+        title: '就绪度问题',
+        description: '存在级别高于提示的就绪度问题。默认关闭。',
+        'issue.not-ready': '就绪度问题 {finding} 尚未处理（{names}）。',
+        'cause.not-ready': '某项设置会在下次故障转移或重启时造成损害。',
+        'advice.not-ready': '请执行该问题的修复命令，或注明原因后接受它。',
+      },
+    },
+  },
+  {
     code: 'anomaly',
     enabled: false,
     pendingForMs: 0,

@@ -1,7 +1,7 @@
 /** Evaluates every cluster update for events, alerts and incidents, in the transaction that records it. */
 import type { ClusterInfo } from '../../../contract/clusters'
 import type { AlertState } from '../../../contract/health'
-import type { Incident } from '../../../contract/incidents'
+import type { Incident, IncidentChange } from '../../../contract/incidents'
 import { isOperationInProgress } from '../../../contract/managed-change'
 import { isRunning, type Run } from '../../../contract/plans'
 import {
@@ -58,6 +58,10 @@ export interface EvaluatorPorts {
   readonly hosts: (clusterId: string) => readonly HostStatus[]
   /** Returns the issues that are forecast within some days. */
   readonly foreseen?: (clusterId: string, days: number) => readonly HealthIssue[]
+  /** Returns the open readiness findings. */
+  readonly findings?: (clusterId: string) => readonly HealthIssue[]
+  /** Returns the changes of parameters that may precede a time. */
+  readonly changesBefore?: (clusterId: string, atMs: number) => readonly IncidentChange[]
   /** Returns the issues of a cluster's answer. */
   readonly disputes?: (clusterId: string) => readonly HealthIssue[]
   /** Called when the user makes a change that may cause an election. */
@@ -221,17 +225,23 @@ export class Evaluator {
     const issues = isOperating
       ? unexpectedIssues(withHosts.issues, firing())
       : switchovers.unsuppressedIssues(withHosts.issues, () => this.health.open(clusterId))
-    this.health.observe({ ...withHosts, issues }, startingMemberIds(lab))
+    // Findings can page, but are no incident, which would change the cluster's state.
+    const findings = (this.health.rule(clusterId, 'not-ready')?.enabled && this.ports.findings?.(clusterId)) || []
+    this.health.observe({ ...withHosts, issues: [...issues, ...findings] }, startingMemberIds(lab))
     this.incidents.observe({
       moment,
       derivation: withHosts,
       events,
-      alerts: this.health.open(clusterId),
+      alerts: this.health.open(clusterId).filter(({ code }) => code !== 'not-ready'),
       lab,
       ...(lab === null && { pollIntervalMs: this.ports.pollIntervalMs(clusterId) }),
       switchover: switchovers.phase,
       isHandingOver: progress !== undefined && isHandingOver(progress, derivation.atMs),
-      changesOf: (sinceMs, untilMs) => this.ports.anomalies().changesOf(moment, sinceMs, untilMs),
+      changesOf: (sinceMs, untilMs) =>
+        [
+          ...(this.ports.changesBefore?.(clusterId, sinceMs) ?? []),
+          ...this.ports.anomalies().changesOf(moment, sinceMs, untilMs),
+        ].sort((one, other) => one.atMs - other.atMs),
     })
   }
 

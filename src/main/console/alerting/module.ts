@@ -52,6 +52,8 @@ export class AlertingModule implements Module {
       lab: (clusterId) => modules.managed.clusters.cluster(clusterId)?.state() ?? null,
       hosts: (clusterId) => modules.hosts.used.statusesFor(clusterId),
       disputes: (clusterId) => modules.traffic.discovery.issuesOf(clusterId),
+      findings: (clusterId) => modules.readiness.issuesOf(clusterId),
+      changesBefore: (clusterId, atMs) => modules.readiness.checker.changesBefore(clusterId, atMs),
       foreseen: (clusterId, days) => modules.foresight.outlook.issuesOf(clusterId, days),
       anomalies: () => modules.foresight.anomalies,
       onPlanned: (clusterId) => live.markPlannedChange(clusterId),

@@ -14,6 +14,7 @@ import type { Verb } from '../operations/verb'
 import type { CauseTable } from './cause-table'
 import type { EngineLogs } from './log-format'
 import type { PrometheusMapping } from './prometheus-series'
+import type { MemberSource, ReadinessRules, Sheet } from './readiness'
 import type { EngineDiscovery } from './attach/discovery'
 import type { KnownMember, Membership } from './polling/membership'
 import type { EngineSessions } from './sessions/driver'
@@ -164,6 +165,8 @@ export interface EngineSpec extends EngineDescription {
   loadCauses?(): Promise<{ readonly CAUSES: CauseTable }>
   /** Loads the code that lists and ends sessions, through the control of `loadOperations`. */
   loadSessions?(): Promise<{ readonly SESSIONS: EngineSessions }>
+  /** Loads its readiness checks. Default: only versions, voters and failure domains. It needs `loadOperations`. */
+  loadReadiness?(): Promise<{ readonly READINESS: EngineReadiness }>
   /** What only the other attached clusters reveal about a member. Runs for every observation. */
   readonly compareWithOthers?: (
     own: NodeObservation,
@@ -245,6 +248,11 @@ export interface EngineOperations<Control extends { close(): void } = { close():
   readonly verbs: readonly Verb<Control>[]
   readonly restartHook?: RestartHook<Control>
   readonly repairHook?: RepairHook<Control>
+}
+
+export interface EngineReadiness<Control = unknown> extends ReadinessRules {
+  /** Throws if nothing can be read. */
+  read(source: MemberSource<Control, ControlConfig>, sheet: Sheet): Promise<void>
 }
 
 export interface CanaryConnection {

@@ -34,6 +34,8 @@ export interface Participant {
   readonly name: string
   /** Asked when a plan is made, and again when it is applied: a plan whose steps differ by then is refused. */
   steps(operation: PlannedOperation): readonly AddedStep[]
+  /** Awaited when a plan is made, before the others are asked. Never throws. */
+  prepare?(operation: PlannedOperation): Promise<void>
   /** Checked like the verb's own. */
   conditions?(operation: PlannedOperation): readonly Condition<unknown>[]
   warnings?(operation: PlannedOperation): readonly Translations[]
@@ -43,7 +45,7 @@ export interface Participant {
 
 type Requested = Pick<PlannedOperation, 'cluster' | 'verb' | 'input'>
 
-const plannedOf = ({ steps, candidate }: Procedure<unknown>, operation: Requested): PlannedOperation => ({
+export const plannedOf = ({ steps, candidate }: Procedure<unknown>, operation: Requested): PlannedOperation => ({
   ...operation,
   candidateId: candidate?.memberId ?? null,
   pausesWrites: steps.some((step) => step.pausesWrites),

@@ -16,7 +16,7 @@ import { retry } from '../platform/time/wait'
 import { resolveArguments } from './arguments'
 import type { JournalHeader, PlanBasis } from './journal'
 import { managerConditions } from './managers'
-import { additionsTo, withAdditions, withChecks } from './participants'
+import { additionsTo, plannedOf, withAdditions, withChecks } from './participants'
 import type { OperableCluster, OperationsPorts } from './ports'
 import { checkConditions, isSatisfied } from './preflight'
 import { NO_OTHER_OPERATION, type Busy, noSuchVerb } from './refusals'
@@ -201,6 +201,7 @@ export async function makePlan(
     if (promised !== undefined) throw new Error(`The step ${promised.id} pauses writes, and has no undo.`)
     const operation = { cluster: snapshot, verb: verb.id, input: resolved.input }
     const participants = ports.participants?.() ?? []
+    for (const each of participants) await each.prepare?.(plannedOf(own, operation))
     const additions = additionsTo(own, operation, participants)
     const warnings = [
       ...(cluster.warnings?.(snapshot) ?? []),

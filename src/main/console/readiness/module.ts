@@ -1,28 +1,142 @@
 /** Whether the next failover or restart will work: findings, parameters and backups. */
-import type { Finding, Readiness, Unchecked } from '../../../contract/readiness'
+import {
+  needsAttention,
+  type Readiness,
+  type readinessContract,
+  type ReadinessSummary,
+} from '../../../contract/readiness'
+import { fail, ok } from '../../../core/base'
+import { knownOr } from '../../../core/observation'
+import { soleLeaderOf, type HealthIssue } from '../../../core/observe'
+import type { Handlers } from '../../../wire/handlers'
+import type { ClusterUpdate } from '../clusters/live'
+import { impactSubjectOf } from '../clusters/placement'
 import type { Module, Modules } from '../module'
+import type { Participant } from '../operations/participants'
+import { isReadOnly, runsForCommand } from '../options'
+import { runInBackground } from '../platform/background'
+import { withTimeoutOr } from '../platform/time/with-timeout'
+import { acceptanceResource } from './acceptance-resource'
+import { Checker, type FindingSource } from './checker'
+import { issuesOf, planParticipant } from './consumers'
+import { Schedule, TICK_MS } from './schedule'
 
-/** Further findings of a cluster. */
-export interface FindingSource {
-  /** Called for a check that a user asked for. Never throws. */
-  refresh?(clusterId: string): Promise<unknown>
-  /** Called at every read, so it answers from memory. */
-  current(clusterId: string): { readonly findings: readonly Finding[]; readonly unchecked?: readonly Unchecked[] }
-}
+const CHECKS_AT_ONCE = 4
+const POLL_WAIT_MS = 2_000
+const NOT_FOUND = fail('not-found', 'There is no such cluster.')
 
 export class ReadinessModule implements Module {
   readonly sources: FindingSource[] = []
+  readonly checker: Checker
+  readonly participant: Participant
+  readonly #modules: Modules
+  readonly #schedule = new Schedule()
+  #timer: NodeJS.Timeout | undefined
 
-  constructor(_modules: Modules) {}
+  constructor(modules: Modules) {
+    const { platform, hosts, engines } = modules
+    const { registry, live, placements, dependencies, activeRecorder } = modules.clusters
+    const [{ nowMs, mode }, acceptances] = [platform.options, platform.resources.of(acceptanceResource)]
+    this.#modules = modules
+    this.checker = new Checker({
+      nowMs,
+      acceptances,
+      sources: this.sources,
+      hosts: hosts.members,
+      mayStore: !isReadOnly(mode),
+      cluster: registry.get,
+      inspect: (...args) => engines.inspect(...args),
+      storeOf: (clusterId) => registry.get(dependencies.dependencyOf(clusterId) ?? ''),
+      subjectOf: (clusterId) => impactSubjectOf({ clusters: registry, live, placements }, clusterId),
+      derivationOf: (clusterId) => live.view(clusterId).derivation,
+      rulesOf: async (clusterId) => (await engines.engineOf(clusterId)?.loadReadiness?.())?.READINESS,
+      onChange: (clusterId, { atMs, nodeId, kind, sentence }) =>
+        activeRecorder?.event({ atMs, clusterId, nodeId, kind, severity: 'info', sentence }),
+    })
+    this.participant = planParticipant(this.checker)
+    platform.resources.control(acceptanceResource, {
+      put(spec, previous, { caller }) {
+        const entry = acceptanceResource.entryOf?.(spec, platform.resources.clusters)
+        const saved = entry ? acceptances.put({ ...entry, by: caller.name, atMs: nowMs() }, previous) : NOT_FOUND
+        return saved.ok ? ok({ entry: saved.value }) : saved
+      },
+    })
+  }
 
   handlers() {
-    return {}
+    const { registry } = this.#modules.clusters
+    const own: Handlers<typeof readinessContract> = {
+      'readiness.get': async ({ clusterId, isFresh }) =>
+        registry.get(clusterId) ? ok(await this.get(clusterId, isFresh)) : NOT_FOUND,
+      'readiness.parameters': async ({ clusterId }) =>
+        registry.get(clusterId) ? ok((await this.#checkNow(clusterId))()) : NOT_FOUND,
+      'readiness.summaries': () => ok(registry.list().flatMap(({ id }) => this.#summaryOf(id))),
+    }
+    return { ...own }
   }
 
   /** Returns the last check, or makes one if there is none or `isFresh`. */
   async get(clusterId: string, isFresh = false): Promise<Readiness> {
-    if (isFresh) await Promise.all(this.sources.map(async (each) => each.refresh?.(clusterId)))
-    const findings = this.sources.flatMap((each) => each.current(clusterId).findings)
-    return { clusterId, checkedAtMs: null, failovers: [], findings, unchecked: [], passed: 0 }
+    await Promise.all([
+      ...(isFresh || !this.checker.has(clusterId) ? [this.#checkNow(clusterId)] : []),
+      ...(isFresh ? this.sources.map(async (each) => each.refresh?.(clusterId)) : []),
+    ])
+    return this.checker.readiness(clusterId)
+  }
+
+  issuesOf(clusterId: string): HealthIssue[] {
+    return issuesOf(clusterId, this.checker.findings(clusterId))
+  }
+
+  resume(): void {
+    if (!runsForCommand(this.#modules.platform.options.mode))
+      this.#timer = setInterval(() => this.#checkNext(), TICK_MS).unref()
+  }
+
+  onUpdate({ moment, derivation }: ClusterUpdate): void {
+    if (derivation.state === 'behind') return
+    let state = `${soleLeaderOf(derivation)} ${derivation.need} ${derivation.writes} ${derivation.margin.canLose}`
+    for (const { reachability, version } of moment.observations) state += reachability + knownOr(version, '')
+    this.#schedule.observe(moment.clusterId, state, performance.now())
+  }
+
+  forget(clusterId: string): void {
+    this.#schedule.forget(clusterId)
+    this.checker.forget(clusterId)
+  }
+
+  stop(): void {
+    clearInterval(this.#timer)
+    this.checker.close()
+  }
+
+  #checkNext(): void {
+    const { alerting, platform, lifecycle } = this.#modules
+    if (this.checker.running.size >= CHECKS_AT_ONCE || lifecycle.isStopping()) return
+    // An operation changes settings for a moment.
+    const isBusy = (id: string): boolean =>
+      this.checker.running.has(id) || alerting.evaluator.runOf(id)?.state === 'running'
+    const id = this.#schedule.next(performance.now(), isBusy)
+    if (id !== undefined)
+      void runInBackground(
+        platform.options.log,
+        'the readiness check',
+        async () => void (await this.checker.check(id, false)),
+      )
+  }
+
+  async #checkNow(clusterId: string): ReturnType<Checker['check']> {
+    const { engines, clusters, platform } = this.#modules
+    await engines.loaded()
+    if (platform.options.mode !== 'history') await clusters.polled()
+    await withTimeoutOr(engines.engines.observeAll(clusterId), POLL_WAIT_MS, [])
+    return this.checker.check(clusterId, true)
+  }
+
+  #summaryOf(clusterId: string): ReadinessSummary[] {
+    if (!this.checker.has(clusterId)) return []
+    const open = this.checker.findings(clusterId).filter(needsAttention)
+    const worst = open[0] ? { severity: open[0].severity, title: open[0].title } : null
+    return [{ clusterId, count: open.length, worst, isUnread: this.checker.unread(clusterId).length > 0 }]
   }
 }

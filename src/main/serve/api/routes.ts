@@ -8,6 +8,7 @@ import { DOCTOR_ROUTE } from './doctor'
 import { FUNCTION_ROUTES } from './functions'
 import { LOGS_ROUTE } from './logs'
 import { OPERATION_ROUTES } from './operations'
+import { READINESS_ROUTES } from './readiness'
 import { RESOURCE_ROUTES } from './resources'
 import type { Route } from './route'
 import { MESH_ROUTES } from './mesh'
@@ -17,6 +18,7 @@ import { TRAFFIC_ROUTES } from './traffic'
 export const ROUTES: readonly Route[] = [
   ...CLUSTER_ROUTES,
   LOGS_ROUTE,
+  ...READINESS_ROUTES,
   ...ALERT_ROUTES,
   ...OPERATION_ROUTES,
   ...DISCOVERY_ROUTES,

@@ -56,5 +56,6 @@ export const ETCD: EngineSpec = {
   loadLogs: () => import('./logs'),
   loadDiscovery: () => import('./discovery'),
   loadCauses: () => import('./causes'),
+  loadReadiness: () => import('./readiness'),
   loadOperations: () => import('./operations'),
 }

@@ -20,6 +20,9 @@ const READS = [
   'serverStatus',
   'replSetGetStatus',
   'replSetGetConfig',
+  'getParameter',
+  'getCmdLineOpts',
+  'collStats',
 ]
 const READING_STAGES = ['$currentOp', '$match', '$sort', '$limit', '$project', '$group']
 
@@ -80,7 +83,7 @@ export class Client {
   }
 
   /** Throws a `CommandError` if the server rejects the command. */
-  async command(command: Document, database = 'admin'): Promise<Document> {
+  async command(command: Document, database = String(command['$db'] ?? 'admin')): Promise<Document> {
     const [name = ''] = Object.keys(command)
     assertMaySend(this.connection.access, isRead(name, command), name)
     if (this.#failure !== null) throw this.#failure

@@ -70,5 +70,6 @@ export const MONGODB: EngineSpec = {
   loadDiscovery: () => import('./discovery'),
   loadSessions: () => import('./sessions'),
   loadCauses: () => import('./causes'),
+  loadReadiness: () => import('./readiness'),
   loadOperations: () => import('./operations'),
 }

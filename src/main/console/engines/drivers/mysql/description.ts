@@ -9,5 +9,6 @@ export const MYSQL: EngineSpec = {
   loadDiscovery: () => import('./discovery'),
   loadSessions: () => import('./sessions'),
   loadCauses: () => import('./causes'),
+  loadReadiness: () => import('./readiness'),
   loadOperations: () => import('./operations'),
 }

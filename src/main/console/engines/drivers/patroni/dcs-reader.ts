@@ -77,6 +77,11 @@ export class DcsReader {
     return (this.settings = parseSettings(await this.#getCached('/config', seen)))
   }
 
+  /** Returns the whole dynamic configuration as JSON, which may hold passwords. */
+  readConfig(seen: Sighting): Promise<string> {
+    return this.#getCached('/config', seen)
+  }
+
   async readHistory(seen: Sighting): Promise<History> {
     return parseHistory(await this.#getCached('/history', seen))
   }

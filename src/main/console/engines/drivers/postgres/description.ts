@@ -46,5 +46,6 @@ export const POSTGRES: EngineSpec = {
   loadDiscovery: () => import('./discovery'),
   loadSessions: () => import('./sessions'),
   loadCauses: () => import('./causes'),
+  loadReadiness: () => import('./readiness'),
   loadOperations: () => import('./operations'),
 }

@@ -9,7 +9,7 @@ const READS = new Map<string, readonly string[] | null>([
   ...['auth', 'hello', 'ping', 'info', 'role', 'time', 'psubscribe', 'punsubscribe'].map(
     (name) => [name, null] as const,
   ),
-  ['acl', ['dryrun']],
+  ['acl', ['dryrun', 'list']],
   ['client', ['id', 'info', 'list']],
   ['cluster', ['info', 'nodes']],
   ['config', ['get']],

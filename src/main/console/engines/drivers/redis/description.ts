@@ -73,5 +73,6 @@ export const REDIS: EngineSpec = {
   loadDiscovery: () => import('./discovery'),
   loadSessions: () => import('./sessions'),
   loadCauses: () => import('./causes'),
+  loadReadiness: () => import('./readiness'),
   loadOperations: () => import('./operations'),
 }

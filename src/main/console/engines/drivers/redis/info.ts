@@ -52,6 +52,13 @@ export function keyCounts(info: Fields): { readonly all: bigint; readonly expiri
 export const maxmemoryUsedBytes = (info: Fields): number =>
   numericField(info, 'used_memory') - numericField(info, 'mem_not_counted_for_evict', 0)
 
+/** True if the server, as a primary, would evict keys at once. The margin allows for the buffers of clients. */
+export function wouldEvict(info: Fields): boolean {
+  if (!(maxmemoryUsedBytes(info) > 1.02 * (numericField(info, 'maxmemory') || Infinity))) return false
+  const [policy = '', { all, expiring }] = [info.get('maxmemory_policy'), keyCounts(info)]
+  return policy.startsWith('allkeys') ? all > 0n : policy.startsWith('volatile') && expiring > 0n
+}
+
 /** The connections that count against maxclients. NaN if they are not reported. */
 const connectionCount = (info: Fields): number =>
   numericField(info, 'connected_clients') +

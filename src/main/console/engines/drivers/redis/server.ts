@@ -33,6 +33,7 @@ import {
   keyCounts,
   versionOf,
   type PollContext,
+  wouldEvict,
 } from './info'
 import { HEARTBEAT_MS, peerStatusOf, livenessAfter } from './liveness'
 import { managerIn } from './managers'
@@ -256,6 +257,16 @@ function forkPointOf(info: Fields): Pick<GroupObservation, 'forkedAt'> {
     : { forkedAt: { unit: 'bytes', lineage, value: first - 1n } }
 }
 
+/** Redis Cluster ignores `replica-priority`, whose default is 100. */
+function successionOf(info: Fields): Pick<GroupObservation, 'rank' | 'limitBytes' | 'wouldEvict'> {
+  const [limitBytes, rank] = [numericField(info, 'maxmemory', 0), numericField(info, 'slave_priority', 100) - 100]
+  return {
+    ...(limitBytes > 0 && { limitBytes }),
+    ...(rank !== 0 && info.get('cluster_enabled') !== '1' && { rank }),
+    ...(limitBytes > 0 && !isPrimary(info) && wouldEvict(info) && { wouldEvict: true }),
+  }
+}
+
 /** A replica that is out of memory or cannot save would reject writes after a promotion. */
 function ownIneligibility(context: PollContext, memberId: string): Ineligibility[] {
   if (context.info.value.get('master_sync_in_progress') === '1')
@@ -339,7 +350,13 @@ export function replicationOf(
   const isFull = isPrimary(info) && connectionUsage(info) >= 1
   const sourceStatus = livenessAfter(1_000 * numericField(info, 'master_last_io_seconds_ago'), HEARTBEAT_MS.primary)
   return {
-    group: { rule: 'primary', peers, ...roleFields, ...(ineligible.length > 0 && { ineligible }) } as const,
+    group: {
+      rule: 'primary',
+      peers,
+      ...roleFields,
+      ...successionOf(info),
+      ...(ineligible.length > 0 && { ineligible }),
+    } as const,
     readings: [
       ...blockers.map(blockerReading),
       ...(isFull ? [{ rule: 'redis.maxclients', detail: context.topClient ?? '' } as const] : []),

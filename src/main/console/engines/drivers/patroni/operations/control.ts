@@ -43,6 +43,7 @@ export interface PatroniControl {
   /** Makes the member read the DCS, if that is safe. */
   cluster(): Promise<Cluster>
   settings(): Promise<Settings>
+  config(): Promise<string>
   history(): Promise<History>
   /** Reads the member's PostgreSQL at `address`. Never throws. */
   casualties(address: string | undefined): Promise<Casualties>
@@ -112,6 +113,7 @@ export function openControl(endpoint: string, access: ConnectionConfig): Patroni
     status: async () => (await look()).own,
     cluster: async () => dcs.readCluster(await look()),
     settings: async () => dcs.readSettings(await look()),
+    config: async () => dcs.readConfig(await look()),
     history: async () => dcs.readHistory(await look()),
     casualties: (address) => inDatabase(address, readCasualties).catch(() => UNCHECKED),
     async send({ method, path, body }) {

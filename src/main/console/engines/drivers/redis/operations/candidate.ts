@@ -14,7 +14,7 @@ import {
 import { retry } from '../../../../platform/time/wait'
 import { canonicalEndpoint } from '../../../polling/membership'
 import { numericField, type Fields } from '../fields'
-import { isMasterLinkUp, isPrimary, maxmemoryUsedBytes, versionOf } from '../info'
+import { isMasterLinkUp, isPrimary, maxmemoryUsedBytes, versionOf, wouldEvict } from '../info'
 import { replicasOf } from '../replica-list'
 import { isFailingOver } from '../switchover'
 import type { RedisContext, RedisControl } from './control'
@@ -40,6 +40,8 @@ export interface Server extends Member {
   readonly address: string | null
   readonly priority: number | null
   readonly hasConfigFile: boolean
+  /** The plan has found that its promotion evicts keys, and asks for a waiver. */
+  readonly evicts?: true
 }
 
 export interface Roles {
@@ -64,7 +66,12 @@ export const CHOOSE_ANOTHER = text(
   '请等待它追上，或用 --to 选择其他副本。',
 )
 
-export function whyNotPromotable({ name, address }: Server, info: Fields, primary: Fields): Explanation | null {
+function exceedsSmallerLimit(info: Fields, primary: Fields): boolean {
+  const [limit = 0, primaryLimit = 0] = [info, primary].map((each) => numericField(each, 'maxmemory', 0) || Infinity)
+  return limit < primaryLimit && maxmemoryUsedBytes(info) > limit
+}
+
+export function whyNotPromotable({ name, address, evicts }: Server, info: Fields, primary: Fields): Explanation | null {
   const isClusterNode = info.get('cluster_enabled') === '1'
   const listed = replicasOf(primary).find((each) => each.address === address)?.fields
   const isAcknowledging = listed
@@ -89,8 +96,7 @@ export function whyNotPromotable({ name, address }: Server, info: Fields, primar
         '请修改该设置，或用 --to 选择其他副本。',
       ),
     }
-  const [limit = 0, primaryLimit = 0] = [info, primary].map((each) => numericField(each, 'maxmemory', 0) || Infinity)
-  if (limit < primaryLimit && maxmemoryUsedBytes(info) > limit)
+  if (!evicts && exceedsSmallerLimit(info, primary))
     return {
       message: text(
         `${name} is above its maxmemory. As the primary, it would evict keys or reject writes.`,
@@ -214,7 +220,10 @@ export async function inspectRoles(
     : text('No replica can be promoted now.', '目前没有可提升的副本。')
   return {
     primary,
-    candidate: best.server,
+    candidate: {
+      ...best.server,
+      ...(best.info && wouldEvict(best.info) && exceedsSmallerLimit(best.info, primaryInfo) && { evicts: true }),
+    },
     bystanders: rest.map(({ server }) => server),
     why: to === undefined ? why : null,
     warnings: best.info === null ? [] : await warningsFor(context, primary, best.server, [primaryInfo, best.info]),

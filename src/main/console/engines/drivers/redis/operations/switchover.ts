@@ -1,7 +1,15 @@
 /** The verb `switchover`. Each of the three ways to run Redis has its own procedure. */
 import type { Refusal } from '../../../../../../contract/operations'
 import { present } from '../../../../../../core/base'
-import { text, type ClusterSnapshot, type Procedure, type Verb, type VerbRequest } from '../../../../operations/verb'
+import {
+  OperationError,
+  text,
+  type ClusterSnapshot,
+  type Condition,
+  type Procedure,
+  type Verb,
+  type VerbRequest,
+} from '../../../../operations/verb'
 import { inspectRoles, type Roles } from './candidate'
 import { clusterSwitchover } from './cluster-switchover'
 import type { RedisControl } from './control'
@@ -11,6 +19,25 @@ import { sentinelSwitchover } from './sentinel-switchover'
 import { inspectSentinels, type Sentinels } from './sentinels'
 import { argumentWarnings } from './startup'
 import { testingPermissions } from './members'
+
+/** It throws, because only a condition that is not plainly refused can be waived. */
+const noEviction = ({ name }: Member): Condition<RedisControl> => ({
+  code: 'maxmemory-evicts',
+  text: text(`${name} keeps all keys`, `${name} 会保留所有键`),
+  canWaive: true,
+  check() {
+    throw new OperationError({
+      message: text(
+        `${name} is above its maxmemory. As the primary it will evict keys, on all members.`,
+        `${name} 已超出其 maxmemory，成为主节点后会在所有成员上淘汰键。`,
+      ),
+      advice: text(
+        'Raise its maxmemory, or choose another replica with --to.',
+        '请提高其 maxmemory，或用 --to 选择其他副本。',
+      ),
+    })
+  },
+})
 
 interface Facts {
   readonly roles: Roles
@@ -95,6 +122,11 @@ export const SWITCHOVER: Verb<RedisControl, Facts | null> = {
     const { canLose } = cluster.derivation.margin
     return testingPermissions(['prefer', 'catch-up'], {
       ...procedure,
+      ...(candidate.evicts && {
+        risk: 'can-lose-data',
+        loss: text(`The keys beyond the maxmemory of ${candidate.name}.`, `超出 ${candidate.name} 的 maxmemory 的键。`),
+        conditions: [...procedure.conditions, noEviction(candidate)],
+      }),
       summary: text(
         `${candidate.name} becomes the primary, and ${primary.name} its replica.`,
         `${candidate.name} 将成为主节点，${primary.name} 将成为其副本。`,

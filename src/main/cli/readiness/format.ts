@@ -1,0 +1,94 @@
+/** Readiness and parameters as text. */
+import type { Failover, Finding, Parameters, Readiness, Unchecked } from '../../../contract/readiness'
+import { oneLine } from '../../../core/base'
+import { columnLines } from '../columns'
+
+const VALUE_MAX = 60
+
+const brief = (value: string | null): string =>
+  !value ? "''" : value.length > VALUE_MAX ? `${value.slice(0, VALUE_MAX)}…` : value
+const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`)
+const labelled = (label: string, text: string | null): string[] =>
+  text ? text.split('\n').map((line, at) => (at === 0 ? label : '').padEnd(8) + oneLine(line)) : []
+
+function failoverLines({ leader, headline, duration, candidates }: Failover): string[] {
+  const rows = candidates.map(({ name, verdict, excludedBy, mayBeChosen, loss, differences }) => [
+    name,
+    verdict === 'excluded'
+      ? `excluded${excludedBy ? ` (${excludedBy})` : ''}`
+      : mayBeChosen
+        ? verdict
+        : `${verdict}, not preferred`,
+    verdict === 'excluded' ? '-' : loss.en,
+    differences.join(', ') || '-',
+  ])
+  const time =
+    duration && ` Writes stop for ${duration.minMs / 1_000} to ${duration.maxMs / 1_000} s (${duration.basis}).`
+  return [
+    oneLine(`If ${leader} failed now: ${headline.en}.${time ?? ''}`),
+    ...indented(
+      rows.length === 0 ? [] : columnLines([['CANDIDATE', 'VERDICT', 'WOULD LOSE', 'DIFFERENT AFTERWARDS'], ...rows]),
+    ),
+  ]
+}
+
+function findingLines({ code, severity, title, consequence, values, fix, source, accepted }: Finding): string[] {
+  const heading = oneLine(`${accepted ? 'ACCEPTED' : severity.toUpperCase()} ${code}: ${title.en}.`)
+  if (accepted) return [heading, ...indented(labelled('Reason', accepted.reason))]
+  const listed = [...Map.groupBy(values, ({ name }) => name)].map(
+    ([name, all]) =>
+      `${name}: ${all.map(({ member, value }) => `${member && `${member} = `}${brief(value)}`).join(', ')}`,
+  )
+  return [
+    heading,
+    ...indented([
+      oneLine(`${consequence.en}.`),
+      ...labelled('Values', listed.join('\n')),
+      ...labelled('Fix', fix),
+      ...labelled('Source', source),
+    ]),
+  ]
+}
+
+const uncheckedLines = ({ title, members, reason, grant }: Unchecked): string[] => [
+  oneLine(`NOT CHECKED ${title.en}${members.length > 0 ? ` on ${members.join(', ')}` : ''}: ${reason}`),
+  ...indented(labelled('Needs', grant)),
+]
+
+export function formatReadiness(name: string, { failovers, findings, unchecked, passed }: Readiness): string {
+  const open = findings.filter(({ accepted }) => !accepted).length
+  const counts = `${open} open, ${findings.length - open} accepted, ${unchecked.length} not checked, ${passed} passed`
+  return [
+    [`${name}: ${counts}`],
+    ...failovers.map(failoverLines),
+    ...findings.map(findingLines),
+    ...unchecked.map(uncheckedLines),
+  ]
+    .map((lines) => lines.join('\n'))
+    .join('\n\n')
+}
+
+export function formatParameters({ members, rows }: Parameters, isComplete: boolean): string {
+  const shown = rows.filter(({ status, severity }) => isComplete || status === 'differs' || severity !== null)
+  const columns = [...members.entries()].filter(([at]) => shown.some(({ values }) => values[at]))
+  const table = columnLines([
+    ['PARAMETER', 'STATUS', ...columns.map(([, { name, isLeader }]) => (isLeader ? `${name} (leader)` : name))],
+    ...shown.map(({ name, status, severity, values }) => [
+      name,
+      severity ?? status,
+      ...columns.map(([at]) => {
+        const { value, saved } = values[at] ?? {}
+        return value === undefined ? '-' : brief(value) + (saved === undefined ? '' : ` (saved: ${brief(saved)})`)
+      }),
+    ]),
+  ])
+  return [
+    ...(shown.length > 0
+      ? table
+      : [rows.length > 0 ? 'No difference that matters was found.' : 'No parameters were read.']),
+    ...(shown.length < rows.length
+      ? [`${rows.length - shown.length} more are equal or differ by design. --all lists them.`]
+      : []),
+    ...members.flatMap(({ name, error }) => (error === null ? [] : oneLine(`Not read on ${name}: ${error}`))),
+  ].join('\n')
+}

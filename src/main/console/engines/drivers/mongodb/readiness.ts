@@ -1,0 +1,210 @@
+/** The readiness checks of a MongoDB replica set. */
+import * as v from 'valibot'
+import type { EngineReadiness } from '../../engine'
+import { ALL_SETTINGS, between, HARMS, named, type Check, type Gap, type Member } from '../../readiness'
+import type { MongoControl } from './operations/control'
+
+const [CONFIG, CONCERN] = ['../replica-configuration/', '../write-concern/']
+const ENVELOPE = /^(ok|operationTime|\$.*|lastCommittedOpTime)$/
+const record = v.record(v.string(), v.unknown())
+const configSchema = v.object({
+  members: v.array(v.looseObject({ host: v.string(), arbiterOnly: v.boolean() })),
+  settings: v.optional(record, {}),
+  writeConcernMajorityJournalDefault: v.optional(v.boolean(), true),
+})
+
+const literal = (value: string): string =>
+  /^(-?[\d.]+|true|false|\[.*\])$/.test(value) ? value : JSON.stringify(value)
+const MAJORITY = 'db.adminCommand({ setDefaultRWConcern: 1, defaultWriteConcern: { w: "majority" } })'
+
+function assign(name: string, value: string, member: Member): string {
+  const [, kind, key = ''] = /^(rs|options)\.(.*)/.exec(name) ?? []
+  if (kind === 'rs') return `cfg = rs.conf(); cfg.${key} = ${literal(value)}; rs.reconfig(cfg) // on the primary`
+  if (kind) return `// in mongod.conf, then restart it: ${value === '' ? `remove ${key}` : `${key}: ${value}`}`
+  if (name === 'oplogSizeMB') return `db.adminCommand({ replSetResizeOplog: 1, size: ${Math.max(990, Number(value))} })`
+  const saved = `// in mongod.conf: setParameter.${name}: ${value}`
+  return name.includes('.') || member.sheet.setting(name)?.isStatic
+    ? `${saved}\n// then restart it`
+    : `db.adminCommand({ setParameter: 1, ${name}: ${literal(value)} })\n${saved}`
+}
+
+const CHECKS: readonly Check[] = [
+  {
+    code: 'weak-write-concern',
+    area: 'durability',
+    of: ['defaultWriteConcern.w'],
+    when: (it, value) => it.group.length > 1 && Number(value) < it.number('majority'),
+    title: ['The default write concern is w: {value}', '默认写关注为 w: {value}'],
+    harm: ['A failover can roll back acknowledged writes', '故障转移可能回滚已确认的写入'],
+    fix: () => MAJORITY,
+    source: CONCERN,
+    onPromotion: 'differs',
+  },
+  {
+    code: 'unreachable-write-concern',
+    area: 'failover',
+    of: ['defaultWriteConcern.w'],
+    when: (it, value) => Number(value) > 1 && Number(value) >= it.number('data members'),
+    title: ['The default write concern is w: {value}', '默认写关注为 w: {value}'],
+    harm: ['Once a member has failed, no write is acknowledged', '只要有一个成员故障，写入就无法得到确认'],
+    fix: () => MAJORITY,
+    source: CONCERN,
+    onPromotion: 'fails',
+  },
+  {
+    code: 'majority-needs-all',
+    area: 'failover',
+    of: ['prompt voters', 'majority'],
+    when: (it, value) => it.number('voters') > 2 && Number(value) <= it.number('majority'),
+    title: [
+      'An arbiter or a delayed member votes, and only {value} voters acknowledge writes',
+      '仲裁节点或延迟成员参与投票，只有 {value} 个投票成员能确认写入',
+    ],
+    harm: ['After a failover, writes with w: "majority" wait', '故障转移后，w: "majority" 的写入会一直等待'],
+    fix: () => 'rs.add("<HOST>:27017") // then take the vote from the arbiter or the delayed member',
+    source: '../../tutorial/mitigate-psa-performance-issues/',
+    onPromotion: 'differs',
+  },
+  {
+    code: 'majority-without-journal',
+    area: 'durability',
+    of: ['rs.writeConcernMajorityJournalDefault'],
+    when: 'false',
+    harm: ['A crash of most members loses writes that a majority acknowledged', '多数成员崩溃会丢失已获多数确认的写入'],
+    fix: 'true',
+    source: CONFIG,
+  },
+  {
+    code: 'no-catch-up',
+    area: 'durability',
+    of: ['rs.settings.catchUpTimeoutMillis'],
+    when: '0',
+    harm: [
+      'A new primary discards writes that it could fetch from the others',
+      '新主节点会丢弃本可从其他成员获取的写入',
+    ],
+    fix: '-1',
+    source: CONFIG,
+  },
+  {
+    code: 'slow-election',
+    area: 'failover',
+    of: ['rs.settings.electionTimeoutMillis'],
+    when: (_, value) => Number(value) > 30_000,
+    harm: ['Writes stop for that long before an election starts', '选举开始前，写入会停止这么久'],
+    fix: '10000',
+    source: CONFIG,
+  },
+  {
+    code: 'hasty-election',
+    area: 'failover',
+    of: ['rs.settings.electionTimeoutMillis', 'rs.settings.heartbeatIntervalMillis'],
+    when: (it, value) => Number(value) < it.number('rs.settings.heartbeatIntervalMillis'),
+    harm: ['A short delay can depose a healthy primary', '短暂的延迟就可能废黜健康的主节点'],
+    fix: '10000',
+    source: CONFIG,
+  },
+  {
+    code: 'no-rollback-files',
+    area: 'durability',
+    of: ['createRollbackDataFiles'],
+    when: 'false',
+    harm: ['Writes that it rolls back are not saved', '它回滚的写入不会被保存'],
+    fix: 'true',
+    source: '../../core/replica-set-rollbacks/',
+  },
+  {
+    code: 'small-oplog',
+    area: 'capacity',
+    of: ['oplogSizeMB'],
+    when: (it, value) => Number(value) < 0.75 * (it.leader?.number('oplogSizeMB') ?? 0),
+    harm: [
+      'After its promotion, members and change streams fall off the oplog sooner',
+      '它被提升后，成员和变更流会更早地脱离 oplog',
+    ],
+    source: '../../core/replica-set-oplog/',
+    onPromotion: 'differs',
+  },
+]
+
+export const READINESS: EngineReadiness<MongoControl> = {
+  checks: CHECKS,
+  docs: 'https://www.mongodb.com/docs/manual/reference/parameters/',
+  comment: '//',
+  expected: named(`rs.* member.* defaultWriteConcern.* oplogSizeMB saslHostName *Path options.(config|*File|*Password)
+    options.net.(port|bindIp*|unixDomainSocket.*) options.(processManagement|setParameter).* options.replication.replSet*
+    *ConcurrentReadTransactions *ConcurrentWriteTransactions`),
+  harmless: named('log* quiet diagnosticData* options.(systemLog|operationProfiling).* options.storage.directoryPerDB'),
+  limits: named('options.net.maxIncomingConnections options.*.cacheSizeGB options.replication.oplogSizeMB'),
+  harms: [
+    [
+      named('authenticationMechanisms options.security.authorization options.net.tls.* tlsMode'),
+      'logins',
+      HARMS.logins,
+    ],
+    [named('options.net.maxIncomingConnections maxSessions *MaxBlockingSort*'), 'capacity', HARMS.capacity],
+    [named('transactionLifetimeLimitSeconds cursorTimeoutMillis maxTransactionLock*'), 'drift', HARMS.timeouts],
+    [
+      named('notablescan'),
+      'drift',
+      ['A promotion changes whether queries without an index fail', '提升会改变无索引的查询是否失败'],
+    ],
+    [
+      named('ttlMonitorEnabled'),
+      'drift',
+      ['A promotion changes whether expired documents are deleted', '提升会改变过期文档是否被删除'],
+    ],
+  ],
+  loss: ['Only writes without w: "majority"', '仅限未使用 w: "majority" 的写入'],
+  assign,
+  // The timer runs from the last heartbeat, with a random 15 % on top.
+  duration(leader) {
+    const timeout = leader.number('rs.settings.electionTimeoutMillis')
+    const min = Math.max(0, timeout - Math.min(timeout / 2, leader.number('rs.settings.heartbeatIntervalMillis')) - 500)
+    return between(
+      min,
+      Math.min(1.15 * timeout + 3_000, min + Math.max(5_000, timeout)),
+      `electionTimeoutMillis ${timeout}`,
+    )
+  },
+  async read({ control, access }, sheet) {
+    const { members, ...config } = v.parse(configSchema, (await control.read({ replSetGetConfig: 1 }))['config'])
+    const { me } = await control.read({ hello: 1 })
+    sheet.setAll('rs', config)
+    sheet.setAll(
+      'member',
+      members.find(({ host }) => host === me),
+    )
+    const voters = members.filter(({ votes }) => Number(votes) > 0)
+    const isPrompt = (each: (typeof members)[number]): boolean =>
+      !each.arbiterOnly && !Number(each['secondaryDelaySecs'])
+    sheet.note('voters', voters.length)
+    sheet.note('majority', Math.floor(voters.length / 2) + 1)
+    sheet.note('prompt voters', voters.filter(isPrompt).length)
+    sheet.note('data members', members.filter(isPrompt).length)
+
+    const user = JSON.stringify(access.monitoringAuth?.user ?? 'quorate')
+    const grant = `db.getSiblingDB("admin").grantRolesToUser(${user}, ["clusterMonitor"])`
+    const ask = (about: Omit<Gap, 'reason' | 'grant'>, command: object): Promise<Record<string, unknown> | undefined> =>
+      sheet.attempt({ ...about, grant }, () => control.read(command))
+    const status = await control.read({ serverStatus: 1, metrics: 0, wiredTiger: 0, tcmalloc: 0, locks: 0 })
+    const concern = v.parse(v.optional(record, {}), status['defaultRWConcern'])
+    sheet.setAll('defaultWriteConcern', concern['defaultWriteConcern'])
+    const parameters = await ask(ALL_SETTINGS, { getParameter: '*' })
+    for (const [name, value] of Object.entries(parameters ?? {})) if (!ENVELOPE.test(name)) sheet.setAll(name, value)
+    const options = await ask({ code: 'options', title: ['Startup options', '启动选项'] }, { getCmdLineOpts: 1 })
+    if (options) {
+      const parsed = v.parse(v.looseObject({ setParameter: v.optional(record, {}) }), options['parsed'])
+      sheet.setAll('options', parsed)
+      sheet.prefixes.push('options.')
+      const numeric = (value: unknown): number => Number(String(value).replace('true', '1').replace('false', '0'))
+      for (const [name, value] of Object.entries(parsed.setParameter))
+        if (Math.abs(numeric(value) - numeric(sheet.setting(name)?.value)) > 0) sheet.setSaved(name, String(value))
+    }
+    const oplog = await ask(
+      { code: 'oplog', title: ['The size of the oplog', 'oplog 的大小'] },
+      { collStats: 'oplog.rs', $db: 'local' },
+    )
+    if (oplog?.['maxSize']) sheet.set('oplogSizeMB', String(Math.round(Number(oplog['maxSize']) / 2 ** 20)))
+  },
+}

@@ -1,0 +1,9 @@
+import type { EngineReadiness } from '../../../engine'
+import type { PostgresControl } from '../operations/control'
+import { RULES } from './checks'
+import { readServer } from './read'
+
+export const READINESS: EngineReadiness<PostgresControl> = {
+  ...RULES,
+  read: ({ control, isLeader }, sheet) => readServer(control, sheet, isLeader),
+}

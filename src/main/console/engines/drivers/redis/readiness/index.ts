@@ -1,0 +1,67 @@
+/** Reads the settings of a server or a sentinel. */
+import * as v from 'valibot'
+import type { EngineReadiness } from '../../../engine'
+import { ALL_SETTINGS, SAVED_FILES } from '../../../readiness'
+import { numericField, parseFields, parsePairs, parseRecords, parseString } from '../fields'
+import { maxmemoryUsedBytes, modeOf, wouldEvict } from '../info'
+import { aclGrantCommand } from '../login'
+import type { RedisControl } from '../operations/control'
+import { RULES } from './checks'
+import { canonicalName, compareWithFile } from './saved'
+
+const OF_SENTINEL =
+  'quorum down-after-milliseconds failover-timeout parallel-syncs notification-script client-reconfig-script'
+/** The settings that INFO reveals without +config|get. */
+const IN_INFO = { maxmemory: 'maxmemory', 'maxmemory-policy': 'maxmemory_policy', maxclients: 'maxclients' }
+
+export const READINESS: EngineReadiness<RedisControl> = {
+  ...RULES,
+  async read({ control, access, observation, start, onHost }, sheet) {
+    const info = await control.info()
+    if (modeOf(info) === 'sentinel') {
+      const name = String(observation.extras['master'])
+      const primary = parseRecords(await control.read('sentinel', 'masters')).find((each) => each.get('name') === name)
+      if (primary === undefined) throw new Error('The sentinel no longer monitors the primary.')
+      for (const key of OF_SENTINEL.split(' ')) sheet.set(`sentinel.${key}`, primary.get(key) ?? '')
+      sheet.note('master', name)
+      return sheet.note('known sentinels', numericField(primary, 'num-other-sentinels') + 1)
+    }
+    const file = info.get('config_file') ?? ''
+    for (const [name, field] of Object.entries(IN_INFO)) if (info.has(field)) sheet.set(name, info.get(field) ?? '')
+    sheet.set('appendonly', info.get('aof_enabled') === '1' ? 'yes' : 'no')
+    sheet.note('config_file', file)
+    sheet.note('used', maxmemoryUsedBytes(info))
+    sheet.note('evicts', wouldEvict(info))
+    const modules = parseString(await control.read('info', 'modules')).match(/(?<=^module:name=)[^,]+/gm) ?? []
+    sheet.set('modules', modules.toSorted().join(', '))
+    const statistics = parseFields(parseString(await control.read('info', 'commandstats')))
+    const hasRun = (command: string): boolean => /^calls=[1-9]/.test(statistics.get(`cmdstat_${command}`) ?? '')
+    const unsaved = hasRun('config|rewrite') ? [] : ['config|set', ...(hasRun('acl|save') ? [] : ['acl|setuser'])]
+    sheet.note('unsaved commands', unsaved.filter(hasRun).join(', ').replaceAll('|', ' ').toUpperCase())
+
+    const running = await sheet.attempt(
+      { ...ALL_SETTINGS, grant: aclGrantCommand(access, '+config|get') },
+      async () => {
+        const pairs = [...parsePairs(await control.read('config', 'get', '*'))]
+        return new Map(pairs.map(([name, value]) => [canonicalName(name), value]))
+      },
+    )
+    for (const [name, value] of running ?? []) sheet.set(name, value)
+    const users = {
+      code: 'users',
+      title: ['ACL users', 'ACL 用户'],
+      grant: aclGrantCommand(access, '+acl|list'),
+    } as const
+    await sheet.attempt(users, async () => {
+      for (const line of v.parse(v.array(v.string()), await control.read('acl', 'list'))) {
+        const [, name = '', ...words] = line.split(' ').filter((word) => word !== 'sanitize-payload')
+        const visible = words.map((word) => (word.startsWith('#') ? '#<HASH>' : word)).join(' ')
+        // Redis 7.0 lists commands in the order of a hash table, which differs between processes.
+        sheet.set(`user.${name}`, words.toSorted().join(' '), {}, visible)
+      }
+      sheet.prefixes.push('user.')
+    })
+    if (file && running)
+      await sheet.attempt(SAVED_FILES, () => compareWithFile({ file, running, start, hasRun, onHost }, sheet))
+  },
+}

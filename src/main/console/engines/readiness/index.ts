@@ -1,0 +1,113 @@
+/** What a driver supplies for readiness: how to read a member, and its checks as data. */
+import type { Failover, Finding, FindingArea } from '../../../../contract/readiness'
+import type { NodeObservation } from '../../../../core/observation'
+import type { Severity } from '../../../../core/observe'
+import type { Gap, Sheet, Words } from './sheet'
+
+export { identityOf, reasonOf, Sheet, type Gap, type Setting, type Words } from './sheet'
+
+/** A member as checks see it. */
+export interface Member {
+  readonly id: string
+  readonly name: string
+  readonly sheet: Sheet
+  readonly isLeader: boolean
+  /** The operator has excluded it from failovers. */
+  readonly isExcluded: boolean
+  /** Of its group; undefined for the leader itself, and without one. */
+  readonly leader: Member | undefined
+  /** The members of its group, with itself. */
+  readonly group: readonly Member[]
+  readonly cluster: readonly Member[]
+  /** A setting or fact; undefined if it is unknown. */
+  get(name: string): string | undefined
+  /** NaN if it is unknown. */
+  number(name: string): number
+}
+
+export interface Check {
+  readonly code: string
+  /** Default: warning. */
+  readonly severity?: Severity
+  readonly area: FindingArea
+  /** The settings or facts that it shows. It applies to the members that have the first. */
+  readonly of: readonly [string, ...string[]]
+  /** The faulty value of the first, or a test. */
+  readonly when: string | ((member: Member, value: string) => boolean)
+  /** With `{members}`, `{value}`, and what is `{missing}` from a list. Default: "NAME is VALUE on MEMBERS". */
+  readonly title?: Words
+  readonly harm: Words
+  /** The right value of the first, or the commands. Default: the leader's value. */
+  readonly fix?: string | ((member: Member, value: string) => string)
+  /** Relative to `docs`. */
+  readonly source: string
+  readonly onPromotion?: NonNullable<Finding['onPromotion']>
+}
+
+export interface MemberSource<Control, Access> {
+  readonly control: Control
+  readonly endpoint: string
+  readonly access: Access
+  readonly observation: NodeObservation
+  readonly isLeader: boolean
+  /** Its start command; empty if that is unknown. */
+  readonly start: string
+  /** Runs a read-only script on its host, and returns the output. Throws if that fails, or without host access. */
+  readonly onHost: (script: string) => Promise<string>
+}
+
+export interface ReadinessRules {
+  readonly checks: readonly Check[]
+  /** The URL of the documentation of the settings. */
+  readonly docs: string
+  /** Starts a comment in a fix. */
+  readonly comment: string
+  /** The settings that differ by design, or that checks judge. Any other difference is a finding. */
+  readonly expected: RegExp
+  /** Those whose difference no client notices. */
+  readonly harmless: RegExp
+  /** Limits that may be higher than the leader's. */
+  readonly limits?: RegExp
+  /** What a difference does, where more is known than that it applies after a promotion. */
+  readonly harms: readonly (readonly [RegExp, FindingArea, Words])[]
+  /** Returns the commands that set and save a value. */
+  assign(name: string, value: string, member: Member): string
+  duration?(leader: Member): Failover['duration']
+  /** What an election loses, if that can be acknowledged writes. */
+  readonly loss?: Words
+}
+
+export const SAVED_FILES: Omit<Gap, 'reason'> = {
+  code: 'saved-settings',
+  title: ['Saved settings', '已保存的设置'],
+  grant: 'quorate cluster service CLUSTER MEMBER --host HOST',
+}
+export const ALL_SETTINGS = { code: 'settings', title: ['Settings', '设置'], isUnread: true } as const
+
+export const HARMS = {
+  logins: ['Clients can be refused after a promotion', '提升后客户端可能被拒绝'],
+  capacity: ['Load that fits now can be rejected after a promotion', '当前可承受的负载在提升后可能被拒绝'],
+  results: ['The same request can give another result after a promotion', '提升后相同的请求可能得到不同的结果'],
+  timeouts: ['Requests or sessions time out differently after a promotion', '提升后请求或会话的超时行为会不同'],
+  durability: ['A promotion changes which writes survive a crash', '提升会改变哪些写入能在崩溃后保留'],
+  crash: ['A crash of the host loses acknowledged writes', '主机崩溃会丢失已确认的写入'],
+  corruption: ['A power loss or kernel crash can corrupt its data', '断电或内核崩溃可能损坏其数据'],
+  readOnly: ['It would reject writes after its promotion', '它被提升后会拒绝写入'],
+  asynchronous: ['A failover loses the writes that have not been replicated', '故障转移会丢失尚未复制的写入'],
+} as const satisfies Record<string, Words>
+
+/** Matches whole names. The patterns are separated by white space, and `*` is any text. */
+export const named = (patterns: string): RegExp =>
+  new RegExp(`^(${patterns.trim().replaceAll('.', '\\.').replaceAll('*', '.*').replace(/\s+/g, '|')})$`, 'i')
+
+export const isSet = (_: Member, value: string): boolean => value !== ''
+
+export const listOf = (value = '', separator = ', '): string[] => value.split(separator).filter(Boolean)
+
+/** Returns the entries of a list that only the leader has. */
+export const lacking = (member: Member, name: string): string[] =>
+  listOf(member.leader?.get(name)).filter((each) => !listOf(member.get(name)).includes(each))
+
+/** Null unless the settings are known. */
+export const between = (minMs: number, maxMs: number, basis: string): Failover['duration'] =>
+  Number.isFinite(minMs + maxMs) ? { minMs: Math.max(0, minMs), maxMs, basis } : null

@@ -1,0 +1,208 @@
+/** Checks clusters, and keeps the last result of each. */
+import type { ClusterInfo } from '../../../contract/clusters'
+import type { IncidentChange } from '../../../contract/incidents'
+import {
+  SEVERITY_ORDER,
+  type Finding,
+  type Parameters,
+  type Readiness,
+  type ReviewedFinding,
+  type Unchecked,
+} from '../../../contract/readiness'
+import { prospectsOf, type ClusterDerivation, type ImpactSubject } from '../../../core/observe'
+import type { EngineReadiness } from '../engines/engine'
+import { ALL_SETTINGS, type Gap } from '../engines/readiness'
+import type { Collection } from '../platform/resources'
+import { acceptanceId, fingerprintOf, type Acceptance } from './acceptance-resource'
+import { judge } from './judge'
+import { judgeLayout, sharedDomains } from './layout'
+import { translated } from './members'
+import { ParameterChanges } from './parameters/changes'
+import { parameterTable } from './parameters/table'
+import { predict, type Evidence } from './prediction'
+import { readMembers, uncheckedOf, type SurveyPorts } from './survey'
+
+/** Further findings of a cluster. */
+export interface FindingSource {
+  /** Called for a check that a user asked for. Never throws. */
+  refresh?(clusterId: string): Promise<unknown>
+  /** Called at every read, so it answers from memory. */
+  current(clusterId: string): { readonly findings: readonly Finding[]; readonly unchecked?: readonly Unchecked[] }
+}
+
+export interface CheckerPorts extends SurveyPorts {
+  readonly sources: readonly FindingSource[]
+  readonly acceptances: Collection<Acceptance>
+  /** False in the console of a command that only reads. */
+  readonly mayStore: boolean
+  nowMs(): number
+  cluster(clusterId: string): ClusterInfo | null
+  storeOf(clusterId: string): ClusterInfo | null
+  subjectOf(clusterId: string): ImpactSubject
+  derivationOf(clusterId: string): ClusterDerivation
+  rulesOf(clusterId: string): Promise<EngineReadiness | undefined>
+  onChange(clusterId: string, change: IncidentChange): void
+}
+
+interface Checked extends Pick<Evidence, 'durations' | 'loss'>, Pick<Readiness, 'unchecked' | 'passed'> {
+  readonly atMs: number
+  readonly findings: readonly ReviewedFinding[]
+  readonly gaps: ReadonlyMap<string, readonly Gap[]>
+  /** When denied reads were last tried, by the monotonic clock. */
+  readonly triedAtMs: number
+  readonly changes: ParameterChanges
+}
+
+const RETRY_DENIED_MS = 3_600_000
+const NO_SETTINGS: Unchecked = {
+  code: 'settings',
+  members: [],
+  title: translated(ALL_SETTINGS.title),
+  reason: 'Quorate does not read the settings of this engine.',
+  grant: null,
+}
+
+const withFingerprint = (finding: Finding): ReviewedFinding => ({ ...finding, fingerprint: fingerprintOf(finding) })
+const rankOf = ({ accepted, severity }: Finding): number =>
+  accepted ? SEVERITY_ORDER.length : SEVERITY_ORDER.indexOf(severity)
+
+export class Checker {
+  /** By cluster. */
+  readonly running = new Map<string, Promise<() => Parameters>>()
+  readonly #waiting = new Map<string, Promise<() => Parameters>>()
+  readonly #checked = new Map<string, Checked>()
+  readonly #closed = new AbortController()
+  readonly #ports: CheckerPorts
+
+  constructor(ports: CheckerPorts) {
+    this.#ports = ports
+  }
+
+  has(clusterId: string): boolean {
+    return this.#checked.has(clusterId)
+  }
+
+  /** Reads the members after this call. Calls that arrive during a check share the next one. */
+  check(clusterId: string, retriesDenied: boolean): Promise<() => Parameters> {
+    const current = this.running.get(clusterId)
+    if (current === undefined) {
+      const started = this.#check(clusterId, retriesDenied).finally(() => this.running.delete(clusterId))
+      this.running.set(clusterId, started)
+      return started
+    }
+    const again = (): Promise<() => Parameters> => {
+      this.#waiting.delete(clusterId)
+      return this.check(clusterId, retriesDenied)
+    }
+    const next = this.#waiting.get(clusterId) ?? current.then(again, again)
+    this.#waiting.set(clusterId, next)
+    return next
+  }
+
+  /** The open ones first, by severity. */
+  findings(clusterId: string): ReviewedFinding[] {
+    const { sources, acceptances } = this.#ports
+    const further = sources.flatMap((each) => each.current(clusterId).findings.map(withFingerprint))
+    const isAnyAccepted = acceptances.all().length > 0
+    return [...(this.#checked.get(clusterId)?.findings ?? []), ...further]
+      .map((finding) => {
+        const found = isAnyAccepted && acceptances.get(acceptanceId(clusterId, finding.code, finding.fingerprint))
+        if (!found) return finding
+        const { id, reason, by = null, atMs = null } = found
+        return { ...finding, accepted: { id, reason, by, atMs } }
+      })
+      .sort((one, other) => rankOf(one) - rankOf(other))
+  }
+
+  /** The names of the members whose settings could not be read. */
+  unread(clusterId: string): string[] {
+    return this.#checked.get(clusterId)?.unchecked.flatMap(({ isUnread, members }) => (isUnread ? members : [])) ?? []
+  }
+
+  readiness(clusterId: string): Readiness {
+    const { atMs = null, unchecked = [], passed = 0, durations, loss } = this.#checked.get(clusterId) ?? {}
+    const [subject, findings] = [this.#ports.subjectOf(clusterId), this.findings(clusterId)]
+    const { lag, groups } = this.#ports.derivationOf(clusterId)
+    const states = subject.moment.observations.map(({ reachability }) => reachability)
+    const isReached = subject.isPaused || states.includes('ok')
+    return {
+      clusterId,
+      checkedAtMs: atMs,
+      failure: isReached ? null : states.includes('auth-failed') ? 'auth-failed' : 'unreachable',
+      failovers: predict(prospectsOf(subject).groups, {
+        findings,
+        loss,
+        durations: durations ?? new Map(),
+        unread: this.unread(clusterId),
+        lag: [...lag, ...groups.flatMap((each) => each.lag)],
+      }),
+      findings,
+      unchecked: [...unchecked, ...this.#ports.sources.flatMap((each) => each.current(clusterId).unchecked ?? [])],
+      passed,
+    }
+  }
+
+  changesBefore(clusterId: string, atMs: number): IncidentChange[] {
+    return this.#checked.get(clusterId)?.changes.before(atMs) ?? []
+  }
+
+  forget(clusterId: string): void {
+    this.#checked.delete(clusterId)
+  }
+
+  close(): void {
+    this.#closed.abort()
+  }
+
+  async #check(clusterId: string, retriesDenied: boolean): Promise<() => Parameters> {
+    const [ports, last, { signal }] = [this.#ports, this.#checked.get(clusterId), this.#closed]
+    const rules = await ports.rulesOf(clusterId)
+    const [subject, store] = [ports.subjectOf(clusterId), ports.storeOf(clusterId)]
+    const [{ moment }, prospects] = [subject, prospectsOf(subject)]
+    const recent = !retriesDenied && last && performance.now() - last.triedAtMs < RETRY_DENIED_MS ? last : undefined
+    const survey = { rules, moment, groups: prospects.groups, earlier: recent?.gaps, signal }
+    const members = subject.isPaused ? [] : await readMembers(ports, survey)
+    const results = [...(rules ? [judge(rules, members)] : []), judgeLayout(moment, prospects)]
+    const found = [
+      ...results.flatMap(({ findings }) => findings),
+      ...(store ? sharedDomains(prospectsOf(ports.subjectOf(store.id)), store.name) : []),
+    ].map(withFingerprint)
+    const table = (): Parameters => parameterTable(rules, members, found)
+    const info = ports.cluster(clusterId)
+    if (info === null || signal.aborted) return table
+    const silent = members.filter(({ sheet }) => sheet.settings.size === 0 && sheet.gaps.length > 0)
+    const leaders = members.filter((each) => each.isLeader && !silent.includes(each))
+    // While the leader is down, the comparison with it matters most, and cannot be repeated.
+    const kept = (last?.findings ?? []).filter(
+      ({ onPromotion }) => onPromotion && leaders.length === 0 && silent.length > 0,
+    )
+    const checked: Checked = {
+      atMs: ports.nowMs(),
+      findings: [...new Map([...found, ...kept].map((each) => [each.code, each])).values()],
+      unchecked: [...uncheckedOf(members), ...(rules || info.isManaged ? [] : [NO_SETTINGS])],
+      passed: results.reduce((sum, { passed }) => sum + passed, 0),
+      durations: new Map(leaders.map((each) => [each.id, rules?.duration?.(each) ?? null])),
+      loss: rules?.loss && translated(rules.loss),
+      gaps: new Map(members.map(({ id, sheet }) => [id, sheet.gaps])),
+      triedAtMs: recent?.triedAtMs ?? performance.now(),
+      changes: last?.changes ?? new ParameterChanges(),
+    }
+    this.#checked.set(clusterId, checked)
+    if (rules)
+      for (const change of checked.changes.record(members, rules.expected, checked.atMs))
+        ports.onChange(clusterId, change)
+    if (last && ports.mayStore && silent.length === 0) this.#endAcceptances(clusterId, last, checked)
+    return table
+  }
+
+  /** An acceptance must not come back with its values. Those that are merely unread have not changed. */
+  #endAcceptances(clusterId: string, before: Checked, now: Checked): void {
+    const outline = ({ gaps, durations }: Checked): string =>
+      JSON.stringify([[...durations.keys()], [...gaps.values()].map((each) => each.map(({ code }) => code))])
+    if (outline(before) !== outline(now)) return
+    const ended = before.findings
+      .filter((old) => !now.findings.some((each) => each.code === old.code && each.fingerprint === old.fingerprint))
+      .map(({ code, fingerprint }) => acceptanceId(clusterId, code, fingerprint))
+    if (ended.length > 0) this.#ports.acceptances.update((all) => all.filter(({ id }) => !ended.includes(id)))
+  }
+}

@@ -1,0 +1,136 @@
+/** Finds faults in the members' settings: by the engine's checks, and in every difference that those leave. Pure. */
+import type { Finding, FindingValue } from '../../../contract/readiness'
+import { lacking, type Check, type Member, type ReadinessRules, type Setting, type Words } from '../engines/readiness'
+import { deviates, namesOf, referenceOf, settingNames, translated } from './members'
+
+const TITLE_VALUE_MAX = 60
+const WORDS = {
+  is: ['{name} is {value} on {members}', '{members} 上的 {name} 为 {value}'],
+  unset: ['{name} is not set on {members}', '{members} 上未设置 {name}'],
+  differs: ['{name} differs on {members}', '{members} 上的 {name} 不一致'],
+  instead: ['{name} is {value} on {members}, not {other}', '{members} 上的 {name} 为 {value}，而非 {other}'],
+  applies: ['Clients get another behaviour once that member serves them', '由该成员提供服务后，客户端得到的行为会不同'],
+  harmless: ['Clients are unlikely to notice', '客户端通常不会察觉'],
+  unsaved: ['The running {name} is not the saved one on {members}', '{members} 上 {name} 的运行值与保存值不同'],
+  restart: ['The next restart changes it', '下次重启会改变该值'],
+} as const satisfies Record<string, Words>
+
+const brief = (value: string): string =>
+  value.length > TITLE_VALUE_MAX ? `${value.slice(0, TITLE_VALUE_MAX)}…` : value || "''"
+
+/** A redacted value must not be pasted as if it were the real one. */
+const pasted = (setting: Setting | undefined): string =>
+  setting === undefined || setting.digest ? '<VALUE>' : setting.value
+
+const valuesOf = (members: readonly Member[], names: readonly string[]): FindingValue[] =>
+  names.flatMap((name) =>
+    members.flatMap((member) => {
+      const [value, origin] = [member.get(name), member.sheet.setting(name)?.origin]
+      return value === undefined ? [] : { member: member.name, name, value: value || null, ...(origin && { origin }) }
+    }),
+  )
+
+function findingOf(rules: ReadinessRules, check: Omit<Check, 'when'>, faulty: readonly Member[]): Finding {
+  const { code, area, of, severity = 'warning', fix, onPromotion } = check
+  const [name] = of
+  const commands = Map.groupBy(faulty, (member) =>
+    typeof fix === 'function'
+      ? fix(member, member.get(name) ?? '')
+      : rules.assign(name, fix ?? pasted(referenceOf(member, name)), member),
+  )
+  const distinct = (read: (member: Member) => string | undefined): string =>
+    [...new Set(faulty.map((each) => brief(read(each) ?? '')))].slice(0, 3).join(' / ')
+  const value = distinct((each) => each.get(name))
+  const missing = distinct((each) => lacking(each, name).join(', '))
+  const words = {
+    name,
+    value,
+    missing,
+    members: namesOf(faulty),
+    other: distinct((each) => referenceOf(each, name)?.value),
+  }
+  const isRemote = onPromotion !== undefined && faulty.every(({ isExcluded }) => isExcluded)
+  return {
+    code,
+    severity: severity === 'critical' && isRemote ? 'warning' : severity,
+    area,
+    members: faulty.map((each) => each.name),
+    title: translated(check.title ?? (value === "''" ? WORDS.unset : WORDS.is), words),
+    consequence: translated(check.harm),
+    values: valuesOf([...new Set(faulty.flatMap(({ group }) => group))], of),
+    fix: [...commands]
+      .map(([lines, members]) =>
+        commands.size === 1 ? lines : `${rules.comment} on ${members.map((each) => each.name).join(', ')}\n${lines}`,
+      )
+      .join('\n'),
+    source: new URL(check.source, rules.docs).href,
+    ...(onPromotion && { onPromotion }),
+  }
+}
+
+function differenceIn(rules: ReadinessRules, name: string, deviating: readonly Member[]): Finding {
+  const isHigher = (member: Member): boolean => {
+    const limit = member.leader?.number(name) ?? 0
+    return rules.limits?.test(name) === true && limit > 0 && member.number(name) > limit
+  }
+  const known = rules.harms.find(([names]) => names.test(name))
+  const noticed = !known && rules.harmless.test(name) ? [] : deviating.filter((it) => !it.isExcluded && !isHigher(it))
+  const faulty = noticed.length > 0 ? noticed : deviating
+  const isShort = faulty
+    .flatMap((each) => [each.sheet.setting(name), referenceOf(each, name)])
+    .every((each) => each && !each.digest && each.value.length <= TITLE_VALUE_MAX)
+  const title = faulty.every((each) => each.get(name) === '') ? WORDS.unset : isShort ? WORDS.instead : WORDS.differs
+  const judgement =
+    noticed.length > 0
+      ? ({ harm: known?.[2] ?? WORDS.applies, onPromotion: 'differs' } as const)
+      : ({ harm: WORDS.harmless, severity: 'info' } as const)
+  const about = { code: `differs.${name}`, area: known?.[1] ?? 'drift', of: [name], source: '' } as const
+  return findingOf(rules, { ...about, title, ...judgement }, faulty)
+}
+
+function unsavedIn(rules: ReadinessRules, name: string, faulty: readonly Member[]): Finding {
+  const isHarmless = rules.harmless.test(name) && !rules.harms.some(([names]) => names.test(name))
+  const check: Omit<Check, 'when'> = {
+    code: `unsaved.${name}`,
+    severity: isHarmless ? 'info' : 'warning',
+    area: 'restart',
+    of: [name],
+    title: WORDS.unsaved,
+    harm: WORDS.restart,
+    fix: (member) => rules.assign(name, pasted(member.sheet.setting(name)), member),
+    source: '',
+  }
+  const saved = faulty.map((each) => ({
+    member: each.name,
+    name: `${name} (saved)`,
+    value: each.sheet.setting(name)?.saved || null,
+  }))
+  return { ...findingOf(rules, check, faulty), values: [...valuesOf(faulty, [name]), ...saved] }
+}
+
+export function judge(rules: ReadinessRules, members: readonly Member[]): { findings: Finding[]; passed: number } {
+  const findings: Finding[] = []
+  /** By setting: the members whose value a check condemns. Nobody is advised to copy or save such a value. */
+  const condemned = new Map<string, readonly (Member | undefined)[]>()
+  let passed = 0
+  for (const check of rules.checks) {
+    const [{ when }, [name]] = [check, check.of]
+    const subjects = members.filter((each) => each.get(name) !== undefined)
+    const faulty = subjects.filter((each) =>
+      typeof when === 'string' ? each.get(name) === when : when(each, each.get(name) ?? ''),
+    )
+    if (faulty.length > 0) findings.push(findingOf(rules, check, faulty))
+    else if (subjects.length > 0) passed += 1
+    if (check.severity !== 'info') condemned.set(name, [...(condemned.get(name) ?? []), ...faulty])
+  }
+  for (const name of settingNames(members)) {
+    const others = members.filter((each) => !condemned.get(name)?.includes(each))
+    const isCondemned = (member: Member): boolean =>
+      condemned.get(name)?.some((each) => each?.sheet.setting(name) === referenceOf(member, name)) === true
+    const deviating = others.filter((each) => deviates(each, name) && !isCondemned(each))
+    if (deviating.length > 0 && !rules.expected.test(name)) findings.push(differenceIn(rules, name, deviating))
+    const unsaved = others.filter(({ sheet }) => sheet.settings.get(name)?.saved !== undefined)
+    if (unsaved.length > 0) findings.push(unsavedIn(rules, name, unsaved))
+  }
+  return { findings, passed }
+}

@@ -1,0 +1,96 @@
+/** Reads the settings of a cluster's members, each over a connection of its own. */
+import type { Unchecked } from '../../../contract/readiness'
+import type { Service } from '../../../contract/operation-settings'
+import type { Result } from '../../../core/base'
+import type { ClusterMoment, ExpectedMember } from '../../../core/observation'
+import type { GroupProspect } from '../../../core/observe'
+import type { Inspection } from '../engines/control'
+import type { EngineReadiness } from '../engines/engine'
+import { ALL_SETTINGS, reasonOf, Sheet, type Gap, type Member } from '../engines/readiness'
+import { membersOf, translated } from './members'
+
+const MEMBER_TIMEOUT_MS = 15_000
+const HOST_TIMEOUT_MS = 4_000
+const MEMBERS_AT_ONCE = 8
+
+export interface SurveyPorts {
+  inspect(clusterId: string, nodeId: string, signal: AbortSignal, read: Inspection<unknown, void>): Promise<void>
+  readonly hosts: {
+    serviceOf(clusterId: string, nodeId: string): Service | null | undefined
+    read(
+      service: Service,
+      script: string,
+      options: { readonly signal: AbortSignal; readonly timeoutMs: number },
+    ): Promise<Result<{ readonly exitCode: number | null; readonly output: string }>>
+  }
+}
+
+interface Survey {
+  readonly rules: EngineReadiness | undefined
+  readonly moment: ClusterMoment
+  readonly groups: readonly GroupProspect[]
+  /** By member: the gaps of the last check, unless denied reads are to be tried again. */
+  readonly earlier: ReadonlyMap<string, readonly Gap[]> | undefined
+  readonly signal: AbortSignal
+}
+
+async function readMember(ports: SurveyPorts, survey: Survey, { id, witness }: ExpectedMember): Promise<Sheet> {
+  const { rules, moment, groups, earlier } = survey
+  const observation = moment.observations.find(({ nodeId }) => nodeId === id)
+  const sheet = new Sheet(earlier?.get(id))
+  if (witness || observation?.isUnpolled || observation?.groups[0]?.role === 'witness') return sheet
+  const signal = AbortSignal.any([survey.signal, AbortSignal.timeout(MEMBER_TIMEOUT_MS)])
+  const service = ports.hosts.serviceOf(moment.clusterId, id)
+  async function onHost(script: string): Promise<string> {
+    if (!service) throw new Error('This needs access to the host.')
+    if (service.container) throw new Error('Files in a container are not read.')
+    const ran = await ports.hosts.read(service, script, { signal, timeoutMs: HOST_TIMEOUT_MS })
+    if (!ran.ok) throw new Error(ran.error.message)
+    if (ran.value.exitCode === 0) return ran.value.output
+    // The rest of the output may be a file with passwords.
+    throw new Error(/^quorate: (no permission.*)/m.exec(ran.value.output)?.[1] ?? 'A file on the host cannot be read.')
+  }
+  try {
+    if (observation?.reachability !== 'ok') throw new Error(observation?.reason ?? 'The member has not been polled.')
+    const about = {
+      observation,
+      onHost,
+      start: service?.start ?? '',
+      isLeader: groups.some((it) => it.leaderId === id),
+    }
+    // Polls may go on over an old session after the password has changed.
+    const done = await sheet.attempt({ ...ALL_SETTINGS, code: 'member', grant: null }, async () => {
+      if (rules)
+        await ports.inspect(moment.clusterId, id, signal, (control, member) =>
+          rules.read({ ...about, ...member, control }, sheet),
+        )
+      return sheet
+    })
+    // A read that has timed out may still write to its sheet.
+    return done ?? Object.assign(new Sheet(), { gaps: sheet.gaps.filter(({ code }) => code === 'member') })
+  } catch (error) {
+    sheet.gaps.push({ ...ALL_SETTINGS, code: 'unreachable', grant: null, reason: reasonOf(error) })
+    return sheet
+  }
+}
+
+/** Never throws. */
+export async function readMembers(ports: SurveyPorts, survey: Survey): Promise<Member[]> {
+  const read = survey.moment.expected.map((each) => ({ ...each, name: each.name || each.id, sheet: new Sheet() }))
+  const queue = read.values()
+  const work = async (): Promise<void> => {
+    for (const member of queue) member.sheet = await readMember(ports, survey, member)
+  }
+  await Promise.all(Array.from({ length: MEMBERS_AT_ONCE }, work))
+  return membersOf(read, survey.groups)
+}
+
+export function uncheckedOf(members: readonly Member[]): Unchecked[] {
+  const merged = new Map<string, Unchecked>()
+  for (const { name, sheet } of members)
+    for (const gap of sheet.gaps) {
+      const key = `${gap.code} ${gap.reason}`
+      merged.set(key, { ...gap, title: translated(gap.title), members: [...(merged.get(key)?.members ?? []), name] })
+    }
+  return [...merged.values()]
+}
