@@ -16,6 +16,7 @@ const INCIDENT = {
   ],
   parts: [part('store'), { ...part('orders'), clusterId: 'orders' }, { ...part('users'), clusterId: 'users' }],
   counts: { member: 3 },
+  diagnosis: { chain: [{ clusterId: 'store' }, { clusterId: 'orders' }], unread: [{ clusterId: 'users' }] },
   changedFirst: [part('store')],
   dependents: [dependent('orders'), dependent('users')],
 } as unknown as Incident

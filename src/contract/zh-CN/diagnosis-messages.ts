@@ -36,8 +36,8 @@ export default {
   'diagnosis.partition.packets':
     '网络分区切断了 {names} 与 {peers} 的连接：两侧均在运行，但内核重传的 TCP 包没有得到应答。',
   'diagnosis.switchover': '{names} 被要求移交领导权。',
-  'diagnosis.store-down': '协调存储 {store} 失去了法定人数。',
-  'diagnosis.store-lost': '{names} 上的 {program} 无法访问协调存储（DCS）。',
+  'diagnosis.store-down': '配置存储 {store} 失去了法定人数。',
+  'diagnosis.store-lost': '{names} 上的 {program} 无法访问配置存储（DCS）。',
   'diagnosis.peer-lost': '{names} 与对端失去联系。',
   'diagnosis.quorum-lost': '{names} 与多数派失去联系。',
   'diagnosis.no-candidate': '{names} 没有找到可提升的副本。',

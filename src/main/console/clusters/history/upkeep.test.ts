@@ -97,6 +97,22 @@ describe('downsampling', () => {
 
   const detail = (history: History) => [moment(history, 130), chart(history, 'rtt-ms', START, START + 300_000)]
 
+  test('keeps a capture as long as its incident', () => {
+    const history = open()
+    const all = [START, null].map((untilMs, at) => ({ id: `i${at}`, clusterId: 'c1', sinceMs: START, untilMs }))
+    const captures = () => all.map(({ id }) => history.incidents.capture(id))
+    for (const incident of all) {
+      history.incidents.save(incident)
+      history.incidents.saveCapture(incident, ['line'])
+    }
+    run(history, DAY)
+    expect(captures()).toEqual([['line'], ['line']])
+    run(history, 31 * DAY)
+    expect(captures()).toEqual([undefined, ['line']])
+    history.forget('c1')
+    expect(captures()).toEqual([undefined, undefined])
+  })
+
   test('spares the minutes around an incident', () => {
     const history = open()
     recordSeconds(history, 1_500)

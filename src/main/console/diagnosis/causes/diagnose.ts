@@ -38,7 +38,9 @@ function explainCluster(members: readonly Member[], capture: Capture): Finding[]
     const failure = isDisruption ? explainFailure(member, capture) : []
     const failedAtMs = failure[0]?.atMs ?? Infinity
     if (hasCause(failure) && failedAtMs <= sinceMs + slackMs) return failure
-    const fault = findFault(member, capture, Math.min(failedAtMs, sinceMs + shutdownMs))
+    // A warning about a disk comes long before it is full.
+    const untilMs = shows({ codes: codes.slice(0, 1) }, 'disk') ? Infinity : sinceMs + shutdownMs
+    const fault = findFault(member, capture, Math.min(failedAtMs, untilMs))
     // A much later failure is a consequence, or somebody's remedy.
     const isLate = fault !== undefined || (!isAboutFailure && failedAtMs > sinceMs + togetherMs)
     return [...(fault ? [fault] : []), ...(isLate ? failure.map(noCause) : failure)]

@@ -13,7 +13,7 @@ export const SYMPTOMS = {
   replication:
     /stalled|\blag\b|behind|replay|-stopped|upstream|source-|follow|astray|sync-l|standby|replica-|slot-|take-over|too-low/,
   network: /partition|link-|cut-off|seen-as-down|outside-group/,
-  disk: /disk|not-saved|fsync|rollbacks/,
+  disk: /disk|inodes|host-io|not-saved|fsync|rollbacks/,
   connections: /connections|clients/,
   quota: /quota|disk-full|alarm/,
 } as const

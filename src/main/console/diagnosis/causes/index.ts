@@ -87,6 +87,11 @@ export class Causes {
     const sightings = this.#sightings.get(derivation.clusterId) ?? new Sightings()
     this.#sightings.set(derivation.clusterId, sightings)
     sightings.observe(observations, derivation)
+    // A host that is set up during an incident is read at once.
+    const hasNewHost = ({ clusterId, nodeId, host }: OpenMember): boolean =>
+      host === null && this.#ports.hostOf(clusterId, nodeId) !== null
+    for (const job of observations.length > 0 ? this.#jobs.values() : [])
+      if (job.incident.clusterId === derivation.clusterId && job.capture?.members.some(hasNewHost)) job.dueAtMs = 0
   }
 
   onIncident(incident: Incident): void {

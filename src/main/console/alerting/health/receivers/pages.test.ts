@@ -55,6 +55,19 @@ function serverOf(kind: ServiceKind, { files, election, ports, ...route }: Optio
   return { ...server, declare, see }
 }
 
+test.each(['slack', 'webhook'] as const)('%s: the cause follows the page, in one message', async (kind) => {
+  const [server, alerts, open] = [serverOf(kind), [alert('a'), alert('b')], incident('i', ['a', 'b'])]
+  const sentence = { key: 'diagnosis.crashed', parameters: { names: 'a' } }
+  const link = { kind: 'crashed', isCause: true, atMs: 0, clusterId: 'c1', nodeIds: ['a'], sentence, lineIds: [] }
+  await server.see(alerts, open)
+  expect(network.attempts.splice(0)).not.toEqual([])
+  for (const chain of [[], [link], [link, link]]) {
+    await server.see(alerts, { ...open, diagnosis: { chain, unread: [], savedLines: 0 } })
+    await wait(5_000)
+  }
+  expect(sent().map(({ letter }) => letter.annotations['diagnosis'])).toEqual(['a crashed.'])
+})
+
 describe('a disabled receiver', () => {
   test('sends nothing, also after a restart; enabled, it ends its pages and gets what is open', async () => {
     const first = serverOf('webhook')
