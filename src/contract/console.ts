@@ -19,6 +19,7 @@ import { hostAccessContract, hostsContract } from './hosts'
 import { incidentsContract } from './incidents'
 import { loadContract } from './load'
 import { logsContract } from './logs'
+import { maintenanceContract } from './maintenance'
 import { metricsContract } from './metrics'
 import { operationSettingsContract } from './operation-settings'
 import { operationsContract } from './operations'
@@ -51,6 +52,7 @@ export const consoleContract = {
   ...conflictsContract,
   ...operationsContract,
   ...approvalsContract,
+  ...maintenanceContract,
   ...managedContract,
   ...sessionsContract,
   ...shardsContract,

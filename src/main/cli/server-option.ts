@@ -23,6 +23,7 @@ const REMOTE_COMMANDS = [
   'apply',
   'approve',
   'operations',
+  'maintenance',
   'cluster',
   'route',
   'function',

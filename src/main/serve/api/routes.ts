@@ -7,6 +7,7 @@ import { DISCOVERY_ROUTES } from './discovery'
 import { DOCTOR_ROUTE } from './doctor'
 import { FUNCTION_ROUTES } from './functions'
 import { LOGS_ROUTE } from './logs'
+import { MAINTENANCE_ROUTES } from './maintenance'
 import { OPERATION_ROUTES } from './operations'
 import { READINESS_ROUTES } from './readiness'
 import { RESOURCE_ROUTES } from './resources'
@@ -21,6 +22,7 @@ export const ROUTES: readonly Route[] = [
   ...READINESS_ROUTES,
   ...ALERT_ROUTES,
   ...OPERATION_ROUTES,
+  ...MAINTENANCE_ROUTES,
   ...DISCOVERY_ROUTES,
   ...TRAFFIC_ROUTES,
   ...MESH_ROUTES,
