@@ -1,4 +1,4 @@
-/** `quorate hosts` and `quorate ssh-debug`: the hosts of the SSH configuration. Neither needs a running console. */
+/** `quorate hosts` and `quorate ssh-debug`: the hosts of the SSH configuration. */
 import { Command } from 'commander'
 import { isKubernetesAddress, KUBERNETES_SCHEME, ok, toPublicJson, type Failure, type Result } from '../../core/base'
 import { Kubernetes } from '../kubernetes'
@@ -20,7 +20,7 @@ import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions, type
 import { formatColumns } from './columns'
 import { kubeconfigOf, kubeconfigOption } from './tunnels'
 import { whatRuns } from './what-runs'
-import { jsonOption } from './flags'
+import { dataOption, jsonOption } from './flags'
 
 const configOf = (flags: SshFlags): string | null => sshOptions(flags).sshConfig ?? null
 
@@ -103,21 +103,24 @@ async function runHosts(name: string | undefined, flags: HostsFlags, environment
   return isKubernetesAddress(name) ? listContexts(name, route.kubeconfig ?? null) : runListHosts(name, flags)
 }
 
-export function hostsCommand(finish: Finish, environment: NodeJS.ProcessEnv): Command {
+export function hostsCommand(dataDirectory: string, finish: Finish, environment: NodeJS.ProcessEnv): Command {
   return new Command('hosts')
     .description('list the hosts of your SSH configuration and their routes')
     .argument('[host]', 'only this one, as `ssh` resolves it; or k8s://CONTEXT[/NAMESPACE]')
     .addOption(jsonOption())
     .addOption(sshConfigOption())
     .addOption(kubeconfigOption())
+    .option('--members', 'list the members of all clusters by host instead, with their state')
+    .addOption(dataOption(dataDirectory))
     .option(
       '--what-runs',
       'connect, and find the engines on the host by process, port and configuration file, or those in pods',
     )
     .addOption(acceptNewOption())
     .addOption(allowCommandsOption())
-    .action(async (name: string | undefined, flags: HostsFlags) => {
-      finish(await runHosts(name, flags, environment))
+    .action(async (name: string | undefined, flags: HostsFlags & { members?: boolean; data: string }) => {
+      if (flags.members) finish(await (await import('./host-members')).listHostMembers(flags.data, name))
+      else finish(await runHosts(name, flags, environment))
     })
     .addHelpText(
       'after',

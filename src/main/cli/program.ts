@@ -52,8 +52,6 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       apply: async () => (await import('./operations/commands')).applyCommand(dataDirectory, finish),
       approve: async () => (await import('./operations/approve-command')).approveCommand(dataDirectory, finish),
       operations: async () => (await import('./operations/commands')).operationsCommand(dataDirectory, finish),
-      maintenance: async () =>
-        (await import('./operations/maintenance-command')).maintenanceCommand(dataDirectory, finish),
       cluster: async () => (await import('./cluster-command')).clusterCommand(options, finish),
       data: async () =>
         (await import('./data/data-command')).dataCommand(dataDirectory, environment, write.err, finish),
@@ -70,7 +68,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       backup: async () => (await import('./archive-commands')).backupCommand(options, simulator.stop, finish),
       restore: async () => (await import('./archive-commands')).restoreCommand(dataDirectory, finish),
       probe: async () => (await import('./probe/probe-command')).probeCommand(dataDirectory, finish),
-      hosts: async () => (await import('./hosts-command')).hostsCommand(finish, options.environment),
+      hosts: async () => (await import('./hosts-command')).hostsCommand(dataDirectory, finish, options.environment),
       'ssh-debug': async () => (await import('./hosts-command')).sshDebugCommand(finish),
       completion: async () => (await import('./completion')).completionCommand(program, finish),
     },

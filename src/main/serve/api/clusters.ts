@@ -6,6 +6,7 @@ import { managerSettingSchema } from '../../../contract/operation-settings'
 import { lookUpCluster } from '../../../core/base'
 import { withStaleness } from '../../../core/observe'
 import { publicFaults } from '../../public-json/doctor'
+import { publicHosts } from '../../public-json/hosts'
 import { publicImpact, unmatchedNames, withSiteClusters } from '../../public-json/impact'
 import { publicObservation } from '../../public-json/observation'
 import { publicClusterStatus } from '../../public-json/status'
@@ -107,6 +108,34 @@ export const CLUSTER_ROUTES = [
     response: MANAGER_STATUS,
     handle: async ({ call, parameter, body }) =>
       call('operations.setManager', { ...body, clusterId: (await clusterNamed(call, parameter)).id }),
+  }),
+  route({
+    id: 'listHosts',
+    method: 'GET',
+    path: '/hosts',
+    summary: 'The members of all clusters by host, as `quorate hosts --members`',
+    through: 'hosts.members',
+    response: {
+      hosts: v.array(
+        v.object({
+          name: v.string(),
+          zone: v.nullable(v.string()),
+          members: v.array(
+            v.object({
+              cluster: v.string(),
+              id: v.string(),
+              name: v.string(),
+              state: v.picklist(['up', 'down', 'stopped', 'unknown']),
+              isLeader: v.boolean(),
+              hasAccess: v.boolean(),
+            }),
+          ),
+        }),
+      ),
+    },
+    handle: async ({ call }) => ({
+      hosts: publicHosts(await call('hosts.members', {}), await call('clusters.list', {})),
+    }),
   }),
   route({
     id: 'getImpact',

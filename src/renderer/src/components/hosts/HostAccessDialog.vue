@@ -17,22 +17,22 @@ const clusterId = props.cluster.id
 const { t } = useI18n()
 const [client, consoleText, formatFailure, id] = [useConsole(), useConsoleText(), useFailureFormatter(), useId()]
 const { settings, reload, save, busy: isSaving, failure: saveFailure } = useOperationSettings(clusterId)
+/** What the user entered in place of the suggestions. */
 const hosts = reactive(new Map<string, string>())
 const [sshConfig, addsCommands] = [ref(''), ref(true)]
 
 const {
   run: suggest,
   value: members,
+  busy: isSuggesting,
   failure: suggestFailure,
-} = useRequest(async (signal) => {
+} = useRequest((signal) => {
   const file = sshConfig.value.trim()
-  const suggested = await client.call('hosts.suggest', { clusterId, ...(file && { sshConfig: file }) }, { signal })
-  for (const { nodeId, host } of suggested.ok ? suggested.value : []) hosts.set(nodeId, host)
-  return suggested
+  return client.call('hosts.suggest', { clusterId, ...(file && { sshConfig: file }) }, { signal })
 })
 const approved = computed(() =>
   (members.value ?? [])
-    .map((each) => ({ ...each, host: hosts.get(each.nodeId)?.trim() ?? '' }))
+    .map((each) => ({ ...each, host: hosts.get(each.nodeId)?.trim() ?? each.host }))
     .filter(({ host }) => host),
 )
 const {
@@ -51,10 +51,11 @@ const rows = computed(() =>
     const saved = settings.value?.services[nodeId]
     const isNew =
       service !== null && isControlled(service) && (saved?.stop !== service.stop || saved.host !== service.host)
-    const name = members.value?.find((each) => each.nodeId === nodeId)?.name ?? nodeId
+    const { name, host } = approved.value.find((each) => each.nodeId === nodeId) ?? {}
     return {
       nodeId,
       name,
+      host,
       problems,
       hasNewCommands: isNew,
       service: isNew && !addsCommands.value ? withoutCommands(service) : service,
@@ -96,7 +97,7 @@ async function submit(): Promise<void> {
       <template v-if="proposals">
         <section v-for="(group, at) of groups" :key="at" :aria-labelledby="`${id}-${at}`">
           <h3 :id="`${id}-${at}`">
-            {{ group.map(({ name, nodeId }) => t('hosts.access.on', { name, host: hosts.get(nodeId) })).join(', ') }}
+            {{ group.map(({ name, host }) => t('hosts.access.on', { name, host })).join(', ') }}
           </h3>
           <dl v-if="group[0]?.service">
             <template v-for="[key, value] of fieldsOf(group[0].service)" :key="key">
@@ -122,12 +123,12 @@ async function submit(): Promise<void> {
       <LoadingState v-else-if="!members && !failure" />
       <template v-else>
         <Field
-          v-for="{ nodeId, name, endpoint } of members"
+          v-for="{ nodeId, name, endpoint, host } of members"
           :key="nodeId"
           :label="name === endpoint ? name : `${name} (${endpoint})`"
         >
           <TextInput
-            :model-value="hosts.get(nodeId) ?? ''"
+            :model-value="hosts.get(nodeId) ?? host"
             mono
             :placeholder="t('hosts.access.none')"
             @update:model-value="hosts.set(nodeId, $event)"
@@ -153,7 +154,7 @@ async function submit(): Promise<void> {
       <Button
         variant="primary"
         :disabled="proposals ? services.length === 0 || cluster.isDeclared === true : approved.length === 0"
-        :busy="isDetecting || isSaving"
+        :busy="isSuggesting || isDetecting || isSaving"
         @press="submit"
         >{{ t(proposals ? 'operations.services.approve' : 'hosts.access.connect') }}</Button
       >

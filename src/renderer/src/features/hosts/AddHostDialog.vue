@@ -45,6 +45,7 @@ const withoutAccess = computed(() =>
       </div>
       <EngineDiscovery
         v-if="host"
+        :key="host"
         :via="host"
         @attach="router.push({ name: 'attach', query: { address: $event, via: host } })"
       />
