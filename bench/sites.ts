@@ -85,7 +85,12 @@ async function measure(): Promise<readonly Figure[]> {
   value(await client.call('sites.add', { name: 'edge', url, ca, token }))
   const ids = (await healthyIn(client)).map(({ cluster }) => cluster.id)
   for (const clusterId of ids)
-    value(await client.call('clusters.availability', { clusterId, fromMs: Date.now() - 3_600_000, toMs: Date.now() }))
+    value(
+      await client.call('history.availability', {
+        clusterId,
+        boundaries: Array.from({ length: 32 }, (_, day) => Date.now() - (31 - day) * 86_400_000),
+      }),
+    )
   const connectingKb = traffic.bytes / 1_000
 
   async function perMinute(seconds: number): Promise<{ readonly payloadKb: number; readonly withHeadersKb: number }> {

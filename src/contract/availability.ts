@@ -1,63 +1,87 @@
-/** When a cluster was up, stopped or unobserved, from its history. Pure. */
-import type { InputOf } from './define'
-import type { historyContract, RecordedEvent, SeriesPoints, SeriesQuery } from './history'
+/** Write availability: for how much of the observed time a cluster accepted writes. Pure. */
+import { conditionOf, type Status } from '../core/observe/condition'
 
 export interface Span {
   readonly fromMs: number
   readonly toMs: number
 }
-export interface Segment extends Span {
-  readonly kind: 'well' | 'stopped' | 'no-word' | 'maintenance'
+
+/** `partial`: some writes failed or hung. `excluded`: it was stopped on purpose, or is read-only by design. */
+export const WRITE_STATES = ['up', 'partial', 'down', 'excluded', 'unobserved'] as const
+export type WriteState = (typeof WRITE_STATES)[number]
+
+export interface WriteSpan extends Span {
+  readonly state: WriteState
 }
 
-export const HOUR_MS = 3_600_000
-export const STRIP_POINTS = 120
-export const [STOPPED, STARTED] = ['operation-cluster-stopped', 'operation-cluster-started']
+/** The durations add up to the span. */
+export interface Availability extends Span, Readonly<Record<`${WriteState}Ms`, number>> {
+  /** The share `up` of `up`, `partial` and `down`. Null without any of them. */
+  readonly ratio: number | null
+  readonly firstOutageAtMs: number | null
+}
 
-const LIFECYCLE_EVENTS_MAX = 100
+/** More than the longest retention. */
+export const DAYS_MAX = 750
 
-/** The inputs of `history.series` and `history.events` whose results `segmentsOf` takes. */
-export const availabilityQueries = (
-  clusterId: string,
-  { fromMs, toMs }: Span,
-): { readonly up: SeriesQuery; readonly lifecycle: InputOf<(typeof historyContract)['history.events']> } => ({
-  up: { clusterId, metrics: ['up'], nodeIds: null, fromMs, toMs, pointsMax: STRIP_POINTS },
-  lifecycle: {
-    filter: { clusterId, nodeIds: [], kinds: [STOPPED, STARTED], severities: [], text: '', fromMs: null, toMs },
-    beforeId: null,
-    limit: LIFECYCLE_EVENTS_MAX,
-  },
+export function writeStateOf(status: Status): WriteState {
+  const condition = conditionOf(status)
+  if (condition === 'down') return 'down'
+  if (condition === 'partly-down') return 'partial'
+  if (condition === 'unknown') return 'unobserved'
+  if (condition === 'stopped' || status.isReadOnly) return 'excluded'
+  return status.writes === 'accepted' ? 'up' : 'unobserved'
+}
+
+/** Returns both ends, and the local midnights between them. Beyond `DAYS_MAX`, the oldest days are one. */
+export function dayBoundaries({ fromMs, toMs }: Span): number[] {
+  const midnights: number[] = []
+  for (let atMs = toMs; midnights.length < DAYS_MAX - 1; midnights.unshift(atMs)) {
+    atMs = new Date(atMs - 1).setHours(0, 0, 0, 0)
+    if (atMs <= fromMs) break
+  }
+  return [fromMs, ...midnights, toMs]
+}
+
+/** `spans` are in the order of their starts. Where a clock was set back, they overlap, and the earlier one counts. */
+export function availabilityOf(spans: readonly WriteSpan[], { fromMs, toMs }: Span): Availability {
+  const ms = { up: 0, partial: 0, down: 0, excluded: 0, unobserved: 0 }
+  let countedUntilMs = fromMs
+  let firstOutageAtMs: number | null = null
+  for (const span of spans) {
+    const startMs = Math.max(span.fromMs, countedUntilMs)
+    const endMs = Math.min(span.toMs, toMs)
+    if (endMs <= startMs) continue
+    ms[span.state] += endMs - startMs
+    countedUntilMs = endMs
+    if (span.state === 'down' || span.state === 'partial') firstOutageAtMs ??= startMs
+  }
+  const judgedMs = ms.up + ms.partial + ms.down
+  return {
+    fromMs,
+    toMs,
+    ratio: judgedMs > 0 ? ms.up / judgedMs : null,
+    upMs: ms.up,
+    partialMs: ms.partial,
+    downMs: ms.down,
+    excludedMs: ms.excluded,
+    unobservedMs: Math.max(0, toMs - fromMs - judgedMs - ms.excluded),
+    firstOutageAtMs,
+  }
+}
+
+export interface DailyAvailability extends Availability {
+  readonly days: readonly Availability[]
+}
+
+export const dailyAvailability = (spans: readonly WriteSpan[], boundaries: readonly number[]): DailyAvailability => ({
+  ...availabilityOf(spans, { fromMs: boundaries[0] ?? 0, toMs: boundaries.at(-1) ?? 0 }),
+  days: boundaries.slice(1).map((toMs, i) => availabilityOf(spans, { fromMs: boundaries[i] ?? toMs, toMs })),
 })
 
-/**
- * Splits a span into segments: some member was up, the cluster was stopped on purpose, or there is no data.
- * `lifecycleEvents` are its stops and starts, newest first.
- */
-export function segmentsOf(
-  span: Span,
-  up: readonly Pick<SeriesPoints, 'atMs' | 'maximum' | 'stepMs'>[],
-  lifecycleEvents: readonly Pick<RecordedEvent, 'atMs' | 'kind'>[],
-): Segment[] {
-  const upIntervals = up
-    .flatMap(({ atMs, maximum, stepMs }) =>
-      atMs.filter((_, i) => maximum[i] === 1).map((fromMs) => ({ fromMs, toMs: fromMs + stepMs })),
-    )
-    .sort((one, other) => other.fromMs - one.fromMs)
-  let upUntilMs = -Infinity
-  const stepMs = Math.max((span.toMs - span.fromMs) / STRIP_POINTS, HOUR_MS / STRIP_POINTS)
-  const segments: Segment[] = []
-  for (let fromMs = span.fromMs; fromMs < span.toMs; fromMs += stepMs) {
-    const toMs = Math.min(fromMs + stepMs, span.toMs)
-    while ((upIntervals.at(-1)?.fromMs ?? Infinity) <= toMs)
-      upUntilMs = Math.max(upUntilMs, upIntervals.pop()?.toMs ?? 0)
-    const kind =
-      upUntilMs >= toMs - stepMs
-        ? 'well'
-        : lifecycleEvents.find(({ atMs }) => atMs <= toMs)?.kind === STOPPED
-          ? 'stopped'
-          : 'no-word'
-    const joined = segments.at(-1)?.kind === kind ? segments.pop() : undefined
-    segments.push({ kind, fromMs: joined?.fromMs ?? fromMs, toMs })
-  }
-  return segments
-}
+/** Rounds down, so that only a time without any outage is 100 %. */
+export const formatRatio = (ratio: number | null): string =>
+  ratio === null ? '–' : `${Math.floor(ratio * 100_000 + 1e-9) / 1_000} %`
+
+export const worstStateOf = (day: Availability): WriteState =>
+  (['down', 'partial', 'up', 'excluded'] as const).find((state) => day[`${state}Ms`] > 0) ?? 'unobserved'

@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import type { ClusterMoment, EngineMetricName, NodeObservation } from '../core/observation'
 import { METRICS, type MetricName } from '../core/observe'
+import { DAYS_MAX, type DailyAvailability } from './availability'
 import { call, stream, visibleEntries, visibleItem } from './define'
 import { clusterId, groupId, nodeId, timeMs } from './fields'
 import { marked } from './marks'
@@ -90,6 +91,11 @@ export const historyContract = {
    * bucket).
    */
   'history.series': call<{ readonly series: readonly SeriesPoints[] }>('read')(seriesQuerySchema, ['unavailable']),
+  /** `boundaries` ascend, and are those of the caller's days. */
+  'history.availability': call<DailyAvailability>('read')(
+    v.object({ clusterId, boundaries: v.pipe(v.array(timeMs), v.minLength(2), v.maxLength(DAYS_MAX + 1)) }),
+    ['unavailable'],
+  ),
   /** Returns the cluster at a past time: each member's latest observation up to then. */
   'history.moment': call<ClusterMoment>('read')(v.object({ clusterId, atMs: timeMs }), ['unavailable']),
   /**

@@ -10,10 +10,9 @@ import {
   type MemberMetricName,
 } from '../core/observation'
 import { leaderOf, type ClusterDerivation } from '../core/observe'
-import type { Segment } from './availability'
 import type { ViewChange } from './clusters'
-import { call, stream, visibleEntries } from './define'
-import { clusterId, timeMs } from './fields'
+import { stream, visibleEntries } from './define'
+import { clusterId } from './fields'
 import type { Status } from './ranking'
 
 export interface OverviewMetrics extends Readonly<
@@ -114,5 +113,4 @@ export const summariesContract = {
   })(v.object({}), { policy: 'drop-oldest', itemsMax: 64 }),
   /** Like `clusters.views`, for one cluster. */
   'clusters.follow': stream<ViewChange>('read')(v.object({ clusterId }), { policy: 'drop-oldest', itemsMax: 256 }),
-  'clusters.availability': call<readonly Segment[]>('read')(v.object({ clusterId, fromMs: timeMs, toMs: timeMs }), []),
 } as const

@@ -36,6 +36,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       alerts: async () => (await import('./alerts/list-commands')).alertsCommand(dataDirectory, finish),
       incidents: async () => (await import('./alerts/list-commands')).incidentsCommand(dataDirectory, finish),
       events: async () => (await import('./alerts/list-commands')).eventsCommand(dataDirectory, finish),
+      report: async () => (await import('./report-command')).periodReportCommand(dataDirectory, finish),
       sessions: async () => (await import('./sessions-command')).sessionsCommand(dataDirectory, finish),
       logs: async () => (await import('./logs-command')).logsCommand(dataDirectory, watcher, finish),
       readiness: async () => (await import('./readiness/commands')).readinessCommand(dataDirectory, finish),

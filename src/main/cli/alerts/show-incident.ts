@@ -1,10 +1,8 @@
 /** `quorate incidents show ID`: one incident in full, or as an HTML file. */
-import { writeFile } from 'node:fs/promises'
-import path from 'node:path'
 import { Option, type Command } from 'commander'
 import { rootCauseOf, type Evidence } from '../../../contract/diagnosis'
 import { REPORT_LANGUAGES, titledMessagesOf, type Incident, type ReportLanguage } from '../../../contract/incidents'
-import { fail, ok, oneLine, type Result } from '../../../core/base'
+import { ok, oneLine, type Result } from '../../../core/base'
 import { formatDuration, formatTimeOfDay } from '../../../core/observe'
 import { formatInEnglish } from '../../console/platform/messages'
 import { inEnglish, publicIncident } from '../../public-json/records'
@@ -12,7 +10,8 @@ import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
 import { printed, type Outcome, type Finish } from '../outcome'
 import { formatColumns } from '../columns'
 import { formatDiagnosis, formatEvidence } from './diagnosis'
-import { localTime, withHistory, historyCommand, messageOutcome, type HistoryContext } from './history-access'
+import { localTime, withHistory, historyCommand, type HistoryContext } from './history-access'
+import { savePage } from './save-page'
 
 interface Flags {
   readonly html?: string
@@ -76,19 +75,7 @@ async function show(
     return ok(printed(text, EXIT.ok, { incident, ...(all && { evidence: inEnglish(all.members) }) }))
   }
   const report = await client.call('incidents.report', { incidentId, language: lang })
-  if (!report.ok) return report
-  const file = path.resolve(html)
-  const code = await writeFile(file, report.value.html).then(
-    () => null,
-    (error: unknown) => (error as NodeJS.ErrnoException).code ?? 'unknown',
-  )
-  if (code !== null)
-    return fail(
-      'write-failed',
-      `${file} could not be written (${code}).`,
-      'Check that its directory exists and is writable.',
-    )
-  return messageOutcome(`The report is in ${file}.`, { incident, file })
+  return report.ok ? savePage(html, report.value.html, { incident }) : report
 }
 
 export const showIncidentCommand = (dataDirectory: string, finish: Finish): Command =>

@@ -1,4 +1,5 @@
 /** Evaluates every cluster update for events, alerts and incidents, in the transaction that records it. */
+import { writeStateOf } from '../../../contract/availability'
 import type { ClusterInfo } from '../../../contract/clusters'
 import type { AlertState } from '../../../contract/health'
 import type { Incident, IncidentChange } from '../../../contract/incidents'
@@ -76,6 +77,8 @@ const PLANNED_CHANGE_KINDS = ['operation-members-changed', 'operation-options-ch
 
 /** After this much observation, whatever is wrong with a cluster has at least a pending alert. */
 const JUDGED_AFTER_MS = 10_000
+/** A longer time between two updates, and one in which observations go stale, was not observed. */
+const GAP_MS_MIN = 5_000
 const ABANDONED_MAX = 1_000
 
 export class Evaluator {
@@ -118,6 +121,9 @@ export class Evaluator {
       },
     })
     this.incidents = this.openIncidents()
+    this.incidents.watch(({ clusterId, cost: { leaderlessSinceMs } }) => {
+      if (leaderlessSinceMs !== null) ports.recorder.history?.writes.backdate(clusterId, leaderlessSinceMs)
+    })
     ports.recorder.recorded.subscribe((event) => this.onEvent(event))
   }
 
@@ -194,6 +200,9 @@ export class Evaluator {
     if (completed !== null && !isOperating) this.ports.recorder.event(switchoverEvent(completed, derivation))
     // While the console lags behind it has no new information, so no alert fires or resolves.
     if (derivation.state === 'behind') return
+    const writes = this.ports.cluster(clusterId)?.paused ? 'excluded' : writeStateOf(derivation)
+    const gapMs = Math.max(GAP_MS_MIN, this.ports.thresholds(clusterId).staleAfterMs)
+    this.ports.recorder.history?.writes.observe(clusterId, moment.atMs, writes, gapMs)
     if (derivation.state === 'unknown') this.knownSinceMs.delete(clusterId)
     else if (!this.knownSinceMs.has(clusterId)) this.knownSinceMs.set(clusterId, performance.now())
     const isChanging = isOperating || (lab !== null && isOperationInProgress(lab.operation))

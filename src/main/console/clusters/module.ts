@@ -153,7 +153,7 @@ export class ClustersModule implements Module {
         startedAtMs: platform.startedAtMs,
         isLive: !runsForCommand(mode),
       }),
-      ...summaryHandlers({ registry, live, recorder, nowMs }),
+      ...summaryHandlers({ registry, live, nowMs }),
       ...groupHandlers({ registry, live, past: recorder.past }),
       ...impactHandlers({
         clusters: registry,

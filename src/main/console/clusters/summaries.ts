@@ -1,5 +1,4 @@
 /** Handlers of contract/summaries.ts: what a server sends to the desktop apps that show it as a site. */
-import { availabilityQueries, segmentsOf } from '../../../contract/availability'
 import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
 import type { Status } from '../../../contract/ranking'
 import {
@@ -113,9 +112,8 @@ export function shareSummaries(sources: SummarySources): (publish: (update: Summ
 export function summaryHandlers({
   registry,
   live,
-  recorder,
   nowMs,
-}: Pick<StatusSources, 'registry' | 'live' | 'recorder' | 'nowMs'>): Handlers<typeof summariesContract> {
+}: Pick<StatusSources, 'registry' | 'live' | 'nowMs'>): Handlers<typeof summariesContract> {
   const watchSummaries = shareSummaries({
     clusters: registry.list,
     viewOf: (clusterId) => live.lastPublishedView(clusterId) ?? live.view(clusterId),
@@ -127,13 +125,5 @@ export function summaryHandlers({
       registry.get(clusterId)
         ? ok(live.watch((change) => void (change.clusterId === clusterId && sink.push(change))))
         : NO_SUCH_CLUSTER,
-    'clusters.availability': async ({ clusterId, fromMs, toMs }, context) => {
-      const cluster = registry.get(clusterId)
-      if (!cluster) return NO_SUCH_CLUSTER
-      const { up, lifecycle } = availabilityQueries(clusterId, { fromMs, toMs })
-      const events = await recorder.handlers['history.events'](lifecycle, context)
-      const span = { fromMs: Math.max(fromMs, cluster.createdAtMs), toMs }
-      return ok(segmentsOf(span, recorder.series(up), events.ok ? events.value.events : []))
-    },
   }
 }

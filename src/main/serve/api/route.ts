@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import type { ConsoleContract } from '../../../contract/console'
 import type { Access, CallName, InputOf, OutputOf } from '../../../contract/define'
-import type { Failure } from '../../../core/base'
+import { ok, type Failure, type Result } from '../../../core/base'
 
 export type Method = 'GET' | 'POST' | 'PATCH' | 'DELETE'
 
@@ -22,6 +22,13 @@ export type Call = <Name extends CallName<ConsoleContract>>(
   name: Name,
   input: InputOf<ConsoleContract[Name]>,
 ) => Promise<OutputOf<ConsoleContract[Name]>>
+
+/** For a route that goes on after a call has failed. */
+export const resultOf = <Value>(called: Promise<Value>): Promise<Result<Value>> =>
+  called.then(ok, (error: unknown) => {
+    if (error instanceof ApiError) return { ok: false, error: error.failure }
+    throw error
+  })
 
 export interface RouteInput<Query = unknown, Body = unknown> {
   readonly call: Call

@@ -10,6 +10,7 @@ import { LOGS_ROUTE } from './logs'
 import { MAINTENANCE_ROUTES } from './maintenance'
 import { OPERATION_ROUTES } from './operations'
 import { READINESS_ROUTES } from './readiness'
+import { REPORT_ROUTE } from './report'
 import { RESOURCE_ROUTES } from './resources'
 import type { Route } from './route'
 import { MESH_ROUTES } from './mesh'
@@ -27,6 +28,7 @@ export const ROUTES: readonly Route[] = [
   ...TRAFFIC_ROUTES,
   ...MESH_ROUTES,
   ...FUNCTION_ROUTES,
+  REPORT_ROUTE,
   SESSIONS_ROUTE,
   DOCTOR_ROUTE,
   ...RESOURCE_ROUTES,

@@ -1,10 +1,9 @@
 import * as v from 'valibot'
 import { nodeId } from '../../../contract/fields'
-import { ok } from '../../../core/base'
 import { inEnglish } from '../../public-json/records'
 import { sessionsOfMembers } from '../../public-json/sessions'
 import { clusterNamed } from './clusters'
-import { ApiError, route } from './route'
+import { ApiError, resultOf, route } from './route'
 
 export const SESSIONS_ROUTE = route({
   id: 'listSessions',
@@ -20,10 +19,7 @@ export const SESSIONS_ROUTE = route({
   handle: async ({ call, parameter, query }) => {
     const { id: clusterId, name } = await clusterNamed(call, parameter)
     const members = await sessionsOfMembers(await call('clusters.view', { clusterId }), query.member, (id) =>
-      call('sessions.read', { clusterId, nodeId: id }).then(ok, ({ failure }: ApiError) => ({
-        ok: false as const,
-        error: failure,
-      })),
+      resultOf(call('sessions.read', { clusterId, nodeId: id })),
     )
     if (!members.ok) throw new ApiError(members.error)
     return { cluster: name, members: inEnglish(members.value) }

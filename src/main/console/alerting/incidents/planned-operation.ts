@@ -9,8 +9,10 @@ export interface RunProgress {
   readonly changedAtMs: number
 }
 
-const isDisruptive = ({ risk, tolerates, steps }: Run['plan']): boolean =>
-  risk !== 'none' || tolerates.during !== tolerates.now || steps.some(({ host }) => host !== undefined)
+const isDisruptive = ({ risk, tolerates, steps, input }: Run['plan']): boolean =>
+  (risk !== 'none' && input.session === undefined) ||
+  tolerates.during !== tolerates.now ||
+  steps.some(({ host }) => host !== undefined)
 
 const isCurrent = ({ run, changedAtMs }: RunProgress, atMs: number): boolean =>
   isRunning(run)

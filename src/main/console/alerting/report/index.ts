@@ -12,8 +12,9 @@ import { CHINESE } from '../../../../contract/zh-CN'
 import { formatDuration, formatTimeOfDay, type LocalizedMessage } from '../../../../core/observe'
 import { drawChart, drawLanes, drawLegend, MEMBERS_DRAWN_MAX, drawTopology, type Canvas } from './svg'
 import { chartsOf, samplesOf, spanOf, type RecordedCluster, type Sample } from './evidence'
-import { html, type Markup } from './html'
-import { STYLE } from './style'
+import { html, type Markup } from '../../../../contract/report/html'
+import { STYLE } from '../../../../contract/report/style'
+import { formatDateTime, zoneAt } from '../../../../contract/report/times'
 import { REPORT_MESSAGES } from './messages'
 
 export type { RecordedCluster } from './evidence'
@@ -37,15 +38,7 @@ interface Section {
 }
 
 const CLUSTERS_DRAWN_MAX = 4
-const MINUTE_MS = 60_000
 
-const formatDateTime = (atMs: number): string =>
-  new Date(atMs - new Date(atMs).getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 19).replace('T', ' ')
-const zoneAt = (atMs: number): string =>
-  `UTC${new Date(atMs)
-    .toTimeString()
-    .slice(12, 17)
-    .replace(/(\d\d)$/, ':$1')}`
 const formatSpan = (ms: number, language: ReportLanguage): string =>
   formatDuration(ms, language === 'en' ? undefined : CHINESE.units)
 

@@ -9,7 +9,7 @@ import {
   type TopologyNode,
 } from '../../../../core/observe'
 import type { Chart, Sample, Span } from './evidence'
-import { html, type Markup } from './html'
+import { html, type Markup } from '../../../../contract/report/html'
 import type { ReportMessages } from './messages'
 
 export const MEMBERS_DRAWN_MAX = 9

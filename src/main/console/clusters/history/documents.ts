@@ -5,6 +5,9 @@ import type { Sqlite } from './database'
 /** The scope of incidents' captures. They are large, so they are not cached. */
 export const CAPTURES = 'capture'
 
+/** The scope of the spans of write availability. They are many, so they are not cached. */
+export const WRITES = 'writes'
+
 export interface Documents {
   get(key: string): unknown
   keys(): readonly string[]
@@ -29,7 +32,7 @@ export class DocumentCache {
   load(db: Sqlite): void {
     for (const { scope, key, value } of db
       .prepare<[], { scope: string; key: string; value: string }>(
-        `SELECT scope, key, value FROM document WHERE scope != '${CAPTURES}'`,
+        `SELECT scope, key, value FROM document WHERE scope NOT IN ('${CAPTURES}', '${WRITES}')`,
       )
       .all()) {
       const known = this.scope(scope)

@@ -14,6 +14,8 @@ export function historyHandlers(history: History | null, names: Names): Handlers
       const series = history?.series(query) ?? unavailable
       return series.ok ? ok({ series: series.value }) : series
     },
+    'history.availability': ({ clusterId, boundaries }) =>
+      history?.writes.availability(clusterId, boundaries) ?? unavailable,
     'history.moment': ({ clusterId, atMs }) => history?.moment(clusterId, atMs) ?? unavailable,
     'history.recording': ({ clusterId, fromMs, toMs, changesMax, groupId }) =>
       history?.recording(clusterId, fromMs, toMs, changesMax, groupId) ?? unavailable,

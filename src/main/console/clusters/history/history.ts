@@ -4,6 +4,7 @@
  */
 import { CONSOLE_MESSAGES } from '../../../../contract/console-messages'
 import { statSync } from 'node:fs'
+import { dailyAvailability, type WriteState } from '../../../../contract/availability'
 import type { AlertState } from '../../../../contract/health'
 import type { EventFilter, HistoryExtent, RecordedEvent, SeriesPoints } from '../../../../contract/history'
 import { diff, ok, UNIT_MS, type Result } from '../../../../core/base'
@@ -117,6 +118,20 @@ export class History {
     capture: (id: string) => this.readOr(undefined, (stores) => stores.incidents.capture(id)),
     saveCapture: (incident: StoredIncident, capture: object) =>
       this.saveAll([incident], (stores) => stores.incidents.saveCapture(incident.id, capture)),
+  }
+
+  readonly writes = {
+    observe: (clusterId: string, atMs: number, state: WriteState, gapMs: number): void =>
+      this.scheduler.schedule(
+        clusterId,
+        this.readOr(false, ({ writes }) => writes.observe(clusterId, atMs, state, gapMs)),
+      ),
+    backdate: (clusterId: string, sinceMs: number): void =>
+      this.readOr(undefined, ({ writes }) => writes.backdate(clusterId, sinceMs)),
+    availability: (clusterId: string, boundaries: readonly number[]) => {
+      const span = { fromMs: boundaries[0] ?? 0, toMs: boundaries.at(-1) ?? 0 }
+      return this.writer.read(({ writes }) => dailyAvailability(writes.list(clusterId, span), boundaries))
+    },
   }
 
   status(): HistoryStatus {

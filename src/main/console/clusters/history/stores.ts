@@ -8,6 +8,7 @@ import { HISTORY_LIMITS } from './limits'
 import { ObservationStore } from './observation-store'
 import { SampleStore } from './sample-store'
 import { APPLICATION_ID, CLUSTER_TABLES, DOWNSAMPLED_VERSION } from './schema'
+import { WriteStore } from './write-store'
 
 const { deletedRowsMax } = HISTORY_LIMITS
 /** The scope of the documents that say how far each cluster is downsampled. */
@@ -20,6 +21,7 @@ export class Stores {
   readonly events: EventStore
   readonly alerts: AlertStore
   readonly incidents: IncidentStore
+  readonly writes: WriteStore
   private readonly pageBytes: number
   private walBytes: number = HISTORY_LIMITS.walBytesMax
 
@@ -31,6 +33,7 @@ export class Stores {
     this.events = new EventStore(db)
     this.alerts = new AlertStore(db)
     this.incidents = new IncidentStore(db)
+    this.writes = new WriteStore(db)
   }
 
   /**
@@ -41,7 +44,7 @@ export class Stores {
     const committed: (() => void)[] = []
     this.db.transaction(() => {
       for (const id of due) {
-        committed.push(this.samples.flush(id), this.observations.flush(id), () => due.delete(id))
+        committed.push(this.samples.flush(id), this.observations.flush(id), this.writes.flush(id), () => due.delete(id))
         if (!hasTime()) break
       }
     })()
@@ -99,7 +102,7 @@ export class Stores {
   }
 
   *dropRecordsBefore(cutoffMs: number): Generator<void> {
-    for (const store of [this.events, this.alerts, this.incidents])
+    for (const store of [this.events, this.alerts, this.incidents, this.writes])
       while (this.db.transaction(() => store.dropBefore(cutoffMs, deletedRowsMax))()) yield
   }
 
@@ -154,6 +157,7 @@ export class Stores {
   forget(clusterId: string): void {
     this.samples.forget(clusterId)
     this.observations.forget(clusterId)
+    this.writes.forget(clusterId)
     this.alerts.forget(clusterId)
     saveDocument(this.db, DOWNSAMPLED, clusterId, null)
     for (const table of CLUSTER_TABLES) this.db.prepare(`DELETE FROM ${table} WHERE cluster_id = ?`).run(clusterId)

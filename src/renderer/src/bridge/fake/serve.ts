@@ -1,5 +1,5 @@
 /** The fake console: the real server with handlers that respond from a scene. Calls without a handler are refused. */
-import { availabilityQueries, segmentsOf, STRIP_POINTS } from '../../../../contract/availability'
+import { dailyAvailability } from '../../../../contract/availability'
 import { fail, ok, toJson, toPublicJson, type Result } from '../../../../core/base'
 import { LOOPBACK_TIMING } from '../../../../contract/agent'
 import { viewChanges, type ClusterInfo, type ClusterView } from '../../../../contract/clusters'
@@ -302,13 +302,9 @@ function historyHandlers(fakeState: FakeState): PartialHandlers {
       fakeState.withCluster(clusterId, ({ cluster }) => ({
         series: seriesOf(cluster, metrics, nodeIds, fromMs, toMs, pointsMax),
       })),
-    'clusters.availability': ({ clusterId, fromMs, toMs }) =>
-      fakeState.withCluster(clusterId, ({ cluster, info }) =>
-        segmentsOf(
-          { fromMs: Math.max(fromMs, info.createdAtMs), toMs },
-          seriesOf(cluster, ['up'], null, fromMs, toMs, STRIP_POINTS),
-          events(availabilityQueries(clusterId, { fromMs, toMs }).lifecycle.filter),
-        ),
+    'history.availability': ({ clusterId, boundaries }) =>
+      fakeState.withCluster(clusterId, ({ info }) =>
+        dailyAvailability([{ fromMs: info.createdAtMs, toMs: Infinity, state: 'up' }], boundaries),
       ),
     'history.moment': ({ clusterId, atMs }) =>
       fakeState.withCluster(clusterId, ({ cluster }) => recordedAt(cluster, atMs)),

@@ -2,7 +2,6 @@
 /** One cluster in the overview. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Span } from '../../../../contract/availability'
 import { overviewMarginOf, overviewMetricsOf } from '../../../../contract/summaries'
 import { isUnknown, unknown, type Measured } from '../../../../core/observation'
 import {
@@ -18,10 +17,10 @@ import { useStable } from '../../composables/moments/useStable'
 import type { RankedCluster } from '../../composables/ranking/model'
 import { useClusterState } from '../../composables/state/useClusterState'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
-import ClusterStrip from './ClusterStrip.vue'
+import AvailabilityCell from './AvailabilityCell.vue'
 import MetricCell from './MetricCell.vue'
 
-const props = defineProps<{ ranked: RankedCluster; axis: Span }>()
+const props = defineProps<{ ranked: RankedCluster }>()
 defineEmits<{ open: [atMs?: number] }>()
 const { t } = useI18n()
 const [format, translate, sites, time] = [useFormat(), useTranslation(), useSites(), useTime()]
@@ -105,7 +104,12 @@ const cells = useStable((): Record<'margin' | 'traffic' | 'lag', Measured<string
     <MetricCell class="margin" data-leaves="second" :value="cells.margin" />
     <MetricCell data-leaves="first" :value="cells.traffic" />
     <MetricCell data-leaves="last" :value="cells.lag" />
-    <td data-leaves="first"><ClusterStrip :cluster="cluster" :axis="axis" @open="$emit('open', $event)" /></td>
+    <AvailabilityCell
+      data-leaves="second"
+      :cluster="cluster"
+      :condition="state.condition"
+      @open="$emit('open', $event)"
+    />
   </tr>
 </template>
 

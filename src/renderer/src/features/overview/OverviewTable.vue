@@ -2,17 +2,14 @@
 /** The overview table. Only the visible rows are rendered. */
 import { computed, nextTick, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { HOUR_MS } from '../../../../contract/availability'
-import { useHeight, useRanking, useTime } from '../../composables'
+import { useHeight, useRanking } from '../../composables'
 import type { Line, Order } from './model'
 import OverviewRow from './OverviewRow.vue'
-import { axisOf } from './strip'
+import { DAYS } from './useAvailability'
 
 const props = defineProps<{ lines: readonly Line[]; order: Order }>()
 defineEmits<{ open: [clusterId: string, atMs?: number] }>()
 const OVERSCAN_PX = 120
-/** Live strips move in steps of less than a pixel. */
-const AXIS_STEP_MS = 10_000
 /** The order in which the columns are hidden as the window narrows. */
 const METRIC_COLUMNS = { margin: 'second', requests: 'first', lag: 'last' } as const
 const STEPS: Readonly<Record<string, number>> = {
@@ -24,14 +21,10 @@ const STEPS: Readonly<Record<string, number>> = {
   Home: -Infinity,
 }
 const { t } = useI18n()
-const time = useTime()
 const ranking = useRanking()
 const scroller = useTemplateRef<HTMLElement>('scroller')
 const heightPx = useHeight(scroller)
 const scrolledPx = shallowRef(0)
-const endMs = computed(() => time.viewMs ?? Math.ceil(time.nowMs / AXIS_STEP_MS) * AXIS_STEP_MS)
-const axis = computed(() => axisOf(endMs.value, Math.min(...ranking.ranked.map(({ cluster }) => cluster.createdAtMs))))
-const hours = computed(() => Math.round((axis.value.toMs - axis.value.fromMs) / HOUR_MS))
 const rows = computed(() => props.lines.filter(({ size }) => size !== 'heading'))
 const activeKey = shallowRef('')
 /** The row that is the tab stop. It stays rendered off screen, so that the focus is never lost. */
@@ -95,7 +88,7 @@ defineExpose({ walk })
           >
             {{ t(`overview.columns.${id}`) }}
           </th>
-          <th scope="col" class="hours" data-leaves="first">{{ t('overview.columns.hours', { n: hours }, hours) }}</th>
+          <th scope="col" class="days" data-leaves="second">{{ t('overview.columns.availability', { n: DAYS }) }}</th>
         </tr>
       </thead>
       <tbody>
@@ -104,7 +97,6 @@ defineExpose({ walk })
           <OverviewRow
             v-if="line.ranked"
             :ranked="line.ranked"
-            :axis="axis"
             :style="{ height: `${line.heightPx}px` }"
             :aria-rowindex="line.number"
             :tabindex="line.key === active?.key ? 0 : -1"
@@ -121,7 +113,7 @@ defineExpose({ walk })
             <td colspan="3">
               <b>{{ line.section || t(order === 'site' ? 'sites.own' : 'overview.group.none') }}</b> {{ line.count }}
             </td>
-            <td data-leaves="first" />
+            <td data-leaves="second" />
             <td v-for="(leaves, id) in METRIC_COLUMNS" :key="id" :data-leaves="leaves" />
           </tr>
           <tr v-else aria-hidden="true" :style="{ height: `${line.heightPx}px` }" />
@@ -179,8 +171,8 @@ thead .end {
 .cluster {
   width: 19%;
 }
-.hours {
-  width: 13%;
+.days {
+  width: 180px;
   text-align: end;
 }
 .heading {
@@ -195,6 +187,9 @@ b {
   font-weight: var(--weight-strong);
 }
 @media (max-width: 1280px) {
+  .days {
+    width: 124px;
+  }
   table :deep([data-leaves='first']) {
     display: none;
   }

@@ -3,7 +3,7 @@
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { Plus } from 'lucide-vue-next'
+import { FileText, Plus } from 'lucide-vue-next'
 import { CONDITION_NAMES, CONDITIONS } from '../../../../core/observe'
 import { useAccess, useClusters, useMoments, useRanking, useSites, useTime, useTranslation } from '../../composables'
 import { memberWords } from '../../composables/commands/search'
@@ -13,6 +13,7 @@ import { Button, EmptyState, LoadingState, Select, TextInput } from '../../ui'
 import AttachInvitation from './AttachInvitation.vue'
 import { changesBetween, FEW_MAX, linesOf, ORDERS, type Line, type Order } from './model'
 import OverviewTable from './OverviewTable.vue'
+import ReportDialog from './ReportDialog.vue'
 import SiteStates from './SiteStates.vue'
 import Unacknowledged from './Unacknowledged.vue'
 
@@ -24,6 +25,7 @@ const ranking = useRanking()
 const time = useTime()
 const table = useTemplateRef<{ walk: (by: number) => Promise<void> }>('table')
 const text = ref('')
+const isReporting = ref(false)
 const order = ref<Order>(ORDERS.find((each) => each === localStorage.getItem(ORDER_KEY)) ?? 'need')
 watch(order, (next) => localStorage.setItem(ORDER_KEY, next))
 const sites = useSites()
@@ -93,11 +95,15 @@ function open(clusterId: string, atMs?: number): void {
           @keydown.down.prevent="table?.walk(-Infinity)"
           @enter="table?.walk(-Infinity)"
         />
+        <Button @press="isReporting = true"
+          ><template #icon><FileText :size="14" aria-hidden="true" /></template>{{ t('overview.report.open') }}</Button
+        >
         <Button v-if="access.canAll('admin')" @press="router.push('/attach')"
           ><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('overview.attach') }}</Button
         >
       </div>
     </header>
+    <ReportDialog v-if="isReporting" @close="isReporting = false" />
     <AttachInvitation />
     <LostWrites />
     <Unacknowledged />

@@ -15,7 +15,12 @@ export default {
     unacknowledged: 'Unacknowledged incidents',
     field: '{label}: {value}',
     requests: 'req/s',
-    legend: { maintenance: 'maintenance', stopped: 'stopped', 'no-word': 'no data' },
+    unobserved: '{span} unobserved',
+    report: {
+      open: 'Report…',
+      title: 'Availability report',
+      text: 'Write availability, incidents with their causes, lost writes, operations and open findings, as one HTML file.',
+    },
     hints: {
       margin: 'How many more members can fail before writes stop',
       requests: 'Of all members, including monitoring and replication',
@@ -24,7 +29,7 @@ export default {
     columns: {
       cluster: 'Cluster',
       now: 'Status',
-      hours: 'Last hour | Last {n} hours',
+      availability: 'Write availability, {n} days',
       margin: 'Tolerates',
       requests: 'Traffic',
       lag: 'Lag',

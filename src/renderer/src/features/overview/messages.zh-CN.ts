@@ -18,7 +18,12 @@ export default {
     unacknowledged: '未确认的事故',
     field: '{label}：{value}',
     requests: '请求/秒',
-    legend: { maintenance: '维护', stopped: '已停止', 'no-word': '无数据' },
+    unobserved: '{span}未观测',
+    report: {
+      open: '报告…',
+      title: '可用性报告',
+      text: '将写入可用性、事故及其原因、丢失的写入、操作和未处理的发现保存为一个 HTML 文件。',
+    },
     hints: {
       margin: '写入停止前还可容忍几个成员故障',
       requests: '所有成员之和，含监控和复制流量',
@@ -27,7 +32,7 @@ export default {
     columns: {
       cluster: '集群',
       now: '概况',
-      hours: '最近 {n} 小时',
+      availability: '{n} 天写入可用性',
       margin: '可容忍',
       requests: '流量',
       lag: '复制延迟',

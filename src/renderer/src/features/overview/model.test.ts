@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest'
-import { STOPPED, segmentsOf } from '../../../../contract/availability'
 import { overviewMetricsOf } from '../../../../contract/summaries'
 import type { AttentionLevel } from '../../../../core/observe'
 import { debounceRank, type RankedCluster, type DebouncedRank } from '../../composables/ranking/model'
@@ -66,10 +65,3 @@ it('changes a rank for trouble that lasts, not for one slow answer', () => {
 
 it('has no figures for a cluster that was never heard', () =>
   expect(overviewMetricsOf(null, null).requests).toEqual({ unknown: 'not-measured' }))
-
-it('draws a time without answers as a gap, unless the cluster was stopped', () => {
-  const up = { atMs: [0, 150_000, 300_000], maximum: [1, 0, 1], stepMs: 30_000 }
-  expect(
-    segmentsOf({ fromMs: 0, toMs: 600_000 }, [up], [{ atMs: 320_000, kind: STOPPED }]).map(({ kind }) => kind),
-  ).toEqual(['well', 'no-word', 'well', 'stopped'])
-})

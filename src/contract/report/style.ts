@@ -28,5 +28,7 @@ svg{display:block;width:100%;overflow:visible}text{fill:var(--text);font-size:12
 .refused{fill:var(--lost)}.on-refused{fill:var(--page)}.partial{fill:var(--risk-soft);stroke:var(--risk)}.down{fill:var(--lost-soft);stroke:var(--lost)}.on-down{fill:var(--lost)}
 .unknown,.unseen{fill:none;stroke:var(--faint);stroke-dasharray:3 3}
 .legend{display:flex;flex-wrap:wrap;gap:4px 16px;margin-bottom:8px;font-size:12px}.legend svg{display:inline-block;width:28px;margin-right:6px}${LINES}
+.days{display:flex;align-items:end;height:28px}.days i{flex:0 1 30px;height:3px;background:var(--faint);clip-path:inset(0 15% 0 0)}h3+table{margin:0}
+.days [data-state=up]{height:14px;background:var(--ok)}.days [data-state=partial]{height:21px;background:var(--risk)}.days [data-state=down]{height:28px;background:var(--lost)}
 @media print{body{padding:0}}
 `)

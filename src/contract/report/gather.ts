@@ -1,0 +1,83 @@
+/** Collects the report of a period through ordinary calls, so that a caller's scope and sites apply as elsewhere. */
+import type { Failure, Result } from '../../core/base'
+import type { LocalizedMessage } from '../../core/observe'
+import { dayBoundaries, type DailyAvailability, type Span } from '../availability'
+import type { ClusterInfo } from '../clusters'
+import type { ConsoleContract } from '../console'
+import type { CallName, InputOf, OutputOf } from '../define'
+import { INCIDENTS_LISTED_MAX, type Incident } from '../incidents'
+import type { Run } from '../plans'
+import type { Finding, Unchecked } from '../readiness'
+
+export type ReportCall = <Name extends CallName<ConsoleContract>>(
+  name: Name,
+  input: InputOf<ConsoleContract[Name]>,
+) => Promise<Result<OutputOf<ConsoleContract[Name]>>>
+
+type Cluster = Pick<ClusterInfo, 'id' | 'name' | 'engine'>
+export type ReportPart = 'availability' | 'incidents' | 'lostWrites' | 'operations' | 'findings'
+
+/** Lists are oldest first. */
+export interface ClusterReport extends Cluster {
+  readonly availability: DailyAvailability | null
+  readonly incidents: readonly Incident[]
+  readonly lostWrites: readonly { readonly atMs: number; readonly sentence: LocalizedMessage }[]
+  readonly operations: readonly Run[]
+  /** Those that are open now, whatever the period. */
+  readonly findings: readonly Finding[]
+  readonly unchecked: readonly Unchecked[]
+  /** Only the newest incidents are included. */
+  readonly truncated: boolean
+  /** The parts that are empty because they could not be read. */
+  readonly unread: Readonly<Partial<Record<ReportPart, Failure>>>
+}
+
+export interface Report extends Span {
+  readonly clusters: readonly ClusterReport[]
+}
+
+/** A cluster that has not been checked for readiness yet is checked now. */
+export const REPORT_CALL = { timeoutMs: 100_000 } as const
+const CLUSTERS_AT_ONCE = 4
+
+async function gatherCluster(call: ReportCall, { id, name, engine }: Cluster, period: Span): Promise<ClusterReport> {
+  const unread: Partial<Record<ReportPart, Failure>> = {}
+  async function read<Value>(part: ReportPart, called: Promise<Result<Value>>): Promise<Value | null> {
+    const result = await called
+    if (!result.ok) unread[part] = result.error
+    return result.ok ? result.value : null
+  }
+  const [clusterId, limit] = [id, INCIDENTS_LISTED_MAX]
+  const filter = { clusterId, nodeIds: [], kinds: ['data-lost'], severities: [], text: '', ...period }
+  const [availability, incidents, losses, runs, readiness] = await Promise.all([
+    read('availability', call('history.availability', { clusterId, boundaries: dayBoundaries(period) })),
+    read('incidents', call('incidents.list', { clusterId, ...period, limit })),
+    read('lostWrites', call('history.events', { filter, beforeId: null, limit })),
+    read('operations', call('operations.list', { clusterId })),
+    read('findings', call('readiness.get', { clusterId, isFresh: false })),
+  ])
+  return {
+    id,
+    name,
+    engine,
+    availability,
+    incidents: (incidents ?? []).toReversed(),
+    lostWrites: (losses?.events ?? []).map(({ atMs, sentence }) => ({ atMs, sentence })).reverse(),
+    operations: (runs ?? [])
+      .filter(({ startedAtMs, endedAtMs }) => startedAtMs <= period.toMs && (endedAtMs ?? Infinity) >= period.fromMs)
+      .reverse(),
+    findings: readiness?.findings.filter(({ accepted }) => !accepted) ?? [],
+    unchecked: readiness?.unchecked ?? [],
+    truncated: incidents?.length === limit,
+    unread,
+  }
+}
+
+export async function gatherReport(call: ReportCall, clusters: readonly Cluster[], period: Span): Promise<Report> {
+  const gathered: ClusterReport[] = []
+  for (let i = 0; i < clusters.length; i += CLUSTERS_AT_ONCE)
+    gathered.push(
+      ...(await Promise.all(clusters.slice(i, i + CLUSTERS_AT_ONCE).map((each) => gatherCluster(call, each, period)))),
+    )
+  return { ...period, clusters: gathered }
+}

@@ -1,0 +1,108 @@
+/** The report of a period as tables of text, which the terminal and the page lay out. */
+import type { LocalizedMessage } from '../../core/observe'
+import { formatRatio, WRITE_STATES, type Availability } from '../availability'
+import { diagnosisMessages } from '../diagnosis'
+import { titledMessagesOf, type Incident, type ReportLanguage } from '../incidents'
+import type { ClusterReport, Report, ReportPart } from './gather'
+import { PERIOD_MESSAGES } from './messages'
+import { formatDateTime, zoneAt } from './times'
+
+export interface Wording {
+  readonly language: ReportLanguage
+  readonly message: (message: LocalizedMessage) => string
+  readonly duration: (ms: number) => string
+}
+
+export type Rows = readonly (readonly string[])[]
+
+export const periodOf = ({ fromMs, toMs }: Report): string =>
+  `${formatDateTime(fromMs)} – ${formatDateTime(toMs)} ${zoneAt(toMs)}`
+
+/** The ratio, and the duration of each state but `up`. */
+export const describeAvailability = (span: Availability, { language, duration }: Omit<Wording, 'message'>): string =>
+  [
+    ...(span.ratio === null ? [] : [formatRatio(span.ratio)]),
+    ...WRITE_STATES.flatMap((state) =>
+      state !== 'up' && span[`${state}Ms`] > 0
+        ? `${PERIOD_MESSAGES[language][state]} ${duration(span[`${state}Ms`])}`
+        : [],
+    ),
+  ].join(' · ')
+
+/** The headings, then one row for each cluster. */
+export function summaryRows({ clusters }: Report, { language, duration }: Wording): Rows {
+  const words = PERIOD_MESSAGES[language]
+  const states = WRITE_STATES.filter(
+    (state) => state !== 'excluded' || clusters.some((each) => each.availability?.excludedMs),
+  )
+  const time = (ms: number | undefined): string => (ms === undefined ? '–' : ms === 0 ? '0' : duration(ms))
+  return [
+    (['cluster', 'availability', ...states, 'incidents'] as const).map((key) => words[key]),
+    ...clusters.map(({ name, availability, incidents, unread }) => [
+      name,
+      formatRatio(availability?.ratio ?? null),
+      ...states.map((state) => time(availability?.[`${state}Ms`])),
+      unread.incidents ? '–' : String(incidents.length),
+    ]),
+  ]
+}
+
+function incidentRows(incident: Incident, { language, message, duration }: Wording): Rows {
+  const [{ sinceMs, untilMs, diagnosis, likelyCause }, words] = [incident, PERIOD_MESSAGES[language]]
+  const cause = diagnosis
+    ? [words.cause, ...diagnosisMessages(diagnosis).map((each) => message(each))]
+    : [words.likelyCause, message({ key: likelyCause, parameters: {} })]
+  const what = titledMessagesOf(incident).map((each) => message(each))
+  return [
+    [formatDateTime(sinceMs), untilMs === null ? words.open : duration(untilMs - sinceMs), what.join(' ')],
+    ['', '', cause.join(' ')],
+  ]
+}
+
+export function sectionsOf(
+  cluster: ClusterReport,
+  wording: Wording,
+): { readonly title: string; readonly rows: Rows }[] {
+  const { language, message, duration } = wording
+  const words = PERIOD_MESSAGES[language]
+  const { availability } = cluster
+  const parts: Readonly<Record<ReportPart, Rows>> = {
+    availability: (availability
+      ? [availability, ...availability.days.filter((day) => day.firstOutageAtMs !== null)]
+      : []
+    ).map((span, i) => [
+      i === 0 ? words.period : formatDateTime(span.fromMs).slice(0, 10),
+      describeAvailability(span, wording),
+    ]),
+    incidents: [
+      ...(cluster.truncated ? [['', '', words.truncated]] : []),
+      ...cluster.incidents.flatMap((each) => incidentRows(each, wording)),
+    ],
+    lostWrites: cluster.lostWrites.map(({ atMs, sentence }) => [formatDateTime(atMs), message(sentence)]),
+    operations: cluster.operations.map(({ startedAtMs, state, operator, plan, pausedForMs, reason }) => [
+      formatDateTime(startedAtMs),
+      words[state],
+      operator,
+      [plan.summary[language], reason && `(${reason})`, pausedForMs && `${words.paused} ${duration(pausedForMs)}`]
+        .filter(Boolean)
+        .join(' '),
+    ]),
+    findings: [
+      ...cluster.findings.map(({ severity, code, title, consequence }) => [
+        words[severity],
+        code,
+        `${title[language]} – ${consequence[language]}`,
+      ]),
+      ...cluster.unchecked.map(({ code, title, members }) => [
+        words.unchecked,
+        code,
+        [title[language], members.join(', ')].filter(Boolean).join(' – '),
+      ]),
+    ],
+  }
+  return (Object.keys(parts) as ReportPart[]).map((part) => {
+    const failure = cluster.unread[part]
+    const empty = failure ? `${words.unread} ${failure.message}` : part === 'lostWrites' ? words.noneKnown : words.none
+    return { title: words[part], rows: parts[part].length > 0 ? parts[part] : [[empty]] }
+  })
+}
