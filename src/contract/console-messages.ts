@@ -3,11 +3,11 @@
  * in other languages are checked against it. Messages of derivations and alerts are in core/observe. A parameter whose
  * name ends in `Ms` is formatted as a duration.
  */
-import { DIAGNOSIS_MESSAGES } from './diagnosis-messages'
+import { CAUSE_MESSAGES } from './cause-messages'
 import { DOCTOR_MESSAGES } from './doctor-messages'
 
 export const CONSOLE_MESSAGES = {
-  ...DIAGNOSIS_MESSAGES,
+  ...CAUSE_MESSAGES,
   ...DOCTOR_MESSAGES,
   'event.console-started': 'Quorate {version} was started.',
   'event.console-stopped': 'Quorate was stopped.',

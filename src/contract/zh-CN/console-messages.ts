@@ -1,10 +1,10 @@
 import type { ConsoleMessageKey } from '../console-messages'
-import diagnosisMessages from './diagnosis-messages'
+import causeMessages from './cause-messages'
 import doctorMessages from './doctor-messages'
 
 /** The event and notice messages of the console service. The English originals are in the contract. */
 export default {
-  ...diagnosisMessages,
+  ...causeMessages,
   ...doctorMessages,
   'event.console-started': 'Quorate {version} 已启动。',
   'event.console-stopped': 'Quorate 已停止。',

@@ -127,7 +127,15 @@ export function diagnose(capture: Capture, tables: Tables): Diagnosis {
   const own = explainCluster(inCluster(capture.clusterId), capture)
   const ownCause = own.find(({ isCause }) => isCause)
   const dependents = members.filter(({ clusterId }) => lostStores.every((store) => store.clusterId !== clusterId))
-  const causes = [...own]
+  // The failure of a host is one incident for all its clusters.
+  const neighbours = members.filter(
+    ({ clusterId, host, downtime }) =>
+      clusterId !== capture.clusterId &&
+      host !== null &&
+      host === ownCause?.member.host &&
+      Math.abs((downtime?.downAtMs ?? 0) - sinceMs) <= togetherMs,
+  )
+  const causes = [...own, ...neighbours.flatMap((member) => explainFailure(member, capture))]
   for (const { clusterId, name, atMs } of lostStores) {
     const [member] = inCluster(clusterId)
     if (member === undefined) continue

@@ -1,5 +1,5 @@
 /** What the parts of a diagnosis share. */
-import type { DIAGNOSIS_MESSAGES } from '../../../../contract/diagnosis-messages'
+import type { CAUSE_MESSAGES } from '../../../../contract/cause-messages'
 import type { Volume } from '../../../../core/host/member-state'
 import type { CauseTable, LineKind } from '../../engines/cause-table'
 import type { CapturedMember } from './capture'
@@ -14,7 +14,7 @@ type Suffix<Key> = Key extends `diagnosis.${infer Rest}` ? Rest : never
 
 export interface Finding {
   /** Its kind, and after a dot the variant of its sentence. */
-  readonly key: Suffix<keyof typeof DIAGNOSIS_MESSAGES>
+  readonly key: Suffix<keyof typeof CAUSE_MESSAGES>
   readonly member: Member
   readonly atMs: number
   readonly isCause: boolean

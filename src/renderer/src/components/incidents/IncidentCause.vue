@@ -14,6 +14,7 @@ import type { Incident } from '../../../../contract/incidents'
 import { useAccess, useConsole, useFormat, useMessageFormatter, useRequest } from '../../composables'
 import { useConsoleText } from '../../composables/message/useConsoleText'
 import { Button } from '../../ui'
+import HostAccessButton from '../hosts/HostAccessButton.vue'
 import QuotedLines from './QuotedLines.vue'
 
 const props = defineProps<{ incident: Incident; diagnosis: Diagnosis }>()
@@ -34,6 +35,9 @@ watch([() => JSON.stringify([props.incident.id, props.diagnosis]), mayQuote, sho
 })
 const root = computed(() => rootCauseOf(props.diagnosis))
 const errors = computed(() => quotedLines(evidence.value, evidence.value?.unrecognisedIds))
+const withoutAccess = computed(() =>
+  props.diagnosis.unread.flatMap(({ code, clusterId }) => (code === 'no-host' ? clusterId : [])).slice(0, 1),
+)
 const facts = computed(() => evidence.value?.members.flatMap(savedFacts) ?? [])
 </script>
 
@@ -73,8 +77,10 @@ const facts = computed(() => evidence.value?.members.flatMap(savedFacts) ?? [])
     <details v-if="diagnosis.unread.length > 0" :open="!root">
       <summary>{{ t('incidents.why.unread', { count: diagnosis.unread.length }) }}</summary>
       <p v-for="(each, at) of diagnosis.unread" :key="at">
-        <b>{{ formatMessage(unreadMessage(each)) }}</b> {{ consoleText(each.message) }} {{ consoleText(each.hint) }}
+        <b>{{ formatMessage(unreadMessage(each)) }}</b> {{ consoleText(each.message) }}
+        <template v-if="each.code !== 'no-host'">{{ consoleText(each.hint) }}</template>
       </p>
+      <HostAccessButton v-for="id of withoutAccess" :key="id" :cluster-id="id" size="s" />
     </details>
     <div v-if="showsAll" class="saved" role="group" tabindex="0" :aria-label="t('incidents.why.evidence')">
       <p v-for="({ atMs, sentence }, at) of facts" :key="at">

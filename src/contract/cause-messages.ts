@@ -1,5 +1,5 @@
 /** The links of a chain of causes. No parameter is taken from a log or a statement. */
-export const DIAGNOSIS_MESSAGES = {
+export const CAUSE_MESSAGES = {
   'diagnosis.unknown': 'Cause unknown.',
   'diagnosis.out-of-memory': 'The kernel killed a process of {names} for lack of memory.',
   'diagnosis.no-memory': '{names} could not allocate memory.',
