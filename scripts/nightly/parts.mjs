@@ -44,6 +44,7 @@ const PARTS = {
   },
   operations: byEngine('operations'),
   verbs: byEngine('verbs'),
+  rejoin: byEngine('rejoin'),
   nemesis: byEngine('nemesis', { env: { TEST_CONCURRENCY: '4' }, reporter: 'verbose' }),
   maintenance: { argv: vitest('--project=nightly', 'test/nightly/maintenance'), env: {} },
   causes: {

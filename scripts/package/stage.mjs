@@ -92,6 +92,7 @@ export async function stage(folder, electron) {
     at('beside/better_sqlite3.node'),
   )
   cpSync(inRoot('resources', 'grafana-dashboard.json'), at('beside/grafana-dashboard.json'))
+  cpSync(inRoot('resources', 'patroni', 'quorate-pg-rewind'), at('beside/quorate-pg-rewind'))
   cpSync(inRoot('resources', 'quorate.schema.json'), at('beside/quorate.schema.json'))
   for (const page of globSync('docs/**/*.{md,json}', { cwd: inRoot() })) cpSync(inRoot(page), at(`beside/${page}`))
   if (process.platform !== 'linux') return

@@ -185,6 +185,18 @@ export const CONSOLE_MESSAGES = {
   'incident.title.lost': 'Failover from {from} to {to}: writes lost.',
   'incident.title.lost-down': 'Failover from {from} to {to}: writes lost, {forMs} down.',
   'incident.title.stopped': 'Writes stopped for {forMs}.',
+  'incident.found.transactions':
+    'The former primary’s files show {count} lost transaction. | The former primary’s files show {count} lost transactions.',
+  'incident.found.bytes': 'The former primary’s files show {amount} of lost writes.',
+  'incident.found.when': 'Written from {firstAtMs} to {lastAtMs}.',
+  'incident.found.none': 'The former primary’s files on {host} hold no write that the new one lacks.',
+  'incident.found.on-disk': 'The lost writes are not saved yet: they are in {path} on {host}.',
+  'incident.found.saved': 'The lost writes are saved in {path} on {host}.',
+  'incident.found.archived': 'Any lost writes were erased on {host}. Look for them in the log archive, from {path} on.',
+  'incident.found.gone': 'Any lost writes are gone: they were erased on {host}, and no copy is known.',
+  'advice.loss-on-disk':
+    'Rejoin the former primary through Quorate, which saves the lost writes first. Starting it in another way may erase them.',
+  'advice.loss-saved': 'Review the saved writes, and repeat those that still matter.',
   'incident.loss.idle': 'No client was seen to write in that part of the log.',
   'incident.loss.unacknowledged': 'A failover lost writes, and nobody has acknowledged that.',
   'cause.failover-loss': 'The new primary was promoted before it had received all writes of the former one.',

@@ -5,6 +5,7 @@ import type { ClusterDerivation, AttentionLevel, LocalizedMessage } from '../cor
 import { call, stream, type Sees, visibleItem } from './define'
 import { visibleDiagnosis, visibleEvidence, type Diagnosis, type Evidence } from './diagnosis'
 import { clusterId, timeMs } from './fields'
+import type { WritesOnHost } from './lost-writes'
 import { marked } from './marks'
 
 export const INCIDENT_PART_KINDS = ['fault', 'member', 'election', 'link', 'alert', 'unseen'] as const
@@ -43,6 +44,8 @@ export interface LostWrites {
   readonly unit: 'bytes' | 'entries' | null
   /** How long before its failure the former primary was last seen. */
   readonly seenBeforeMs: number | null
+  /** What the former primary's own files hold. Omitted until its host has answered. */
+  readonly onHost?: WritesOnHost
 }
 
 export interface IncidentCost {

@@ -24,3 +24,6 @@ export const lostWritesSchema = v.object({
   listed: v.optional(v.array(v.string())),
 })
 export type FoundWrites = v.InferOutput<typeof lostWritesSchema>
+
+export const writesOnHostSchema = v.object({ ...lostWritesSchema.entries, host: v.string() })
+export type WritesOnHost = v.InferOutput<typeof writesOnHostSchema>

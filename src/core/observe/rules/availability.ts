@@ -219,6 +219,7 @@ export const AVAILABILITY_RULES = [
   },
   {
     code: 'standby-astray',
+    verb: 'rejoin',
     pendingForMs: 15_000,
     resolveAfterMs: 3_000,
     notify: true,
@@ -255,6 +256,7 @@ export const AVAILABILITY_RULES = [
   },
   {
     code: 'node-failed',
+    verb: 'start',
     pendingForMs: 2_000,
     resolveAfterMs: 3_000,
     notify: true,

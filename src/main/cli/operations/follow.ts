@@ -7,7 +7,7 @@ import { EXIT, type ExitCode } from '../exit-codes'
 import { failed, printed, type Outcome } from '../outcome'
 import { inEnglish, publicRun } from '../../public-json/records'
 import { processTerminal } from '../../terminal/prompts'
-import { formatConditions, formatOutcome, formatStep } from './format'
+import { formatConditions, formatCopied, formatOutcome, formatStep } from './format'
 
 export const OPERATION_EXIT_CODES_HELP = `
 Exit codes:
@@ -79,12 +79,13 @@ export async function follow(client: ConsoleClient, first: Run, options: FollowO
   }
   for (const signal of options.cancelOn) process.once(signal, cancel)
   let shown: Run['steps'] = []
-  const show = ({ plan, steps }: Run): void => {
+  const show = ({ plan, steps, copied }: Run): void => {
     for (const [i, status] of options.isQuiet ? [] : steps.entries()) {
       if (status === shown[i] || status === 'pending') continue
       if (status === 'sent') terminal.showStatus(formatStep(plan, i, status))
       else terminal.printLine(formatStep(plan, i, status))
     }
+    if (copied && !options.isQuiet) terminal.showStatus(formatCopied(copied))
     shown = steps
   }
   const last = isRunning(first) ? await untilEnded(client, id, show) : first

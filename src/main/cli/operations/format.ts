@@ -12,7 +12,7 @@ import {
   type StepStatus,
 } from '../../../contract/plans'
 import { oneLine } from '../../../core/base'
-import { formatDuration } from '../../../core/observe'
+import { formatBytes, formatDuration } from '../../../core/observe'
 import { formatArguments } from '../../console/operations/arguments'
 import { localTime } from '../alerts/history-access'
 import { formatColumns } from '../columns'
@@ -139,6 +139,9 @@ const RECOVERY_SENTENCES: Readonly<Record<Recovery, string>> = {
 const UNWATCHED =
   'No console is watching it. One that runs and may operate this cluster goes on by itself: quorate serve'
 
+export const formatCopied = ({ bytes, totalBytes }: NonNullable<Run['copied']>): string =>
+  `Copied ${formatBytes(bytes)} of about ${formatBytes(totalBytes)}.`
+
 /** The state of a run, and what the user can do next. */
 export function formatOutcome(run: Run): string {
   const { plan, state, pausedSinceMs, pausedForMs, failure, results } = run
@@ -149,6 +152,7 @@ export function formatOutcome(run: Run): string {
     ...(pausedSinceMs !== null || pausedForMs === null
       ? []
       : [`Writes paused for at most ${formatDuration(pausedForMs)}.`]),
+    ...(run.copied ? [formatCopied(run.copied)] : []),
     ...results.map(({ en }) => oneLine(en)),
     ...(failure === null ? [] : explanationLines(failure)),
     ...(run.recovery === undefined || isRunning(run)

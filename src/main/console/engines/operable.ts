@@ -34,6 +34,7 @@ export async function operableCluster(current: () => Attachment, source: ViewSou
   return {
     info: source.info,
     monitoringUser: record.target.auth?.user ?? null,
+    ...(repairHook && { repairHook }),
     verbs: () => Promise.resolve([...verbs, ...(sessions ? sessionVerbs(sessions) : [])]),
     warnings: (snapshot) => untestedVersionWarnings(engine, snapshot),
     view: source.view,

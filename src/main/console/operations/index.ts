@@ -31,6 +31,7 @@ import type { Change } from './progress'
 import { Promotions } from './promotions'
 import { recover } from './recovery'
 import * as refusals from './refusals'
+import { LostWritesCounter } from './repair/lost-writes'
 import { restoreProcedure } from './restore'
 import { Runner } from './runner'
 import { Session } from './session'
@@ -251,6 +252,13 @@ export class Operations {
     }
     this.subscribe((run) => this.#watcher.consider(run))
     for (const run of this.#store.runs()) this.#watcher.consider(run)
+  }
+
+  /** Returns a counter that also learns what runs have saved. */
+  countLostWrites(record: ConstructorParameters<typeof LostWritesCounter>[1]): LostWritesCounter {
+    const counter = new LostWritesCounter(this.#ports, record)
+    this.subscribe((run) => counter.onRun(run))
+    return counter
   }
 
   /** Takes each observation of an attached cluster, and adds the run that holds the cluster up. */

@@ -12,6 +12,7 @@ import { DrainGuard } from './drain-guard'
 import type { HostMaintenance } from './maintenance'
 import { openMaintenance } from './maintenance/handlers'
 import { withMaintenanceVerb } from './maintenance/verb'
+import type { LostWritesCounter } from './repair/lost-writes'
 import { detectedManagersSchema, operationSettingsCollection, OperationSettingsStore } from './settings'
 
 export class OperationsModule implements Module {
@@ -21,6 +22,7 @@ export class OperationsModule implements Module {
   readonly drainGuard: DrainGuard
   readonly maintenance: HostMaintenance
   readonly #modules: Modules
+  #lostWrites: LostWritesCounter | null = null
 
   constructor(modules: Modules) {
     const { options, document, ha } = modules.platform
@@ -86,6 +88,11 @@ export class OperationsModule implements Module {
     if (runsForCommand(options.mode)) return
     if (!directory.isReadOnly) this.operations.watch()
     this.maintenance.watch()
+    if (this.#modules.clusters.activeRecorder) {
+      const { incidents } = this.#modules.alerting
+      this.#lostWrites = this.operations.countLostWrites((...found) => incidents.recordWrites(...found))
+      incidents.watch((incident) => this.#lostWrites?.onIncident(incident))
+    }
     void runInBackground(options.log, 'the interrupted operations', () => this.#warnOfInterrupted())
   }
 
@@ -95,6 +102,7 @@ export class OperationsModule implements Module {
 
   stop(): Promise<void> {
     this.maintenance.close()
+    this.#lostWrites?.close()
     return this.operations.close()
   }
 
@@ -150,6 +158,8 @@ export class OperationsModule implements Module {
       const { id, clusterName: cluster } = plan
       options.log.warn(`An operation on ${cluster} was interrupted. See: quorate operations show ${id}`)
       notices.raise(`interrupted-${id}`, 'warning', 'notice.operation-interrupted', { id, cluster })
+      // Its copy has gone on without a console. With high availability, the takeover resumes it.
+      if (plan.verb === 'rejoin' && ha.role() === null) await this.operations.resume(id)
     }
   }
 }

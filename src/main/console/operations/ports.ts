@@ -10,6 +10,7 @@ import type { Log } from '../../../contract/ports'
 import type { NodeObservation } from '../../../core/observation'
 import type { CommandTracker } from './command-tracker'
 import type { Participant } from './participants'
+import type { RepairHook } from './repair/hook'
 import type { ClusterSnapshot, ShellResult, Verb } from './verb'
 
 export interface Logins {
@@ -28,6 +29,7 @@ export interface OperableCluster {
   readonly info: ClusterInfo
   /** The user that polls the members; null without a login. */
   readonly monitoringUser: string | null
+  readonly repairHook?: RepairHook<unknown>
   verbs(): Promise<readonly Verb<unknown>[]>
   /** Returns the warnings of every plan, whatever its verb. */
   warnings?(snapshot: ClusterSnapshot): Plan['warnings']

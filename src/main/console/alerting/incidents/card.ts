@@ -4,6 +4,7 @@ import { withoutManagerName, type LocalizedMessage } from '../../../../core/obse
 import { adviceOnLoss, hasLostWrites } from './failovers'
 import { incidentMessage, isOutage, type IncidentRecord, type BaseIncidentRecord } from './incident-record'
 import { INCIDENT_LIMITS } from './limits'
+import { describeLoss } from './writes-on-host'
 
 /** The durations of an open incident are rounded to these steps, so that its card does not change constantly. */
 const DURATION_ROUNDING_MS = { below: 120_000, fine: 10_000, coarse: 60_000 } as const
@@ -63,7 +64,7 @@ function describeWrites(record: BaseIncidentRecord): (LocalizedMessage | null)[]
         )
       : null,
     ...describeRefusal(record),
-    ...losses.flatMap(({ sentence, isIdle }) => [sentence, isIdle ? incidentMessage('incident.loss.idle') : null]),
+    ...losses.flatMap(describeLoss),
   ]
 }
 
@@ -104,7 +105,9 @@ function adviceOf(record: BaseIncidentRecord): string {
 }
 
 const lostWritesOf = ({ losses }: BaseIncidentRecord): Pick<Incident, 'lostWrites'> =>
-  losses === undefined ? {} : { lostWrites: losses.map(({ finding }) => finding) }
+  losses === undefined
+    ? {}
+    : { lostWrites: losses.map(({ finding, onHost }) => ({ ...finding, ...(onHost && { onHost }) })) }
 
 const dependentsByCluster = ({ dependents = [] }: IncidentRecord) =>
   [...new Set(dependents.map(({ kept: record }) => record.clusterId))].map(

@@ -262,8 +262,14 @@ export function assessLostWrites(
 export const hasLostWrites = ({ finding, isIdle }: Pick<RecordedLoss, 'finding' | 'isIdle'>): boolean =>
   finding.verdict === 'lost' && isIdle !== true
 
-export const adviceOnLoss = ({ formerPrimary }: RecordedLoss): string =>
-  formerPrimary === undefined ? 'advice.save-former-primary' : `advice.loss-${formerPrimary}`
+export const adviceOnLoss = ({ formerPrimary, onHost }: RecordedLoss): string =>
+  onHost?.state === 'saved'
+    ? 'advice.loss-saved'
+    : onHost?.state === 'on-disk'
+      ? 'advice.loss-on-disk'
+      : formerPrimary === undefined
+        ? 'advice.save-former-primary'
+        : `advice.loss-${formerPrimary}`
 
 /** It is about the cluster, so a silence of the failed member does not cover it. All servers derive the same key. */
 export const issueOfLoss = (clusterId: string, loss: RecordedLoss): HealthIssue => ({

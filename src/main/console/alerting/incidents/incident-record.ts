@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import { incidentNoteSchema, INCIDENT_PART_KINDS, type IncidentPart } from '../../../../contract/incidents'
 import { diagnosisSchema } from '../../../../contract/diagnosis'
+import { writesOnHostSchema } from '../../../../contract/lost-writes'
 import type { ConsoleMessageKey } from '../../../../contract/console-messages'
 import type { LocalizedMessage } from '../../../../core/observe'
 import { INCIDENT_LIMITS } from './limits'
@@ -48,6 +49,7 @@ const loss = v.object({
   isIdle: v.exactOptional(v.boolean()),
   /** What has become of the former primary. Omitted while it is down. */
   formerPrimary: v.exactOptional(v.picklist(['running', 'rejoined'])),
+  onHost: v.exactOptional(writesOnHostSchema),
   /** Set once the loss is reported; null if the rule was disabled. */
   alertId: v.exactOptional(v.nullable(v.string())),
 })

@@ -10,6 +10,7 @@ import {
 } from '../../../../contract/incidents'
 import { isFiringUnsilenced, type AlertState } from '../../../../contract/health'
 import type { Diagnosis } from '../../../../contract/diagnosis'
+import type { WritesOnHost } from '../../../../contract/lost-writes'
 import type { LoadSample } from '../../../../contract/load'
 import { fail, ok, type Result } from '../../../../core/base'
 import type { HealthIssue, LocalizedMessage } from '../../../../core/observe'
@@ -22,6 +23,7 @@ import { addPart, addUnique, incidentRecordSchema, incidentMessage, type Inciden
 import { INCIDENT_LIMITS } from './limits'
 import { isCause, stopsWrites, type IncidentSnapshot } from './symptoms'
 import { DependencyCorrelator } from './dependency-correlator'
+import { mergeWrites } from './writes-on-host'
 
 type Query = InputOf<(typeof incidentsContract)['incidents.list']>
 
@@ -209,6 +211,21 @@ export class Incidents {
     if (incident.untilMs === null) return this.saveAndPublish(record)
     this.ports.store?.save(record)
     for (const viewer of this.viewers) viewer(incident)
+  }
+
+  /** Adds what a former primary's host has shown, also to a resolved incident. */
+  recordWrites(id: string, memberId: string, found: WritesOnHost): void {
+    const record = this.recordOf(id)
+    const loss = record?.losses?.findLast(({ finding }) => finding.formerPrimaryId === memberId)
+    if (record?.losses === undefined || loss === undefined) return
+    const merged = mergeWrites(loss.onHost, found)
+    if (JSON.stringify(merged) === JSON.stringify(loss.onHost)) return
+    loss.onHost = merged
+    if (loss.alertId) this.ports.losses?.amend(loss.alertId, issueOfLoss(record.clusterId, loss))
+    const parent = this.recordOf(record.partOf)
+    for (const { kept } of parent?.dependents ?? []) if (kept.id === id) kept.losses = record.losses
+    for (const each of parent ? [record, parent] : [record]) this.ports.store?.save(each)
+    for (const viewer of this.viewers) viewer(toIncidentCard(parent ?? withoutParent(record)))
   }
 
   observe(snapshot: IncidentSnapshot): void {

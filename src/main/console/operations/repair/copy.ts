@@ -3,11 +3,11 @@ import type { Translations } from '../../../../contract/engines'
 import type { VerbInput } from '../../../../contract/plans'
 import { formatBytes } from '../../../../core/observe'
 import { shellQuote } from '../../../ssh/shell'
-import { joined, text, type Step } from '../verb'
-import type { Target } from './hook'
-import { changeHost, fieldsOf, type Survey } from './host'
+import { joined, text, type Condition } from '../verb'
+import type { RepairStep, Target } from './hook'
+import { changeHost, fieldsOf, readHost, type Survey } from './host'
 import { jobStep } from './job'
-import { hostStep, type Script } from './steps'
+import { HOST_TIMEOUT_MS, hostStep, type Script } from './steps'
 
 export { reportCopied } from './job'
 
@@ -22,12 +22,35 @@ export function rateOf({ maxRate = '' }: VerbInput): number | null {
   return rate >= RATE_LIMITS.min && rate <= RATE_LIMITS.max ? rate : null
 }
 
-const NO_MOUNTS = '! mounts | grep -qF " $dir/" || fail "Another volume is mounted inside $dir."'
+/** Fails if the directory holds more than this member's data. */
+function exclusive({ cluster, member, service }: Target): string {
+  const others = cluster.moment.expected.flatMap(({ id }) => {
+    const other = id === member.id ? undefined : cluster.services[id]
+    return other?.host === service.host && other.pgdata ? shellQuote(other.pgdata) : []
+  })
+  return `! mounts | grep -qF " $dir/" || fail "Another volume is mounted inside $dir."
+for other in /var/lib /usr/local /home /root /tmp /etc ${others.join(' ')}; do
+  case $(readlink -m "$other")/ in "$dir"/*) fail "$dir also holds $other." ;; esac
+done
+other=$(entries "$dir" \\( -name .ssh -o -name .profile -o -name .bashrc -o -type d ! -user "$(id -u)" \\) -print -quit || :)
+[ -z "$other" ] || fail "$dir also holds $other, which is not its data."`
+}
+
+const exclusiveCondition = <Control>(target: Target): Condition<Control> => ({
+  code: 'directory-exclusive',
+  text: text(`${target.directory} holds only its data`, `${target.directory} 中只有它的数据`),
+  command: exclusive(target),
+  timeoutMs: HOST_TIMEOUT_MS,
+  check: (context) => readHost(context, target, exclusive(target)).then(() => null),
+})
+
 const NEW = 'if is_mount_point; then new=$dir/.quorate-new; else new=$home/new-data; fi'
 /** Renames only. Repeated, it must not take the new data for the old. */
-const SET_ASIDE = `if is_mount_point; then old=$dir/.quorate-old-\${work##*/}; else old=$work/old-data; fi
+const setAside = (
+  target: Target,
+): string => `if is_mount_point; then old=$dir/.quorate-old-\${work##*/}; else old=$work/old-data; fi
 if [ ! -e "$work/set-aside" ]; then
-  unused; ${NO_MOUNTS}
+  unused; ${exclusive(target)}
   mark; mkdir -p "$dir" "$old"
   entries "$dir" -exec mv -n -t "$old" {} +
   [ -z "$(entries "$dir")" ] || fail "$dir could not be emptied."
@@ -35,9 +58,9 @@ if [ ! -e "$work/set-aside" ]; then
 fi
 rmdir "$old" 2>/dev/null || [ ! -d "$old" ] || echo "old=$old"`
 
-export function setAsideStep<Control>(target: Target, own: Partial<Script<Control>> = {}): Step<Control> {
-  const [{ name }, { host }, { script = SET_ASIDE }] = [target.member, target.service, own]
-  return hostStep(target, {
+export function setAsideStep<Control>(target: Target, own: Partial<Script<Control>> = {}): RepairStep<Control> {
+  const [{ name }, { host }, { script = setAside(target) }] = [target.member, target.service, own]
+  const step = hostStep<Control>(target, {
     id: 'set-aside',
     title: text(`Set the old data of ${name} aside`, `将 ${name} 的旧数据移到一旁`),
     script,
@@ -54,13 +77,14 @@ export function setAsideStep<Control>(target: Target, own: Partial<Script<Contro
     },
     ...own,
   })
+  return { ...step, conditions: [exclusiveCondition(target)] }
 }
 
 /** `script` fills the empty directory "$new" with about `bytes`. */
 export type Copy<Control> = Pick<Script<Control>, 'script' | 'secrets'> & { readonly bytes: number }
 
 export interface PlannedCopy<Control> {
-  readonly steps: readonly Step<Control>[]
+  readonly steps: readonly RepairStep<Control>[]
   /** Size and free space. */
   readonly space: Translations
   readonly loss?: Translations
@@ -79,7 +103,7 @@ export function planCopy<Control>(
   const erase = jobStep<Control>(target, {
     id: 'delete-data',
     title: text(`Delete the data of ${name}`, `删除 ${name} 的数据`),
-    script: `unused; unchanged; ${NO_MOUNTS}\nmark; entries "$dir" -exec rm -rf --one-file-system {} +`,
+    script: `unused; unchanged; ${exclusive(target)}\nmark; entries "$dir" -exec rm -rf --one-file-system {} +`,
     isPointOfNoReturn: true,
     // The copy can still be cancelled.
     isSafePoint: true,
@@ -88,7 +112,7 @@ export function planCopy<Control>(
     ...copy,
     id: 'copy',
     title: text(`Copy about ${size} to ${name}`, `向 ${name} 复制约 ${size}`),
-    script: `${NO_MOUNTS}\n${NEW}\nrm -rf "$new"; mkdir "$new"
+    script: `${NEW}\nrm -rf "$new"; mkdir "$new"
 [ "$(df -Pk "$new" | awk 'END { print $4 }')" -ge ${Math.floor(bytes / 1_024)} ] || fail 'No space for ${size}.'
 (\n${copy.script}\n)\nsync -f "$new"`,
     cleanUp: `${NEW}; rm -rf "$new"`,
@@ -97,7 +121,7 @@ export function planCopy<Control>(
   const swap = setAsideStep<Control>(target, {
     id: 'replace-data',
     title: text(`Put the copy in place of the data of ${name}`, `用副本替换 ${name} 的数据`),
-    script: `${NEW}\n[ -d "$new" ] || [ -e "$work/set-aside" ] || fail "$new is gone."\n${SET_ASIDE}
+    script: `${NEW}\n[ -d "$new" ] || [ -e "$work/set-aside" ] || fail "$new is gone."\n${setAside(target)}
 if [ -d "$new" ]; then unused; entries "$new" -exec mv -t "$dir" {} +; rm -rf "$new"; sync -f "$dir"; fi`,
   })
   const why = found.isMountPoint
@@ -106,12 +130,18 @@ if [ -d "$new" ]; then unused; entries "$new" -exec mv -t "$dir" {} +; rm -rf "$
         `${directory} 是挂载点，其所在卷上没有可存放旧数据的位置。`,
       )
     : text('The volume cannot hold both.', '该卷无法同时容纳两份数据。')
+  const space = text(`The copy takes about ${size}, and ${free} are free.`, `副本约需 ${size}，可用空间为 ${free}。`)
+  const hasSpace: Condition<Control> = {
+    code: 'copy-fits',
+    text: text('The copy fits on the volume', '该卷容得下副本'),
+    check: () =>
+      fits
+        ? null
+        : { message: space, advice: text('Enlarge the volume, or free space on it.', '请扩容该卷或释放其空间。') },
+  }
   return {
-    steps: [...(deletes ? [erase] : []), fetch, swap],
-    space: joined(
-      text(`The copy takes about ${size}, and ${free} are free.`, `副本约需 ${size}，可用空间为 ${free}。`),
-      fits ? undefined : text('It will fail unless you enlarge the volume.', '除非扩容该卷，否则复制会失败。'),
-    ),
+    steps: [...(deletes ? [erase] : []), { ...fetch, conditions: [hasSpace] }, swap],
+    space,
     ...(deletes && {
       loss: joined(
         text(

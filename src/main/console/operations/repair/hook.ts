@@ -37,6 +37,9 @@ export interface Target extends Repair {
   readonly prelude?: string
 }
 
+/** A step that brings its own conditions to a rejoin. */
+export type RepairStep<Control> = Step<Control> & { readonly conditions?: readonly Condition<Control>[] }
+
 export interface RepairPart<Control> extends Pick<Procedure<Control>, 'warnings' | 'guard'> {
   readonly conditions?: readonly Condition<Control>[]
   /** Resolves to why the member will never catch up, or null. */
@@ -54,7 +57,7 @@ export interface RejoinPart<Control> extends RepairPart<Control> {
   /** Set if data is deleted without a copy. The plan then needs `acceptLoss`. */
   readonly loss?: Translations
   /** All steps, also any stop and start. The wait until it has caught up is added. */
-  readonly steps: readonly Step<Control>[]
+  readonly steps: readonly RepairStep<Control>[]
   /**
    * True once it has applied a position read from the leader during this call. Default: by observations. It must throw
    * while the member makes no progress; two minutes of that fail the run.

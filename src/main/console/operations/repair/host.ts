@@ -89,8 +89,8 @@ export function directoryOf(repair: Repair, reported?: string | null): string {
   })
 }
 
+const IS_IDLE = '[ ! -d "$home" ] || flock -sw 2 "$home" true || fail "Another repair still works on $dir."'
 const SURVEY = String.raw`ask() { q_key=$1; shift; if "$@"; then echo "$q_key=yes"; else echo "$q_key=no"; fi; }
-[ ! -d "$home" ] || flock -sw 2 "$home" true || fail "Another repair still works on $dir."
 [ ! -e "$dir" ] || [ -r "$dir" ] || fail "$(id -un) may not read $dir."
 ask isInUse [ -n "$(users)" ]
 ask isEmpty [ -z "$(entries "$dir" -print -quit)" ]
@@ -127,5 +127,5 @@ export type Survey = v.InferOutput<typeof surveySchema>
 /** Proves the directory, and describes it. */
 export async function survey(context: Shell, target: Target): Promise<Survey> {
   assertNotContained(target)
-  return v.parse(surveySchema, fieldsOf(await readHost(context, target, `${proven(target)}\n${SURVEY}`)))
+  return v.parse(surveySchema, fieldsOf(await readHost(context, target, `${IS_IDLE}\n${proven(target)}\n${SURVEY}`)))
 }

@@ -6,7 +6,7 @@ import { COPIED_KEY } from '../progress'
 import { OperationError, text, type Context, type Step } from '../verb'
 import type { Target } from './hook'
 import { changeHost, fieldsOf, hostFailure, readHost } from './host'
-import { header, piped } from './shell'
+import { header, piped, RENEW_MARK } from './shell'
 import { HOST_TIMEOUT_MS, hostStep, type Script } from './steps'
 
 const JOB_TIMEOUT_MS = 14 * 24 * 3_600_000
@@ -41,6 +41,7 @@ else echo state=none; fi`
   const body = (secrets: string): string => `${header(target)}\n${common}
 output=$(exec 2>&1; set -e\n${secrets}\n${step.script}\n); code=$?
 [ $code = 0 ] || (${cleanUp})
+${RENEW_MARK}
 printf '%s\\n' "$output" | tail -n 200 >"$job/output"; echo $code >"$job/exit"; sync -f "$job"`
   const launch = (secrets: string): string => `${common}
 [ "$(cat "$job/exit")" != 0 ] || exit 0

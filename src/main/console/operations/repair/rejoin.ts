@@ -2,6 +2,7 @@
 import type { Refusal } from '../../../../contract/operations'
 import type { Explanation } from '../../../../contract/plans'
 import { retry } from '../../platform/time/wait'
+import { mergeConditions } from '../restart/hand-over'
 import { catchUp } from '../restart/member-steps'
 import { observationOf } from '../restart/readiness'
 import {
@@ -135,7 +136,7 @@ export const rejoinVerb = <Control>(engine: NonNullable<RepairHook<Control>['rej
         },
         ownCommandsCondition(cluster, member.id),
         ...(spared ? [spared] : []),
-        ...(part.conditions ?? []),
+        ...mergeConditions([part, ...part.steps].flatMap(({ conditions = [] }) => conditions)),
       ],
       // The wait can be cancelled, and no rollback goes back before it.
       steps: [

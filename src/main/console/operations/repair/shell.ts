@@ -68,7 +68,15 @@ ${FUNCTIONS}
 ${prelude}`
 }
 
-export const proven = ({ proof }: Target): string => `is_marked || { :\n${proof}\n}`
+/** Each change renews the mark as it ends, so a newer file is somebody else's work, or that of a change cut short. */
+export const RENEW_MARK = 'touch -c "$home/replacing"'
+
+export const proven = ({ proof }: Target): string => `if is_marked; then
+  [ -z "$(find "$dir" -name '.quorate-*' -prune -o -type f -newer "$home/replacing" -print -quit)" ] ||
+    fail "$dir has changed since a repair left it incomplete. If you have made it whole: rm $home/replacing. If no server has run on it: touch $home/replacing"
+else :
+${proof}
+fi`
 
 /** Sets "$owner" in the SSH user's shell. */
 export const login = ({ service: { runAs }, directory }: Target): string =>
@@ -91,5 +99,6 @@ export const locked = (target: Target, script: string): string =>
   `[ -O "$home" ] && [ ! -L "$home" ] || fail "$home is not a directory of $(id -un)."
 exec 9<"$home"; flock -w 5 9 || fail "Another repair still works on $dir."
 ${proven(target)}
-set -e; mkdir -p "$work"
-${script}`
+(set -e; mkdir -p "$work"
+${script}
+); code=$?; ${RENEW_MARK}; exit $code`

@@ -3,9 +3,10 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isRunning, needsDecision, type Run } from '../../../../contract/plans'
+import { formatBytes } from '../../../../core/observe'
 import { useConnection, useFormat, useTranslation } from '../../composables'
 import { RUN_TONES, stepsDone } from '../../composables/operations/runs'
-import { Badge, Notice } from '../../ui'
+import { Badge, Notice, Progress } from '../../ui'
 import ExplanationNotice from './ExplanationNotice.vue'
 import PlanConditions from './PlanConditions.vue'
 import PlanImpact from './PlanImpact.vue'
@@ -20,6 +21,10 @@ const connection = useConnection()
 /** The run may have ended or been interrupted since its last update. */
 const isStale = computed(() => isRunning(props.run) && connection.state !== 'connected')
 const plan = computed(() => props.run.plan)
+const copied = computed(() => {
+  const { bytes = 0, totalBytes = 0 } = props.run.copied ?? {}
+  return t('operate.run.copied', { done: formatBytes(bytes), all: formatBytes(totalBytes) })
+})
 const facts = computed(() => {
   const { operator, startedAtMs, endedAtMs, reason } = props.run
   return [
@@ -61,6 +66,10 @@ const facts = computed(() => {
       :is-observed="isRunning(run) && !isStale"
       :budget-ms="plan.pause.budgetMs"
     />
+    <div v-if="run.copied && !isStale" class="head">
+      <p class="tabular">{{ copied }}</p>
+      <Progress :label="copied" :value="run.copied.bytes" :max="run.copied.totalBytes" />
+    </div>
     <PlanSteps :plan="plan" :statuses="run.steps" />
     <section v-if="run.state === 'done'">
       <h3>{{ t('operate.plan.undo') }}</h3>

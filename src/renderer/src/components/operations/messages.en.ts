@@ -166,6 +166,7 @@ export default {
     },
     run: {
       started: 'Started by {operator} at {when}',
+      copied: 'Copied {done} of about {all}',
       took: 'took {span}',
       reason: 'reason: {reason}',
       plan: 'Impact and conditions as planned',

@@ -161,6 +161,7 @@ export default {
     },
     run: {
       started: '由 {operator} 于 {when} 发起',
+      copied: '已复制 {done}，共约 {all}',
       took: '耗时 {span}',
       reason: '原因：{reason}',
       plan: '计划时的影响与前提条件',

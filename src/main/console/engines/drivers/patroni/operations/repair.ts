@@ -138,7 +138,11 @@ function plan(repair: Rejoin, facts: Facts): RejoinPart<PatroniControl> | Refusa
   return {
     summary: summaryOf(repair, facts, why && joined(why, copy?.space)),
     ...(copy?.loss && { loss: copy.loss }),
-    conditions: [provenCondition(target), leaderUnchanged(topology)],
+    conditions: [
+      provenCondition(target),
+      leaderUnchanged(topology),
+      ...(copy?.steps.flatMap(({ conditions = [] }) => conditions) ?? []),
+    ],
     steps: [
       ...aroundStop(stop, saveWalStep(target, examined, history), found.isInUse && mustRewind(facts)),
       ...(copy?.loss ? copy.steps.slice(0, 1) : copy ? [setAsideStep<PatroniControl>(target)] : []),

@@ -20,6 +20,8 @@ export interface Disk extends History {
   readonly end: string
   /** With wal_log_hints or checksums. */
   readonly logsHints: boolean
+  /** Without the WAL of its last checkpoint, it cannot start. */
+  readonly lacksWal: boolean
   readonly fork: Fork | null
 }
 
@@ -41,12 +43,13 @@ control=$(pg_controldata "$dir") || exit; echo "$control"
 case $control in *WARNING*) fail 'Its control file is damaged.' ;; esac
 t=$(echo "$control" | sed -n "s/.*'s [Tt]ime[Ll]ine[ID]*: *//p" | sort -n | tail -n 1); echo "timeline=$t"
 [ "$t" = 1 ] || cut -f1,2 "$dir/pg_wal/$(printf %08X "$t").history" || fail "The history of its timeline $t is missing."
-[ ! -e "$dir/backup_label" ] || echo label=yes`
+[ ! -e "$dir/backup_label" ] || echo label=yes
+redo=$(echo "$control" | sed -n 's/.*REDO WAL file: *.\{8\}//p'); ls "$dir/pg_wal/" | grep -q "$redo$" || echo lacks=yes`
 
 /** Null if the directory is empty or incomplete. */
 async function readDisk(context: Shell, target: Target, leader: History): Promise<Disk | null> {
   const output = await readHost(context, target, `${proven(target)}\n${CONTROL}`)
-  const { timeline, label } = fieldsOf(output)
+  const { timeline, label, lacks } = fieldsOf(output)
   if (timeline === undefined) return null
   const field = (name: string): string => new RegExp(`^${name}: *(.*)$`, 'm').exec(output)?.[1] ?? ''
   const own = { timeline: Number(timeline), switches: parseSwitches(output) }
@@ -58,6 +61,7 @@ async function readDisk(context: Shell, target: Target, leader: History): Promis
   return {
     ...own,
     wasPrimary,
+    lacksWal: !label && lacks !== undefined,
     segmentBytes: Number(field('Bytes per WAL segment')),
     checkpoint: String(checkpoint),
     redo: String(parseLsn(field("Latest checkpoint's REDO location"))),

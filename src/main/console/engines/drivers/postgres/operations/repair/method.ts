@@ -36,6 +36,8 @@ export function whyCopy(
   if (found.isIncomplete) return text('An earlier repair left its data incomplete.', '之前的修复使其数据不完整。')
   if (examined === null) return text('Its data directory is empty.', '其数据目录为空。')
   if (request.rebuild) return text('That was requested.', '这是所要求的。')
+  if (examined.lacksWal && !found.isInUse)
+    return text('The WAL of its last checkpoint is missing.', '缺少其最后一个检查点的 WAL。')
   const { fork, wasPrimary, end, segmentBytes } = examined
   const rewinds = mustRewind(evidence)
   if (rewinds && examined.timeline === history.timeline)

@@ -1,0 +1,33 @@
+/** What the former primary's own files add to a loss. Pure. */
+import type { WritesOnHost } from '../../../../contract/lost-writes'
+import { formatBytes, type LocalizedMessage } from '../../../../core/observe'
+import { incidentMessage, type RecordedLoss } from './incident-record'
+
+/** A saved copy stays. Writes that were counted, and are no longer there, are erased. */
+export function mergeWrites(known: WritesOnHost | undefined, found: WritesOnHost): WritesOnHost {
+  if (known?.state === 'saved')
+    return found.state === 'saved' && (found.count ?? 0) >= (known.count ?? 0) ? found : known
+  if (known === undefined || found.state === 'saved' || found.state === 'on-disk') return found
+  if (known.state === 'none' || known.state === 'archived') return known
+  const { path: _path, ...counted } = known
+  return {
+    ...counted,
+    state: found.state === 'none' ? 'gone' : found.state,
+    ...(found.state === 'archived' && { path: found.path }),
+  }
+}
+
+/** A count replaces the statement that none is known. */
+export function describeLoss({ sentence, finding, isIdle, onHost }: RecordedLoss): LocalizedMessage[] {
+  const seen = [sentence, ...(isIdle && !onHost?.count ? [incidentMessage('incident.loss.idle')] : [])]
+  if (onHost === undefined) return seen
+  const { state, count, unit, host, path = '', fromMs, toMs = fromMs } = onHost
+  return [
+    ...(count && finding.verdict !== 'lost' ? [] : seen),
+    ...(count
+      ? [incidentMessage(`incident.found.${unit}`, unit === 'bytes' ? { amount: formatBytes(count) } : { count })]
+      : []),
+    ...(count && fromMs && toMs ? [incidentMessage('incident.found.when', { firstAtMs: fromMs, lastAtMs: toMs })] : []),
+    incidentMessage(`incident.found.${state}`, { host, path }),
+  ]
+}

@@ -1,0 +1,60 @@
+import { readFileSync } from 'node:fs'
+import { describe, expect, it } from 'vitest'
+import { canRun, DATA, deploy, patroni } from '../../bed'
+import { FOLDERS } from '../../bed/engines/postgres'
+import { expectSaved, expectWhole, loseWrites, performOnce, REPAIR_LAYOUT } from '../../bed/rejoin'
+import { READ_WAL, untilOnIncident } from './support'
+
+const engine = { ...patroni, serviceOptions: FOLDERS }
+
+describe.runIf(canRun(patroni)).concurrent('Patroni', () => {
+  it('rewinds once the lost writes are saved, and copies once the data is set aside', async () => {
+    await using site = await deploy(engine, REPAIR_LAYOUT)
+    const loss = await loseWrites(site)
+    await untilOnIncident(site, 'on-disk')
+    const run = await performOnce(site, 'rejoin', 'n1')
+    expect(run.summary).toContain('rewound')
+    await expectSaved(site, loss, run.savedWrites?.path, READ_WAL)
+    expect((await performOnce(site, 'rejoin', 'n1', '--rebuild')).results.join()).toContain('old-data')
+    await expectWhole(site, loss)
+  })
+
+  it('saves them through the wrapper when it rewinds by itself', async () => {
+    await using site = await deploy(engine, REPAIR_LAYOUT)
+    const [host, loss] = [site.bed.host('n1'), await loseWrites(site)]
+    host.write(
+      'wrapper',
+      readFileSync(new URL('../../../resources/patroni/quorate-pg-rewind', import.meta.url), 'utf8'),
+    )
+    await host.run(`chmod 755 wrapper; sed -i 's|"bin_dir"|"bin_name":{"pg_rewind":"${DATA}/wrapper"},&|' patroni.yml`)
+    await host.start('patroni')
+    await expectWhole(site, loss)
+    const { path, count } = await untilOnIncident(site, 'saved')
+    expect(count).toBeGreaterThanOrEqual(loss.lost.length)
+    await expectSaved(site, loss, path, READ_WAL)
+  })
+
+  it('says that they are gone without the wrapper', async () => {
+    await using site = await deploy(engine, REPAIR_LAYOUT)
+    const loss = await loseWrites(site)
+    const { count } = await untilOnIncident(site, 'on-disk')
+    await site.bed.host('n1').start('patroni')
+    await expectWhole(site, loss)
+    expect(await untilOnIncident(site, 'gone')).toMatchObject({ count })
+  })
+
+  it('saves them before start and reinitialize', async () => {
+    await using site = await deploy(engine, REPAIR_LAYOUT)
+    const [host, loss] = [site.bed.host('n1'), await loseWrites(site)]
+    await untilOnIncident(site, 'on-disk')
+    await host.run(`sed -i 's|"bin_dir"|"use_pg_rewind":false,&|' patroni.yml`)
+    const { id } = await site.quorate.readyPlan('start', 'n1')
+    await site.quorate.call('operations.apply', { id })
+    await expectSaved(site, loss, (await untilOnIncident(site, 'saved')).path, READ_WAL)
+    await site.db.until('n1', 'select pg_is_in_recovery()', /t/)
+    await site.quorate.cli('operations', 'cancel', id)
+    const run = await site.quorate.perform('reinitialize', 'n1')
+    await expectSaved(site, loss, run.savedWrites?.path, READ_WAL)
+    await expectWhole(site, loss)
+  })
+})

@@ -1,0 +1,138 @@
+import { describe, expect, it } from 'vitest'
+import { canRun, CLUSTER, DATA, deploy, PATIENCE_MS, postgres, type Site } from '../../bed'
+import { expectSaved, expectWhole, loseWrites, performOnce, REPAIR_LAYOUT } from '../../bed/rejoin'
+import { serviceFlags } from '../../integration/engines/support/host-commands'
+import { outputOf } from '../../integration/engines/support/operations'
+import { until } from '../../integration/support/until'
+import { READ_WAL, untilOnIncident } from './support'
+
+const failOver = (site: Site) => loseWrites(site, () => site.quorate.perform('failover', '--accept-loss'))
+const settings = (member: string) => (member === 'n1' ? [`work_mem = '7MB'`] : [])
+const OWN = `select current_setting('cluster_name'), current_setting('work_mem'), pg_is_in_recovery()`
+
+async function expectRefused({ quorate }: Site, argv: string, reason: RegExp): Promise<void> {
+  const reply = await quorate.plan(...argv.split(' '))
+  expect(reply.plan ? JSON.stringify(reply.plan.conditions.map((each) => each.reason)) : outputOf(reply)).toMatch(
+    reason,
+  )
+  expect(reply.code).toBe(1)
+}
+
+/** Resolves once a slow copy is under way. */
+async function startCopy({ quorate }: Site, member: string, rate: string) {
+  const { plan, stdout } = await quorate.plan('rejoin', member, '--rebuild', '--max-rate', rate)
+  expect(plan?.canApply, stdout).toBe(true)
+  const id = plan?.id ?? ''
+  const run = async () => (await quorate.call('operations.get', { id })).run
+  expect(await quorate.call('operations.apply', { id })).toHaveProperty('run')
+  await until('progress', PATIENCE_MS, async () => {
+    const now = await run()
+    expect(now?.failure).toBeNull()
+    return (now?.copied?.bytes ?? 0) > 0
+  })
+  const ended = async () => {
+    await until('its end', PATIENCE_MS, async () => (await run())?.endedAtMs !== null)
+    return run()
+  }
+  return { id, ended }
+}
+
+describe.runIf(canRun(postgres)).concurrent('PostgreSQL', () => {
+  it('rewinds a former primary, and then stops and starts the new one', async () => {
+    await using site = await deploy(postgres, { ...REPAIR_LAYOUT, settings })
+    const loss = await failOver(site)
+    await expectRefused(site, `rejoin ${loss.primary}`, /is the leader/)
+    await site.quorate.succeed('plan', CLUSTER, 'rejoin', 'n1')
+    await expectRefused(site, 'start n1', /plan db rejoin n1/)
+    const { count } = await untilOnIncident(site, 'on-disk')
+    // The last commit may not have been acknowledged.
+    expect([0, 1]).toContain(Number(count) - loss.lost.length)
+    expect(await site.bed.host('n1').run('ls')).not.toContain('pg.quorate')
+    const run = await performOnce(site, 'rejoin', 'n1')
+    expect(run.summary).toContain('rewound')
+    expect(await untilOnIncident(site, 'saved')).toMatchObject({ count, path: run.savedWrites?.path })
+    await expectSaved(site, loss, run.savedWrites?.path, READ_WAL)
+    expect(await site.db.query('n1', OWN)).toBe('n1\t7MB\tt')
+    await performOnce(site, 'stop', loss.primary, '--max-pause', '30s')
+    expect(site.bed.host(loss.primary).runs('postgres')).toBe(false)
+    await performOnce(site, 'start', loss.primary)
+    await expectWhole(site, loss)
+  })
+
+  it('keeps the old data through a cancelled copy, a full disk and a killed console', async () => {
+    await using site = await deploy(postgres, { ...REPAIR_LAYOUT, settings })
+    const [{ quorate }, host, loss] = [site, site.bed.host('n1'), await failOver(site)]
+    const digest = (folder: string) => host.run(`cd ${folder}; find . -type f | sort | xargs cat | cksum`)
+    const before = await digest('pg')
+    const cancelled = await startCopy(site, 'n1', '200K')
+    await quorate.call('operations.cancel', { id: cancelled.id })
+    expect(await cancelled.ended()).toMatchObject({ state: 'rolled-back' })
+    expect(await host.run('ls pg.quorate; ps -e')).not.toMatch(/new-data|pg_basebackup/)
+    const full = await startCopy(site, 'n1', '2M')
+    await host.run(`mount -o remount,size=$(($(df -k --output=used . | tail -1) + 2048))k ${DATA}`)
+    expect((await full.ended())?.failure?.message.en).toMatch(/No space/)
+    expect(await digest('pg')).toBe(before)
+    await expectRefused(site, 'rejoin n1 --rebuild', /--accept-loss/)
+    await host.run(`mount -o remount,size=1g ${DATA}`)
+    const last = await startCopy(site, 'n1', '4M')
+    await quorate.host.kill('quorate')
+    await until('the end of the copy', PATIENCE_MS, async () =>
+      /^0$/m.test(await host.run('cat pg.quorate/*/job-copy/exit')),
+    )
+    await quorate.start()
+    const run = await last.ended()
+    expect([run?.state, run?.failure]).toEqual(['done', null])
+    expect(await digest('pg.quorate/*/old-data')).toBe(before)
+    await expectSaved(site, loss, run?.savedWrites?.path, READ_WAL)
+    expect(await site.db.query('n1', OWN)).toBe('n1\t7MB\tt')
+    await expectWhole(site, loss)
+  })
+
+  it('refuses the wrong host, and rewinds a running second primary with links and outside configuration', async () => {
+    await using site = await deploy(postgres, { ...REPAIR_LAYOUT, settings, isDeclared: false })
+    const [{ quorate, db }, host] = [site, site.bed.host('n1')]
+    for (const each of db.hosts) await each.run('install -d -o postgres space')
+    await db.query('n1', `create tablespace space location '${DATA}/space'`)
+    await db.query('n1', 'alter table written set tablespace space')
+    const loss = await failOver(site)
+    const setService = (service: object) =>
+      quorate.succeed('cluster', 'service', CLUSTER, 'n1', ...serviceFlags({ ...site.serviceOf('n1'), ...service }))
+    await setService({ host: loss.primary })
+    await expectRefused(site, 'rejoin n1 --rebuild', /does not have the address/)
+    await expectRefused(site, 'stop n1', /are those of/)
+    await setService({})
+    await host.run(`mv pg/pg_wal wal; ln -s ${DATA}/wal pg/pg_wal; mv pg/postgresql.conf .; rm pg/standby.signal; chown root .
+      sed -i '$s|$| -c config_file=${DATA}/postgresql.conf|' /run/services/postgres.sh`)
+    await site.bed.reject('app', 'n1')
+    await host.start('postgres')
+    await db.until('n1', OWN, /f$/)
+    await expectRefused(site, `rejoin ${loss.primary} --rebuild`, /not the reverse/)
+    await expectRefused(site, 'rejoin n1 --rebuild', /tablespaces/)
+    const run = await performOnce(site, 'rejoin', 'n1', '--save-to', '/tmp/it is')
+    await expectSaved(site, loss, `'${run.savedWrites?.path}'`, READ_WAL)
+    expect(await db.query('n1', OWN)).toBe('n1\t7MB\tt')
+    await expectWhole(site, loss)
+  })
+
+  it('follows without a rewind, stops at a change of leader, and copies onto a mount point without its WAL', async () => {
+    await using site = await deploy(postgres, { ...REPAIR_LAYOUT, settings })
+    const [{ quorate, db, bed }, host] = [site, site.bed.host('n1')]
+    await host.stop('postgres')
+    await quorate.perform('failover', '--accept-loss', '--to', 'n2')
+    expect((await performOnce(site, 'rejoin', 'n1')).summary).toContain('has not diverged')
+    expect(await db.query('n1', 'select count(*) from pg_replication_slots')).toBe('0')
+    quorate.atStep({ phase: 'after', stepId: 'copy' }, async () => {
+      await bed.host('n2').stop('postgres')
+      await db.query('n3', 'select pg_promote()')
+    })
+    const { run } = await quorate.apply(await quorate.readyPlan('rejoin', 'n1', '--rebuild'))
+    expect(run?.failure?.message).toMatch(/no longer the only leader/)
+    const writer = await site.startWriter()
+    await host.run('rm pg/pg_wal/????????????????????????; mount --bind pg pg')
+    await expectRefused(site, 'rejoin n1', /--accept-loss/)
+    await performOnce(site, 'rejoin', 'n1', '--accept-loss')
+    await performOnce(site, 'rejoin', 'n2')
+    expect(await db.query('n1', OWN)).toBe('n1\t7MB\tt')
+    await expectWhole(site, { writer, lost: [] })
+  })
+})
