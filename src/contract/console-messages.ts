@@ -165,6 +165,9 @@ export const CONSOLE_MESSAGES = {
   'incident.not-observed': 'The cluster was not observed for {forMs}.',
   'incident.not-observed.members': '{names} was not observed for {forMs}. | {names} were not observed for {forMs}.',
   'incident.switchover-overdue': 'A planned switchover did not finish in time.',
+  'incident.host-down': 'All {total} members on {host} are down.',
+  'incident.host-silent': 'None of the {total} members on {host} responds.',
+  'incident.dependent.host': 'In {cluster}: {firstKey}',
   'incident.dependent': '{cluster} depends on {store}.',
   'incident.dependent.struck': 'In {cluster}, which depends on {store}: {firstKey}',
   'incident.loss.bytes':

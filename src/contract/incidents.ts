@@ -127,6 +127,8 @@ export interface Incident {
     Pick<Incident, 'clusterId' | 'lostWrites'> & {
       /** The id of its own incident, which resolves to this one. */
       readonly incidentId?: string
+      /** Set if it shares the host with this cluster, rather than depending on it. */
+      readonly own?: Pick<Incident, 'cause' | 'nodeIds' | 'likelyCause' | 'advice'>
     })[]
   /** Only in the stream: the id of the incident into which this one was merged. */
   readonly partOf?: string
@@ -140,10 +142,13 @@ export const hasOutage = ({
 }: Pick<ClusterDerivation, 'state' | 'writes' | 'isReadOnly'>): boolean =>
   state === 'no-quorum' || (writes === 'refused' && isReadOnly !== true && (state === 'quorate' || state === 'at-risk'))
 
+const isHostFailure = (key: string): boolean => key === 'incident.host-down' || key === 'incident.host-silent'
+
 /** Returns the title, then the other messages. A title has the impact, and the cause unless it names a failover. */
 export function titledMessagesOf({ impact, what }: Pick<Incident, 'impact' | 'what'>): readonly LocalizedMessage[] {
   if (impact === undefined) return what
   const others = what.filter(({ key }) => key !== 'incident.outage' && key !== impact.key)
+  if (others[0] && isHostFailure(others[0].key)) return [{ ...others[0], rest: [impact] }, ...others.slice(1)]
   return 'to' in impact.parameters ? [impact, ...others] : [{ ...impact, rest: others.slice(0, 1) }, ...others.slice(1)]
 }
 
@@ -183,6 +188,8 @@ function visibleMessages({ what, clusterId, dependents = [] }: Incident, sees: S
   let dependent = -1
   return what.filter(({ key }) => {
     if (key.startsWith('incident.dependent')) dependent += 1
+    // It counts the members of hidden clusters.
+    if (isHostFailure(key)) return false
     return CLOSING_MESSAGES.includes(key) || sees(dependents[dependent]?.clusterId ?? clusterId)
   })
 }
@@ -230,6 +237,7 @@ export function visibleIncident(whole: Incident, sees: Sees): Incident | undefin
     likelyCause: 'cause.dependency-down',
     advice: 'advice.dependency-down',
     nodeIds: [],
+    ...first.own,
     faultIds: [],
     cost: { leaderlessMs, leaderlessSinceMs, hasNoElections: true, requests: null },
     ...(first.lostWrites && { lostWrites: first.lostWrites }),

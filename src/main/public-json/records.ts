@@ -88,7 +88,11 @@ export const publicIncident = ({ impact, ...incident }: Incident, nameOf: NameOf
   parts: incident.parts.map((part) => ({ ...part, sentence: formatInEnglish(part.sentence) })),
   changedFirst: (incident.changedFirst ?? []).map((each) => ({ ...each, sentence: formatInEnglish(each.sentence) })),
   lostWrites: incident.lostWrites ?? [],
-  dependents: (incident.dependents ?? []).map((each) => ({ lostWrites: [], ...each, cluster: nameOf(each.clusterId) })),
+  dependents: (incident.dependents ?? []).map(({ own: _own, ...each }) => ({
+    lostWrites: [],
+    ...each,
+    cluster: nameOf(each.clusterId),
+  })),
 })
 
 /** `noticedAt`, `kind` and `text` are as for a CSV file. */

@@ -116,6 +116,19 @@ const dependentsByCluster = ({ dependents = [] }: IncidentRecord) =>
 
 function describeDependents(owner: IncidentRecord): LocalizedMessage[] {
   return dependentsByCluster(owner).flatMap(([, all]) => {
+    if (all[0]?.host !== undefined) {
+      const [{ name: cluster, kept }, records] = [all[0], all.map((each) => each.kept)]
+      const { key: firstKey, parameters } = kept.head.sentence
+      // The card's own advice is for another cluster.
+      const urgent = records.find(
+        (each) => each.untilMs === null && (isOutage(each) || each.losses?.some(hasLostWrites)),
+      )
+      return [
+        incidentMessage('incident.dependent.host', { ...parameters, cluster, firstKey }),
+        ...records.flatMap(describeWrites).filter((each) => each !== null),
+        ...(urgent ? [{ key: adviceOf(urgent), parameters: {} }] : []),
+      ]
+    }
     const names = { cluster: all[0]?.name ?? '', store: all[0]?.storeName ?? '' }
     const [first, ...rest] = all.flatMap(({ kept: record }) => describeWrites(record)).filter((each) => each !== null)
     return first === undefined
@@ -123,6 +136,13 @@ function describeDependents(owner: IncidentRecord): LocalizedMessage[] {
       : [incidentMessage('incident.dependent.struck', { ...first.parameters, ...names, firstKey: first.key }), ...rest]
   })
 }
+
+const causeOf = (record: BaseIncidentRecord): Pick<Incident, 'cause' | 'nodeIds' | 'likelyCause' | 'advice'> => ({
+  cause: record.head.cause,
+  nodeIds: [...record.head.nodeIds],
+  likelyCause: (record.current ?? record.head).likelyCause,
+  advice: adviceOf(record),
+})
 
 function dependentsOf(owner: IncidentRecord): Pick<Incident, 'dependents'> {
   const entries = dependentsByCluster(owner).map(([clusterId, all]) => {
@@ -132,6 +152,7 @@ function dependentsOf(owner: IncidentRecord): Pick<Incident, 'dependents'> {
     return {
       clusterId,
       ...(all[0] && { incidentId: all[0].kept.id }),
+      ...(all[0]?.host !== undefined && { own: causeOf(all[0].kept) }),
       leaderlessMs: costs.reduce((sum, each) => sum + each.leaderlessMs, 0),
       leaderlessSinceMs,
       ...(lostWrites.length > 0 && { lostWrites }),
@@ -151,6 +172,7 @@ export function toIncidentCard(record: IncidentRecord): Incident {
   const all = [record, ...others]
   const notes = all.flatMap((each) => each.notes ?? []).sort((one, other) => one.atMs - other.atMs)
   const what = [
+    record.hostFailure ?? null,
     head.sentence,
     times > 1
       ? incidentMessage(head.family === 'network' ? 'incident.flaps' : 'incident.repeats', { count: times })
@@ -176,15 +198,12 @@ export function toIncidentCard(record: IncidentRecord): Incident {
     sinceMs: Math.min(...all.map(({ sinceMs }) => sinceMs)),
     untilMs: untilMs === Infinity ? null : untilMs,
     need: all.some(({ needsYou }) => needsYou) ? 'needs-you' : 'watch',
-    cause: head.cause,
-    nodeIds: [...head.nodeIds],
+    ...causeOf(record),
     faultIds: [...faultIds],
     alertIds: all.flatMap(({ alertIds }) => alertIds),
     what: what.filter((each) => each !== null),
     ...(impact !== null && { impact }),
     ...(record.untilMs === null && record.recovery?.areBack && !isOutage(record) && { isRecovering: true }),
-    likelyCause: (record.current ?? head).likelyCause,
-    advice: adviceOf(record),
     ...(record.diagnosis && { diagnosis: record.diagnosis }),
     cost: costOf(record),
     parts: parts.sort((one, other) => one.atMs - other.atMs),

@@ -146,9 +146,15 @@ export const incidentRecordSchema = v.object({
   ...baseRecordSchema.entries,
   /**
    * The child incidents. `name` is the name of their cluster, `storeName` that of this cluster, and `kept` their
-   * record.
+   * record. One that shares a `host` with this incident does not depend on this cluster.
    */
-  dependents: v.exactOptional(v.array(v.object({ name: v.string(), storeName: v.string(), kept: baseRecordSchema }))),
+  dependents: v.exactOptional(
+    v.array(
+      v.object({ name: v.string(), storeName: v.string(), host: v.exactOptional(v.string()), kept: baseRecordSchema }),
+    ),
+  ),
+  /** Says that all members on its host have failed. */
+  hostFailure: v.exactOptional(sentence),
 })
 export type BaseIncidentRecord = v.InferOutput<typeof baseRecordSchema>
 export type IncidentRecord = v.InferOutput<typeof incidentRecordSchema>

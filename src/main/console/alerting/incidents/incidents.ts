@@ -23,6 +23,7 @@ import { addPart, addUnique, incidentRecordSchema, incidentMessage, type Inciden
 import { INCIDENT_LIMITS } from './limits'
 import { isCause, stopsWrites, type IncidentSnapshot } from './symptoms'
 import { DependencyCorrelator } from './dependency-correlator'
+import { HostCorrelator } from './host-correlator'
 import { mergeWrites } from './writes-on-host'
 
 type Query = InputOf<(typeof incidentsContract)['incidents.list']>
@@ -95,6 +96,7 @@ export class Incidents {
   private readonly lastPublished = new WeakMap<IncidentRecord, string>()
   private ended: IncidentRecord[] = []
   private readonly dependencies = new DependencyCorrelator()
+  private readonly hosts = new HostCorrelator()
   /** The parent of each incident that is part of another. */
   private readonly parents = new WeakMap<IncidentRecord, IncidentRecord>()
   /** The latest summary of each cluster. */
@@ -234,6 +236,7 @@ export class Incidents {
     this.trackers.set(clusterId, tracker)
     this.summaries.set(clusterId, snapshot.derivation.sentence)
     tracker.step(snapshot)
+    this.hosts.step(snapshot)
     this.dependencies.step(snapshot, tracker.incidents)
     for (const id of [clusterId, ...this.dependencies.dependentsOf(clusterId)])
       for (const { record } of this.trackers.get(id)?.incidents ?? []) this.link(record, atMs)
@@ -279,6 +282,7 @@ export class Incidents {
     this.trackers.delete(clusterId)
     this.summaries.delete(clusterId)
     this.dependencies.forget(clusterId)
+    this.hosts.forget(clusterId)
   }
 
   /** Call it before the history of the cluster is deleted. */
@@ -328,25 +332,47 @@ export class Incidents {
     return parseRecords([this.ports.store?.get?.(id)])[0]
   }
 
-  /** Links an incident to that of its coordination store, for as long as it results from that one. */
+  /** Links an incident to that of its coordination store or its host, for as long as it results from that one. */
   private link(record: IncidentRecord, atMs: number): void {
     if (record.isDraft || record.untilMs !== null || record.dependents !== undefined) return
     const linked = this.parents.get(record)
-    if (linked !== undefined)
-      return this.dependencies.outlasts(record, linked, atMs) ? this.unlink(record, atMs) : undefined
+    if (linked !== undefined) {
+      const host = linked.dependents?.find(({ kept }) => kept === record)?.host
+      if (host !== undefined) this.describeHost(linked, host)
+      const outlasts =
+        host === undefined ? this.dependencies.outlasts(record, linked, atMs) : this.hosts.outlasts(record, host, atMs)
+      return outlasts ? this.unlink(record, atMs) : undefined
+    }
     const cause = this.dependencies.causeOf(record)
-    if (cause === null) return
-    const parent = this.parents.get(cause.record) ?? cause.record
+    if (cause !== null)
+      return this.join(record, this.parents.get(cause.record) ?? cause.record, { storeName: cause.storeName })
+    const openIn = (clusterId: string): IncidentRecord[] =>
+      (this.trackers.get(clusterId)?.incidents ?? [])
+        .map((each) => each.record)
+        .filter((each) => !each.isDraft && each.untilMs === null && !this.parents.has(each))
+    const { host = '', records: [parent, ...others] = [] } = this.hosts.groupOf(record, openIn, atMs) ?? {}
+    if (parent === undefined) return
+    this.describeHost(parent, host)
+    for (const each of others) this.join(each, parent, { storeName: host, host })
+  }
+
+  private describeHost(parent: IncidentRecord, host: string): void {
+    const sentence = this.hosts.describe(host)
+    if (sentence !== null) parent.hostFailure = sentence
+  }
+
+  private join(record: IncidentRecord, parent: IncidentRecord, relation: { storeName: string; host?: string }): void {
     const { dependents = [] } = parent
     if (
       parent.clusterId === record.clusterId ||
+      record.dependents !== undefined ||
       dependents.length >= INCIDENT_LIMITS.dependentsMax ||
       dependents.some((each) => each.kept.id === record.id)
     )
       return
     parent.dependents = [
       ...dependents,
-      { name: this.ports.nameOf?.(record.clusterId) ?? record.clusterId, storeName: cause.storeName, kept: record },
+      { name: this.ports.nameOf?.(record.clusterId) ?? record.clusterId, ...relation, kept: record },
     ]
     parent.isNotified ||= record.isNotified
     Object.assign(record, { partOf: parent.id, isNotified: false })
@@ -406,7 +432,9 @@ export class Incidents {
     if (record.untilMs !== null)
       this.ended = [...this.ended.filter((each) => each !== record).slice(1 - INCIDENT_LIMITS.rememberedMax), record]
     for (const listener of this.listeners) listener(incident)
-    const sentences = [record.head.sentence, this.summaries.get(record.clusterId)].filter((each) => each !== undefined)
+    const sentences = [record.hostFailure ?? record.head.sentence, this.summaries.get(record.clusterId)].filter(
+      (each) => each !== undefined,
+    )
     if (shouldNotify) this.ports.notify(incident, sentences)
     if (isOver && !incident.isSilenced)
       this.ports.notify(incident, [incidentMessage('incident.over', { forMs: untilMs - sinceMs }), ...sentences])

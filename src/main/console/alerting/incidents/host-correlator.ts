@@ -1,0 +1,146 @@
+/** Correlates incidents across the clusters that share a host, so that its failure is one incident. Pure. */
+import type { ExpectedMember } from '../../../../core/observation'
+import { createLocator, type LocalizedMessage, type TopologyNode } from '../../../../core/observe'
+import { isUnobserved } from './correlation'
+import { incidentMessage, isOutage, type IncidentRecord } from './incident-record'
+import { INCIDENT_LIMITS as LIMITS } from './limits'
+import type { IncidentSnapshot } from './symptoms'
+
+interface Cluster {
+  readonly expected: readonly ExpectedMember[]
+  readonly nodes: readonly TopologyNode[]
+}
+
+interface Resident {
+  readonly clusterId: string
+  readonly nodeId: string
+  readonly host: string
+}
+
+/** The causes that are a host's own, and thus the same in each of its clusters. */
+const HOST_CAUSE = /^host-(?!away)/
+
+const fails = (node: TopologyNode | undefined): boolean =>
+  node !== undefined && node.heardAtMs !== null && node.reachability !== 'ok' && node.reachability !== 'auth-failed'
+
+/** The incident that has paged stays the parent, so that its page goes on. */
+const precedence = (record: IncidentRecord): number =>
+  4 * Number(record.dependents !== undefined) + 2 * Number(record.alertIds.length > 0) + Number(isOutage(record))
+
+export class HostCorrelator {
+  readonly #clusters = new Map<string, Cluster>()
+  #residents: Readonly<Record<'byHost' | 'byCluster', ReadonlyMap<string, readonly Resident[]>>> | null = null
+  /** When the host of each linked incident was last seen to fail. */
+  readonly #failedAtMs = new WeakMap<IncidentRecord, number>()
+
+  step({ moment: { clusterId, expected }, derivation }: IncidentSnapshot): void {
+    const before = this.#clusters.get(clusterId)?.expected
+    if (before?.length !== expected.length || before.some((each, at) => each !== expected[at])) this.#residents = null
+    this.#clusters.set(clusterId, { expected, nodes: derivation.topology.nodes })
+  }
+
+  /**
+   * Returns the incidents that have the same host for their cause, the parent first. `openIn` returns the incidents of a
+   * cluster that are part of no other.
+   */
+  groupOf(
+    record: IncidentRecord,
+    openIn: (clusterId: string) => readonly IncidentRecord[],
+    atMs: number,
+  ): { readonly host: string; readonly records: readonly IncidentRecord[] } | null {
+    const { cause, sentence } = record.head
+    const hosts = new Set(
+      this.#index()
+        .byCluster.get(record.clusterId)
+        ?.map(({ host }) => host),
+    )
+    for (const host of hosts) {
+      const belongs = (each: IncidentRecord): boolean =>
+        HOST_CAUSE.test(cause)
+          ? each.head.cause === cause &&
+            each.head.sentence.parameters['mount'] === sentence.parameters['mount'] &&
+            this.#isOn(host, each)
+          : this.#followsFailure(host, each) && Math.abs(each.sinceMs - record.sinceMs) <= 2 * LIMITS.stackMs
+      if (!belongs(record) || !(HOST_CAUSE.test(cause) || this.#hasFailed(host, record, atMs))) continue
+      const records = [...new Set(this.#on(host).map(({ clusterId }) => clusterId))]
+        .flatMap(openIn)
+        .filter(belongs)
+        .sort((one, other) => precedence(other) - precedence(one) || one.sinceMs - other.sinceMs)
+      if (records.length > 1) return { host, records }
+    }
+    return null
+  }
+
+  /** Null unless every member on the host fails now. */
+  describe(host: string): LocalizedMessage | null {
+    const nodes = this.#nodesOn(host)
+    if (nodes.length < 2 || !nodes.every(fails)) return null
+    const key = nodes.some((node) => node?.isUnobserved) ? 'incident.host-silent' : 'incident.host-down'
+    return incidentMessage(key, { host, total: nodes.length })
+  }
+
+  /** True if the host has been back for a while, so that what is left is the cluster's own problem. */
+  outlasts(record: IncidentRecord, host: string, atMs: number): boolean {
+    const isFailing = HOST_CAUSE.test(record.head.cause) || this.#nodesOn(host).every(fails)
+    if (isFailing || !this.#failedAtMs.has(record)) this.#failedAtMs.set(record, atMs)
+    const isRecovering = record.wellSinceMs !== null || (record.recovery?.areBack === true && !isOutage(record))
+    return !isRecovering && atMs - (this.#failedAtMs.get(record) ?? atMs) > 2 * LIMITS.stackMs
+  }
+
+  forget(clusterId: string): void {
+    this.#clusters.delete(clusterId)
+    this.#residents = null
+  }
+
+  /** Timeouts differ by engine, so on a silent host it is enough that no member has responded since. */
+  #hasFailed(host: string, { sinceMs, head }: IncidentRecord, atMs: number): boolean {
+    const nodes = this.#nodesOn(host)
+    const isSilent = head.cause !== 'refused' && atMs - sinceMs >= LIMITS.needMs
+    return (
+      nodes.filter(fails).length > 1 &&
+      nodes.every((node) => fails(node) || (isSilent && (node?.heardAtMs ?? 0) < sinceMs))
+    )
+  }
+
+  #followsFailure(host: string, record: IncidentRecord): boolean {
+    const { head, faultIds, wellSinceMs } = record
+    if (faultIds.length > 0 || wellSinceMs !== null) return false
+    // An election may be seen before its cause.
+    if (head.family === 'effect' && head.nodeIds.length === 0) return true
+    return (['member', 'network', 'effect'].includes(head.family) || isUnobserved(head)) && this.#isOn(host, record)
+  }
+
+  #isOn(host: string, { clusterId, head: { nodeIds } }: IncidentRecord): boolean {
+    const there =
+      this.#index()
+        .byCluster.get(clusterId)
+        ?.filter((each) => each.host === host) ?? []
+    return nodeIds.length > 0 && nodeIds.every((id) => there.some(({ nodeId }) => nodeId === id))
+  }
+
+  #on(host: string): readonly Resident[] {
+    return this.#index().byHost.get(host) ?? []
+  }
+
+  #nodesOn(host: string): (TopologyNode | undefined)[] {
+    return this.#on(host).map(({ clusterId, nodeId }) =>
+      this.#clusters.get(clusterId)?.nodes.find(({ id }) => id === nodeId),
+    )
+  }
+
+  #index() {
+    if (this.#residents !== null) return this.#residents
+    const locate = createLocator([...this.#clusters.values()].flatMap(({ expected }) => expected))
+    const all = [...this.#clusters].flatMap(([clusterId, { expected }]) =>
+      expected.flatMap((member) => {
+        // The address of a pod names no machine.
+        const host = member.host && locate(member).host
+        return host ? { clusterId, nodeId: member.id, host } : []
+      }),
+    )
+    return (this.#residents = {
+      byHost: Map.groupBy(all, ({ host }) => host),
+      byCluster: Map.groupBy(all, ({ clusterId }) => clusterId),
+    })
+  }
+}
