@@ -5,9 +5,9 @@ import { dayBoundaries, type DailyAvailability, type Span } from '../availabilit
 import type { ClusterInfo } from '../clusters'
 import type { ConsoleContract } from '../console'
 import type { CallName, InputOf, OutputOf } from '../define'
-import { INCIDENTS_LISTED_MAX, type Incident } from '../incidents'
+import { INCIDENTS_LISTED_MAX, visibleIncident, type Incident } from '../incidents'
 import type { Run } from '../plans'
-import type { Finding, Unchecked } from '../readiness'
+import type { ReviewedFinding, Unchecked } from '../readiness'
 
 export type ReportCall = <Name extends CallName<ConsoleContract>>(
   name: Name,
@@ -24,7 +24,7 @@ export interface ClusterReport extends Cluster {
   readonly lostWrites: readonly { readonly atMs: number; readonly sentence: LocalizedMessage }[]
   readonly operations: readonly Run[]
   /** Those that are open now, whatever the period. */
-  readonly findings: readonly Finding[]
+  readonly findings: readonly ReviewedFinding[]
   readonly unchecked: readonly Unchecked[]
   /** Only the newest incidents are included. */
   readonly truncated: boolean
@@ -39,6 +39,13 @@ export interface Report extends Span {
 /** A cluster that has not been checked for readiness yet is checked now. */
 export const REPORT_CALL = { timeoutMs: 100_000 } as const
 const CLUSTERS_AT_ONCE = 4
+
+/** The event of a loss has only an estimate. The former primary's files give the count, and what became of them. */
+function lossesOnHosts(incident: Incident, clusterId: string): ClusterReport['lostWrites'] {
+  const { what = [] } = visibleIncident(incident, (id) => id === clusterId) ?? {}
+  const [first, ...rest] = what.filter(({ key }) => key.startsWith('incident.found.'))
+  return first ? [{ atMs: incident.sinceMs, sentence: { ...first, rest: [...(first.rest ?? []), ...rest] } }] : []
+}
 
 async function gatherCluster(call: ReportCall, { id, name, engine }: Cluster, period: Span): Promise<ClusterReport> {
   const unread: Partial<Record<ReportPart, Failure>> = {}
@@ -62,7 +69,9 @@ async function gatherCluster(call: ReportCall, { id, name, engine }: Cluster, pe
     engine,
     availability,
     incidents: (incidents ?? []).toReversed(),
-    lostWrites: (losses?.events ?? []).map(({ atMs, sentence }) => ({ atMs, sentence })).reverse(),
+    lostWrites: [...(losses?.events ?? []), ...(incidents ?? []).flatMap((each) => lossesOnHosts(each, id))]
+      .map(({ atMs, sentence }) => ({ atMs, sentence }))
+      .sort((one, other) => one.atMs - other.atMs),
     operations: (runs ?? [])
       .filter(({ startedAtMs, endedAtMs }) => startedAtMs <= period.toMs && (endedAtMs ?? Infinity) >= period.fromMs)
       .reverse(),

@@ -3,6 +3,7 @@ import type { LocalizedMessage } from '../../core/observe'
 import { formatRatio, WRITE_STATES, type Availability } from '../availability'
 import { diagnosisMessages } from '../diagnosis'
 import { titledMessagesOf, type Incident, type ReportLanguage } from '../incidents'
+import { sentenceOf } from '../readiness'
 import type { ClusterReport, Report, ReportPart } from './gather'
 import { PERIOD_MESSAGES } from './messages'
 import { formatDateTime, zoneAt } from './times'
@@ -88,11 +89,7 @@ export function sectionsOf(
         .join(' '),
     ]),
     findings: [
-      ...cluster.findings.map(({ severity, code, title, consequence }) => [
-        words[severity],
-        code,
-        `${title[language]} – ${consequence[language]}`,
-      ]),
+      ...cluster.findings.map((each) => [words[each.severity], each.code, sentenceOf(each, language)]),
       ...cluster.unchecked.map(({ code, title, members }) => [
         words.unchecked,
         code,

@@ -1,7 +1,14 @@
 /** Readiness and parameters, for the command line and the HTTP API. */
-import { isReady, sentenceOf, type Parameters, type Readiness, type ReviewedFinding } from '../../contract/readiness'
+import {
+  isReady,
+  sentenceOf,
+  type Parameters,
+  type Readiness,
+  type ReviewedFinding,
+  type Unchecked,
+} from '../../contract/readiness'
 
-const publicFinding = (finding: ReviewedFinding) => {
+export const publicFinding = (finding: ReviewedFinding) => {
   const { code, severity, members, fix, area, values, source, fingerprint, accepted } = finding
   return {
     code,
@@ -17,6 +24,14 @@ const publicFinding = (finding: ReviewedFinding) => {
   }
 }
 
+export const publicUnchecked = ({ code, members, title, reason, grant, isUnread = false }: Unchecked) => ({
+  code,
+  members,
+  text: `${title.en}: ${reason}`,
+  grant,
+  isUnread,
+})
+
 export const publicReadiness = (name: string, readiness: Readiness) => ({
   name,
   isReady: isReady(readiness),
@@ -29,13 +44,7 @@ export const publicReadiness = (name: string, readiness: Readiness) => ({
   })),
   findings: readiness.findings.filter(({ accepted }) => !accepted).map(publicFinding),
   accepted: readiness.findings.filter(({ accepted }) => accepted).map(publicFinding),
-  unchecked: readiness.unchecked.map(({ code, members, title, reason, grant, isUnread = false }) => ({
-    code,
-    members,
-    text: `${title.en}: ${reason}`,
-    grant,
-    isUnread,
-  })),
+  unchecked: readiness.unchecked.map(publicUnchecked),
   passed: readiness.passed,
 })
 

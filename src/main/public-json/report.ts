@@ -3,7 +3,8 @@ import type { Span } from '../../contract/availability'
 import type { Report } from '../../contract/report/gather'
 import { fail, ok, parseTime, type Result } from '../../core/base'
 import { formatInEnglish } from '../console/platform/messages'
-import { inEnglish, publicIncident, publicRun, type NameOf } from './records'
+import { publicFinding, publicUnchecked } from './readiness'
+import { publicIncident, publicRun, type NameOf } from './records'
 
 export function parsePeriod(since: string, until: string | undefined, nowMs: number): Result<Span> {
   const clock = { nowMs, direction: 'past' } as const
@@ -21,7 +22,7 @@ export const publicReport = ({ clusters, ...period }: Report, nameOf: NameOf) =>
     incidents: cluster.incidents.map((each) => publicIncident(each, nameOf)),
     lostWrites: cluster.lostWrites.map((each) => ({ ...each, sentence: formatInEnglish(each.sentence) })),
     operations: cluster.operations.map(publicRun),
-    findings: inEnglish(cluster.findings),
-    unchecked: inEnglish(cluster.unchecked),
+    findings: cluster.findings.map(publicFinding),
+    unchecked: cluster.unchecked.map(publicUnchecked),
   })),
 })
