@@ -225,6 +225,7 @@ async function acknowledge(): Promise<void> {
             v-if="hasAdvice"
             :cluster-id="incident.clusterId"
             :advice="incident.advice"
+            :former-primary-ids="incident.lostWrites?.map(({ formerPrimaryId }) => formerPrimaryId)"
             :alerts="incidentAlerts"
             :primary="leading"
           />

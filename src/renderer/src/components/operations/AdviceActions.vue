@@ -10,12 +10,18 @@ import AdviceButtons from './AdviceButtons.vue'
 import AdviceLink from './AdviceLink.vue'
 
 /** `advice` is the message key of the advice that is shown. */
-const props = defineProps<{ clusterId: string; advice: string; alerts: readonly AlertState[]; primary?: boolean }>()
+const props = defineProps<{
+  clusterId: string
+  advice: string
+  alerts: readonly AlertState[]
+  formerPrimaryIds?: readonly (string | null)[] | undefined
+  primary?: boolean
+}>()
 const { t } = useI18n()
 const [access, engines, operations] = [useAccess(), useEngines(), useOperations()]
 const rules = computed(() => engines.value.flatMap((engine) => engine.rules))
 const operable = computed(() => props.alerts.filter(({ clusterId }) => access.can('operate', clusterId)))
-const plans = computed(() => adviceByCluster(operable.value, rules.value))
+const plans = computed(() => adviceByCluster(operable.value, rules.value, props.formerPrimaryIds))
 const damaged = computed(() => operable.value.filter(({ code }) => code === 'member-damaged'))
 const link = computed(() => ({
   ...advisedPlace(props, rules.value),

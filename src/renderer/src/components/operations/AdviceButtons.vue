@@ -22,9 +22,16 @@ const buttons = computed(() => {
     const text = `${[translate(verb.title), subject].filter(Boolean).join(' · ')}…`
     const emphasis = verb.risk === 'can-lose-data' ? 'danger' : 'primary'
     const variant = alert.advice === props.primaryAdvice ? emphasis : 'default'
-    return [[JSON.stringify([verbId, preset]), { verbId, preset, text, variant }] as const]
+    return [{ verbId, preset, subject, text, variant } as const]
   })
-  return new Map(all)
+  // A rejoin starts its member too.
+  const rejoining = all.flatMap(({ verbId, subject }) => (verbId === 'rejoin' ? [subject] : []))
+  const distinct = new Map<string, (typeof all)[number]>()
+  for (const button of all.filter(({ verbId, subject }) => verbId !== 'start' || !rejoining.includes(subject))) {
+    const key = JSON.stringify([button.verbId, button.verbId === 'rejoin' ? button.subject : button.preset])
+    if (!distinct.has(key) || button.variant !== 'default') distinct.set(key, button)
+  }
+  return distinct
 })
 const derivation = useDerivation(() => props.clusterId)
 /** An alert names no session, so the member is asked for its blocker. */

@@ -12,9 +12,13 @@ export interface Advice {
   readonly isShared: boolean
 }
 
+/** The advice on lost writes while their member has not rejoined. */
+const BEFORE_REJOIN = ['advice.save-former-primary', 'advice.loss-running', 'advice.loss-on-disk']
+
 /** Alerts that all engines share have no rule of an engine. */
 function sharedVerbOf({ code, sentence, advice }: AlertState): string | undefined {
   if (advice === 'advice.promote') return 'failover'
+  if (BEFORE_REJOIN.includes(advice)) return 'rejoin'
   return sentence.key === 'issue.alarm.nospace' ? 'free-space' : sharedRule(code)?.verb
 }
 
@@ -22,13 +26,15 @@ function sharedVerbOf({ code, sentence, advice }: AlertState): string | undefine
 export function adviceByCluster(
   alerts: readonly AlertState[],
   rules: readonly EngineRule[],
+  formerPrimaryIds: readonly (string | null)[] = [],
 ): ReadonlyMap<string, readonly Advice[]> {
   const advice = alerts.flatMap((alert) => {
     // Its advice is left to the cluster's manager.
     if ('manager' in alert.sentence.parameters) return []
     const own = rules.find(({ code }) => code === alert.code)?.verb
     const verb = own ?? sharedVerbOf(alert)
-    return verb === undefined ? [] : [{ verb, alert, isShared: own === undefined }]
+    const verbs = verb === 'start' && formerPrimaryIds.includes(alert.nodeId) ? ['rejoin', verb] : verb ? [verb] : []
+    return verbs.map((each) => ({ verb: each, alert, isShared: own === undefined }))
   })
   return Map.groupBy(advice, ({ alert }) => alert.clusterId)
 }
@@ -37,8 +43,8 @@ export function advisedInput(
   inputs: VerbDescription['inputs'],
   { nodeId, sentence }: Pick<AlertState, 'nodeId' | 'sentence'>,
 ): VerbInput {
-  // The subject is a slot, or a member that is not polled.
-  const subject = String(sentence.parameters['subject'] ?? '')
+  // The subject is a slot, or a member that is not polled. A loss names its former primary.
+  const subject = String(sentence.parameters[sentence.key.startsWith('incident.loss.') ? 'name' : 'subject'] ?? '')
   const member = nodeId ?? (inputs.slot ? '' : subject)
   return { ...(inputs.member && member !== '' && { member }), ...(inputs.slot && subject !== '' && { slot: subject }) }
 }

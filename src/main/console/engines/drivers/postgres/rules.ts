@@ -330,7 +330,6 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'postgres.cannot-follow',
-    verb: 'rejoin',
     severity: 'warning',
     limit: { value: 30_000, unit: 'ms' },
     pendingForMs: 0,

@@ -1,7 +1,8 @@
 /** Patroni follows, rewinds and copies by itself as it starts. So a repair saves and sets aside while it is stopped. */
+import * as v from 'valibot'
 import type { Refusal } from '../../../../../../contract/operations'
 import { planCopy, reportCopied, setAsideStep } from '../../../../operations/repair/copy'
-import type { Rejoin, RejoinPart, RepairHook, Target } from '../../../../operations/repair/hook'
+import type { Rejoin, RejoinPart, RepairHook } from '../../../../operations/repair/hook'
 import { readHost, survey } from '../../../../operations/repair/host'
 import { provenCondition, startStep, stopStep } from '../../../../operations/repair/steps'
 import { joined, text, type Step } from '../../../../operations/verb'
@@ -11,11 +12,13 @@ import {
   HAS_LINKS,
   linksRefusal,
   mustRewind,
+  OLDEST_SEGMENT,
   summaryOf,
   whyCopy,
   type Evidence,
 } from '../../postgres/operations/repair/method'
 import type { PatroniContext, PatroniControl } from './control'
+import { databaseOf } from './casualties'
 import { inspectRescue, locate, planRescue, readFiles, type Files, type Rescue } from './files'
 import { haveCaughtUp, inspectTopology, leaderUnchanged, whyChanged, type Topology } from './members'
 
@@ -62,28 +65,20 @@ async function inspect(context: PatroniContext, repair: Rejoin): Promise<Facts> 
     ...files,
     found,
     topology,
-    oldestSegment: await oldestSegmentOf(context, repair, target),
+    oldestSegment: await oldestSegmentOf(context, repair),
     hasLinks: links !== '',
     isPaused: statuses.get(repair.leader.id)?.pause === true,
     usesRewind: settings.postgresql.use_pg_rewind,
   }
 }
 
-/** The REST API does not tell it, so it is known only with the leader's host. */
-async function oldestSegmentOf(
-  context: PatroniContext,
-  { cluster, leader }: Rejoin,
-  target: Target,
-): Promise<string | null> {
-  const service = cluster.services[leader.id]
-  if (service?.pgdata === undefined) return null
-  const script = `[ "$(setting archive_mode)" != off ] || ls "$dir/pg_wal/" | grep -E '^[0-9A-F]{24}$' | cut -c9- | sort | head -n 1`
-  const output = await readHost(
-    context,
-    { ...target, member: leader, service, directory: service.pgdata },
-    script,
-  ).catch(() => '')
-  return output.trim() || null
+/** Known only with the database login. With an archive, the member may not need the leader's WAL. */
+async function oldestSegmentOf(context: PatroniContext, { cluster, leader }: Rejoin): Promise<string | null> {
+  const query = `${OLDEST_SEGMENT} and current_setting('archive_mode') = 'off'`
+  return context
+    .control(leader.id)
+    .inDatabase(databaseOf(cluster, leader.id), (control) => control.read(query, v.string()))
+    .catch(() => null)
 }
 
 function plan(repair: Rejoin, facts: Facts): RejoinPart<PatroniControl> | Refusal {

@@ -20,6 +20,7 @@ export interface Evidence {
   readonly hasLinks: boolean
 }
 
+export const OLDEST_SEGMENT = `select to_json(min(substr(name, 9) collate "C"))::text from pg_ls_waldir() where length(name) = 24`
 export const HAS_LINKS = '[ ! -L "$dir/pg_wal" ] && [ -z "$(ls -A "$dir/pg_tblspc")" ] || echo links=yes'
 
 /** A primary that still runs diverges by its shutdown at the latest. */

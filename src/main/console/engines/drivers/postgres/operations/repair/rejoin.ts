@@ -14,7 +14,7 @@ import { createSlotsStep, dropSlotsStep, type PgStep } from '../promotion-steps'
 import { readStatus, upstreamOf, type Member, type PgContext } from '../server'
 import { KEEP_OWN, targetOf, type Identity } from './directory'
 import { aroundStop, examine, saveWalStep } from './lost-wal'
-import { HAS_LINKS, linksRefusal, mustRewind, summaryOf, whyCopy, type Evidence } from './method'
+import { HAS_LINKS, linksRefusal, mustRewind, OLDEST_SEGMENT, summaryOf, whyCopy, type Evidence } from './method'
 import {
   connectionTo,
   exportPassword,
@@ -40,7 +40,6 @@ export interface Facts extends Evidence {
   readonly staleSlots: readonly string[]
 }
 
-const OLDEST_SEGMENT = `select to_json(min(substr(name, 9) collate "C"))::text from pg_ls_waldir() where length(name) = 24`
 const STORAGE = json(`select (select sum(pg_database_size(oid)) from pg_database)::float8 as bytes,
   (select count(*) > 2 from pg_tablespace) as "hasTablespaces"`)
 const LAYOUT = `${HAS_LINKS}; echo slots=$(ls "$dir/pg_replslot"); [ -z "$(setting restore_command)" ] || echo restores=yes`
