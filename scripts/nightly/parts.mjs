@@ -46,6 +46,7 @@ const PARTS = {
   verbs: byEngine('verbs'),
   rejoin: byEngine('rejoin'),
   nemesis: byEngine('nemesis', { env: { TEST_CONCURRENCY: '4' }, reporter: 'verbose' }),
+  backups: { argv: vitest('--project=nightly', 'test/nightly/backups'), env: {} },
   maintenance: { argv: vitest('--project=nightly', 'test/nightly/maintenance'), env: {} },
   causes: {
     engines: enginesIn('nemesis'),

@@ -7,8 +7,11 @@ import { marked } from './marks'
 /** The names that users know the access levels by, in the same order. */
 export const ROLES = ['viewer', 'operator', 'admin'] as const
 export type Role = (typeof ROLES)[number]
+/** A reporter is a backup job: it reports in, and reads nothing. */
+export const TOKEN_ROLES = [...ROLES, 'reporter'] as const
+export type TokenRole = (typeof TOKEN_ROLES)[number]
 
-export const accessOf = (role: Role): Access => ACCESS_LEVELS[ROLES.indexOf(role)] ?? 'read'
+export const accessOf = (role: TokenRole): Access => ACCESS_LEVELS[ROLES.findIndex((each) => each === role)] ?? 'read'
 export const roleOf = (access: Access): Role => ROLES[ACCESS_LEVELS.indexOf(access)] ?? 'viewer'
 
 export const TOKENS_MAX = 1_000
@@ -21,7 +24,7 @@ export const userName = marked(v.pipe(v.string(), v.regex(USER_NAME)), 'audited'
 
 export const tokenFields = {
   name: userName,
-  role: marked(v.picklist(ROLES), 'audited'),
+  role: marked(v.picklist(TOKEN_ROLES), 'audited'),
   /** Cluster names. Null: all clusters. */
   clusters: v.nullable(
     marked(v.pipe(v.array(clusterName), v.minLength(1), v.maxLength(SCOPE_CLUSTERS_MAX), v.readonly()), 'audited'),
@@ -43,7 +46,8 @@ export interface TokenInfo extends NewToken {
   readonly enabled?: boolean
 }
 
-export interface Identity extends Pick<NewToken, 'name' | 'role' | 'clusters'> {
+export interface Identity extends Pick<NewToken, 'name' | 'clusters'> {
+  readonly role: Role
   /** False for the user that runs the console. */
   readonly isSignedIn: boolean
 }

@@ -3,6 +3,7 @@ import { accessContract } from './access'
 import { approvalsContract } from './approvals'
 import { attachingContract } from './attaching'
 import { auditContract } from './audit'
+import { backupsContract } from './backups'
 import { canaryContract } from './canary'
 import { clustersContract } from './clusters'
 import { configContract } from './config'
@@ -64,6 +65,7 @@ export const consoleContract = {
   ...routesContract,
   ...meshContract,
   ...canaryContract,
+  ...backupsContract,
   ...dependenciesContract,
   ...placementContract,
   ...discoveryContract,

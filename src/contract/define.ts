@@ -80,6 +80,8 @@ interface CallPolicy extends Policy {
    * Any way to drop that requirement needs approval too.
    */
   readonly approval?: (input: Readonly<Record<string, unknown>>) => boolean
+  /** The role `reporter` may make it too, and nothing else. */
+  readonly admitsReporters?: true
   /** Its result is `{ html }`, which is opened as a local file. */
   readonly returnsPage?: boolean
 }

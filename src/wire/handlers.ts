@@ -16,6 +16,8 @@ export interface Caller {
   /** As the audit log and the journal record it. */
   readonly name: string
   readonly access: Access
+  /** It may make only the calls that admit reporters, whatever `access` says. */
+  readonly isReporter?: boolean
   /** The names of the clusters that the caller is limited to. Absent or null: all clusters. */
   readonly clusters?: readonly string[] | null
   /**

@@ -11,7 +11,7 @@ export const ADVICE_TARGETS = {
   health: ['advice.anomaly', 'advice.check-load', 'advice.steady-leader'],
   replication: ['advice.check-follower', 'advice.compare-standbys', 'advice.ineligible.lag'],
   consensus: ['advice.compare-matrix'],
-  readiness: ['advice.runs-out', 'advice.not-ready'],
+  readiness: ['advice.runs-out', 'advice.backup-overdue', 'advice.not-ready'],
   operations: ['advice.operation'],
   lab: ['advice.undo', 'advice.free-disk-and-start'],
   shards: ['advice.continue-move', 'advice.balance'],

@@ -37,6 +37,7 @@ import { shardsCommand } from './shards/command'
 import { parseHostArgument, sshOptions, withCommonOptions, type CommonOptions } from './ssh-options'
 import { ADDRESSES_HELP, EXAMPLE_ADDRESS, readTarget, withTargetOptions, type TargetFlags } from './target'
 import { withDetectedEngine } from './detect-address'
+import { backupsCommand } from './backups-command'
 import { placeCommand } from './place-command'
 import { listCommand } from './status-command'
 
@@ -47,7 +48,7 @@ const LOCAL_CLUSTER = 'Local cluster'
 
 /** In the order of the help. Hidden subcommands are old spellings. */
 const SUBCOMMANDS: Readonly<Record<HelpGroup | 'hidden', readonly string[]>> = {
-  'Observe:': ['list', 'status', 'attach', 'detach', 'add-address', 'forget', 'canary', 'depends', 'place'],
+  'Observe:': ['list', 'status', 'attach', 'detach', 'add-address', 'forget', 'canary', 'depends', 'place', 'backups'],
   'Operate:': [
     'up',
     'start',
@@ -316,7 +317,7 @@ export function clusterCommand(options: ClusterCommandOptions, finish: Finish): 
   const { dataDirectory, environment } = options
   subcommands.push(
     upCommand(options, finish),
-    ...[listCommand, placeCommand, faultCommand, optionsCommand, shardsCommand].map((create) =>
+    ...[listCommand, placeCommand, backupsCommand, faultCommand, optionsCommand, shardsCommand].map((create) =>
       create(dataDirectory, finish),
     ),
     ...attachedSettingCommands(dataDirectory, environment, finish),

@@ -1,7 +1,14 @@
 /** `quorate token`: creates, lists and revokes access tokens, whether or not a console runs. */
 import { Command, Option } from 'commander'
 import * as v from 'valibot'
-import { ROLES, tokenFields, USER_NAME, USER_NAME_RULE, type Role, type TokenInfo } from '../../contract/access'
+import {
+  TOKEN_ROLES,
+  tokenFields,
+  USER_NAME,
+  USER_NAME_RULE,
+  type TokenRole,
+  type TokenInfo,
+} from '../../contract/access'
 import { fail, isSameName, ok, oneLine, parseDuration, type Result } from '../../core/base'
 import type { ConsoleClient } from '../../wire/client'
 import { historyCommand, localTime, messageOutcome, tableOutcome, withHistory } from './alerts/history-access'
@@ -11,7 +18,7 @@ import { failed, printed, type Finish, type Outcome } from './outcome'
 
 interface CreateFlags {
   readonly data: string
-  readonly role: Role
+  readonly role: TokenRole
   readonly cluster?: readonly string[]
   readonly expires?: string
 }
@@ -92,7 +99,7 @@ export const tokenCommand = (dataDirectory: string, finish: Finish): Command =>
     .addCommand(
       historyCommand('create', 'create a token and print it, once', dataDirectory)
         .argument('<name>', 'the person or program, as silences, operations and the audit log will show it')
-        .addOption(new Option('--role <role>', 'what it may do').choices(ROLES).makeOptionMandatory())
+        .addOption(new Option('--role <role>', 'what it may do').choices(TOKEN_ROLES).makeOptionMandatory())
         .option(
           '--cluster <name>',
           'limit it to this cluster; may be repeated',

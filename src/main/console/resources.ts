@@ -7,6 +7,7 @@ import { clusterResource } from './clusters/resource'
 import { functionResource } from './functions/resource'
 import type { Resource } from './platform/resources'
 import { acceptanceResource } from './readiness/acceptance-resource'
+import { backupSourceResource } from './readiness/backups/resource'
 import { siteResource } from './sites/resource'
 import { serviceResource } from './traffic/discovery/resource'
 import { meshRuleResource } from './traffic/routes/mesh/resource'
@@ -23,5 +24,6 @@ export const RESOURCES: readonly Resource[] = [
   serviceResource,
   routeResource,
   meshRuleResource,
+  backupSourceResource,
   acceptanceResource,
 ]

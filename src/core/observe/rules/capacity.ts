@@ -97,6 +97,29 @@ export const CAPACITY_RULES = [
     },
   },
   {
+    code: 'backup-overdue',
+    pendingForMs: 0,
+    notify: true,
+    isNewFailure: true,
+    translations: {
+      en: {
+        title: 'Backup overdue',
+        description: 'The newest known backup is older than its source allows.',
+        'issue.backup-overdue': 'No backup of the last {age} is known.',
+        'cause.backup-overdue':
+          'The backup job fails, does not run or does not report, or its repository cannot be read.',
+        'advice.backup-overdue': 'See the findings about backups, repair the job, and take a backup.',
+      },
+      'zh-CN': {
+        title: '备份逾期',
+        description: '最新的已知备份已超过其来源允许的时限。',
+        'issue.backup-overdue': '最近 {age} 内没有已知的备份。',
+        'cause.backup-overdue': '备份任务失败、未运行或未上报，或者无法读取其仓库。',
+        'advice.backup-overdue': '请查看有关备份的检查结果，修复任务并执行一次备份。',
+      },
+    },
+  },
+  {
     code: 'runs-out',
     // A forecast from minutes of history may be a burst, so it must last.
     pendingForMs: 600_000,

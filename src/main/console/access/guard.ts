@@ -33,7 +33,9 @@ export interface GuardPorts extends ScopePorts {
 function callerRefusal(request: Request, ports: GuardPorts): Result<never> | null {
   const { name, definition, input, caller } = request
   if (caller.signal?.aborted) return fail('forbidden', 'This session has ended.', 'Sign in again.')
-  if (!hasAccess(caller.access, definition.access))
+  if (caller.isReporter && !('admitsReporters' in definition))
+    return fail('forbidden', 'This token can only report backups.', 'Ask an administrator of this console.')
+  if (!caller.isReporter && !hasAccess(caller.access, definition.access))
     return fail(
       'forbidden',
       `${name} needs the role ${roleOf(definition.access)}, and ${caller.name} is ${roleOf(caller.access)}.`,

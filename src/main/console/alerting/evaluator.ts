@@ -63,6 +63,8 @@ export interface EvaluatorPorts {
   readonly findings?: (clusterId: string) => readonly HealthIssue[]
   /** Returns the changes of parameters that may precede a time. */
   readonly changesBefore?: (clusterId: string, atMs: number) => readonly IncidentChange[]
+  /** Returns the issue of a backup that is overdue. */
+  readonly overdue?: (clusterId: string) => readonly HealthIssue[]
   /** Returns the issues of a cluster's answer. */
   readonly disputes?: (clusterId: string) => readonly HealthIssue[]
   /** Called when the user makes a change that may cause an election. */
@@ -220,6 +222,7 @@ export class Evaluator {
           ...derivation.issues,
           ...this.foreseenIssues(clusterId),
           ...deviations,
+          ...(this.ports.overdue?.(clusterId) ?? []),
           ...(this.ports.disputes?.(clusterId) ?? []),
         ],
         moment,

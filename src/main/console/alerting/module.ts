@@ -51,6 +51,7 @@ export class AlertingModule implements Module {
       cluster: registry.get,
       lab: (clusterId) => modules.managed.clusters.cluster(clusterId)?.state() ?? null,
       hosts: (clusterId) => modules.hosts.used.statusesFor(clusterId),
+      overdue: (clusterId) => modules.readiness.backups.issuesOf(clusterId),
       disputes: (clusterId) => modules.traffic.discovery.issuesOf(clusterId),
       findings: (clusterId) => modules.readiness.issuesOf(clusterId),
       changesBefore: (clusterId, atMs) => modules.readiness.checker.changesBefore(clusterId, atMs),

@@ -11,6 +11,7 @@ import type { Logins } from '../operations/ports'
 import type { RepairHook } from '../operations/repair/hook'
 import type { RestartHook } from '../operations/restart'
 import type { Verb } from '../operations/verb'
+import type { EngineBackups } from './backups'
 import type { CauseTable } from './cause-table'
 import type { EngineLogs } from './log-format'
 import type { PrometheusMapping } from './prometheus-series'
@@ -159,6 +160,8 @@ export interface EngineSpec extends EngineDescription {
   loadDiscovery?(): Promise<{ readonly DISCOVERY: EngineDiscovery }>
   /** Loads the formats of its log. Default: JSON lines and plain text. */
   loadLogs?(): Promise<{ readonly LOGS: EngineLogs }>
+  /** Loads the readers of its backup tools. */
+  loadBackups?(): Promise<{ readonly BACKUPS: EngineBackups }>
   /** Loads the engine's verbs. Default: only the generic restart. */
   loadOperations?(): Promise<{ readonly OPERATIONS: EngineOperations }>
   /** The log lines that explain its failures. */

@@ -160,8 +160,7 @@ export class Operations {
     },
     'operations.plans': ({ clusterId }) =>
       ok(this.#store.openPlans().filter((plan) => clusterId === undefined || plan.clusterId === clusterId)),
-    'operations.list': ({ clusterId }) =>
-      ok(this.#store.runs().filter(({ plan }) => clusterId === undefined || plan.clusterId === clusterId)),
+    'operations.list': ({ clusterId }) => ok(this.runsOf(clusterId)),
     'operations.watch': (_input, sink) => {
       for (const run of this.#store.latestRuns()) sink.push(run, run.plan.id)
       return ok(this.subscribe((run) => sink.push(run, run.plan.id)))
@@ -273,6 +272,11 @@ export class Operations {
 
   latestRun(clusterId: string): Run | null {
     return this.#store.latestRun(clusterId)
+  }
+
+  /** Newest first. */
+  runsOf(clusterId: string | undefined): Run[] {
+    return this.#store.runs().filter(({ plan }) => clusterId === undefined || plan.clusterId === clusterId)
   }
 
   runOf(id: string): Run | null {

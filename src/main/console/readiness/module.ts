@@ -17,6 +17,7 @@ import { isReadOnly, runsForCommand } from '../options'
 import { runInBackground } from '../platform/background'
 import { withTimeoutOr } from '../platform/time/with-timeout'
 import { acceptanceResource } from './acceptance-resource'
+import { ClusterBackups } from './backups/handlers'
 import { Checker, type FindingSource } from './checker'
 import { issuesOf, planParticipant } from './consumers'
 import { Schedule, TICK_MS } from './schedule'
@@ -28,6 +29,7 @@ const NOT_FOUND = fail('not-found', 'There is no such cluster.')
 export class ReadinessModule implements Module {
   readonly sources: FindingSource[] = []
   readonly checker: Checker
+  readonly backups: ClusterBackups
   readonly participant: Participant
   readonly #modules: Modules
   readonly #schedule = new Schedule()
@@ -38,6 +40,8 @@ export class ReadinessModule implements Module {
     const { registry, live, placements, dependencies, activeRecorder } = modules.clusters
     const [{ nowMs, mode }, acceptances] = [platform.options, platform.resources.of(acceptanceResource)]
     this.#modules = modules
+    this.backups = new ClusterBackups(modules)
+    this.sources.push(this.backups)
     this.checker = new Checker({
       nowMs,
       acceptances,
@@ -72,7 +76,7 @@ export class ReadinessModule implements Module {
         registry.get(clusterId) ? ok((await this.#checkNow(clusterId))()) : NOT_FOUND,
       'readiness.summaries': () => ok(registry.list().flatMap(({ id }) => this.#summaryOf(id))),
     }
-    return { ...own }
+    return { ...own, ...this.backups.handlers }
   }
 
   /** Returns the last check, or makes one if there is none or `isFresh`. */
@@ -103,6 +107,7 @@ export class ReadinessModule implements Module {
   forget(clusterId: string): void {
     this.#schedule.forget(clusterId)
     this.checker.forget(clusterId)
+    this.backups.forget(clusterId)
   }
 
   stop(): void {
@@ -117,6 +122,7 @@ export class ReadinessModule implements Module {
     const isBusy = (id: string): boolean =>
       this.checker.running.has(id) || alerting.evaluator.runOf(id)?.state === 'running'
     const id = this.#schedule.next(performance.now(), isBusy)
+    if (id !== undefined) this.backups.refreshIfDue(id)
     if (id !== undefined)
       void runInBackground(
         platform.options.log,

@@ -70,7 +70,7 @@ async function run(route: Route, request: IncomingMessage, context: ApiContext, 
 /** The guard has decided already. This only reports the more basic reason, if the request had another fault too. */
 function rootCause(error: ApiError, route: Route | undefined, caller: Caller): ApiError {
   if (caller.signal?.aborted) return new ApiError({ code: 'unauthorized', message: 'The token is no longer valid.' })
-  if (route === undefined || hasAccess(caller.access, accessOfRoute(route))) return error
+  if (route === undefined || caller.isReporter || hasAccess(caller.access, accessOfRoute(route))) return error
   return new ApiError({
     code: 'forbidden',
     message: `This needs the role ${roleOf(accessOfRoute(route))}.`,

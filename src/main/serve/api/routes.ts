@@ -2,6 +2,7 @@
 import type { Access } from '../../../contract/define'
 import { consoleContract } from '../../../contract/console'
 import { ALERT_ROUTES } from './alerts'
+import { BACKUP_ROUTES } from './backups'
 import { CLUSTER_ROUTES } from './clusters'
 import { DISCOVERY_ROUTES } from './discovery'
 import { DOCTOR_ROUTE } from './doctor'
@@ -19,6 +20,7 @@ import { TRAFFIC_ROUTES } from './traffic'
 
 export const ROUTES: readonly Route[] = [
   ...CLUSTER_ROUTES,
+  ...BACKUP_ROUTES,
   LOGS_ROUTE,
   ...READINESS_ROUTES,
   ...ALERT_ROUTES,

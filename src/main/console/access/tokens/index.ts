@@ -73,7 +73,7 @@ export class Tokens {
 
   authenticate(token: string, channel: Caller['channel']): Required<Caller> | null {
     const entry = this.#valid(hashOf(token))
-    if (entry === undefined) return null
+    if (entry === undefined || (entry.role === 'reporter' && channel === 'browser')) return null
     let used = this.#inUse.get(entry.hash)
     if (used === undefined) {
       used = { entry, sessions: new AbortController() }
@@ -82,7 +82,14 @@ export class Tokens {
       this.#scheduleExpiry()
     }
     const { name, role, clusters } = entry
-    return { name, access: accessOf(role), clusters, channel, signal: used.sessions.signal }
+    return {
+      name,
+      access: accessOf(role),
+      isReporter: role === 'reporter',
+      clusters,
+      channel,
+      signal: used.sessions.signal,
+    }
   }
 
   /** The person's valid tokens that give this access to the cluster. */

@@ -24,6 +24,8 @@ export const DOCUMENTS = [
   'alert-rules.json',
   'allowed-commands.json',
   'approvals.json',
+  'backup-records.json',
+  'backup-sources.json',
   'canaries.json',
   'declared.json',
   'dependencies.json',

@@ -368,6 +368,18 @@ function historyHandlers(fakeState: FakeState): PartialHandlers {
       return ok(null)
     },
     'silences.watch': (_input, sink) => fakeState.watch(sink, () => fakeState.silences),
+    'backups.get': () =>
+      ok({
+        source: null,
+        tools: ['job'],
+        newest: null,
+        recoverableUntil: null,
+        lastRestore: null,
+        isOverdue: false,
+        checkedAtMs: null,
+        findings: [],
+        unchecked: [],
+      }),
     'maintenance.watch': (_input, sink) => fakeState.watch(sink, () => []),
     'receivers.watch': (_input, sink) => fakeState.watch(sink, () => []),
     'functions.watch': (_input, sink) =>

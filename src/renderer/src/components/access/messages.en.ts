@@ -1,6 +1,6 @@
 export default {
   access: {
-    roles: { viewer: 'Viewer', operator: 'Operator', admin: 'Admin' },
+    roles: { viewer: 'Viewer', operator: 'Operator', admin: 'Admin', reporter: 'Backup reporter' },
     signedIn: 'Signed in as {name}',
     name: 'Name',
     role: 'Role',

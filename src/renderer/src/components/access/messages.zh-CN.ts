@@ -1,6 +1,6 @@
 export default {
   access: {
-    roles: { viewer: '查看者', operator: '操作员', admin: '管理员' },
+    roles: { viewer: '查看者', operator: '操作员', admin: '管理员', reporter: '备份上报者' },
     signedIn: '已登录：{name}',
     name: '名称',
     role: '角色',

@@ -69,6 +69,14 @@ export default {
       token: 'token',
     },
     labels: {
+      'backup-source': {
+        tool: 'Tool',
+        host: 'SSH host',
+        stanza: 'Stanza, or Barman server',
+        runAs: 'System user',
+        maxAge: 'Overdue after',
+        config: 'Configuration file of the tool',
+      },
       any: {
         name: 'Name',
         value: 'Value',

@@ -69,6 +69,14 @@ export default {
       token: '令牌',
     },
     labels: {
+      'backup-source': {
+        tool: '工具',
+        host: 'SSH 主机',
+        stanza: 'Stanza 或 Barman 服务器',
+        runAs: '系统用户',
+        maxAge: '逾期时限',
+        config: '工具的配置文件',
+      },
       any: {
         name: '名称',
         value: '值',

@@ -2,7 +2,7 @@
 /** Lists, creates and revokes access tokens. */
 import { computed, ref, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { ROLES, USER_NAME, type NewToken, type Role, type TokenInfo } from '../../../../contract/access'
+import { TOKEN_ROLES, USER_NAME, type NewToken, type TokenRole, type TokenInfo } from '../../../../contract/access'
 import { isSameName } from '../../../../core/base'
 import { failureTextWithDetail, useClusters, useConsole, useFailureFormatter, useRequest } from '../../composables'
 import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
@@ -42,7 +42,7 @@ function factsOf({ role, clusters: names, expiresAtMs }: TokenInfo): string {
 }
 
 const name = ref('')
-const role = ref<Role>('viewer')
+const role = ref<TokenRole>('viewer')
 const scope = ref('')
 const days = ref<(typeof VALIDITIES)[number]>('90')
 const wasSubmitted = ref(false)
@@ -90,7 +90,9 @@ async function revoke(id: string): Promise<void> {
         <form @submit.prevent="create(close)">
           <Field :label="t('access.name')" :error="wasSubmitted ? nameError : null"><TextInput v-model="name" /></Field>
           <Field :label="t('access.role')"
-            ><Select v-model="role" :options="ROLES.map((value) => ({ value, text: t(`access.roles.${value}`) }))"
+            ><Select
+              v-model="role"
+              :options="TOKEN_ROLES.map((value) => ({ value, text: t(`access.roles.${value}`) }))"
           /></Field>
           <Field
             :label="t('access.clusters')"

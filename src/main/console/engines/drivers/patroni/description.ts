@@ -71,5 +71,6 @@ export const PATRONI: EngineSpec = {
   loadSessions: () => import('./sessions'),
   loadCauses: () => import('./causes'),
   loadReadiness: () => import('./readiness'),
+  loadBackups: () => import('./backups'),
   loadOperations: () => import('./operations'),
 }

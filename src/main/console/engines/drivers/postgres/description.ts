@@ -47,5 +47,6 @@ export const POSTGRES: EngineSpec = {
   loadSessions: () => import('./sessions'),
   loadCauses: () => import('./causes'),
   loadReadiness: () => import('./readiness'),
+  loadBackups: () => import('./backups'),
   loadOperations: () => import('./operations'),
 }

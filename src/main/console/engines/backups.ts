@@ -1,0 +1,42 @@
+/** What a driver supplies if its engine has backup tools to read. */
+import type { Backups, BackupTool } from '../../../contract/backups'
+import type { Finding } from '../../../contract/readiness'
+
+export interface Repository {
+  readonly tool: BackupTool
+  readonly stanza?: string
+  readonly runAs?: string
+  /** The tool's configuration file. */
+  readonly config?: string
+  /** Returns the output of a script on the tool's host. Throws unless it exits with 0. */
+  readonly shell: (script: string) => Promise<string>
+}
+
+export interface BackupsContext<Control> {
+  readonly nowMs: number
+  readonly repository: Repository | null
+  /** Throws if no leader responds. */
+  onLeader<Value>(read: (control: Control, clientAddress: string | undefined) => Promise<Value>): Promise<Value>
+}
+
+export interface BackupsReading extends Pick<Backups, 'newest' | 'recoverableUntil' | 'findings' | 'unchecked'> {
+  /** Why the repository could not be read. */
+  readonly error?: string
+}
+
+export interface EngineBackups<Control = unknown> {
+  readonly tools: readonly BackupTool[]
+  /** Never throws. */
+  read(context: BackupsContext<Control>): Promise<BackupsReading>
+}
+
+export const backupFinding = (
+  finding: Pick<Finding, 'code' | 'severity' | 'title' | 'consequence' | 'fix'> & Partial<Finding>,
+  values: Readonly<Record<string, string>> = {},
+): Finding => ({
+  area: 'backups',
+  members: [],
+  source: null,
+  values: Object.entries(values).map(([name, value]) => ({ member: '', name, value })),
+  ...finding,
+})

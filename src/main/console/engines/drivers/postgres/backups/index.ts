@@ -1,0 +1,91 @@
+/** The backups of a PostgreSQL cluster: its archiver, and the repository of pgBackRest or Barman. */
+import * as v from 'valibot'
+import type { Unchecked } from '../../../../../../contract/readiness'
+import { text } from '../../../../operations/verb'
+import type { BackupsReading, EngineBackups, Repository } from '../../../backups'
+import type { PostgresControl } from '../operations/control'
+import { judgeArchiver, judgeRepository, type Primary } from './judge'
+import { readCatalogue } from './tools'
+import { historyFileOf, segmentBytesOf, timelineOf } from './wal'
+
+const PRIMARY = `select json_build_object(
+  'systemId', (select system_identifier::text from pg_control_system()),
+  'segmentBytes', pg_size_bytes(current_setting('wal_segment_size')),
+  'currentWal', case when not pg_is_in_recovery() then pg_walfile_name(pg_current_wal_lsn()) end,
+  'archives', current_setting('archive_mode') = 'always' or (current_setting('archive_mode') = 'on' and not pg_is_in_recovery()),
+  'lastArchived', (select substring(last_archived_wal from '^[0-9A-F]{24}$') from pg_stat_archiver))::text`
+const primarySchema = v.object({
+  systemId: v.string(),
+  segmentBytes: v.pipe(v.number(), v.integer(), v.minValue(1)),
+  currentWal: v.nullable(v.string()),
+  archives: v.boolean(),
+  lastArchived: v.nullable(v.string()),
+})
+
+/** pg_stat_archiver counts no command that is empty, is not found, hangs or is killed. The waiting files show all. */
+const ARCHIVER = `select json_build_object(
+  'discards', current_setting('archive_command') ~ '^ *((/usr)?(/bin/)?true|:|exit 0|cd [.]) *(#.*)?$',
+  'waitingSeconds', (select extract(epoch from now() - min(modification)) from pg_ls_archive_statusdir() where name like '%.ready'),
+  'idleSeconds', (select extract(epoch from now() - last_archived_time) from pg_stat_archiver))::text`
+const seconds = v.nullable(v.number())
+const archiverSchema = v.object({ discards: v.boolean(), waitingSeconds: seconds, idleSeconds: seconds })
+
+const NOTHING = { newest: null, recoverableUntil: null, findings: [] }
+
+async function readRepository(
+  repository: Repository,
+  primary: Primary | null,
+  nowMs: number,
+): Promise<Omit<BackupsReading, 'unchecked'>> {
+  const catalogue = await readCatalogue(repository)
+  const { backups, ranges, timelines } = catalogue
+  if (backups[0] === undefined) return NOTHING
+  // As a recovery does, it looks for one history file after the other.
+  let timeline = timelineOf(backups[0].stopWal)
+  while (timelines.includes(timeline + 1) && timeline !== timelineOf(primary?.currentWal ?? '')) timeline += 1
+  const history = timelines.includes(timeline) ? await catalogue.readHistory(historyFileOf(timeline)) : ''
+  const segmentBytes = primary?.segmentBytes ?? segmentBytesOf(backups[0])
+  return judgeRepository(catalogue, { ranges, segmentBytes, timeline, history }, primary, nowMs)
+}
+
+export const BACKUPS: EngineBackups<PostgresControl> = {
+  tools: ['pgbackrest', 'barman'],
+  async read(context) {
+    const [{ repository, nowMs }, unchecked] = [context, [] as Unchecked[]]
+    const skipping =
+      (code: string, title: Unchecked['title']) =>
+      ({ message: reason }: Error): null => {
+        const grant = reason.includes('permission denied') ? 'GRANT pg_monitor TO quorate;' : null
+        unchecked.push({ code, members: [], title, reason, grant })
+        return null
+      }
+    // First, so that the repository must hold whatever the primary has archived.
+    const primary = await context
+      .onLeader((control) => control.read(PRIMARY, primarySchema))
+      .catch(
+        skipping(
+          'backup-of-another-cluster',
+          text('The archiver, and whose the backups are', '归档进程，以及备份属于哪个集群'),
+        ),
+      )
+    const archiver = primary?.archives
+      ? await context
+          .onLeader((control) => control.read(ARCHIVER, archiverSchema))
+          .catch(skipping('archiver-stuck', text('WAL that waits for the archiver', '等待归档的 WAL')))
+      : null
+    const read = repository
+      ? await readRepository(repository, primary, nowMs).catch(({ message }: Error) => ({ ...NOTHING, error: message }))
+      : NOTHING
+    const until = read.recoverableUntil
+    return {
+      ...read,
+      // With a backlog, a segment is archived long after its last write.
+      recoverableUntil: until && {
+        ...until,
+        atMs: Math.round(Math.min(until.atMs, nowMs - (archiver?.waitingSeconds ?? 0) * 1_000)),
+      },
+      findings: [...read.findings, ...(archiver ? judgeArchiver(archiver) : [])],
+      unchecked,
+    }
+  },
+}

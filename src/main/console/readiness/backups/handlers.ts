@@ -1,0 +1,249 @@
+/** Reads each cluster's backups every few minutes, and keeps what jobs report. */
+import { isDeepStrictEqual } from 'node:util'
+import * as v from 'valibot'
+import type { BackupEvent, Backups, backupsContract, BackupTool } from '../../../../contract/backups'
+import { clusterId as clusterIdSchema, timeMs } from '../../../../contract/fields'
+import type { Run } from '../../../../contract/plans'
+import { fail, isSameName, ok, oneLine, redactSecrets, type Result } from '../../../../core/base'
+import type { HealthIssue } from '../../../../core/observe'
+import type { Handlers } from '../../../../wire/handlers'
+import { missingPermission } from '../../../ssh/shell'
+import type { BackupsReading, Repository } from '../../engines/backups'
+import { ENGINES } from '../../engines/driver-table'
+import type { Modules } from '../../module'
+import { groupsLedBy, responds } from '../../operations/restart/readiness'
+import { defineCollection, type Collection } from '../../platform/resources'
+import { backupSourceResource, type StoredSource } from './resource'
+import { overdueIssue, RECORD_KINDS, statusOf, type RecordKind, type Status } from './status'
+
+const READ_EVERY_MS = 5 * 60_000
+const TIMEOUT_MS = { member: 8_000, repository: 60_000 }
+const CHARACTERS_MAX = { output: 4 * 1024 * 1024, error: 400 }
+const NO_CLUSTER = fail('not-found', 'There is no such cluster.')
+const WRONG_TOOL = 'This tool does not back up this engine.'
+
+const recordSchema = v.object({
+  id: v.string(),
+  clusterId: clusterIdSchema,
+  kind: v.picklist(RECORD_KINDS),
+  atMs: timeMs,
+  detail: v.nullable(v.string()),
+})
+type BackupRecord = v.InferOutput<typeof recordSchema>
+
+const recordCollection = defineCollection<BackupRecord>({
+  kind: 'backup-record',
+  stored: {
+    file: 'backup-records',
+    open: (_document, openShared) => openShared('backup-records', v.array(recordSchema)),
+  },
+  key: ({ clusterId, kind }) => `${clusterId} ${kind}`,
+  countMax: Infinity,
+  sharing: 'all-servers',
+  onDetach: 'with-history',
+})
+
+interface Check {
+  readonly source: StoredSource | undefined
+  readonly atMs: number
+  readonly reading: BackupsReading | null
+}
+
+const placeOf = ({ tool, host, stanza }: StoredSource): string => [tool, host, stanza].join(' ')
+
+export class ClusterBackups {
+  readonly #modules: Modules
+  readonly #sources: Collection<StoredSource>
+  readonly #records: Collection<BackupRecord>
+  /** By cluster id. */
+  readonly #checks = new Map<string, Check>()
+  readonly #reading = new Map<string, Promise<void>>()
+  readonly #dueAtMs = new Map<string, number>()
+
+  constructor(modules: Modules) {
+    const { resources } = modules.platform
+    this.#modules = modules
+    this.#sources = resources.of(backupSourceResource)
+    this.#records = resources.of(recordCollection)
+    this.#sources.watch(() => this.#dueAtMs.clear())
+    modules.operations.operations.subscribe((run) => this.#noteSnapshot(run))
+    resources.control(backupSourceResource, {
+      put: async (spec, previous) => {
+        const entry = backupSourceResource.entryOf?.(spec, resources.clusters)
+        if (!entry) return NO_CLUSTER
+        if (!(await this.#toolsOf(entry.clusterId)).includes(entry.tool)) return fail('invalid-input', WRONG_TOOL)
+        if (!previous && !this.#sources.get(entry.clusterId)) this.#record(entry.clusterId, 'expected', null)
+        const saved = this.#sources.put(entry, previous)
+        return saved.ok ? ok({ entry }) : saved
+      },
+    })
+  }
+
+  readonly handlers: Handlers<typeof backupsContract> = {
+    'backups.get': async ({ clusterId, isFresh }) => {
+      if (this.#modules.clusters.registry.get(clusterId) === null) return NO_CLUSTER
+      if (isFresh || !this.#checkOf(clusterId)) await this.refresh(clusterId)
+      return ok(await this.#describe(clusterId))
+    },
+    'backups.report': ({ cluster, report, note }, { caller }) => {
+      const found = this.#modules.clusters.registry
+        .list()
+        .filter(({ name }) => caller.clusters?.some((each) => isSameName(each, name)) ?? true)
+        .find(({ id, name }) => id === cluster || isSameName(name, cluster))
+      if (found === undefined) return NO_CLUSTER
+      const event = { atMs: this.#modules.platform.options.nowMs(), detail: note ? redactSecrets(note) : null }
+      const saved = this.#record(found.id, report, event)
+      return saved.ok ? ok({ id: found.id, name: found.name }) : fail('internal', saved.error.message, saved.error.hint)
+    },
+  }
+
+  current(clusterId: string): Status {
+    const records = RECORD_KINDS.flatMap((kind) => this.#records.get(`${clusterId} ${kind}`) ?? [])
+    return statusOf({
+      clusterName: this.#modules.platform.resources.clusters.nameOf(clusterId),
+      source: this.#sources.get(clusterId) ?? null,
+      records: Object.fromEntries(records.map(({ kind, atMs, detail }) => [kind, { atMs, detail }])),
+      reading: this.#checkOf(clusterId)?.reading ?? null,
+      nowMs: this.#modules.platform.options.nowMs(),
+    })
+  }
+
+  /** Called at each evaluation of alerts, which also keeps the reading current. */
+  issuesOf(clusterId: string): HealthIssue[] {
+    const { alerting } = this.#modules
+    const [source, check] = [this.#sources.get(clusterId), this.#checkOf(clusterId)]
+    if (source === undefined) return []
+    const { isOverdue, newest } = this.current(clusterId)
+    // A backup may have finished since the last read.
+    const isConfirmed = check !== undefined && check.atMs > (newest?.atMs ?? 0) + source.maxAgeMs
+    this.refreshIfDue(clusterId, isOverdue && !isConfirmed)
+    const isOpen = (): boolean => alerting.health.open(clusterId).some(({ code }) => code === 'backup-overdue')
+    return isOverdue && (isConfirmed || isOpen()) ? [overdueIssue(clusterId, source)] : []
+  }
+
+  refreshIfDue(clusterId: string, isUrgent = false): void {
+    const isDue = isUrgent || this.#modules.platform.clock.steadyMs() >= (this.#dueAtMs.get(clusterId) ?? 0)
+    if (isDue && !this.#reading.has(clusterId)) void this.refresh(clusterId)
+  }
+
+  /** Resolves after a read that began after this call. Callers share one. */
+  async refresh(clusterId: string): Promise<void> {
+    const { clock, options } = this.#modules.platform
+    if (this.#reading.has(clusterId)) await this.#reading.get(clusterId)
+    const read =
+      this.#reading.get(clusterId) ??
+      this.#read(clusterId)
+        .catch((error: unknown) => options.log.warn(`The backups were not read: ${String(error)}`))
+        .finally(() => this.#reading.delete(clusterId))
+    this.#reading.set(clusterId, read)
+    this.#dueAtMs.set(clusterId, clock.steadyMs() + READ_EVERY_MS)
+    return read
+  }
+
+  forget(clusterId: string): void {
+    this.#checks.delete(clusterId)
+    this.#dueAtMs.delete(clusterId)
+  }
+
+  async #describe(clusterId: string): Promise<Backups> {
+    const source = this.#sources.get(clusterId)
+    const shown = (each: StoredSource): Backups['source'] => {
+      const { tool, host, stanza, maxAgeMs } = each
+      return {
+        tool,
+        ...(tool !== 'job' && host && stanza && { host, stanza }),
+        maxAgeMs,
+        isDeclared: this.#sources.isDeclared(each),
+      }
+    }
+    return {
+      source: source ? shown(source) : null,
+      tools: await this.#toolsOf(clusterId),
+      checkedAtMs: this.#checkOf(clusterId)?.atMs ?? null,
+      ...this.current(clusterId),
+    }
+  }
+
+  async #driverOf(clusterId: string) {
+    const kind = this.#modules.clusters.registry.get(clusterId)?.kind
+    return (await ENGINES.find(({ id }) => id === kind)?.loadBackups?.())?.BACKUPS
+  }
+
+  async #toolsOf(clusterId: string): Promise<BackupTool[]> {
+    return [...((await this.#driverOf(clusterId))?.tools ?? []), 'job']
+  }
+
+  #checkOf(clusterId: string): Check | undefined {
+    const check = this.#checks.get(clusterId)
+    return isDeepStrictEqual(check?.source, this.#sources.get(clusterId)) ? check : undefined
+  }
+
+  #record(clusterId: string, kind: RecordKind, event: BackupEvent | null): Result<null> {
+    const [key, { ha }] = [`${clusterId} ${kind}`, this.#modules.platform]
+    const before = this.#records.get(key)
+    const entry = event && {
+      id: before?.id ?? `${ha.nameOf(clusterId) ?? clusterId} ${kind}`,
+      clusterId,
+      kind,
+      ...event,
+    }
+    return isDeepStrictEqual(entry, before ?? null) ? ok(null) : this.#records.assign(key, entry)
+  }
+
+  #noteSnapshot({ plan: { verb, clusterId, input }, state, startedAtMs: atMs }: Run): void {
+    if (verb === 'backup' && state === 'done' && atMs > (this.#records.get(`${clusterId} ok`)?.atMs ?? 0))
+      this.#record(clusterId, 'ok', { atMs, detail: input.file ?? null })
+  }
+
+  async #read(clusterId: string): Promise<void> {
+    const { clusters, engines, operations, platform, lifecycle } = this.#modules
+    await engines.loaded().then(clusters.polled)
+    const [driver, source, nowMs] = [
+      await this.#driverOf(clusterId),
+      this.#sources.get(clusterId),
+      platform.options.nowMs(),
+    ]
+    if (lifecycle.isStopping()) return
+    if (source && this.#records.get(`${clusterId} expected`)?.detail !== placeOf(source)) {
+      this.#record(clusterId, 'expected', { atMs: nowMs, detail: placeOf(source) })
+      this.#record(clusterId, 'seen', null)
+    }
+    // Earlier versions took snapshots without recording them here.
+    if (!this.#checks.has(clusterId)) operations.operations.runsOf(clusterId).forEach((run) => this.#noteSnapshot(run))
+    const repository = source && source.tool !== 'job' ? this.#repositoryOf(source) : null
+    const unfit = repository && { newest: null, recoverableUntil: null, findings: [], unchecked: [], error: WRONG_TOOL }
+    const reading =
+      (await driver?.read({
+        nowMs,
+        repository,
+        onLeader: async (read) => {
+          const { moment } = clusters.live.view(clusterId)
+          const leader = moment.observations.find(
+            ({ nodeId }) => responds(moment, nodeId) && groupsLedBy(moment, nodeId).length > 0,
+          )
+          if (leader === undefined) throw new Error('No leader responds.')
+          const signal = AbortSignal.timeout(TIMEOUT_MS.member)
+          return engines.inspect(clusterId, leader.nodeId, signal, (control) => read(control, leader.clientAddress))
+        },
+      })) ?? unfit
+    if (lifecycle.isStopping() || clusters.registry.get(clusterId) === null) return
+    const error = reading?.error && oneLine(redactSecrets(reading.error)).slice(0, CHARACTERS_MAX.error)
+    this.#checks.set(clusterId, { source, atMs: nowMs, reading: reading && { ...reading, ...(error && { error }) } })
+    if (repository && reading && !error) this.#record(clusterId, 'seen', reading.newest)
+  }
+
+  #repositoryOf({ host = '', ...source }: StoredSource): Repository {
+    const timeoutMs = TIMEOUT_MS.repository
+    const options = { timeoutMs, signal: AbortSignal.timeout(timeoutMs), charactersMax: CHARACTERS_MAX.output }
+    const shell = async (script: string): Promise<string> => {
+      const result = await this.#modules.hosts.members.read({ ...source, host }, script, options)
+      if (!result.ok) throw new Error([result.error.message, result.error.hint].join(' '))
+      const { exitCode, output } = result.value
+      if (output.length >= CHARACTERS_MAX.output) throw new Error('The catalogue is too large to be read.')
+      if (exitCode !== 0)
+        throw new Error(missingPermission(output) ?? (output.trim().slice(0, 4_096) || `exit ${exitCode}`))
+      return output
+    }
+    return { ...source, shell }
+  }
+}

@@ -1,0 +1,107 @@
+/** Combines what was read and what was reported into the state of a cluster's backups. Pure. */
+import { BACKUP_REPORTS, type BackupEvent, type Backups, type BackupSource } from '../../../../contract/backups'
+import type { Finding } from '../../../../contract/readiness'
+import { commandLine } from '../../../../contract/receivers'
+import { formatDuration, type HealthIssue } from '../../../../core/observe'
+import { backupFinding, type BackupsReading } from '../../engines/backups'
+import { text } from '../../operations/verb'
+
+/** `expected`: the source was set. `seen`: the newest backup when its repository was last readable. */
+export const RECORD_KINDS = [...BACKUP_REPORTS, 'expected', 'seen'] as const
+export type RecordKind = (typeof RECORD_KINDS)[number]
+
+export interface Evidence {
+  readonly clusterName: string
+  readonly source: BackupSource | null
+  /** The latest of each kind. */
+  readonly records: Partial<Record<RecordKind, BackupEvent>>
+  /** Null before the first read, and for an engine without tools. */
+  readonly reading: BackupsReading | null
+  readonly nowMs: number
+}
+
+export type Status = Omit<Backups, 'source' | 'tools' | 'checkedAtMs'>
+
+export function statusOf({ clusterName, source, records, reading, nowMs }: Evidence): Status {
+  const hasTool = source !== null && source.tool !== 'job'
+  const isRead = reading !== null && reading.error === undefined
+  const newest = (hasTool ? (isRead ? reading.newest : records.seen) : records.ok) ?? null
+  const isOverdue = source !== null && nowMs - ((newest ?? records.expected)?.atMs ?? nowMs) > source.maxAgeMs
+  const findings = [...(reading?.findings ?? [])]
+  const add = (
+    code: string,
+    severity: Finding['severity'],
+    title: Finding['title'],
+    consequence: Finding['title'],
+    flags: string,
+    values = {},
+  ): void => {
+    const fix = `${commandLine(['quorate', 'cluster', 'backups', clusterName])} ${flags}`.trim()
+    findings.push(backupFinding({ code, severity, title, consequence, fix }, values))
+  }
+  const unprotected = text('Replication also copies a deletion or a corruption', '复制同样会传播误删和数据损坏')
+  const [maxAge, { failed }] = [formatDuration(source?.maxAgeMs ?? 0), records]
+  const reportOk = hasTool ? '' : '--report ok'
+  if (hasTool && reading?.error !== undefined)
+    add(
+      'backups-unreadable',
+      'warning',
+      text(`The backups on ${source.host} cannot be read`, `无法读取 ${source.host} 上的备份`),
+      text(reading.error, reading.error),
+      '',
+    )
+  if (isOverdue)
+    add(
+      'backup-overdue',
+      'warning',
+      text(`No backup of the last ${maxAge} is known`, `最近 ${maxAge} 内没有已知的备份`),
+      unprotected,
+      reportOk,
+      { maxAge, newest: newest ? new Date(newest.atMs).toISOString() : '-' },
+    )
+  else if (newest === null)
+    add(
+      'no-backup',
+      hasTool && isRead ? 'warning' : 'info',
+      text('No backup is known', '没有已知的备份'),
+      unprotected,
+      reportOk,
+      source ? { tool: source.tool } : {},
+    )
+  if (failed && failed.atMs > Math.max(newest?.atMs ?? 0, records.ok?.atMs ?? 0))
+    add(
+      'backup-failed',
+      'warning',
+      text('The last backup job has failed', '最近一次备份任务失败'),
+      failed.detail ? text(failed.detail, failed.detail) : unprotected,
+      reportOk,
+      { reported: new Date(failed.atMs).toISOString() },
+    )
+  if (newest !== null && !records.restored)
+    add(
+      'no-restore-test',
+      'info',
+      text('No restore test is known', '没有已知的恢复测试'),
+      text('A broken backup would go unnoticed', '备份损坏时将无人察觉'),
+      '--report restored',
+    )
+  return {
+    newest,
+    recoverableUntil: hasTool ? (reading?.recoverableUntil ?? null) : newest && { atMs: newest.atMs, position: null },
+    lastRestore: records.restored ?? null,
+    isOverdue,
+    findings,
+    unchecked: reading?.unchecked ?? [],
+  }
+}
+
+export const overdueIssue = (clusterId: string, { maxAgeMs }: BackupSource): HealthIssue => ({
+  key: 'backup-overdue',
+  code: 'backup-overdue',
+  severity: 'warning',
+  clusterId,
+  by: [],
+  sentence: { key: 'issue.backup-overdue', parameters: { age: formatDuration(maxAgeMs) } },
+  cause: 'cause.backup-overdue',
+  advice: 'advice.backup-overdue',
+})
