@@ -44,6 +44,7 @@ const PARTS = {
   },
   operations: byEngine('operations'),
   verbs: byEngine('verbs'),
+  readiness: byEngine('readiness', { reporter: 'verbose' }),
   rejoin: byEngine('rejoin'),
   nemesis: byEngine('nemesis', { env: { TEST_CONCURRENCY: '4' }, reporter: 'verbose' }),
   backups: { argv: vitest('--project=nightly', 'test/nightly/backups'), env: {} },

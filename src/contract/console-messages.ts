@@ -15,6 +15,8 @@ export const CONSOLE_MESSAGES = {
     'This console was offline. The hosts recorded the last {forMs}, which was added to the history.',
   'event.console-gap-partial':
     'This console was offline. The hosts recorded the last {forMs}, but have no data for {names}.',
+  'event.parameter-changed': '{parameter} on {name} has changed from {from} to {to}.',
+  'event.parameter-changed.hidden': '{parameter} on {name} has changed.',
   'event.console-gap': 'Nothing was observed for {forMs}: the console or its machine was asleep.',
 
   'event.cluster-taken-up': '{cluster} was adopted from {name}, where another console had created it.',

@@ -10,6 +10,8 @@ export default {
   'event.console-stopped': 'Quorate 已停止。',
   'event.console-gap-filled': '此控制台曾离线。主机记录了最近 {forMs} 的观测，现已补入历史。',
   'event.console-gap-partial': '此控制台曾离线。主机记录了最近 {forMs} 的观测，但没有 {names} 的记录。',
+  'event.parameter-changed': '{name} 上的 {parameter} 已从 {from} 改为 {to}。',
+  'event.parameter-changed.hidden': '{name} 上的 {parameter} 已更改。',
   'event.console-gap': '有 {forMs} 没有任何观测：控制台或所在机器处于休眠状态。',
 
   'event.cluster-taken-up': '已从 {name} 纳管 {cluster}，它由另一个控制台创建。',

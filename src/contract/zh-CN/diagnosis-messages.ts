@@ -3,6 +3,7 @@ export default {
   'stall.replay-stopped': '不再应用新的写入',
   'stall.syncing': '全量复制不断重新开始',
   'margin.stalled': '{names} 无法接任：{reasonKey}。',
+  'margin.evicts': '{names} 被提升后会淘汰数据。',
   'margin.elects-stalled': '{name} 仍会当选，因此领导者不能发生故障。',
   'margin.used-up': '{voters} 个投票成员中有 {agreeing} 个一致，但故障已耗尽冗余。',
   'margin.standbys.used-up': '{count} 个备库在跟随，但故障已耗尽冗余。',

@@ -139,6 +139,7 @@ export class OperationsModule implements Module {
         this.maintenance.reservations.participant,
         functions.functions.participant,
         traffic.routes.participant,
+        this.#modules.readiness.participant,
       ],
       requireApproval: (plan) => this.approvals.requireFor(plan),
       audit: access.audit.record,

@@ -15,7 +15,7 @@ const configSchema = v.object({
 
 const literal = (value: string): string =>
   /^(-?[\d.]+|true|false|\[.*\])$/.test(value) ? value : JSON.stringify(value)
-const MAJORITY = 'db.adminCommand({ setDefaultRWConcern: 1, defaultWriteConcern: { w: "majority" } })'
+const MAJORITY = 'db.adminCommand({ setDefaultRWConcern: 1, defaultWriteConcern: { w: "majority" } }) // on the primary'
 
 function assign(name: string, value: string, member: Member): string {
   const [, kind, key = ''] = /^(rs|options)\.(.*)/.exec(name) ?? []

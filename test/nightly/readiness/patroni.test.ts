@@ -1,0 +1,39 @@
+import { patroni, type Database } from '../../bed'
+import { elected, predict, prove } from './experiment'
+import { grant, TIMEOUT } from './postgres-support'
+
+const setup = {
+  engine: patroni,
+  settings: (member: string) => (member === 'n3' ? ['tags: {nofailover: true}'] : []),
+  prepare: grant,
+}
+const apply = (db: Database, member: string, line: string) =>
+  line.startsWith('patronictl')
+    ? db.bed.host(member).run(`PATRONICTL_CONFIG_FILE=patroni.yml ${line}`)
+    : db.query(member, line)
+
+prove({
+  ...setup,
+  apply,
+  promote: elected,
+  faults: [
+    TIMEOUT,
+    {
+      code: 'rewind-off',
+      on: 'n1',
+      set: (db, member) => apply(db, member, 'patronictl edit-config --force -s postgresql.use_pg_rewind=false'),
+      // Crash recovery writes WAL that the new primary lacks.
+      async trigger(db) {
+        await db.bed
+          .host('n1')
+          .run(
+            `rm -f pg/postmaster.pid; echo 'create table lost ()' | runuser -u postgres -- $(cut -d' ' -f1 pg/postmaster.opts) --single -D pg postgres`,
+          )
+        await db.bed.host('n1').boot()
+      },
+      probe: async (db) => db.bed.host('n1').log('patroni'),
+      harm: /forked off current database system timeline|not in this server's history/,
+    },
+  ],
+})
+predict(setup, 20_000)
