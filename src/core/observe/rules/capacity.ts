@@ -99,6 +99,7 @@ export const CAPACITY_RULES = [
   {
     code: 'backup-overdue',
     pendingForMs: 0,
+    resolveAfterMs: 1_000,
     notify: true,
     isNewFailure: true,
     translations: {
