@@ -216,6 +216,19 @@ export class StartPlan {
     for (const leader of leaders) {
       const draft = await share.handOver(leader.id)
       const steps = this.#include(share, text(`${leader.name} can hand over`, `${leader.name} 可以交接`), draft)
+      // Afterwards it has the place of its successor, for which commits may wait.
+      const successorId = 'code' in draft ? undefined : draft.header.plan.candidate?.memberId
+      if (mustHandOver && successorId !== undefined) {
+        const places = share.ids.map((id) => (id === leader.id ? successorId : id))
+        const objection = this.#setting.reservations.whyNotSpared(info.id, places, true)
+        const title = text(
+          `It can spare ${leader.name} in the place of its successor`,
+          `${leader.name} 与继任者互换角色后仍可缺少`,
+        )
+        this.#require('host-can-be-spared', about(info.name, title), objection, {
+          mayPass: objection?.mayPass === true,
+        })
+      }
       const expectedMs = 'code' in draft ? undefined : draft.header.plan.pause?.expectedMs
       const pause = formatDuration(expectedMs ?? 0)
       if (expectedMs)
