@@ -45,7 +45,7 @@ const PARTS = {
   operations: byEngine('operations'),
   verbs: byEngine('verbs'),
   readiness: byEngine('readiness', { reporter: 'verbose' }),
-  rejoin: byEngine('rejoin'),
+  rejoin: byEngine('rejoin', { before: () => ensureCurrentEngines(['mysql-client']) }),
   nemesis: byEngine('nemesis', { env: { TEST_CONCURRENCY: '4' }, reporter: 'verbose' }),
   backups: { argv: vitest('--project=nightly', 'test/nightly/backups'), env: {} },
   maintenance: { argv: vitest('--project=nightly', 'test/nightly/maintenance'), env: {} },

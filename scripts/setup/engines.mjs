@@ -33,6 +33,7 @@ export const CURRENT_VERSIONS = {
   patroni: '4.1.5',
   mongodb: '8.3.7',
   'mysql-server': '9.6.0',
+  'mysql-client': '9.6.0',
   'kubernetes-server': '1.34.3',
   'kubernetes-client': '1.34.3',
   'kubernetes-helm': '4.2.0',

@@ -14,6 +14,7 @@ export const lostWritesSchema = v.object({
   state: v.picklist(['none', 'on-disk', 'saved', 'archived', 'gone']),
   /** Null if unknown. */
   count: v.nullable(v.number()),
+  isLowerBound: v.optional(v.boolean()),
   unit: v.picklist(['transactions', 'bytes']),
   /** The times of the first and the last, by the member's clock. */
   fromMs: v.optional(v.number()),

@@ -2,6 +2,7 @@
 import { randomBytes, randomUUID } from 'node:crypto'
 import type { Socket } from 'node:net'
 import path from 'node:path'
+import type { Service } from '../../src/contract/operation-settings'
 import { built } from '../integration/support/built'
 import type { Database } from './database'
 import type { Host } from './host'
@@ -26,7 +27,7 @@ export interface Engine {
   readonly apiPort?: number
   /** What host commands stop and start. */
   readonly service: string
-  readonly serviceOptions?: { readonly pgdata: string; readonly binDir: string }
+  readonly serviceOptions?: Pick<Service, 'pgdata' | 'dataDir' | 'binDir' | 'configFile' | 'logFiles'>
   /** Besides the members. */
   readonly hosts?: readonly string[]
   readonly users: {

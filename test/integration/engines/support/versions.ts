@@ -5,6 +5,7 @@ type Package =
   | 'kubernetes-helm'
   | 'kubernetes-server'
   | 'mongodb'
+  | 'mysql-client'
   | 'mysql-server'
   | 'postgresql'
   | 'redis-server'

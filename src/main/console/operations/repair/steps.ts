@@ -42,8 +42,11 @@ export const provenCondition = <Control>(target: Target): Condition<Control> => 
 /** No rollback starts it again: it may be a former primary. */
 export function stopStep<Control>(target: Target): Step<Control> {
   const { member, service } = target
+  // Between two crashes a unit has no process, but will have one again.
+  const unit = service.unit ?? /systemctl start ([\w@.-]+)/.exec(service.start)?.[1]
+  const restarts = unit === undefined ? ':' : `systemctl is-active ${shellQuote(unit)} | grep -x activating || :`
   const isDone = async (context: Context<Control>): Promise<boolean> =>
-    (await readHost(context, target, `${proven(target)} >&2\nusers`)).trim() === '' &&
+    (await readHost(context, target, `${proven(target)} >&2\nusers; ${restarts}`)).trim() === '' &&
     !responds((await context.observe()).moment, member.id)
   return {
     id: 'stop',
@@ -65,10 +68,13 @@ export function stopStep<Control>(target: Target): Step<Control> {
 }
 
 /** For a target, it also removes the mark: the data is whole by now. */
-export function startStep<Control>(repair: Repair | Target): Step<Control> {
+export function startStep<Control>(
+  repair: Repair | Target,
+  isUp?: (context: Context<Control>) => Promise<boolean>,
+): Step<Control> {
   const { cluster, member, service } = repair
   const own = { memberId: member.id, service, prefix: '', pausesWrites: false, afterStart: [] }
-  const [, start] = stopAndStart<Control>(cluster, own)
+  const [, start] = stopAndStart<Control>(cluster, own, isUp)
   return {
     ...start,
     changesTopology: true,
@@ -98,8 +104,10 @@ export const hostStep = <Control>(target: Target, { script, secrets, ...step }: 
 })
 
 /** "3 transactions". */
-export function amountOf({ count, unit }: FoundWrites): Translations {
+export function amountOf({ count, unit, isLowerBound }: FoundWrites): Translations {
   if (count === null) return text('an unknown number of writes', '数量未知的写入')
+  if (unit === 'bytes' && isLowerBound)
+    return text(`at least ${formatBytes(count)} of writes`, `至少 ${formatBytes(count)} 的写入`)
   if (unit === 'bytes') return text(`${formatBytes(count)} of writes`, `${formatBytes(count)} 的写入`)
   return text(`${count} transaction${count === 1 ? '' : 's'}`, `${count} 个事务`)
 }

@@ -30,10 +30,9 @@ interface HostRestart<Control> {
 export function stopAndStart<Control>(
   cluster: ClusterSnapshot,
   { memberId, service, prefix, pausesWrites, afterStart }: HostRestart<Control>,
+  isUp = async (context: Context<Control>): Promise<boolean> => responds((await context.observe()).moment, memberId),
 ): [stop: Step<Control>, start: Step<Control>, ...Step<Control>[]] {
   const [name, { host }, stoppedAt] = [memberName(cluster, memberId), service, `${prefix}stopped-at`]
-  const isUp = async (context: Context<Control>): Promise<boolean> =>
-    responds((await context.observe()).moment, memberId)
   const isRefusing = async (context: Context<Control>): Promise<boolean> =>
     isDown(observationOf((await context.observe()).moment, memberId)?.reachability)
 

@@ -106,6 +106,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'mariadb.former-primary',
+    verb: 'rejoin',
     severity: 'critical',
     limit: null,
     pendingForMs: 2_000,
@@ -650,6 +651,7 @@ export const RULES: readonly EngineRule[] = [
   {
     ...WRITE_REJECTION,
     code: 'mariadb.needs-bootstrap',
+    verb: 'bootstrap',
     pendingForMs: 3_000,
     explains: ['quorum-lost', 'no-leader'],
     translations: {
@@ -673,6 +675,7 @@ export const RULES: readonly EngineRule[] = [
   {
     ...WRITE_REJECTION,
     code: 'mariadb.no-group',
+    verb: 'bootstrap',
     pendingForMs: 3_000,
     explains: ['quorum-lost', 'no-leader'],
     translations: {
@@ -695,6 +698,7 @@ export const RULES: readonly EngineRule[] = [
   {
     ...WRITE_REJECTION,
     code: 'mariadb.all-down',
+    verb: 'bootstrap',
     isAdvice: true,
     explains: ['quorum-lost'],
     forCause: 'cause.several-down',

@@ -42,6 +42,7 @@ export const RULES: readonly EngineRule[] = [
   {
     ...WARNING,
     code: 'mysql.errant-transactions',
+    verb: 'rejoin',
     pendingForMs: 5_000,
     translations: {
       en: {
@@ -146,6 +147,7 @@ export const RULES: readonly EngineRule[] = [
   {
     ...WARNING,
     code: 'mysql.outside-group',
+    verb: 'rejoin',
     pendingForMs: 5_000,
     translations: {
       en: {
@@ -253,6 +255,7 @@ export const RULES: readonly EngineRule[] = [
   {
     ...WARNING,
     code: 'mysql.needs-bootstrap',
+    verb: 'bootstrap',
     severity: 'critical',
     pendingForMs: 5_000,
     stopsWrites: true,
@@ -277,6 +280,7 @@ export const RULES: readonly EngineRule[] = [
   {
     ...WARNING,
     code: 'mysql.no-group',
+    verb: 'bootstrap',
     severity: 'critical',
     pendingForMs: 5_000,
     explains: ['quorum-lost', 'no-leader'],

@@ -37,7 +37,7 @@ const CATCHING_UP = { timeoutMs: 2_000, intervalMs: 200 }
 const PEER_URL = /^https?:\/\/(?:\[[\da-f:.]+\]|[\w.-]+):[1-9]\d*$/i
 
 const plainUrl = (url: string): string => url.replace(/\/$/, '')
-const hasPeerUrl = (url: string) => (member: EtcdMember) =>
+export const hasPeerUrl = (url: string) => (member: EtcdMember) =>
   member.peerURLs.some((each) => plainUrl(each).toLowerCase() === url.toLowerCase())
 const labelOf = ({ ID, name }: EtcdMember): string => name || ID
 const shellWord = (word: string): string => (/^[\w.:/=,-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)
@@ -65,7 +65,7 @@ function positionOf({ observations }: ClusterMoment, id: string): bigint {
   return position === undefined || isUnknown(position) ? -1n : position.value
 }
 
-async function hasCaughtUp(context: EtcdContext, voters: readonly Member[], id: string): Promise<boolean> {
+export async function hasCaughtUp(context: EtcdContext, voters: readonly Member[], id: string): Promise<boolean> {
   const leader = await findLeader(context, voters)
   // It appends an entry, so that a learner that is down falls behind even in an idle cluster.
   await leader.send('roleList')
@@ -97,7 +97,7 @@ const votersReady = (voters: readonly Member[]) =>
   }) satisfies EtcdCondition
 
 /** What `add` and `promote` share. `learner` is null while it has no ID. */
-function promotion(
+export function promotion(
   voters: readonly Member[],
   learner: Member | null,
   matches: (member: EtcdMember) => boolean,
@@ -200,7 +200,7 @@ function joiningSteps(
 }
 
 /** A learner with this peer URL is no obstacle: the operation takes it over. */
-function whyNoRoom(members: readonly EtcdMember[], peerUrl: string): Explanation | null {
+export function whyNoRoom(members: readonly EtcdMember[], peerUrl: string): Explanation | null {
   const own = members.find(hasPeerUrl(peerUrl))
   if (own?.isLearner === false)
     return {

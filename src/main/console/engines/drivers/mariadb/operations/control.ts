@@ -95,6 +95,8 @@ export class MariadbControl {
   readonly user: string
   readonly monitoringUser: string
   readonly replication: Login | null
+  /** The login for changes, with which a member's host fetches a copy. */
+  readonly operator: Login | null
   readonly tracker = new CommandTracker((lockName) => this.#endSession(lockName))
   readonly #access: ControlConfig
   readonly #dialect: Dialect
@@ -108,6 +110,7 @@ export class MariadbControl {
     this.user = access.auth?.user ?? ''
     this.monitoringUser = access.monitoringAuth?.user ?? ''
     this.replication = access.replication
+    this.operator = access.auth
     this.#access = access
     this.#dialect = dialect
     this.#cancels = new Link(endpoint, access, dialect)

@@ -95,7 +95,7 @@ async function readState(context: MariadbContext, member: Member): Promise<Maria
 }
 
 /** A position that cannot be parsed must not pass for an empty one, which everybody has reached. */
-function positionOf(...lists: readonly string[]): Gtid[] {
+export function positionOf(...lists: readonly string[]): Gtid[] {
   return latestPerDomain(
     lists.flatMap((list) => {
       const gtids = parseGtids(list)
@@ -176,7 +176,7 @@ async function disconnect(context: MariadbContext, { id }: Member): Promise<void
   await control.releaseReadLock()
 }
 
-const optionGroups = (series: string): string[] => [
+export const optionGroups = (series: string): string[] => [
   'server',
   'client-server',
   'galera',

@@ -28,17 +28,28 @@ export type Options = ReadonlyMap<string, Option>
 /** Runs a script on the host, and returns its lines. Throws if it fails. */
 export type Run = (script: string) => Promise<string[]>
 
-interface Launch {
+export interface Launch {
   readonly program: string
   readonly args: readonly string[]
   readonly environment: Readonly<Record<string, string>>
+}
+
+interface LaunchSources {
+  readonly start: string
+  readonly configFile?: string
+  readonly pidFile: string | null
 }
 
 const READ_TIMEOUT_MS = 4_000
 /** The shell truncates longer output. */
 const OUTPUT_CHARACTERS_MAX = 16_000
 /** Only these options leave the host: others may hold passwords. */
-const RELEVANT = '[a-z_-]*(read[_-]only|defaults|persisted[_-]globals|datadir|init[_-]file)'
+const RELEVANT = `[a-z_-]*(${[
+  'read_only|defaults|persisted_globals|datadir|init_file|server_id|port|event_scheduler',
+  'log_bin|sync_binlog|at_trx_commit|_dir|data_file_path|wsrep_on|cluster_address|bootstrap_group',
+]
+  .join('|')
+  .replaceAll('_', '[_-]')})`
 const VARIABLES = '(HOME|PWD|(MYSQL|MARIADB)_(HOME|GROUP_SUFFIX))='
 
 /** Only the server's user may read its PID file. To others, the only server on the host that has the file will do. */
@@ -98,7 +109,7 @@ function launchIn(start: string): Omit<Launch, 'environment'> | null {
 }
 
 /** The command line of the running server stands for that of a service manager. */
-async function readLaunch(run: Run, start: string, pidFile: string | null): Promise<Launch> {
+export async function readLaunch(run: Run, { start, configFile, pidFile }: LaunchSources): Promise<Launch> {
   const [program, ...lines] = pidFile === null ? [] : await run(processScript(pidFile)).catch(() => [])
   const environment = Object.fromEntries(
     lines.filter((line) => !line.startsWith('--')).map((line) => line.split(/=(.*)/, 2) as [string, string]),
@@ -106,6 +117,7 @@ async function readLaunch(run: Run, start: string, pidFile: string | null): Prom
   const literal = launchIn(start)
   if (literal !== null) return { ...literal, environment }
   if (program !== undefined) return { program, args: lines.filter((line) => line.startsWith('--')), environment }
+  if (configFile !== undefined) return { program: '', args: [`--defaults-file=${configFile}`], environment }
   // The units of the packages pass no options.
   if (/\b(systemctl start (mariadb|mysqld?)(\.service)?|service (mariadb|mysqld?) start)$/.test(start))
     return { program: '', args: [], environment }
@@ -133,13 +145,9 @@ function filesOf(given: Options, { environment }: Launch): string[] {
 /** `groups` are those that the server reads. Throws unless everything that could set `read_only` was read. */
 export async function readOptions(
   run: Run,
-  {
-    start,
-    pidFile,
-    groups,
-  }: { readonly start: string; readonly pidFile: string | null; readonly groups: readonly string[] },
+  { groups, ...source }: (LaunchSources | Launch) & { readonly groups: readonly string[] },
 ): Promise<Options> {
-  const launch = await readLaunch(run, start, pidFile)
+  const launch = 'args' in source ? source : await readLaunch(run, source)
   const given = new Map(launch.args.map((each) => parseOption(each, `${launch.program} ${each}`)))
   const { MYSQL_GROUP_SUFFIX = '', MARIADB_GROUP_SUFFIX = MYSQL_GROUP_SUFFIX } = launch.environment
   const suffix = (given.get('defaults_group_suffix')?.value ?? MARIADB_GROUP_SUFFIX).toLowerCase()
@@ -158,6 +166,32 @@ export async function readOptions(
   return options
 }
 
+/** `preamble` defines `try`. */
+export const runnerOf =
+  (context: MariadbContext, { id }: Member, preamble: string): Run =>
+  async (script) => {
+    const { exitCode, output } = await context.shell(id, `${preamble}\n${script}`)
+    if (exitCode !== 0 || output.length > OUTPUT_CHARACTERS_MAX) throw new Error('A file cannot be read')
+    return output.split('\n').filter(Boolean)
+  }
+
+/** Null unless it responds. */
+export async function readPidFile(
+  context: MariadbContext,
+  cluster: ClusterSnapshot,
+  member: Member,
+): Promise<string | null> {
+  const sql = "SELECT IF(@@pid_file LIKE '/%', @@pid_file, CONCAT(@@datadir, @@pid_file))"
+  if (!respondsIn(cluster, member)) return null
+  return (await askOrNull(context, member, (control) => readColumn(control, sql)))?.[0] ?? null
+}
+
+/** Empty if it is unknown. */
+export function seriesOf({ moment, lastResponses = [] }: ClusterSnapshot, { id }: Pick<Member, 'id'>): string {
+  const last = [...lastResponses, ...moment.observations].find(({ nodeId }) => nodeId === id)
+  return typeof last?.version === 'string' ? last.version.split('.', 2).join('.') : ''
+}
+
 /**
  * Returns what `interpret` makes of the options, or null if they cannot be read in time. `groupsOf` gets the server's
  * series, such as `10.11`.
@@ -169,23 +203,12 @@ export function readOnHost(
   groupsOf: (series: string) => readonly string[],
   interpret: (options: Options, run: Run) => StartMode | Promise<StartMode>,
 ): Promise<StartMode | null> {
-  const start = cluster.services[member.id]?.start
-  if (start === undefined) return Promise.resolve(null)
-  const run: Run = async (script) => {
-    const { exitCode, output } = await context.shell(member.id, `${preambleFor(start)}\n${script}`)
-    if (exitCode !== 0 || output.length > OUTPUT_CHARACTERS_MAX) throw new Error('A file cannot be read')
-    return output.split('\n').filter(Boolean)
-  }
+  const service = cluster.services[member.id]
+  if (service === undefined) return Promise.resolve(null)
+  const run = runnerOf(context, member, preambleFor(service.start))
   const read = async (): Promise<StartMode> => {
-    const sql = "SELECT IF(@@pid_file LIKE '/%', @@pid_file, CONCAT(@@datadir, @@pid_file))"
-    const found = respondsIn(cluster, member)
-      ? await askOrNull(context, member, (control) => readColumn(control, sql))
-      : null
-    const last = [...(cluster.lastResponses ?? []), ...cluster.moment.observations].find(
-      ({ nodeId }) => nodeId === member.id,
-    )
-    const series = typeof last?.version === 'string' ? last.version.split('.', 2).join('.') : ''
-    return interpret(await readOptions(run, { start, pidFile: found?.[0] ?? null, groups: groupsOf(series) }), run)
+    const [pidFile, groups] = [await readPidFile(context, cluster, member), groupsOf(seriesOf(cluster, member))]
+    return interpret(await readOptions(run, { ...service, pidFile, groups }), run)
   }
   return withTimeoutOr(
     read().catch(() => null),

@@ -59,7 +59,7 @@ export function modeOf(options: Options, persisted: Persisted): StartMode {
   return strict.isReadOnly === false && plain.setting !== '' ? plain : strict
 }
 
-const optionGroups = (series: string): string[] => ['mysqld', 'server', `mysqld-${series}`]
+export const optionGroups = (series: string): string[] => ['mysqld', 'server', `mysqld-${series}`]
 
 export async function readStartMode(
   context: MariadbContext,

@@ -56,7 +56,9 @@ export function unsavedWarnings(servers: readonly Server[]): Translations[] {
 }
 
 /** A file that cannot be rewritten, as in most containers, is reported and does not fail the operation. */
-export function saveConfiguration(servers: readonly Server[]): Step<RedisControl>[] {
+export function saveConfiguration(
+  servers: readonly Pick<Server, 'id' | 'name' | 'hasConfigFile'>[],
+): Step<RedisControl>[] {
   const saved = servers.filter(({ hasConfigFile }) => hasConfigFile)
   if (saved.length === 0) return []
   const step: Step<RedisControl> = {

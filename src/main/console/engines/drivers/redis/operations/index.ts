@@ -1,6 +1,7 @@
 import type { EngineOperations } from '../../../engine'
 import { RedisControl } from './control'
 import { FAILOVER } from './failover'
+import { repairHook } from './repair'
 import { restartHook } from './restart'
 import { SWITCHOVER } from './switchover'
 
@@ -8,4 +9,5 @@ export const OPERATIONS: EngineOperations<RedisControl> = {
   openControl: (endpoint, access) => new RedisControl(endpoint, access),
   verbs: [SWITCHOVER, FAILOVER],
   restartHook,
+  repairHook,
 }

@@ -1,9 +1,10 @@
 /** Keeps a restart from starting a second primary, or an empty one. Redis takes its role from its configuration. */
 import type { Explanation } from '../../../../../../contract/plans'
-import { shellQuote } from '../../../../../ssh/shell'
+import { PRIVILEGES, shellQuote } from '../../../../../ssh/shell'
 import { askOrFail, askOrNull } from '../../../../operations/members'
 import type { RestartHook } from '../../../../operations/restart'
 import { OperationError, text, type Condition, type Step } from '../../../../operations/verb'
+import { configFileOf } from './configuration'
 import type { RedisContext, RedisControl } from './control'
 import { groupsOf, type Member } from './group'
 import { readStartup, roleInCommand, type Startup } from './startup'
@@ -20,7 +21,7 @@ const fileProbe = ({ file, pid }: Pick<Startup, 'file'> & Partial<Startup>): str
           `grep -qE 'redis|valkey' /proc/${Number(pid)}/comm || exit; u=$(stat -c %U /proc/${Number(pid)})`,
           `case $(id -un) in "$u") find "\${f%/*}" -prune ! -writable -printf 'unwritable\\n' ;; root) runuser -u "$u" -- test ! -w "\${f%/*}" && echo unwritable ;; esac`,
         ]),
-    `[ -r "$f" ] && echo readable && grep -iE '^[[:space:]]*(replicaof|slaveof|include)[[:space:]]' "$f"`,
+    `as_reader "$f" test -r "$f" && echo readable && as_reader "$f" grep -iE '^[[:space:]]*(replicaof|slaveof|include)[[:space:]]' "$f"`,
   ].join('\n')
 
 const secondPrimary = ({ name }: Member, why: string, chinese: string): Explanation => ({
@@ -40,12 +41,12 @@ const unverified = (code: string, message: Explanation['message']): OperationErr
 /** `startup` is null if the member is down. */
 function startsAsReplica(
   member: Member,
-  start: string,
+  service: Parameters<typeof configFileOf>[0],
   startup: Startup | null,
   handsOver: boolean,
 ): Condition<RedisControl> {
-  const file = startup?.file ?? /(?:^|[\s'"])(\/[^\s'"]+\.conf)\b/.exec(start)?.[1] ?? ''
-  const [command, given] = [fileProbe({ ...startup, file }), roleInCommand(start)]
+  const file = startup?.file ?? configFileOf(service)
+  const [command, given] = [fileProbe({ ...startup, file }), roleInCommand(service.start)]
   return {
     code: AS_REPLICA,
     text: text('Each replica starts as a replica again', '每个副本重启后仍是副本'),
@@ -56,7 +57,7 @@ function startsAsReplica(
       if (given === 'replica') return null
       if (given === 'primary')
         return secondPrimary(member, 'its start command has --replicaof no one', '其启动命令含有 --replicaof no one')
-      const output = file === '' ? '' : (await context.shell(member.id, command)).output
+      const output = file === '' ? '' : (await context.shell(member.id, `${PRIVILEGES}\n${command}`)).output
       const last = output.match(/^\s*(replicaof|slaveof)\s.*/gim)?.at(-1)
       if (last !== undefined && !/\sno\s+one/i.test(last)) return null
       if (handsOver && file === '') return secondPrimary(member, 'it has no configuration file', '它没有配置文件')
@@ -135,7 +136,7 @@ export const restartHook: RestartHook<RedisControl> = (cluster, memberId, isFoll
   if (group.mode === 'cluster') return {}
   const handsOver = group.primaries.includes(member)
   return {
-    conditions: [startsAsReplica(member, start, startup, handsOver)],
+    conditions: [startsAsReplica(member, { ...cluster.services[memberId], start }, startup, handsOver)],
     beforeStop: handsOver && roleInCommand(start) === null ? [saveRole(member)] : [],
   }
 }

@@ -1,0 +1,231 @@
+/** `start` and `rejoin`. A member that has lost its data must not vote under its old ID, so it returns as a learner. */
+import type { Refusal } from '../../../../../../contract/operations'
+import { PRIVILEGES, shellQuote } from '../../../../../ssh/shell'
+import { planCopy } from '../../../../operations/repair/copy'
+import type { Rejoin, RejoinPart, Repair, RepairHook, Target } from '../../../../operations/repair/hook'
+import { directoryOf, fieldsOf, readHost, survey, type Survey } from '../../../../operations/repair/host'
+import { useRejoin } from '../../../../operations/repair/request'
+import { foreignConfiguration, unknownConfiguration } from '../../../../operations/repair/start-role'
+import { HOST_TIMEOUT_MS, provenCondition, startStep, stopStep } from '../../../../operations/repair/steps'
+import { responds } from '../../../../operations/restart/readiness'
+import { joined, OperationError, text } from '../../../../operations/verb'
+import { decimalId, type EtcdMember } from '../protocol'
+import { hasCaughtUp, hasPeerUrl, promotion, whyNoRoom } from './add'
+import type { EtcdContext, EtcdControl } from './control'
+import { canJoinScript, flagsScript, HAS_DATA, joinScript, parseFlags, proofOf, type Flags } from './first-start'
+import { changeMembership, CHECK_TIMEOUT_MS, listMembers, permitted, votersOf, memberOf, whyTooFew } from './members'
+import type { EtcdCondition, EtcdStep, Member } from './members'
+
+/** Two WAL files, which are allocated in advance. */
+const WAL_BYTES = 128_000_000
+const LAUNCHED = 'launched'
+
+interface Facts {
+  readonly own: EtcdMember
+  readonly members: readonly EtcdMember[]
+  readonly version: string
+  readonly bytes: number
+  /** Null for a running member that keeps its data. */
+  readonly files: { readonly flags: Flags; readonly survey: Survey; readonly hasData: boolean } | null
+}
+
+const readFlags = async (context: EtcdContext, repair: Repair): Promise<Flags> =>
+  parseFlags((await context.shell(repair.member.id, `${PRIVILEGES}\n${flagsScript(repair)}`)).output)
+
+function targetOf(repair: Repair, flags: Flags, proof: string): Target {
+  const folder = repair.service.binDir ?? /(\/[^\s'"]*)\/etcd['"]?\s+['"]?--/.exec(repair.service.start)?.[1]
+  const prelude = folder === undefined ? '' : `PATH=${shellQuote(folder)}:$PATH`
+  return { ...repair, directory: directoryOf(repair, flags['data-dir']), proof, prelude }
+}
+
+const hasData = async (context: EtcdContext, target: Target): Promise<boolean> =>
+  fieldsOf(await readHost(context, target, `! is_marked && ${HAS_DATA}`))['hasData'] === 'yes'
+
+const BY_HAND = text(
+  'Remove the member, empty its directories, and add it again.',
+  '请移除该成员，清空其目录，然后重新添加。',
+)
+
+async function inspect(context: EtcdContext, repair: Rejoin): Promise<Facts> {
+  const { cluster, member, leader, request } = repair
+  const [members, { version, dbSize }] = [
+    await context.control(leader.id).members(),
+    await context.control(leader.id).status(),
+  ]
+  const own = members.find(({ ID }) => ID === member.id)
+  if (!own?.name)
+    throw new OperationError({
+      message: text(`${member.name} has never started.`, `${member.name} 从未启动过。`),
+      advice: BY_HAND,
+    })
+  const known = { own, members, version, bytes: Number(dbSize) + WAL_BYTES }
+  if (responds(cluster.moment, member.id) && !request.rebuild) return { ...known, files: null }
+  const flags = await readFlags(context, repair)
+  if (members.some(({ ID, name }) => ID !== own.ID && name === flags['name']))
+    throw foreignConfiguration(repair, `--name=${flags['name']}`)
+  const unsupported = flags['wal-dir']?.includes('/')
+    ? '--wal-dir'
+    : flags['force-new-cluster'] === 'true' && '--force-new-cluster'
+  if (unsupported)
+    throw new OperationError({
+      message: text(`${member.name} runs with ${unsupported}.`, `${member.name} 使用 ${unsupported} 运行。`),
+      advice: BY_HAND,
+    })
+  const target = targetOf(repair, flags, proofOf(own, flags))
+  return { ...known, files: { flags, survey: await survey(context, target), hasData: await hasData(context, target) } }
+}
+
+/** Its place is found by its peer URL, since its ID changes. */
+function membership(own: EtcdMember, rest: readonly Member[]) {
+  const matches = hasPeerUrl(own.peerURLs[0] ?? '')
+  const find = async (context: EtcdContext): Promise<EtcdMember | undefined> =>
+    (await listMembers(context, rest)).find(matches)
+  const remove = (context: EtcdContext, id: string): Promise<void> =>
+    changeMembership(context, rest, 'memberRemove', { ID: decimalId(id) })
+  const add = (context: EtcdContext): Promise<void> =>
+    changeMembership(context, rest, 'memberAdd', { peerURLs: own.peerURLs, isLearner: true })
+  const steps: EtcdStep[] = [
+    {
+      id: 'remove',
+      memberId: null,
+      title: text(`Remove ${own.name}`, `移除 ${own.name}`),
+      command: `etcdctl member remove ${own.ID}`,
+      isPointOfNoReturn: true,
+      send: (context) => remove(context, own.ID),
+      isDone: async (context) => (await find(context))?.ID !== own.ID,
+    },
+    {
+      id: 'add-learner',
+      memberId: null,
+      title: text(`Add ${own.name} as a learner`, `将 ${own.name} 添加为学习者`),
+      command: `etcdctl member add ${own.name} --learner --peer-urls ${own.peerURLs.join()}`,
+      isSafePoint: true,
+      send: add,
+      isDone: async (context) => (await find(context)) !== undefined,
+    },
+  ]
+  /** A second try starts empty again, so it needs an ID that has acknowledged nothing. */
+  async function renew(context: EtcdContext): Promise<string> {
+    const learner = await find(context)
+    if (learner?.isLearner === false)
+      throw new OperationError({
+        message: text(`${own.name} already votes.`, `${own.name} 已是投票成员。`),
+        advice: BY_HAND,
+      })
+    if (learner !== undefined && context.recall(LAUNCHED) === learner.ID) await remove(context, learner.ID)
+    if ((await find(context)) === undefined) await add(context)
+    context.remember(LAUNCHED, (await find(context))?.ID ?? '')
+    return ''
+  }
+  return { matches, find, steps, renew }
+}
+
+function plan(repair: Rejoin, { own, members, version, bytes, files }: Facts): RejoinPart<EtcdControl> | Refusal {
+  const [{ cluster, member, leader, request }, { name }] = [repair, repair.member]
+  if (request.maxRate !== undefined)
+    return { code: 'bad-argument', message: text('etcd cannot limit the rate of a copy.', 'etcd 无法限制复制速率。') }
+  const rest = votersOf(cluster).filter(({ id }) => id !== member.id)
+  const place = membership(own, rest)
+  const promoting = promotion(rest, null, place.matches)
+  const promote = promoting.steps.map((step) => (step.id === 'catch-up' ? { ...step, id: 'learn' } : step))
+  if (files === null || (files.hasData && !request.rebuild))
+    return {
+      summary: text(`${name} has its data, and follows ${leader.name}.`, `${name} 的数据完好，将跟随 ${leader.name}。`),
+      steps: files === null ? [] : [startStep(repair)],
+    }
+  const { flags } = files
+  if (
+    own.peerURLs.some((url) => url.startsWith('https')) &&
+    !flags['peer-cert-file'] &&
+    flags['peer-auto-tls'] !== 'true'
+  )
+    return { code: 'conditions-not-met', ...unknownConfiguration(repair).explanation }
+  const target = targetOf(repair, flags, proofOf(own, flags))
+  const copy = planCopy<EtcdControl>(target, files.survey, {
+    bytes,
+    script: joinScript(own, members, flags),
+    secrets: place.renew,
+  })
+  const othersReady = {
+    code: 'voters-ready',
+    text: text(
+      'The other voters are caught up, and there is no other learner',
+      '其他投票成员均已追上，且没有其他学习者',
+    ),
+    timeoutMs: CHECK_TIMEOUT_MS,
+    check: async (context) =>
+      (await whyTooFew(context, rest, rest.length)) ??
+      whyNoRoom(
+        (await listMembers(context, rest)).filter(({ ID }) => ID !== own.ID),
+        own.peerURLs[0] ?? '',
+      ),
+  } satisfies EtcdCondition
+  const command = canJoinScript(version, flags)
+  // With authentication, a learner cannot be polled.
+  const isUp = async (context: EtcdContext): Promise<boolean> =>
+    (await readHost(context, target, 'users')).trim() !== ''
+  return {
+    summary: joined(
+      text(
+        `${name} is removed, copies the data anew as a learner, and is promoted.`,
+        `${name} 将被移除，以学习者身份重新复制数据，然后被提升。`,
+      ),
+      files.hasData
+        ? text('A rebuild was requested.', '已要求重建。')
+        : text('Its data is missing or incomplete.', '其数据缺失或不完整。'),
+      copy.space,
+    ),
+    ...(copy.loss && { loss: copy.loss }),
+    conditions: [
+      provenCondition(target),
+      othersReady,
+      permitted(memberOf(cluster, leader.id)),
+      {
+        code: 'can-join',
+        text: text(`The host of ${name} has etcd and its certificates`, `${name} 的主机上有 etcd 及其证书`),
+        command,
+        timeoutMs: HOST_TIMEOUT_MS,
+        check: (context) => readHost(context, target, command).then(() => null),
+      },
+    ],
+    steps: [
+      stopStep(target),
+      ...place.steps,
+      ...copy.steps,
+      { ...startStep(target, isUp), isSafePoint: true },
+      ...promote,
+    ],
+    guard: (context, step) => (step.id === 'remove' ? othersReady.check(context) : promoting.guard(context, step)),
+    hasCaughtUp: async (context) => hasCaughtUp(context, rest, (await place.find(context))?.ID ?? ''),
+  }
+}
+
+export const repairHook: RepairHook<EtcdControl, Facts, { readonly isEmptied: boolean }> = {
+  start: {
+    async inspect(context, repair) {
+      try {
+        const flags = await readFlags(context, repair)
+        const isNew = !memberOf(repair.cluster, repair.member.id).endpoint
+        return {
+          isEmptied:
+            !isNew && !flags['wal-dir']?.includes('/') && !(await hasData(context, targetOf(repair, flags, ''))),
+        }
+      } catch {
+        // A start erases nothing, so it needs no access to the files.
+        return { isEmptied: false }
+      }
+    },
+    plan: (repair, { isEmptied }) =>
+      isEmptied
+        ? {
+            code: 'conditions-not-met',
+            message: text(
+              `${repair.member.name} has lost its data, and must not vote under its old ID.`,
+              `${repair.member.name} 的数据已丢失，不能再以旧 ID 投票。`,
+            ),
+            advice: useRejoin(repair),
+          }
+        : {},
+  },
+  rejoin: { inspect, plan },
+}

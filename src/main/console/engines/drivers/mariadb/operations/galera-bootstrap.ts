@@ -1,0 +1,152 @@
+/**
+ * Galera's `bootstrap`. The first node gets a saved primary component of which it is the only member. So its usual start
+ * command forms the cluster, and no option remains that could form a second one.
+ */
+import { isDown } from '../../../../../../core/observation'
+import type { Target } from '../../../../operations/repair/hook'
+import { changeHost, readHost, survey } from '../../../../operations/repair/host'
+import { jobStep } from '../../../../operations/repair/job'
+import { ownCommandsCondition } from '../../../../operations/repair/own-commands'
+import { foreignConfiguration } from '../../../../operations/repair/start-role'
+import { provenCondition, startStep, stopStep } from '../../../../operations/repair/steps'
+import { OperationError, text } from '../../../../operations/verb'
+import { sleep } from '../../../../platform/time/wait'
+import { bootstrapOf, repairFor } from './bootstrap'
+import type { MariadbContext, MariadbControl } from './control'
+import { argumentsOf, isSet, readInstallation, targetOf, type Installation } from './installation'
+import { MARIADB_REPAIR, primaryComponent, seedsOf, wasGalera, whyStartsAlone } from './mariadb-repair'
+import { observationOf, type Member } from './state'
+
+const POLL_INTERVAL_MS = 500
+const POSITION = /^(?![0-]+:)[\da-f-]{36}:\d+$/
+
+/** Galera zeroes the UUID while its data is not consistent, as during a state transfer. */
+const recover = (installation: Installation): string => `unused
+field() { sed -n "s/^$1: *//p" "$dir/grastate.dat"; }
+position=$(field uuid || :):$(field seqno || :)
+if [ -z "$(entries "$dir")" ]; then position=empty
+elif [ -e "$dir/sst_in_progress" ]; then position=unknown
+else case $position in
+  00000000-0000-*) ;;
+  *:-1 | *:)
+    rm -f "$work/recovery.log"; position=unknown
+    if "$server" ${argumentsOf(installation)} --user="$(id -un)" --wsrep-recover --skip-networking \\
+      --socket=.quorate-socket --pid-file="$work/pid" --log-error="$work/recovery.log"
+    then position=$(sed -n 's/.*WSREP: Recovered position: *\\([^, ]*\\).*/\\1/p' "$work/recovery.log" | tail -n 1); fi ;;
+esac; fi
+echo "$position" >"$work/position"`
+
+const READ_POSITION = `unused
+[ -z "$(find "$dir" -maxdepth 1 -name 'ib*' -newer "$work/position")" ] || fail 'It has run since its position was read.'
+cat "$work/position"`
+
+const saveState = (isFirst: boolean): string => String.raw`unused
+put() { cat >"$dir/.quorate-state"; sync "$dir/.quorate-state"; mv "$dir/.quorate-state" "$dir/$1"; sync "$dir"; }
+for file in grastate.dat gvwstate.dat; do [ ! -e "$dir/$file" ] || [ -e "$work/$file" ] || cp "$dir/$file" "$work"; done
+rm -f "$dir/gvwstate.dat"
+IFS=: read -r uuid seqno <"$work/position"
+case $seqno in '' | -1) exit 0 ;; esac
+printf '# GALERA saved state\nversion: 2.1\nuuid:    %s\nseqno:   %s\nsafe_to_bootstrap: 0\n' "$uuid" "$seqno" | put grastate.dat
+${
+  isFirst
+    ? String.raw`id=$(cat /proc/sys/kernel/random/uuid)
+printf 'my_uuid: %s\n#vwbeg\nview_id: 3 %s 1\nbootstrap: 0\nmember: %s 0\n#vwend\n' "$id" "$id" "$id" | put gvwstate.dat`
+    : ''
+}`
+
+/** The start command's return says nothing: a node accepts no connection until it has joined. */
+function starting(target: Target, member: Member) {
+  const [start, { name }] = [startStep<MariadbControl>(target), member]
+  let isSent = false
+  return {
+    command: start.command,
+    async send(context: MariadbContext): Promise<void> {
+      isSent = true
+      await start.send?.(context)
+    },
+    async isDone(context: MariadbContext): Promise<boolean> {
+      const extras = observationOf(await context.observe(), member)?.extras
+      if (extras?.['wsrep_cluster_status'] === 'Primary' && extras['wsrep_ready'] === true) return true
+      await sleep(POLL_INTERVAL_MS, context.signal)
+      if (!isSent || (await readHost(context, target, 'users')).trim() !== '') return false
+      throw new OperationError({
+        message: text(`${name} has exited.`, `${name} 已退出。`),
+        advice: text(
+          'Read its log. The first node needs pc.recovery, which is on by default.',
+          '请查看其日志。第一个节点需要 pc.recovery（默认开启）。',
+        ),
+      })
+    },
+  }
+}
+
+export const BOOTSTRAP = bootstrapOf<Installation>({
+  isGroup: wasGalera,
+  inside: primaryComponent,
+  includes(position, other) {
+    const [[uuid, seqno = ''], [otherUuid, otherSeqno = '']] = [position.split(':'), other.split(':')]
+    return uuid === otherUuid && BigInt(seqno) >= BigInt(otherSeqno)
+  },
+  async inspect(context, cluster, member) {
+    const repair = repairFor(cluster, member)
+    const installation = await readInstallation(context, MARIADB_REPAIR, repair)
+    if (!isSet(installation.options, 'wsrep_on')) throw foreignConfiguration(repair, 'wsrep_on=OFF')
+    await survey(context, targetOf(MARIADB_REPAIR, repair, installation))
+    return installation
+  },
+  participant(cluster, member, installation) {
+    const [target, { id, name }] = [targetOf(MARIADB_REPAIR, repairFor(cluster, member), installation), member]
+    const [lead, stop] = [starting(target, member), stopStep<MariadbControl>(target)]
+    return {
+      seeds: seedsOf(installation.options)?.length ?? 0,
+      conditions: [
+        ownCommandsCondition(cluster, id),
+        provenCondition(target),
+        {
+          code: 'nodes-join',
+          text: text('No node starts a cluster of its own', '没有节点会自行组成集群'),
+          check: () => whyStartsAlone(target, installation.options),
+        },
+        {
+          code: 'nodes-seen',
+          text: text('No node runs out of sight', '没有节点在观察范围之外运行'),
+          timeoutMs: 20_000,
+          async check(context) {
+            const reachability = observationOf(await context.observe(), member)?.reachability
+            if (reachability === 'ok' || isDown(reachability) || !(await survey(context, target)).isInUse) return null
+            return {
+              message: text(
+                `${name} runs but does not respond, and may be in a primary component.`,
+                `${name} 在运行但没有响应，可能处于主组件中。`,
+              ),
+              advice: text(
+                'Restore the connection to it, or stop it on its host.',
+                '请恢复与它的连接，或在其主机上停止它。',
+              ),
+            }
+          },
+        },
+      ],
+      steps: [stop],
+      settle: jobStep(target, {
+        id: 'recover',
+        title: text(`Recover the position of ${name}`, `恢复 ${name} 的位置`),
+        script: recover(installation),
+      }),
+      async position(context) {
+        const position = (await readHost(context, target, READ_POSITION)).trim()
+        return position === 'empty' ? '' : POSITION.test(position) ? position : null
+      },
+      standBack: (context) => changeHost(context, target, saveState(false)),
+      lead: {
+        ...lead,
+        command: `${saveState(true)}\n${lead.command}`,
+        async send(context) {
+          await changeHost(context, target, saveState(true))
+          await lead.send(context)
+        },
+      },
+      join: starting(target, member),
+    }
+  },
+})

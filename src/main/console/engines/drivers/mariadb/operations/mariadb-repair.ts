@@ -1,0 +1,138 @@
+/** MariaDB's side of a repair. Its copy is a dump: a physical one would need a way from one host to the other. */
+import * as v from 'valibot'
+import type { Explanation } from '../../../../../../contract/plans'
+import { isUnknown } from '../../../../../../core/observation'
+import type { Repair } from '../../../../operations/repair/hook'
+import { foreignConfiguration, lastReports } from '../../../../operations/repair/start-role'
+import { text, type ClusterSnapshot } from '../../../../operations/verb'
+import { parseGtids } from '../gtid'
+import { FIELDS } from '../responses'
+import { needsBootstrap } from './bootstrap'
+import { quote } from './control'
+import { addressProof, isSet } from './installation'
+import { isGalera } from './layout'
+import { MARIADB_REPLICATION, optionGroups, positionOf } from './mariadb-dialect'
+import type { GtidRange, RepairDialect, StoredOptions } from './repair-dialect'
+import { queryColumn } from './state'
+
+/** With the system tablespace and the temporary one. */
+const SIZE = `SELECT SUM(DATA_LENGTH + INDEX_LENGTH) + @@innodb_log_file_size + (32 << 20) FROM information_schema.TABLES`
+
+const throttle = (rate: number): string =>
+  `{ while [ "$(dd bs=32K count=${Math.round(rate / 32_768)} iflag=fullblock 2>&1 >&3 | awk 'END { print $1 }')" -gt 0 ]; do sleep 1; done; } 3>&1 |`
+
+/** One session loads it all, since the dump replaces the accounts. A replica's events must not run. */
+const dump = (
+  rate: number | null,
+): string => `set -- "$@" --datadir="$new" --innodb-data-home-dir="$new" --innodb-log-group-home-dir="$new" \\
+  --innodb-undo-directory="$new" --aria-log-dir-path="$new" --skip-log-bin --skip-slave-start --general-log=0 --slow-query-log=0
+"$(program mariadb-install-db mysql_install_db)" "$@" --user="$(id -un)" --log-error="$run/log.err" --skip-test-db \\
+  --skip-name-resolve --auth-root-authentication-method=normal >>"$run/log.err" 2>&1
+serve "$@" --init-file=/dev/null --innodb-flush-log-at-trx-commit=2 --max-statement-time=0
+{
+  remote "$(program mariadb-dump mysqldump)" --all-databases --single-transaction --master-data --gtid --routines --events \\
+    --hex-blob --default-character-set=utf8mb4 --max-allowed-packet=1G --ignore-table=mysql.gtid_slave_pos
+  echo "UPDATE mysql.event SET status = 'SLAVESIDE_DISABLED' WHERE status = 'ENABLED'; RESET SLAVE ALL; COMMIT; SELECT 'loaded';"
+} | ${rate === null ? '' : throttle(rate)} sql -N 2>"$run/errors" | grep -qx loaded ||
+  # The client quotes a failed statement, with its data.
+  { grep -aoE '^ERROR [0-9]+ [(][0-9A-Z]+[)]' "$run/errors" | tail -n 1; echo 'The dump was not loaded whole.'; exit 1; }
+finish`
+
+/** Undefined if no member has been heard. */
+export const wasGalera = (cluster: ClusterSnapshot): boolean | undefined =>
+  lastReports(cluster).length === 0
+    ? undefined
+    : lastReports(cluster).some(({ extras }) => 'wsrep_cluster_status' in extras)
+
+export const primaryComponent = ({ moment }: Pick<ClusterSnapshot, 'moment'>): string[] =>
+  moment.observations.flatMap(({ nodeId, extras }) => (extras['wsrep_cluster_status'] === 'Primary' ? nodeId : []))
+
+export const seedsOf = (options: StoredOptions): string[] | undefined =>
+  /^gcomm:\/\/([^?]*)/
+    .exec(options['wsrep_cluster_address']?.value ?? '')?.[1]
+    ?.split(',')
+    .filter(Boolean)
+
+export const whyStartsAlone = ({ member: { name }, service }: Repair, options: StoredOptions): Explanation | null =>
+  seedsOf(options)?.length === 0 || /(galera|wsrep)[_-]new[_-]cluster/.test(service.start)
+    ? {
+        message: text(`${name} would start a cluster of its own.`, `${name} 启动后会自行组成一个集群。`),
+        advice: text(
+          'List the other nodes in its wsrep_cluster_address, and start it without --wsrep-new-cluster.',
+          '请在其 wsrep_cluster_address 中列出其他节点，且启动时不要使用 --wsrep-new-cluster。',
+        ),
+      }
+    : null
+
+export const MARIADB_REPAIR: RepairDialect = {
+  replication: MARIADB_REPLICATION,
+  programs: { server: 'mariadbd mysqld', client: 'mariadb mysql', decoder: 'mariadb-binlog mysqlbinlog' },
+  optionGroups,
+  idVariable: 'server_id',
+  proof(repair, options) {
+    const id = options['server_id']?.value
+    // Galera's nodes may share a server ID.
+    if (id !== undefined && id !== repair.member.id && !isSet(options, 'wsrep_on'))
+      throw foreignConfiguration(repair, `server_id=${id}`)
+    // Another cluster may have the same server IDs.
+    return addressProof(repair, options)
+  },
+  // The events of a privileged definer bypass `read_only`.
+  fence: { read_only: true, event_scheduler: false },
+  async readHeld(context, member, judged) {
+    const { server } = await MARIADB_REPLICATION.readState(context, member)
+    const [logged, replicated] = [parseGtids(server.gtid_binlog_state), positionOf(server.gtid_slave_pos)]
+    if (isUnknown(logged)) throw new Error('A GTID position is malformed, or has too many domains')
+    const ranges = [...logged, ...replicated].map(({ domain, writer, sequence }): GtidRange => [
+      `${domain}-${writer}`,
+      1,
+      Number(sequence),
+    ])
+    if (judged === undefined) return ranges
+    // A copy does not know who wrote its older transactions. That is no proof for the judged member's own.
+    return [
+      ...ranges,
+      ...replicated.flatMap(({ domain, sequence }): GtidRange[] => [
+        [domain, 1, Number(sequence)],
+        [`${domain}-${judged.id}`, 0, 0],
+      ]),
+    ]
+  },
+  async readPurged(context, { id }) {
+    const control = context.control(id)
+    // Without BINLOG MONITOR, only the attempt to follow tells.
+    const logs = v.safeParse(
+      v.array(v.object({ Log_name: FIELDS.text })),
+      await control.query('SHOW BINARY LOGS').catch(() => null),
+    )
+    const oldest = logs.success ? logs.output[0]?.Log_name : undefined
+    const start =
+      oldest === undefined ? [] : await queryColumn(control, `SELECT IFNULL(BINLOG_GTID_POS(${quote(oldest)}, 4), '')`)
+    return positionOf(...start).map(({ domain, sequence }) => [domain, 1, Number(sequence)])
+  },
+  exclude: () => [],
+  whyNoRejoin: (cluster) =>
+    isGalera(cluster)
+      ? {
+          message: text('A Galera node fetches what it lacks by itself.', 'Galera 节点会自行获取所缺的数据。'),
+          advice: text(
+            'Start it. If all nodes are down, bootstrap the cluster.',
+            '请启动它。若所有节点都已停机，请引导集群。',
+          ),
+        }
+      : null,
+  whyNoGroupStart(repair, options) {
+    if (!(wasGalera(repair.cluster) ?? isSet(options, 'wsrep_on'))) return undefined
+    // Nodes that wait outside a primary component form it again once the last one is back.
+    return whyStartsAlone(repair, options) ?? (isGalera(repair.cluster) ? null : needsBootstrap(repair.cluster))
+  },
+  copy: {
+    // Without one of them, the dump would silently omit objects.
+    privileges: ['SELECT', 'SHOW VIEW', 'TRIGGER', 'EVENT', 'RELOAD', 'BINLOG MONITOR'],
+    readDonor: async (context, { id }) => ({
+      bytes: v.parse(FIELDS.count, (await queryColumn(context.control(id), SIZE))[0]),
+      args: [],
+    }),
+    script: (_member, _donor, rate) => dump(rate),
+  },
+}

@@ -1,0 +1,151 @@
+/** The `bootstrap` of a replication group. */
+import { isDown } from '../../../../../../core/observation'
+import { noResponse } from '../../../../operations/members'
+import { ownCommandsCondition } from '../../../../operations/repair/own-commands'
+import { lastReportOf, type Preparation } from '../../../../operations/repair/start-role'
+import { provenCondition, startStep } from '../../../../operations/repair/steps'
+import { OperationError, text, type ClusterSnapshot } from '../../../../operations/verb'
+import { permitted } from '../../mariadb/operations/accounts'
+import { bootstrapOf, repairFor } from '../../mariadb/operations/bootstrap'
+import type { MariadbContext, MariadbControl } from '../../mariadb/operations/control'
+import { fence, readInstallation, targetOf, type Installation } from '../../mariadb/operations/installation'
+import {
+  observationOf,
+  queryColumn,
+  readColumn,
+  respondsIn,
+  stateOrNull,
+  type Member,
+} from '../../mariadb/operations/state'
+import { formatSet, parseGtidSet, subtract, union } from '../gtid'
+import { MYSQL_REPLICATION } from './dialect'
+import { BOOTSTRAP_OFF, insideGroup, isOnline, joinGroup, LEAVE_TIMEOUT_MS, leaveGroup, wasGroup } from './group-join'
+import { GROUP_PRIVILEGES } from './group-switchover'
+import { MYSQL_REPAIR } from './repair'
+import { readState } from './state'
+
+const FORM = ['SET GLOBAL group_replication_bootstrap_group = ON', 'START GROUP_REPLICATION']
+/** Certified, and applied once the group runs again. */
+const RECEIVED = `SELECT RECEIVED_TRANSACTION_SET FROM performance_schema.replication_connection_status
+  WHERE CHANNEL_NAME = 'group_replication_applier'`
+/** The start command's own wait is shorter. */
+const START_TIMEOUT_MS = 180_000
+
+interface Facts {
+  readonly seeds: number
+  /** Null unless it has to be made to start read-only. */
+  readonly installation: Installation | null
+}
+
+async function readPosition(context: MariadbContext, member: Member): Promise<string> {
+  const control = context.control(member.id)
+  const received = await readColumn(control, RECEIVED).catch(() => queryColumn(control, RECEIVED))
+  return formatSet(union(...[...received, (await readState(context, member)).executed].map(parseGtidSet)))
+}
+
+const countSeeds = async (context: MariadbContext, member: Member): Promise<number> =>
+  (await readState(context, member)).server.group_replication_group_seeds.split(',').length
+
+/** With `mayFail`, a server that does not start is left out. */
+function starting(
+  cluster: ClusterSnapshot,
+  member: Member,
+  { installation }: Facts,
+  mayFail: boolean,
+): Preparation<MariadbControl> {
+  const repair = repairFor(cluster, member)
+  const target = installation && targetOf(MYSQL_REPAIR, repair, installation)
+  const fenced = target && fence(MYSQL_REPAIR, target, installation)
+  const start = startStep<MariadbControl>(repair)
+  const failed = `start-failed ${member.id}`
+  return {
+    conditions: [
+      ownCommandsCondition(cluster, member.id),
+      ...(fenced ? [provenCondition<MariadbControl>(target), ...fenced.conditions] : []),
+    ],
+    steps: [
+      ...(fenced?.steps ?? []),
+      {
+        ...start,
+        timeoutMs: START_TIMEOUT_MS,
+        isDone: async (context) => context.recall(failed) !== undefined || (await start.isDone?.(context)) === true,
+        send: async (context) =>
+          start.send?.(context).catch((error: unknown) => {
+            if (!mayFail) throw error
+            context.remember(failed, 'yes')
+          }),
+      },
+    ],
+  }
+}
+
+export const BOOTSTRAP = bootstrapOf<Facts>({
+  isGroup: wasGroup,
+  inside: insideGroup,
+  includes: (position, other) => subtract(parseGtidSet(other), parseGtidSet(position)).size === 0,
+  async inspect(context, cluster, member) {
+    if (respondsIn(cluster, member)) {
+      await readPosition(context, member)
+      return { seeds: await countSeeds(context, member), installation: null }
+    }
+    if (!isDown(observationOf(cluster, member)?.reachability)) throw noResponse(member.name)
+    const repair = repairFor(cluster, member)
+    await context.shell(member.id, 'true')
+    // A plugin that starts with the server keeps it read-only.
+    const isFenced = lastReportOf(repair)?.extras['group_replication_start_on_boot'] === true
+    return { seeds: 0, installation: isFenced ? null : await readInstallation(context, MYSQL_REPAIR, repair) }
+  },
+  participant(cluster, member, facts, { acceptLoss = false }) {
+    const { id, name } = member
+    const { conditions, steps } = respondsIn(cluster, member)
+      ? { conditions: [permitted([[member, [...GROUP_PRIVILEGES, 'SYSTEM_VARIABLES_ADMIN']]])], steps: [] }
+      : starting(cluster, member, facts, acceptLoss)
+    const isUp = async (context: MariadbContext): Promise<boolean> =>
+      (await stateOrNull(context, MYSQL_REPLICATION, member, 10_000)) !== null
+    return {
+      seeds: facts.seeds,
+      conditions,
+      steps,
+      settle: {
+        id: 'leave',
+        memberId: id,
+        title: text(`Stop ${name} from looking for its group`, `让 ${name} 停止寻找其组`),
+        command: `${BOOTSTRAP_OFF}\nSTOP GROUP_REPLICATION\nSET GLOBAL super_read_only = 1`,
+        timeoutMs: LEAVE_TIMEOUT_MS,
+        changesTopology: true,
+        async send(context) {
+          if (!(await isUp(context))) return
+          if (!acceptLoss && (await countSeeds(context, member)) > cluster.moment.expected.length)
+            throw new OperationError({
+              message: text(
+                `${name} has more seeds than Quorate knows members.`,
+                `${name} 的种子数多于 Quorate 已知的成员数。`,
+              ),
+              advice: text(
+                'Attach the others too, or plan again with --accept-loss.',
+                '请一并接入其他成员，或使用 --accept-loss 重新生成计划。',
+              ),
+            })
+          await leaveGroup(context, member)
+        },
+      },
+      position: async (context) => ((await isUp(context)) ? readPosition(context, member) : null),
+      lead: {
+        command: [...FORM, BOOTSTRAP_OFF].join('\n'),
+        async send(context) {
+          const control = context.control(id)
+          try {
+            if (!(await isOnline(context, member))) await control.change(context, ...FORM)
+          } finally {
+            await control.change(context, BOOTSTRAP_OFF)
+          }
+        },
+        // With the flag left on, its next join would form a second group.
+        isDone: async (context) =>
+          (await isOnline(context, member)) &&
+          (await readColumn(context.control(id), 'SELECT @@group_replication_bootstrap_group'))[0] === '0',
+      },
+      join: joinGroup(member),
+    }
+  },
+})

@@ -1,0 +1,92 @@
+/** The settings with which a server starts, as read on its host, and its files there. */
+import type { ControlledService } from '../../../../../../contract/operation-settings'
+import { PRIVILEGES, shellQuote } from '../../../../../ssh/shell'
+import type { Repair, Target } from '../../../../operations/repair/hook'
+import { directoryOf } from '../../../../operations/repair/host'
+import { addressOf } from '../../../../operations/repair/own-commands'
+import { foreignConfiguration, unknownConfiguration } from '../../../../operations/repair/start-role'
+import { responds } from '../../../../operations/restart/readiness'
+import type { RedisContext } from './control'
+import { readStartup } from './startup'
+
+const FILES = { dbfilename: 'dump.rdb', appendfilename: 'appendonly.aof', appenddirname: 'appendonlydir' }
+const SHOWN = `port|tls-port|dir|${Object.keys(FILES).join('|')}|(replica|slave)(of|-read-only)`
+/** Of these, only the names leave the host. */
+const SECRET = 'requirepass|masterauth|primaryauth'
+
+const SHOW = String.raw`${PRIVILEGES}
+show() (
+  content=$(as_reader "$1" cat "$1") && [ "$2" -le 10 ] || exit 1
+  printf '%s\n' "$content" | tr -d '\r' | sed -nE -e 's/^\s*(${SECRET})\s+"?[^" ].*/\1 yes/Ip' -e t \
+    -e 's/^\s*(include|${SHOWN})\s/\L\1 /Ip' | while read -r name value; do
+    [ "$name" = include ] || { printf '%s %s\n' "$name" "$value"; continue; }
+    for file in $(printf %s "$value" | tr -d \"\'); do
+      case $file in /*\**) [ -r "$(dirname "$file")" ] ;; /*) show "$file" $(($2 + 1)) ;; *) false ;; esac || exit 1
+    done
+  done
+)`
+
+export interface Configuration {
+  /** Empty without one. */
+  readonly file: string
+  readonly settings: Readonly<Record<string, string>>
+}
+
+/** Empty if it is unknown. */
+export const configFileOf = ({ configFile, start }: Pick<ControlledService, 'configFile' | 'start'>): string =>
+  /(?:^|[\s'"])(\/[^\s'"]+\.conf)\b/.exec(start)?.[1] ?? configFile ?? ''
+
+/** A running server's own word on its files overrides its configuration. */
+export async function readConfiguration(context: RedisContext, repair: Repair): Promise<Configuration> {
+  const { cluster, member, service } = repair
+  // It refuses a container.
+  directoryOf(repair, '/-')
+  const control = responds(cluster.moment, member.id) ? context.control(member.id) : null
+  const file = control ? (await readStartup(control)).file : configFileOf(service)
+  const shown = await context.shell(member.id, file === '' ? 'true' : `${SHOW}\nshow ${shellQuote(file)} 0`)
+  const given = service.start
+    .split(/\s['"]?--/)
+    .slice(1)
+    .filter((each) => new RegExp(`^(${SHOWN})['"]?\\s`).test(each))
+  if (shown.exitCode !== 0 || (file === '' && control === null && given.length === 0))
+    throw unknownConfiguration(repair)
+  const settings: Record<string, string> = {}
+  for (const line of [...shown.output.split('\n'), ...given.map((each) => each.replace(/(\s\d)?[;&|<>].*/s, ''))]) {
+    const [, name, value = ''] = /^([\w-]+)\s+(.*)/.exec(line.replace(/['"]/g, '').trim()) ?? []
+    if (name !== undefined)
+      settings[name.toLowerCase().replace('slave', 'replica').replace('primary', 'master')] = value
+  }
+  for (const name of control ? ['port', 'dir', ...Object.keys(FILES)] : []) {
+    const value = await control?.setting(name)
+    if (value) settings[name] = value
+  }
+  const { port = '6379', 'tls-port': tlsPort } = settings
+  if (![port, tlsPort].includes(addressOf(cluster, member.id).port)) throw foreignConfiguration(repair, `port ${port}`)
+  return { file, settings }
+}
+
+/**
+ * Servers and sentinels often share a directory, so its scripts touch only what `files` prints, and a server is known
+ * by its port.
+ */
+export function targetOf(repair: Repair, { settings }: Configuration): Target {
+  const [{ host, port }, { dir = '' }] = [addressOf(repair.cluster, repair.member.id), settings]
+  const names = Object.entries(FILES).map(
+    ([name, usual]) => `${name}=$(basename -- ${shellQuote(settings[name] ?? usual)})`,
+  )
+  const prelude = `${names.join('; ')}
+files() {
+  for file in "$dbfilename" "$appendfilename"; do [ ! -f "$dir/$file" ] || echo "$file"; done
+  for file in "$dir/$appenddirname/$appendfilename".*; do [ ! -f "$file" ] || echo "\${file#"$dir"/}"; done
+}
+users() { cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk -v port=":$(printf %04X ${Number(port)})" '$4 == "0A" && $2 ~ port { print "a server on its port"; exit }'; }`
+  const proof = [
+    `has_address ${shellQuote(host)} || fail ${shellQuote(`This host does not have the address ${host}.`)}`,
+    ...(dir.startsWith('/')
+      ? [
+          `[ "$(readlink -m ${shellQuote(dir)})" = "$dir" ] || fail "Its configuration names another directory than $dir."`,
+        ]
+      : []),
+  ]
+  return { ...repair, directory: directoryOf(repair, dir), proof: proof.join('\n'), prelude }
+}

@@ -1,0 +1,285 @@
+/** `start` and `rejoin`. A server copies the leader by itself, so its files are saved before it hears of one. */
+import type { FoundWrites } from '../../../../../../contract/lost-writes'
+import type { Refusal } from '../../../../../../contract/operations'
+import type { Explanation } from '../../../../../../contract/plans'
+import { formatBytes } from '../../../../../../core/observe'
+import { askOrNull } from '../../../../operations/members'
+import { setAsideStep } from '../../../../operations/repair/copy'
+import type { Rejoin, RejoinPart, Repair, RepairHook } from '../../../../operations/repair/hook'
+import { survey } from '../../../../operations/repair/host'
+import { addressOf } from '../../../../operations/repair/own-commands'
+import { appendSetting, laterLeader, replacedRefusal, wasPrimary } from '../../../../operations/repair/start-role'
+import { provenCondition, startStep, stopStep } from '../../../../operations/repair/steps'
+import { responds } from '../../../../operations/restart/readiness'
+import { joined, OperationError, text, type Step } from '../../../../operations/verb'
+import { waitUntil } from '../../../../platform/time/wait'
+import { numericField } from '../fields'
+import { follows, saveConfiguration } from './aftermath'
+import { offsetOf } from './candidate'
+import { readConfiguration, targetOf, type Configuration } from './configuration'
+import type { RedisContext, RedisControl } from './control'
+import { groupsOf, type Group } from './group'
+import { inMemory, onDisk, saveRunning, saveStopped, wasOverwritten } from './lost-writes'
+import { permitted, PROBES } from './members'
+import { roleInCommand } from './startup'
+
+const CATCHING_UP = { timeoutMs: 2_000, intervalMs: 100 }
+/** A server rejects REPLICAOF while it loads its files. */
+const LOAD_TIMEOUT_MS = 3_600_000
+
+const SET_ASIDE = `unused; old=$dir/.quorate-old-\${work##*/}; mkdir -p "$old"
+files | while read -r file; do mv -- "$dir/$file" "$old"; done
+sync -f "$dir"; rmdir "$old" 2>/dev/null || echo "old=$old"`
+
+interface RejoinFacts {
+  /** Where servers reach the leader. */
+  readonly source: readonly [host: string, port: string]
+  readonly writes: FoundWrites
+  readonly bytes: number
+  /** Its replication ID; null if it is down. */
+  readonly history: string | null
+  /** Null for a running server that only has to follow. */
+  readonly files: { readonly configuration: Configuration; readonly freeBytes: number } | null
+}
+
+type StartFacts = { readonly configuration: Configuration; readonly writes: FoundWrites } | null
+
+/** Undefined for a sentinel. */
+const groupOf = ({ cluster, member }: Repair): Group | undefined =>
+  groupsOf(cluster).find(({ servers }) => servers.some(({ id }) => id === member.id))
+
+async function inspect(context: RedisContext, repair: Rejoin): Promise<RejoinFacts> {
+  const [{ cluster, member, leader, request }, group] = [repair, groupOf(repair)]
+  if (group === undefined)
+    throw new OperationError({
+      message: text(`${member.name} holds no data.`, `${member.name} 不持有数据。`),
+      advice: text('Start it instead.', '请改为启动它。'),
+    })
+  const own = responds(cluster.moment, member.id) ? await context.control(member.id).info() : null
+  const info = await context.control(leader.id).info()
+  const others = group.servers.filter(({ id }) => responds(cluster.moment, id))
+  const replicas = await Promise.all(others.map((each) => askOrNull(context, each, (control) => control.info())))
+  // The console's own address of the leader may be a forwarded port.
+  const direct = others.findIndex(
+    ({ id }, i) =>
+      replicas[i] &&
+      follows(replicas[i], info) &&
+      cluster.moment.observations.some(
+        ({ nodeId, groups }) =>
+          nodeId === leader.id && groups.some(({ peers }) => peers.some((peer) => peer.id === id)),
+      ),
+  )
+  const { host, port } = addressOf(cluster, leader.id)
+  const source = [replicas[direct]?.get('master_host') ?? host, replicas[direct]?.get('master_port') ?? port] as const
+  if (!/^[\w.:-]+ \d+$/.test(source.join(' '))) throw new Error('the address of the primary is malformed')
+  const known = { source, bytes: numericField(info, 'used_memory', 0), history: own?.get('master_replid') ?? null }
+  const held = own && inMemory(own, info)
+  if (held?.state === 'none' && !request.rebuild) return { ...known, writes: held, files: null }
+  const configuration = await readConfiguration(context, repair)
+  const target = targetOf(repair, configuration)
+  const { freeBytes } = await survey(context, target)
+  return { ...known, writes: held ?? (await onDisk(context, target, repair)), files: { configuration, freeBytes } }
+}
+
+function followStep(
+  { member: { id, name }, leader }: Rejoin,
+  { source, history, writes }: RejoinFacts,
+): Step<RedisControl> {
+  return {
+    id: 'follow',
+    memberId: id,
+    title: text(`Make ${name} a replica of ${leader.name}`, `让 ${name} 成为 ${leader.name} 的副本`),
+    command: `REPLICAOF ${source.join(' ')}\nCLIENT KILL TYPE normal\nCLIENT UNPAUSE`,
+    timeoutMs: LOAD_TIMEOUT_MS,
+    isPointOfNoReturn: true,
+    async send(context) {
+      const control = context.control(id)
+      const wait = { timeoutMs: LOAD_TIMEOUT_MS, intervalMs: CATCHING_UP.intervalMs, signal: context.signal }
+      await waitUntil(async () => (await control.info()).get('loading') !== '1', wait)
+      const own = await control.info()
+      const isSaved =
+        writes.state !== 'none' &&
+        own.get('master_replid') === history &&
+        own.get('rdb_changes_since_last_save') === '0'
+      const isSent = [own.get('master_host'), own.get('master_port')].join() === source.join()
+      if (
+        history !== null &&
+        !isSaved &&
+        !isSent &&
+        inMemory(own, await context.control(leader.id).info()).state !== 'none'
+      )
+        throw new OperationError(
+          {
+            message: text(`${name} has writes that were not saved.`, `${name} 有尚未保存的写入。`),
+            advice: text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。'),
+          },
+          { hadNoEffect: true },
+        )
+      await control.send('replicaof', ...source)
+      await control.send('client', 'kill', 'type', 'normal')
+      if (history !== null) await control.send('client', 'unpause')
+    },
+  }
+}
+
+function whyUnfit(
+  { member: { name }, service }: Repair,
+  { file, settings }: Configuration,
+  restarts: boolean,
+): Explanation | null {
+  const given = roleInCommand(service.start)
+  const lacking =
+    restarts && (given === 'primary' || (given === null && file === ''))
+      ? '--replicaof HOST PORT'
+      : settings['replica-read-only']?.toLowerCase() === 'no'
+        ? 'replica-read-only yes'
+        : restarts &&
+          settings['requirepass'] &&
+          !settings['masterauth'] &&
+          !/--(master|primary)auth/.test(service.start) &&
+          'masterauth'
+  if (!lacking) return null
+  return {
+    message: text(
+      `${name} cannot be a read-only replica without ${lacking}.`,
+      `缺少 ${lacking}，${name} 无法成为只读副本。`,
+    ),
+    advice: text(
+      'Add that to its configuration or start command, and make a new plan.',
+      '请将其加入配置或启动命令，然后重新生成计划。',
+    ),
+  }
+}
+
+async function hasCaughtUp(context: RedisContext, { member, leader }: Rejoin): Promise<boolean> {
+  const target = await context.control(leader.id).info()
+  return waitUntil(async () => {
+    const own = await context.control(member.id).info()
+    if (follows(own, target)) return offsetOf(own) >= offsetOf(target)
+    if (own.get('master_sync_in_progress') === '1' || own.get('loading') === '1') return false
+    throw new Error(`${member.name}: master_link_status:${own.get('master_link_status') ?? 'none'}`)
+  }, CATCHING_UP)
+}
+
+function plan(repair: Rejoin, facts: RejoinFacts): RejoinPart<RedisControl> | Refusal {
+  const [{ member, leader, request }, { source, writes, history, files }] = [repair, facts]
+  const { name } = member
+  if (request.maxRate !== undefined)
+    return { code: 'bad-argument', message: text('Redis cannot limit the rate of a copy.', 'Redis 无法限制复制速率。') }
+  const follow = [followStep(repair, facts), ...saveConfiguration([{ ...member, hasConfigFile: true }])]
+  const savesRunning = history !== null && writes.state !== 'none'
+  const commands = [
+    PROBES.replicaOf,
+    PROBES.kill,
+    ...(savesRunning ? [PROBES.pause, ['bgsave', '-'] as [string, string]] : []),
+  ]
+  const part = {
+    summary: text(`${name} has not diverged, and follows ${leader.name}.`, `${name} 没有分叉，将跟随 ${leader.name}。`),
+    conditions: history === null ? [] : [permitted([[member, ...commands]])],
+    steps: follow,
+    hasCaughtUp: (context: RedisContext) => hasCaughtUp(context, repair),
+  }
+  if (files === null) return part
+  const [{ configuration }, restarts] = [files, history === null || request.rebuild === true]
+  const [target, unfit] = [targetOf(repair, configuration), whyUnfit(repair, configuration, restarts)]
+  if (unfit !== null) return { code: 'conditions-not-met', ...unfit }
+  const [size, free] = [formatBytes(facts.bytes), formatBytes(files.freeBytes)]
+  const copies = text(
+    `${name} copies about ${size} from ${leader.name}, with ${free} free.`,
+    `${name} 将从 ${leader.name} 复制约 ${size}，可用空间为 ${free}。`,
+  )
+  const why = {
+    none: text('A rebuild was requested.', '已要求重建。'),
+    gone: text(
+      'It has no RDB or AOF, so any writes that only it had are gone.',
+      '它没有 RDB 或 AOF，因此仅它拥有的写入已不存在。',
+    ),
+    other: text(
+      'It may have diverged, so its RDB and AOF are saved first.',
+      '它可能已分叉，因此会先保存其 RDB 和 AOF。',
+    ),
+  }[writes.state === 'none' || writes.state === 'gone' ? writes.state : 'other']
+  const role =
+    restarts && configuration.file !== ''
+      ? appendSetting<RedisControl>(target, 'replicaof', configuration.file, [`replicaof ${source.join(' ')}`])
+      : null
+  // It moves only its own files, so the directory may be shared.
+  const setAside = { ...setAsideStep<RedisControl>(target, { script: SET_ASIDE }), conditions: [] }
+  // With `replicaof`, any start overwrites the files, so they are saved before that.
+  const restart: Step<RedisControl>[] = [
+    stopStep(target),
+    ...(history === null && writes.state !== 'none' ? [saveStopped(target, writes)] : []),
+    ...(role?.steps ?? []),
+    ...(request.rebuild ? [setAside] : []),
+    { ...startStep(target), isPointOfNoReturn: true },
+  ]
+  return {
+    ...part,
+    ...((writes.state !== 'none' || request.rebuild) && { summary: joined(copies, why) }),
+    conditions: [provenCondition(target), ...part.conditions, ...(role?.conditions ?? [])],
+    steps: savesRunning ? [...saveRunning(target, leader, history), ...follow] : [...restart, ...follow],
+    // It may have been promoted, or started by hand, since the plan.
+    guard: async (context, { id }) =>
+      id === 'stop' && history === null && responds((await context.observe()).moment, member.id)
+        ? {
+            message: text(
+              `${name} runs now, and its memory may hold lost writes.`,
+              `${name} 现已运行，其内存中可能有丢失的写入。`,
+            ),
+            advice: text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。'),
+          }
+        : null,
+  }
+}
+
+export const repairHook: RepairHook<RedisControl, RejoinFacts, StartFacts> = {
+  async findLostWrites(context, repair) {
+    const { cluster, member, leader } = repair
+    if (!responds(cluster.moment, member.id))
+      return onDisk(context, targetOf(repair, await readConfiguration(context, repair)), repair)
+    const [own, info] = [await context.control(member.id).info(), await context.control(leader.id).info()]
+    return wasOverwritten(own, info) ? { state: 'gone', count: null, unit: 'bytes' } : inMemory(own, info)
+  },
+  start: {
+    async inspect(context, repair) {
+      const { leader } = repair
+      if (groupOf(repair) === undefined || laterLeader(repair) === undefined) return null
+      try {
+        const configuration = await readConfiguration(context, repair)
+        const uncounted: FoundWrites = { state: 'on-disk', count: null, unit: 'bytes' }
+        const target = targetOf(repair, configuration)
+        if (wasPrimary(repair) === false) return { configuration, writes: { ...uncounted, state: 'none' } }
+        return { configuration, writes: leader ? await onDisk(context, target, { leader }) : uncounted }
+      } catch (error) {
+        // Only a former primary's files must be within reach.
+        if (wasPrimary(repair) === true) throw error
+        return null
+      }
+    },
+    plan(repair, facts) {
+      const leader = laterLeader(repair)
+      if (facts === null || leader === undefined) return {}
+      // A node of a cluster learns of its successor before it takes writes.
+      const startsAsPrimary =
+        groupOf(repair)?.mode !== 'cluster' && /^no\s+one$/i.test(facts.configuration.settings['replicaof'] ?? 'no one')
+      if (startsAsPrimary) return replacedRefusal(repair, leader)
+      if (facts.writes.state !== 'on-disk') return {}
+      const target = targetOf(repair, facts.configuration)
+      return { conditions: [provenCondition(target)], beforeStart: [saveStopped(target, facts.writes)] }
+    },
+  },
+  rejoin: {
+    whyNot: (cluster) =>
+      groupsOf(cluster)[0]?.mode === 'cluster'
+        ? {
+            message: text(
+              'A node of a Redis Cluster finds its primary by itself.',
+              'Redis Cluster 的节点会自行找到其主节点。',
+            ),
+            advice: text('Start it, which saves its lost writes first.', '请启动它，启动前会先保存丢失的写入。'),
+          }
+        : null,
+    inspect,
+    plan,
+  },
+}

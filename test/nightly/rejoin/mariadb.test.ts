@@ -1,0 +1,4 @@
+import { REPAIRABLE } from '../../bed/engines/repairable'
+import { describeRejoin } from './binary-logs'
+
+describeRejoin(REPAIRABLE.mariadb)
