@@ -31,8 +31,8 @@ const dump = (
 serve "$@" --init-file=/dev/null --innodb-flush-log-at-trx-commit=2 --max-statement-time=0
 {
   remote "$(program mariadb-dump mysqldump)" --all-databases --single-transaction --master-data --gtid --routines --events \\
-    --hex-blob --default-character-set=utf8mb4 --max-allowed-packet=1G --ignore-table=mysql.gtid_slave_pos
-  echo "UPDATE mysql.event SET status = 'SLAVESIDE_DISABLED' WHERE status = 'ENABLED'; RESET SLAVE ALL; COMMIT; SELECT 'loaded';"
+    --hex-blob --default-character-set=utf8mb4 --max-allowed-packet=1G --ignore-table=mysql.gtid_slave_pos &&
+    echo "UPDATE mysql.event SET status = 'SLAVESIDE_DISABLED' WHERE status = 'ENABLED'; RESET SLAVE ALL; COMMIT; SELECT 'loaded';"
 } | ${rate === null ? '' : throttle(rate)} sql -N 2>"$run/errors" | grep -qx loaded ||
   # The client quotes a failed statement, with its data.
   { grep -aoE '^ERROR [0-9]+ [(][0-9A-Z]+[)]' "$run/errors" | tail -n 1; echo 'The dump was not loaded whole.'; exit 1; }

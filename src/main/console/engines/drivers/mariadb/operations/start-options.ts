@@ -45,7 +45,7 @@ const READ_TIMEOUT_MS = 4_000
 const OUTPUT_CHARACTERS_MAX = 16_000
 /** Only these options leave the host: others may hold passwords. */
 const RELEVANT = `[a-z_-]*(${[
-  'read_only|defaults|persisted_globals|datadir|init_file|server_id|port|event_scheduler',
+  'read_only|defaults|persisted_globals|datadir|init_file|server_id|port[[:space:]=]|event_scheduler',
   'log_bin|sync_binlog|at_trx_commit|_dir|data_file_path|wsrep_on|cluster_address|bootstrap_group',
 ]
   .join('|')
