@@ -1,6 +1,6 @@
 /** Proves findings on a real cluster. All faults of an engine share one cluster and one failover, from n1 to n2. */
 import { mkdirSync, writeFileSync } from 'node:fs'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { needsAttention, type Finding, type Readiness } from '../../../src/contract/readiness'
 import { formatParameters, formatReadiness } from '../../../src/main/cli/readiness/format'
 import { canRun, CLUSTER, deploy, PASSWORD, type Database, type Engine, type Layout, type Site } from '../../bed'
@@ -37,7 +37,7 @@ export interface Experiment {
   readonly promote?: Action
 }
 
-const WAIT_MS = 25_000
+const WAIT_MS = 15_000
 
 const act = async (db: Database, member: string, action: Action = async () => ''): Promise<string> =>
   String(await (typeof action === 'string' ? db.query(member, action) : action(db, member)))
@@ -63,7 +63,8 @@ export async function edit(db: Database, member: string, file: string, change: (
 /** Returns the last value, also if it never passes. */
 async function settled<Value>(read: () => Promise<Value>, passes: (value: Value) => boolean): Promise<Value> {
   let last = await read()
-  await until('a result', WAIT_MS, async () => passes(last) || passes((last = await read()))).catch(() => null)
+  const again = async () => passes(last) || passes((last = await read()))
+  await vi.waitUntil(again, { timeout: WAIT_MS, interval: 700 }).catch(() => null)
   return last
 }
 
@@ -95,7 +96,7 @@ export function prove({ engine, settings = () => [], faults, ...steps }: Experim
 
     await steps.prepare?.(db)
     await expectFindings('sound', [])
-    soft((await quorate.cli('readiness')).exitCode).toBe(0)
+    soft((await quorate.cli('readiness')).code).toBe(0)
     if (faults.length === 0) return
     for (const { code, on = 'n1', probe, harm } of faults)
       soft(await act(db, on, probe).catch(String), code).not.toMatch(harm)
@@ -141,15 +142,18 @@ export function predict(
   async function failOver(site: Site): Promise<boolean> {
     const { db } = site
     const leader = await db.primary()
-    const { duration, candidates } = await until('a prediction', 90_000, async () => {
-      const {
-        failovers: [next],
-        unchecked,
-      } = await check(site)
-      const isWhole =
-        !unchecked.some(({ isUnread }) => isUnread) && next?.candidates.every((it) => it.mayBeChosen || it.excludedBy)
-      return next?.duration && isWhole && next.outcome === 'works' && memberCalled(db, next.leader) === leader && next
-    })
+    const { duration, candidates } = await vi.waitUntil(
+      async () => {
+        const {
+          failovers: [next],
+          unchecked,
+        } = await check(site)
+        const isWhole =
+          !unchecked.some(({ isUnread }) => isUnread) && next?.candidates.every((it) => it.mayBeChosen || it.excludedBy)
+        return next?.duration && isWhole && next.outcome === 'works' && memberCalled(db, next.leader) === leader && next
+      },
+      { timeout: 90_000, interval: 1_000 },
+    )
     const { minMs = 0, maxMs = 0 } = duration ?? {}
     const predicted = candidates.flatMap(({ name, mayBeChosen }) => (mayBeChosen ? memberCalled(db, name) : []))
     expect(predicted).toHaveLength(1)

@@ -56,8 +56,8 @@ prove({
       code: 'missing-logical-slot',
       set: (db) => db.query('n1', `select pg_create_logical_replication_slot('cdc', 'pgoutput')`),
       undo: (db) => db.query('n1', `select pg_drop_replication_slot('cdc')`),
-      probe: 'select count(*) from pg_replication_slots',
-      harm: /^0$/,
+      probe: `select current_setting('cluster_name'), count(*) from pg_replication_slots`,
+      harm: /n2\t0/,
     },
     {
       code: 'differs.pg_hba.conf',
@@ -107,8 +107,8 @@ prove({
     expect((await quorate.cli('events')).stdout).toContain('array_nulls on n2 has changed from on to off')
 
     await quorate.succeed('readiness', 'accept', CLUSTER, 'differs.temp_file_limit', '--reason', 'A small disk')
-    const { exitCode, json } = await quorate.cli('readiness', CLUSTER)
-    expect([exitCode, json]).toMatchObject([
+    const { code, json } = await quorate.cli('readiness', CLUSTER)
+    expect([code, json]).toMatchObject([
       1,
       { version: 1, clusters: [{ accepted: [{ code: 'differs.temp_file_limit' }] }] },
     ])

@@ -4,6 +4,7 @@ import { useRoute } from 'vue-router'
 import { present } from '../../../../core/base'
 import type { PageLink } from '../../components/navigation/page-link'
 import { useClusters, useIncidents, useMoments, type ClusterContext, type ClusterPage } from '../../composables'
+import { useReadinessSummaries } from '../../composables/readiness/summaries'
 import { CLUSTER_PAGES } from '../pages'
 
 export interface ClusterTab extends PageLink {
@@ -17,6 +18,7 @@ export function useClusterTabs(clusterId: () => string): ComputedRef<readonly Cl
   const route = useRoute()
   const clusters = useClusters()
   const incidents = useIncidents()
+  const readiness = useReadinessSummaries()
   const moments = useMoments()
   const observed = computed<{ id: string; derivation: ClusterContext['derivation'] }>((before) => {
     const id = clusterId()
@@ -45,6 +47,7 @@ export function useClusterTabs(clusterId: () => string): ComputedRef<readonly Cl
       isManaged: clusters.byId(clusterId())?.isManaged === true,
       derivation: moments.derivationOf(clusterId()).value,
       lastObserved: observed.value.derivation,
+      openFindings: readiness.of(clusterId())?.count ?? 0,
       openIncidents: incidents.countOf(clusterId()),
     }
     const pages = CLUSTER_PAGES.filter((page) => page.name === route.name || page.appliesTo?.(cluster) !== false)
@@ -57,7 +60,7 @@ export function useClusterTabs(clusterId: () => string): ComputedRef<readonly Cl
         ...linkTo(first, cluster),
         ...(first.tabLabel && { text: t(first.tabLabel) }),
         isCurrent: views.some(({ isCurrent }) => isCurrent),
-        badge: views.find(({ badge }) => badge?.count && badge.tone !== 'plain')?.badge,
+        badge: views.find(({ badge }) => badge?.count && (badge.tone !== 'plain' || views.length === 1))?.badge,
         views,
       }
     })

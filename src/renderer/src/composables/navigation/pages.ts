@@ -23,6 +23,7 @@ export interface ClusterContext {
   /** The last derivation shown in which a voter responded. Only responses tell how a cluster replicates. */
   readonly lastObserved: ClusterDerivation | null
   readonly openIncidents: number
+  readonly openFindings: number
 }
 
 /** A count beside a label; hidden while it is 0. */

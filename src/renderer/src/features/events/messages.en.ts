@@ -60,6 +60,7 @@ export default {
       'quorum-regained': 'quorum regained',
       'alarm-raised': 'alarm raised',
       'alarm-cleared': 'alarm cleared',
+      'parameter-changed': 'parameter',
       'version-changed': 'version',
       disagreement: 'disagreement',
       agreement: 'agreement',

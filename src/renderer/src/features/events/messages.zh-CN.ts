@@ -63,6 +63,7 @@ export default {
       'quorum-regained': '恢复法定人数',
       'alarm-raised': '引擎告警',
       'alarm-cleared': '引擎告警解除',
+      'parameter-changed': '参数',
       'version-changed': '版本',
       disagreement: '意见不一',
       agreement: '意见一致',

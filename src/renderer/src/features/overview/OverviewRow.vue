@@ -19,6 +19,7 @@ import { useClusterState } from '../../composables/state/useClusterState'
 import ConditionMark from '../../components/ranking/ConditionMark.vue'
 import AvailabilityCell from './AvailabilityCell.vue'
 import MetricCell from './MetricCell.vue'
+import ReadinessCell from './ReadinessCell.vue'
 
 const props = defineProps<{ ranked: RankedCluster }>()
 defineEmits<{ open: [atMs?: number] }>()
@@ -104,6 +105,7 @@ const cells = useStable((): Record<'margin' | 'traffic' | 'lag', Measured<string
     <MetricCell class="margin" data-leaves="second" :value="cells.margin" />
     <MetricCell data-leaves="first" :value="cells.traffic" />
     <MetricCell data-leaves="last" :value="cells.lag" />
+    <ReadinessCell class="readiness" data-leaves="second" :cluster-id="cluster.id" />
     <AvailabilityCell
       data-leaves="second"
       :cluster="cluster"

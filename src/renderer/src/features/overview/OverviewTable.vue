@@ -88,6 +88,7 @@ defineExpose({ walk })
           >
             {{ t(`overview.columns.${id}`) }}
           </th>
+          <th scope="col" class="readiness" data-leaves="second">{{ t('shell.tabs.readiness') }}</th>
           <th scope="col" class="days" data-leaves="second">{{ t('overview.columns.availability', { n: DAYS }) }}</th>
         </tr>
       </thead>
@@ -113,7 +114,7 @@ defineExpose({ walk })
             <td colspan="3">
               <b>{{ line.section || t(order === 'site' ? 'sites.own' : 'overview.group.none') }}</b> {{ line.count }}
             </td>
-            <td data-leaves="second" />
+            <td colspan="2" data-leaves="second" />
             <td v-for="(leaves, id) in METRIC_COLUMNS" :key="id" :data-leaves="leaves" />
           </tr>
           <tr v-else aria-hidden="true" :style="{ height: `${line.heightPx}px` }" />
@@ -164,6 +165,10 @@ thead th {
 }
 thead .end {
   width: 100px;
+}
+table :deep(.readiness) {
+  width: 12%;
+  padding-left: var(--space-2);
 }
 .state {
   width: 120px;

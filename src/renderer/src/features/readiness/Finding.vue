@@ -6,12 +6,14 @@ import { ChevronDown, ChevronRight } from 'lucide-vue-next'
 import { Badge } from '../../ui'
 
 const props = defineProps<{
-  tone: 'lost' | 'risk' | 'neutral'
+  status: 'critical' | 'warning' | 'info' | 'accepted' | 'unchecked'
   text: string
-  area: string
+  consequence?: string
+  area?: string
   hint?: string
   startsOpen?: boolean
 }>()
+const TONES = { critical: 'lost', warning: 'risk', info: 'neutral', accepted: 'neutral', unchecked: 'unknown' } as const
 const { t } = useI18n()
 const isOpen = ref(props.startsOpen)
 </script>
@@ -19,9 +21,13 @@ const isOpen = ref(props.startsOpen)
 <template>
   <li>
     <button type="button" :aria-expanded="isOpen" @click="isOpen = !isOpen">
-      <span><Badge :tone="tone">{{ t(`readiness.severities.${tone}`) }}</Badge></span>
-      <span :title="hint">{{ text }}</span>
-      <small>{{ t(`readiness.areas.${area}`) }}</small>
+      <span><Badge :tone="TONES[status]">{{ t(`readiness.severities.${status}`) }}</Badge></span>
+      <span class="texts" :title="hint"
+        ><span :class="status">{{ text }}</span> <span v-if="consequence" class="consequence">{{
+          consequence
+        }}</span></span
+      >
+      <small>{{ area && t(`readiness.areas.${area}`) }}</small>
       <component :is="isOpen ? ChevronDown : ChevronRight" :size="14" aria-hidden="true" />
     </button>
     <div v-if="isOpen" class="details"><slot /></div>
@@ -34,7 +40,7 @@ li + li {
 }
 button {
   display: grid;
-  grid-template-columns: 72px minmax(0, 1fr) auto auto;
+  grid-template-columns: 92px minmax(0, 1fr) 100px auto;
   align-items: center;
   gap: var(--space-3);
   width: 100%;
@@ -47,10 +53,24 @@ button {
 button:hover {
   background: var(--surface-hover);
 }
+.texts {
+  display: grid;
+  grid-template-columns: repeat(auto-fit, minmax(min(320px, 100%), 1fr));
+  column-gap: var(--space-6);
+  overflow-wrap: anywhere;
+}
+.critical,
+.warning,
+.info {
+  font-weight: var(--weight-medium);
+}
+.consequence {
+  color: var(--text-2);
+}
 .details {
   display: grid;
   grid-template-columns: minmax(0, 1fr);
   gap: var(--space-2);
-  padding: 0 var(--space-3) var(--space-3) 96px;
+  padding: 0 var(--space-3) var(--space-3) 116px;
 }
 </style>

@@ -1,15 +1,19 @@
 <script setup lang="ts">
-/** What can be done before something fails: limits that are near, and settings that should change. */
-import { computed, defineAsyncComponent, watch } from 'vue'
+/** What the next failover would do, and what can be done before something fails. */
+import { computed, defineAsyncComponent, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { ShieldCheck } from 'lucide-vue-next'
 import { isFinding, type OutlookItem } from '../../../../contract/outlook'
+import { CHECK_TIMEOUT_MS, type ReviewedFinding } from '../../../../contract/readiness'
 import { REBALANCE_EVERY_MS, TUNING_TIMEOUT_MS, type TuningAction } from '../../../../contract/tuning'
+import BackupsCard from '../../components/backups/BackupsCard.vue'
+import HostAccessButton from '../../components/hosts/HostAccessButton.vue'
 import CommandText from '../../components/operations/CommandText.vue'
 import {
   useAccess,
   useConsole,
+  useConsoleText,
   useFailureFormatter,
   useMessageFormatter,
   useOperations,
@@ -17,8 +21,11 @@ import {
   useTime,
   useTranslation,
 } from '../../composables'
-import { Button, EmptyState, FailureNotice, Field, LoadingState, Panel, Switch } from '../../ui'
+import { useReadinessSummaries } from '../../composables/readiness/summaries'
+import { AgeText, Button, EmptyState, FailureNotice, Field, LoadingState, Panel, Switch } from '../../ui'
 import Finding from './Finding.vue'
+import FindingDetails from './FindingDetails.vue'
+import NextFailover from './NextFailover.vue'
 
 const props = defineProps<{ clusterId: string }>()
 const OutlookChart = defineAsyncComponent(() => import('../../components/outlook/OutlookChart.vue'))
@@ -27,6 +34,27 @@ const { t } = useI18n()
 const [client, router, operations, access, time] = [useConsole(), useRouter(), useOperations(), useAccess(), useTime()]
 const [translate, formatMessage, describeFailure] = [useTranslation(), useMessageFormatter(), useFailureFormatter()]
 const params = { clusterId: props.clusterId }
+
+const [consoleText, summaries] = [useConsoleText(), useReadinessSummaries()]
+const checking = useRequest((signal, isFresh: boolean) =>
+  client.call('readiness.get', { ...params, isFresh }, { signal, timeoutMs: CHECK_TIMEOUT_MS }),
+)
+const isChecking = ref(false)
+async function read(isFresh = false): Promise<void> {
+  isChecking.value = isFresh
+  if (await checking.run(isFresh)) isChecking.value = false
+  await summaries.refresh()
+}
+watch(
+  () => Math.floor(time.nowMs / READ_EVERY_MS),
+  () => checking.busy.value || read(),
+  { immediate: true },
+)
+const readiness = computed(() => (time.isLive ? checking.value.value : null))
+const findings = computed(() => readiness.value?.findings ?? [])
+const acceptedCount = computed(() => findings.value.filter(({ accepted }) => accepted).length)
+const consequenceOf = ({ accepted, consequence }: ReviewedFinding): string =>
+  accepted ? [`“${accepted.reason}”`, accepted.by].filter(Boolean).join(' · ') : translate(consequence)
 
 const forecasting = useRequest((signal) =>
   client.call(
@@ -64,8 +92,14 @@ const advice = computed(() =>
 )
 const countOf = (outcome: 'open' | 'passed' | 'unchecked'): number =>
   (forecasts.value.get(outcome)?.length ?? 0) + (advice.value.get(outcome)?.length ?? 0)
-const isLoaded = computed(() => forecasting.value.value !== null && advising.value.value !== null)
-const check = (): void => void Promise.all([forecasting.run(), advising.run()])
+const counts = computed(() => ({
+  open: countOf('open') + findings.value.length - acceptedCount.value,
+  accepted: acceptedCount.value,
+  passed: countOf('passed') + (readiness.value?.passed ?? 0),
+  unchecked: countOf('unchecked') + (readiness.value?.unchecked.length ?? 0),
+}))
+const isLoaded = computed(() => [forecasting, advising, checking].every(({ value }) => value.value !== null))
+const check = (): void => void Promise.all([forecasting.run(), advising.run(), read(true)])
 
 const switching = useRequest((signal, everyMs: number | null) =>
   client.call('tuning.setRebalancing', { ...params, everyMs }, { signal }),
@@ -74,7 +108,9 @@ async function setRebalancing(isOn: boolean): Promise<void> {
   const set = await switching.run(isOn ? REBALANCE_EVERY_MS.default : null)
   if (set?.ok && tuning.value) advising.value.value = { ...tuning.value, rebalancing: set.value }
 }
-const failure = computed(() => forecasting.failure.value ?? advising.failure.value ?? switching.failure.value)
+const failure = computed(
+  () => checking.failure.value ?? forecasting.failure.value ?? advising.failure.value ?? switching.failure.value,
+)
 
 function openPlan(action: TuningAction): void {
   if (action.kind === 'switchover')
@@ -88,26 +124,36 @@ function openPlan(action: TuningAction): void {
 <template>
   <div class="q-page">
     <FailureNotice v-if="failure" :words="describeFailure(failure)" />
-    <Panel
-      flush
-      :heading="t('readiness.findings')"
-      :note="
-        isLoaded
-          ? t('readiness.counts', { open: countOf('open'), passed: countOf('passed'), unchecked: countOf('unchecked') })
-          : undefined
-      "
-    >
+    <div v-if="time.isLive" class="cards">
+      <div v-if="readiness?.failovers[0]" class="failovers">
+        <NextFailover :failover="readiness.failovers[0]" :findings="findings" />
+        <details v-if="readiness.failovers.length > 1">
+          <summary>{{ t('readiness.next.others', readiness.failovers.length - 1) }}</summary>
+          <NextFailover
+            v-for="each of readiness.failovers.slice(1)"
+            :key="each.leader"
+            :failover="each"
+            :findings="findings"
+          />
+        </details>
+      </div>
+      <BackupsCard :cluster-id="clusterId" />
+    </div>
+    <Panel flush :heading="t('readiness.findings')" :note="isLoaded ? t('readiness.counts', counts) : undefined">
       <template #tools>
-        <Button v-if="time.isLive" size="s" :busy="advising.busy.value" @press="check">{{
+        <small v-if="readiness?.checkedAtMs"
+          >{{ t('readiness.checked') }} <AgeText :at-ms="readiness.checkedAtMs"
+        /></small>
+        <Button v-if="time.isLive" size="s" :busy="isChecking || advising.busy.value" @press="check">{{
           t('readiness.check')
         }}</Button>
         <small v-else>{{ t('outlook.pastNote') }}</small>
       </template>
-      <ul v-if="countOf('open') > 0">
+      <ul v-if="counts.open + counts.accepted > 0">
         <Finding
           v-for="item of forecasts.get('open')"
           :key="item.key"
-          :tone="item.forecast.kind === 'reached' ? 'lost' : 'risk'"
+          :status="item.forecast.kind === 'reached' ? 'critical' : 'warning'"
           :text="formatMessage(item.sentence)"
           :hint="item.trend ? t('outlook.interval') : undefined"
           :area="isCapacity(item) ? 'capacity' : item.kind"
@@ -122,10 +168,21 @@ function openPlan(action: TuningAction): void {
           <OutlookChart v-if="item.trend" :item="item" :trend="item.trend" :label="formatMessage(item.sentence)" />
         </Finding>
         <Finding
+          v-for="(each, at) of findings"
+          :key="each.code"
+          :starts-open="at === 0 && each.severity === 'critical' && !each.accepted"
+          :status="each.accepted ? 'accepted' : each.severity"
+          :text="translate(each.title)"
+          :consequence="consequenceOf(each)"
+          :area="each.area"
+        >
+          <FindingDetails :cluster-id="clusterId" :finding="each" @changed="read()" />
+        </Finding>
+        <Finding
           v-for="{ topic, text, settings, guidance, action } of advice.get('open')"
           :key="topic"
           starts-open
-          tone="neutral"
+          status="info"
           :text="translate(text)"
           :area="topic"
         >
@@ -143,8 +200,23 @@ function openPlan(action: TuningAction): void {
         :text="forecasts.get('passed') && t('readiness.noLimit')"
       />
       <LoadingState v-else-if="!failure" />
+      <ul v-if="readiness?.unchecked.length" class="gaps">
+        <Finding
+          v-for="{ code, title, members, reason, grant } of readiness.unchecked"
+          :key="`${code} ${reason}`"
+          status="unchecked"
+          :text="translate(title)"
+          :consequence="consoleText(reason)"
+        >
+          <p>{{ members.join(', ') || consoleText(reason) }}</p>
+          <p v-if="grant?.startsWith('quorate cluster service')">
+            <HostAccessButton size="s" variant="primary" :cluster-id="clusterId" @saved="read(true)" />
+          </p>
+          <CommandText v-else-if="grant" :command="grant" can-copy />
+        </Finding>
+      </ul>
       <details v-if="countOf('unchecked') > 0">
-        <summary>{{ t('readiness.unchecked') }}</summary>
+        <summary>{{ t('readiness.tooEarly') }}</summary>
         <p v-if="forecasts.get('unchecked')">
           {{ t('readiness.needsHistory', forecasts.get('unchecked')?.length ?? 0) }}
         </p>
@@ -168,6 +240,30 @@ function openPlan(action: TuningAction): void {
 </template>
 
 <style scoped>
+.cards {
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-3);
+}
+.cards > :deep(*) {
+  flex: 1 1 300px;
+}
+.cards > .failovers {
+  display: grid;
+  flex: 9 1 620px;
+  min-width: 0;
+}
+.failovers details {
+  padding-inline: 0;
+  border: 0;
+  color: inherit;
+}
+.failovers details > section {
+  margin-top: var(--space-2);
+}
+.gaps {
+  border-top: 1px solid var(--line);
+}
 details {
   padding: var(--space-2) var(--space-3);
   border-top: 1px solid var(--line);

@@ -1,5 +1,12 @@
 import type { FeaturePages } from '../../composables'
 
 export default {
-  clusterPages: [{ name: 'readiness', order: 58, component: () => import('./Page.vue') }],
+  clusterPages: [
+    {
+      name: 'readiness',
+      order: 58,
+      badge: ({ openFindings }) => ({ count: openFindings, tone: 'plain' }),
+      component: () => import('./Page.vue'),
+    },
+  ],
 } satisfies FeaturePages

@@ -7,6 +7,7 @@ import { useClusters } from '../../composables'
 import { useVerbs } from '../../composables/operations/useVerbs'
 import { Tabs } from '../../ui'
 import MemberLogs from './MemberLogs.vue'
+import MemberParameters from './MemberParameters.vue'
 
 const selected = defineModel<string>({ required: true })
 const props = defineProps<{ clusterId: string; nodeId: string }>()
@@ -18,7 +19,7 @@ const verbs = useVerbs(props.clusterId)
 const panels = computed<Readonly<Record<string, Component | false>>>(() => ({
   sessions: verbs.value.some(({ inputs }) => inputs.session) && MemberSessions,
   logs: clusters.byId(props.clusterId)?.isManaged === false && MemberLogs,
-  parameters: false,
+  parameters: clusters.byId(props.clusterId)?.isManaged === false && MemberParameters,
 }))
 const ids = computed(() => Object.keys(panels.value).filter((id) => panels.value[id]))
 const tabs = computed(() => ['overview', ...ids.value].map((id) => ({ id, text: t(`topology.tabs.${id}`) })))

@@ -1,0 +1,136 @@
+<script setup lang="ts">
+/** The values, fix and source of a finding, and its acceptance. */
+import { computed, nextTick, ref, useTemplateRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import type { ReviewedFinding } from '../../../../contract/readiness'
+import CommandText from '../../components/operations/CommandText.vue'
+import { useAccess, useClusters, useConsole, useDerivation, useFailureFormatter, useRequest } from '../../composables'
+import { Button, CopyButton, FailureNotice, TextInput } from '../../ui'
+
+const props = defineProps<{ clusterId: string; finding: ReviewedFinding }>()
+const emit = defineEmits<{ changed: [] }>()
+const [{ t }, client, router, access, clusters, describeFailure] = [
+  useI18n(),
+  useConsole(),
+  useRouter(),
+  useAccess(),
+  useClusters(),
+  useFailureFormatter(),
+]
+const derivation = useDerivation(() => props.clusterId)
+const cluster = computed(() => clusters.byId(props.clusterId))
+const names = computed(() => [...new Set(props.finding.values.map(({ name }) => name))])
+const byMember = computed(() => Map.groupBy(props.finding.values, ({ member }) => member))
+const hasOrigins = computed(() => props.finding.values.some(({ origin }) => origin))
+const member = computed(
+  () => derivation.value?.topology.nodes.find(({ name }) => name === props.finding.members[0])?.id,
+)
+const compare = (): void =>
+  void router.push({
+    name: 'topology',
+    params: { clusterId: props.clusterId },
+    query: { member: member.value, tab: 'parameters' },
+  })
+
+/** Null until the user is asked for it. */
+const reason = ref<string | null>(null)
+const input = useTemplateRef('input')
+async function ask(): Promise<void> {
+  reason.value = ''
+  await nextTick()
+  input.value?.focus()
+}
+const { run, busy, failure } = useRequest((signal) => {
+  const [kind, { code, fingerprint, accepted }] = ['acceptance', props.finding]
+  const spec = { cluster: cluster.value?.name, code, fingerprint, reason: reason.value }
+  return accepted
+    ? client.call('resources.remove', { kind, name: accepted.id }, { signal })
+    : client.call('resources.add', { kind, spec }, { signal })
+})
+async function toggle(): Promise<void> {
+  if (reason.value?.trim() === '' || !(await run())?.ok) return
+  reason.value = null
+  emit('changed')
+}
+</script>
+
+<template>
+  <div class="sides">
+    <table v-if="names.length > 0" class="q-grid">
+      <thead>
+        <tr>
+          <th scope="col">{{ t('readiness.member') }}</th>
+          <th v-for="name of names" :key="name" scope="col">{{ name }}</th>
+          <th v-if="hasOrigins" scope="col">{{ t('readiness.origin') }}</th>
+        </tr>
+      </thead>
+      <tbody>
+        <tr v-for="[owner, values] of byMember" :key="owner" :class="{ faulty: finding.members.includes(owner) }">
+          <th scope="row">{{ owner || cluster?.name }}</th>
+          <td v-for="name of names" :key="name">
+            <code>{{ values.find((each) => each.name === name)?.value ?? '–' }}</code>
+          </td>
+          <td v-if="hasOrigins" class="faint">{{ values[0]?.origin }}</td>
+        </tr>
+      </tbody>
+    </table>
+    <div class="fix">
+      <p class="q-toolbar">
+        <b>{{ t('readiness.fix') }}</b> <small>{{ finding.code }}</small>
+        <a v-if="finding.source?.startsWith('https://')" :href="finding.source" target="_blank" rel="noreferrer">{{
+          t('readiness.source')
+        }}</a>
+      </p>
+      <CommandText :command="finding.fix" />
+      <div v-if="reason === null" class="q-toolbar">
+        <CopyButton :text="finding.fix" :label="t('readiness.copy')" />
+        <Button size="s" v-if="member && finding.source" @press="compare">{{ t('readiness.compare') }}</Button>
+        <Button
+          size="s"
+          v-if="access.can('operate', clusterId) && !cluster?.site"
+          :busy="busy"
+          @press="finding.accepted ? toggle() : ask()"
+          >{{ t(finding.accepted ? 'readiness.reopen' : 'readiness.ask') }}</Button
+        >
+      </div>
+      <div v-else class="q-toolbar" @keydown.esc.stop="reason = null">
+        <TextInput
+          ref="input"
+          v-model="reason"
+          :label="t('readiness.reason')"
+          :placeholder="t('readiness.reason')"
+          :maxlength="500"
+          @enter="toggle"
+        />
+        <Button variant="primary" :busy="busy" :disabled="reason.trim() === ''" @press="toggle">{{
+          t('readiness.accept')
+        }}</Button>
+        <Button @press="reason = null">{{ t('readiness.cancel') }}</Button>
+      </div>
+      <FailureNotice v-if="failure" :words="describeFailure(failure)" />
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.sides {
+  display: grid;
+  grid-template-columns: repeat(auto-fit, minmax(min(380px, 100%), 1fr));
+  align-items: start;
+  gap: var(--space-3) var(--space-6);
+}
+table {
+  border: 1px solid var(--line);
+}
+.faulty :is(th, code) {
+  font-weight: var(--weight-strong);
+}
+.fix {
+  display: grid;
+  gap: var(--space-2);
+}
+a {
+  margin-left: auto;
+}
+</style>
