@@ -44,8 +44,11 @@ export interface Finding {
   readonly fix: string
   /** The URL of the documentation on which it rests. */
   readonly source: string | null
-  /** What promoting one of `members` does: clients notice a change, it fails, or it certainly destroys data. */
-  readonly onPromotion?: 'differs' | 'fails' | 'destroys'
+  /**
+   * What promoting one of `members` does: clients notice a change, it fails, or it certainly destroys data. `any`: the
+   * harm follows whichever member is promoted.
+   */
+  readonly onPromotion?: 'differs' | 'fails' | 'destroys' | 'any'
   /** One in the configuration file has no author or time. */
   readonly accepted?: {
     readonly id: string

@@ -148,3 +148,19 @@ describe('cause and advice', () => {
     )
   })
 })
+
+test.each<[string, Fields, Fields, number]>([
+  ['may be chosen', {}, {}, 0],
+  ['comes after the other', {}, { rank: 1 }, 1],
+  ['is promoted only by hand', { failover: 'manual' }, {}, 1],
+  ['is excluded', {}, { ineligible: [{ memberId: 'n2', reason: 'priority', setting: 'priority 0' }] }, 1],
+  ["has the primary's limit", { limitBytes: 1 }, {}, 2],
+])('the margin with a replica that would evict, and %s', (_, first, second, canLose) => {
+  const evicting: Fields = { limitBytes: 1, wouldEvict: true, ...second }
+  const seen = judge(
+    standbys(first).map((each) =>
+      each.nodeId === 'n2' ? { ...each, groups: each.groups.map((group) => ({ ...group, ...evicting })) } : each,
+    ),
+  )
+  expect([seen.state, seen.need, seen.margin.canLose]).toEqual(['quorate', 'well', canLose])
+})

@@ -160,7 +160,7 @@ export const CAPACITY_RULES = [
     enabled: false,
     severity: 'varies',
     pendingForMs: 0,
-    resolveAfterMs: 5_000,
+    resolveAfterMs: 30_000,
     notify: true,
     translations: {
       en: {

@@ -24,7 +24,6 @@ export const planParticipant = (checker: Checker): Participant => ({
     const restarted = restartedIds.map((id) => memberName(cluster, id))
     const relevant = new Set([
       ...(candidateId === null ? [] : bearingOn(open, memberName(cluster, candidateId))),
-      ...open.filter(({ area, code }) => candidateId !== null && area === 'logins' && !code.includes('.')),
       ...open.filter(({ area, members }) => area === 'restart' && members.some((each) => restarted.includes(each))),
     ])
     return [...relevant].map((each) => text(sentenceOf(each, 'en'), sentenceOf(each, 'zh-CN')))

@@ -69,7 +69,10 @@ function lossOf({ rule, members, leaderId }: GroupProspect, id: string, evidence
 
 /** Returns the findings that bear on the promotion of a member. */
 export const bearingOn = (findings: readonly Finding[], name: string): Finding[] =>
-  findings.filter(({ members, onPromotion, severity }) => onPromotion && severity !== 'info' && members.includes(name))
+  findings.filter(
+    ({ members, onPromotion, severity }) =>
+      onPromotion && severity !== 'info' && (onPromotion === 'any' || members.includes(name)),
+  )
 
 function candidateOf(group: GroupProspect, member: MemberProspect, evidence: Evidence): Candidate {
   const { id, name, location, ineligible } = member
@@ -79,7 +82,12 @@ function candidateOf(group: GroupProspect, member: MemberProspect, evidence: Evi
   const [canSucceed, mayBeChosen] = [member.canSucceed || isTrap, member.mayBeChosen || isTrap]
   const isUnsafe =
     ineligible?.isStalled ??
-    findings.some((each) => each.onPromotion !== 'differs' || (each.severity === 'critical' && !each.accepted))
+    findings.some(
+      (each) =>
+        each.onPromotion === 'fails' ||
+        each.onPromotion === 'destroys' ||
+        (each.severity === 'critical' && !each.accepted),
+    )
   return {
     nodeId: id,
     name,

@@ -80,7 +80,7 @@ export interface ReadinessRules {
 export const SAVED_FILES: Omit<Gap, 'reason'> = {
   code: 'saved-settings',
   title: ['Saved settings', '已保存的设置'],
-  grant: 'quorate cluster service CLUSTER MEMBER --host HOST',
+  grant: 'quorate cluster service CLUSTER --detect',
 }
 export const ALL_SETTINGS = { code: 'settings', title: ['Settings', '设置'], isUnread: true } as const
 

@@ -37,11 +37,13 @@ export const identityOf = ({ value, digest }: Setting): string => digest ?? valu
 export const reasonOf = (error: unknown): string =>
   oneLine(redactSecrets((error instanceof Error ? error.message : String(error)).slice(0, LIMITS.reason)))
 
-/** A switch is no secret, whatever its name. */
+/** A switch is no secret, whatever its name. The command for a passphrase often just echoes it. */
 const shown = (name: string, raw: string): string =>
   /^(on|off|true|false|yes|no|\d?)$/i.test(raw)
     ? raw
-    : redactSetting(name, raw.slice(0, LIMITS.value)).replace(/\p{Cc}/gu, ' ')
+    : /(passphrase_command|filekey)$/.test(name)
+      ? '?'
+      : redactSetting(name, raw.slice(0, LIMITS.value)).replace(/\p{Cc}/gu, ' ')
 
 export class Sheet {
   /** These are compared between members, and over time. */

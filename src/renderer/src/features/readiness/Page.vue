@@ -137,7 +137,7 @@ function openPlan(action: TuningAction): void {
           />
         </details>
       </div>
-      <BackupsCard :cluster-id="clusterId" />
+      <BackupsCard :cluster-id="clusterId" :shown-with="readiness" @changed="read()" />
     </div>
     <Panel flush :heading="t('readiness.findings')" :note="isLoaded ? t('readiness.counts', counts) : undefined">
       <template #tools>

@@ -188,8 +188,10 @@ export const READINESS: EngineReadiness<MongoControl> = {
     const ask = (about: Omit<Gap, 'reason' | 'grant'>, command: object): Promise<Record<string, unknown> | undefined> =>
       sheet.attempt({ ...about, grant }, () => control.read(command))
     const status = await control.read({ serverStatus: 1, metrics: 0, wiredTiger: 0, tcmalloc: 0, locks: 0 })
+    const withData = voters.filter(({ arbiterOnly }) => !arbiterOnly).length
+    const hasImplicitOne = withData < voters.length && withData <= Math.floor(voters.length / 2) + 1
     const concern = v.parse(v.optional(record, {}), status['defaultRWConcern'])
-    sheet.setAll('defaultWriteConcern', concern['defaultWriteConcern'])
+    sheet.setAll('defaultWriteConcern', concern['defaultWriteConcern'] ?? { w: hasImplicitOne ? 1 : 'majority' })
     const parameters = await ask(ALL_SETTINGS, { getParameter: '*' })
     for (const [name, value] of Object.entries(parameters ?? {})) if (!ENVELOPE.test(name)) sheet.setAll(name, value)
     const options = await ask({ code: 'options', title: ['Startup options', '启动选项'] }, { getCmdLineOpts: 1 })

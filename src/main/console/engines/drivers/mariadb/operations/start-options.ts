@@ -43,7 +43,7 @@ interface LaunchSources {
 const READ_TIMEOUT_MS = 4_000
 /** The shell truncates longer output. */
 const OUTPUT_CHARACTERS_MAX = 16_000
-/** Only these options leave the host: others may hold passwords. */
+/** By default, only these options leave the host: others may hold passwords. */
 const RELEVANT = `[a-z_-]*(${[
   'read_only|defaults|persisted_globals|datadir|init_file|server_id|port[[:space:]=]|event_scheduler',
   'log_bin|sync_binlog|at_trx_commit|_dir|data_file_path|wsrep_on|cluster_address|bootstrap_group',
@@ -53,19 +53,19 @@ const RELEVANT = `[a-z_-]*(${[
 const VARIABLES = '(HOME|PWD|(MYSQL|MARIADB)_(HOME|GROUP_SUFFIX))='
 
 /** Only the server's user may read its PID file. To others, the only server on the host that has the file will do. */
-const processScript = (pidFile: string): string => `file=${shellQuote(pidFile)}
+const processScript = (pidFile: string, names: string): string => `file=${shellQuote(pidFile)}
 pid=$(try cat "$file") || { [ -d "\${file%/*}" ] && pid=$(grep -lsxE 'mariadbd|mysqld' /proc/[0-9]*/comm | cut -d/ -f3); }
 grep -sxE 'mariadbd|mysqld' "/proc/$pid/comm" && [ -r "/proc/$pid/cmdline" ] || exit 1
-tr '\\0' '\\n' <"/proc/$pid/cmdline" | grep -E '^--${RELEVANT}'
+tr '\\0' '\\n' <"/proc/$pid/cmdline" | grep -E '^--${names}'
 try cat "/proc/$pid/environ" | tr '\\0' '\\n' | grep -E '^${VARIABLES}' || true`
 
 /** Prints `FILE<tab>LINE` for groups and options, in the order in which the server reads them. */
-const SHOW_FILE = `show() (
+const showFile = (names: string): string => `show() (
   if ! content=$(try cat "$1"); then LC_ALL=C ls -dL "$1" 2>&1 | grep -q 'No such file'; exit; fi
   [ "$2" -le 10 ] || exit 1
   # The server ignores a file that everybody may write.
   case $(try ls -lL "$1") in -???????w*) exit ;; esac
-  printf '%s\\n' "$content" | tr -d '\\r' | grep -E '^[[:space:]]*(\\[|!include|${RELEVANT})' | while read -r word rest; do
+  printf '%s\\n' "$content" | tr -d '\\r' | grep -E '^[[:space:]]*(\\[|!include|${names})' | while read -r word rest; do
     case $word:$rest in
       '!include:/'*) show "$rest" $(($2 + 1)) ;;
       '!includedir:/'*) names=$(try ls -A "$rest") && printf '%s\\n' "$names" | grep '\\.cnf$' | LC_ALL=C sort |
@@ -109,8 +109,12 @@ function launchIn(start: string): Omit<Launch, 'environment'> | null {
 }
 
 /** The command line of the running server stands for that of a service manager. */
-export async function readLaunch(run: Run, { start, configFile, pidFile }: LaunchSources): Promise<Launch> {
-  const [program, ...lines] = pidFile === null ? [] : await run(processScript(pidFile)).catch(() => [])
+export async function readLaunch(
+  run: Run,
+  { start, configFile, pidFile }: LaunchSources,
+  names = RELEVANT,
+): Promise<Launch> {
+  const [program, ...lines] = pidFile === null ? [] : await run(processScript(pidFile, names)).catch(() => [])
   const environment = Object.fromEntries(
     lines.filter((line) => !line.startsWith('--')).map((line) => line.split(/=(.*)/, 2) as [string, string]),
   )
@@ -146,14 +150,15 @@ function filesOf(given: Options, { environment }: Launch): string[] {
 export async function readOptions(
   run: Run,
   { groups, ...source }: (LaunchSources | Launch) & { readonly groups: readonly string[] },
+  names = RELEVANT,
 ): Promise<Options> {
-  const launch = 'args' in source ? source : await readLaunch(run, source)
+  const launch = 'args' in source ? source : await readLaunch(run, source, names)
   const given = new Map(launch.args.map((each) => parseOption(each, `${launch.program} ${each}`)))
   const { MYSQL_GROUP_SUFFIX = '', MARIADB_GROUP_SUFFIX = MYSQL_GROUP_SUFFIX } = launch.environment
   const suffix = (given.get('defaults_group_suffix')?.value ?? MARIADB_GROUP_SUFFIX).toLowerCase()
   const shows = filesOf(given, launch).map((file) => `show ${shellQuote(file)} 0`)
   const groupByFile = new Map<string, string>()
-  const stored = (shows.length === 0 ? [] : await run(`${SHOW_FILE}\n${shows.join(' && ')}`)).flatMap((each) => {
+  const stored = (shows.length === 0 ? [] : await run(`${showFile(names)}\n${shows.join(' && ')}`)).flatMap((each) => {
     const [file = '', line = ''] = each.split(/\t(.*)/, 2)
     const header = /^\[([^\]]*)\]/.exec(line)?.[1]
     if (header !== undefined) groupByFile.set(file, header.trim().toLowerCase())

@@ -133,6 +133,16 @@ const CHECKS: readonly Check[] = [
       source: REPLICATION,
     },
   ]),
+  ...['do', 'ignore'].map((kind): Check => ({
+    code: `binlog-${kind}-db`,
+    area: 'durability',
+    of: [`binlog_${kind}_db`],
+    when: isSet,
+    harm: ['While it is the primary, some databases are not replicated', '它作为主库时，部分数据库不会被复制'],
+    fix: () => `-- remove binlog_${kind}_db from the option file, then restart it`,
+    source: REPLICATION,
+    onPromotion: 'differs',
+  })),
   {
     code: 'statement-format',
     area: 'durability',

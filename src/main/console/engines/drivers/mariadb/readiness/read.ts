@@ -70,6 +70,17 @@ export async function readServer(source: MemberSource<MariadbControl, ControlCon
         channels.some((each) => each['Using_Gtid'] === 'No' || each['Auto_Position'] === '0'),
       )
     })
+  const logging = {
+    code: 'binlog-filters',
+    title: ['Filters of the binary log', '二进制日志的过滤规则'],
+    grant: grant('REPLICATION CLIENT ON *.*'),
+  } as const
+  await sheet.attempt(logging, async () => {
+    const isRenamed = canPersist && !/^8\.[01]\./.test(valueOf('version'))
+    const [[, , only = '', ignored = ''] = []] = await read(`SHOW ${isRenamed ? 'BINARY LOG' : 'MASTER'} STATUS`)
+    sheet.set('binlog_do_db', only, { isStatic: true })
+    sheet.set('binlog_ignore_db', ignored, { isStatic: true })
+  })
   const why = source.observation.groups[0]?.ineligible?.find(({ memberId }) => memberId === source.observation.nodeId)
   sheet.note('errant transactions', why?.reason === 'diverged' ? why.setting : '')
 
@@ -121,7 +132,7 @@ export async function readServer(source: MemberSource<MariadbControl, ControlCon
     const programs = canPersist ? ['mysqld'] : ['mysqld', 'mariadb', 'mariadbd', 'galera', 'client-server']
     const groups = ['server', ...programs.flatMap((each) => [each, `${each}-${series}`])]
     const pidFile = (valueOf('pid_file').startsWith('/') ? '' : valueOf('datadir')) + valueOf('pid_file')
-    const found = await readOptions(run, { start, pidFile, groups, names: '[a-z]' })
+    const found = await readOptions(run, { start, pidFile, groups }, '[a-z]')
     return new Map(
       [...found].map(([name, { value }]) => [modern(name).replace('default_time_zone', 'time_zone'), value]),
     )

@@ -265,6 +265,7 @@ export const SERVER_CHECKS: readonly Check[] = [
         .flatMap(([database, tables]) => listOf(tables).map((it) => `ALTER TABLE ${it} SET LOGGED; -- in ${database}`))
         .join('\n'),
     source: 'sql-createtable.html#SQL-CREATETABLE-UNLOGGED',
+    onPromotion: 'any',
   },
 ]
 

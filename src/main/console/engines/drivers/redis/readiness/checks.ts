@@ -13,6 +13,7 @@ const quoted = (value: string): string => (/^[\w.:/<>-]+$/.test(value) ? value :
 function assign(name: string, value: string, member: Member): string {
   const [, kind, key = ''] = /^(sentinel|user)\.(.*)/.exec(name) ?? []
   if (kind === 'sentinel') return `SENTINEL SET ${member.get('master')} ${key} ${quoted(value)}`
+  if (name === 'rename-command') return `# in redis.conf, rename exactly these, then restart it: ${value}`
   if (name === 'modules') return `# in redis.conf, have loadmodule lines for exactly these: ${value}`
   const save = kind && member.get('aclfile') ? ['ACL SAVE'] : member.get('config_file') ? ['CONFIG REWRITE'] : []
   const own = member.sheet.setting(name)
@@ -108,6 +109,7 @@ const CHECKS: readonly Check[] = [
     harm: ['It cannot follow a new primary that asks for a password', '它无法跟随需要密码的新主节点'],
     fix: '<PASSWORD>',
     source: REPLICATION,
+    onPromotion: 'any',
   },
   {
     code: 'wrong-masterauth',
@@ -123,6 +125,7 @@ const CHECKS: readonly Check[] = [
     harm: ['Its next connection to a primary is refused', '它下次连接主节点时会被拒绝'],
     fix: '<PASSWORD>',
     source: REPLICATION,
+    onPromotion: 'any',
   },
   {
     code: 'writable-replica',

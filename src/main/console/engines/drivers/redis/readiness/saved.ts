@@ -50,6 +50,7 @@ interface Server {
 export async function compareWithFile({ file, running, start, hasRun, onHost }: Server, sheet: Sheet): Promise<void> {
   const saved = new Map<string, string>()
   const users = new Set(['default'])
+  const renamed: string[] = []
   let files = 0
   async function load(path: string): Promise<void> {
     if (++files > FILES_MAX || !path.startsWith('/')) throw new Error('A file on the host cannot be read.')
@@ -61,6 +62,7 @@ export async function compareWithFile({ file, running, start, hasRun, onHost }: 
       )
       const [name, value] = [canonicalName(key), words.join(' ')]
       if (name === 'include') await load(value)
+      else if (name === 'rename-command') renamed.push(words[0]?.toUpperCase() ?? '')
       else if (name === 'user') users.add(words[0] ?? '')
       else saved.set(name, name === 'save' && value ? `${saved.get(name) ?? ''} ${value}`.trim() : value)
     }
@@ -80,5 +82,6 @@ export async function compareWithFile({ file, running, start, hasRun, onHost }: 
     sheet.setSaved('replicaof', source)
   for (const name of hasRun('acl|setuser') ? sheet.settings.keys() : [])
     if (name.startsWith('user.') && !users.has(name.slice('user.'.length))) sheet.setSaved(name, '')
+  sheet.set('rename-command', renamed.sort().join(', '))
   sheet.facts.delete('unsaved commands')
 }
