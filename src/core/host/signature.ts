@@ -30,4 +30,6 @@ export interface ProcessLayout {
   readonly packaged?: (settings: string) => { readonly logFile: string; readonly control: string } | null
   /** The database server that it starts, which holds the data. */
   readonly server?: ProcessSignature
+  /** Matches the command line of a server that a manager of this kind has started. */
+  readonly serverMark?: RegExp
 }

@@ -92,13 +92,13 @@ export class HostCorrelator {
     this.#residents = null
   }
 
-  /** Timeouts differ by engine, so on a silent host it is enough that no member has responded since. */
+  /** Timeouts differ by engine, so on a silent host it is enough that no member has responded lately. */
   #hasFailed(host: string, { sinceMs, head }: IncidentRecord, atMs: number): boolean {
     const nodes = this.#nodesOn(host)
     const isSilent = head.cause !== 'refused' && atMs - sinceMs >= LIMITS.needMs
     return (
       nodes.filter(fails).length > 1 &&
-      nodes.every((node) => fails(node) || (isSilent && (node?.heardAtMs ?? 0) < sinceMs))
+      nodes.every((node) => fails(node) || (isSilent && (node?.heardAtMs ?? 0) < atMs - LIMITS.needMs))
     )
   }
 

@@ -53,9 +53,10 @@ export function probeScript({ endpoint, signature, configFile }: Sought): string
   const programs = [...signature.programs, ...(signature.layout?.server?.programs ?? [])]
   return String.raw`exec 2>/dev/null
 tag() { cut -c 1-${LINE_CHARACTERS_MAX} | head -n "$2" | sed "s/^/$1 /"; }
+wanted='^[^#]*(port|listen|dir|path|log.?(file|error))'
 settings() {
-  as_reader "$1" grep -D skip -iE '^[^#]*(port|listen|dir|path|log.?(file|error))' "$1" |
-    grep -viE 'pass|secret|token' | cut -c 1-300 | tag "$2" 60
+  as_reader "$1" grep -D skip -iE "$wanted" "$1" | sed 's/#.*//' | tr '{},' '\n\n\n' | grep -iE "$wanted" |
+    grep -viE '^[^/]*(pass|secret|token)' | cut -c 1-300 | tag "$2" 60
 }
 [ -r /proc/net/tcp ] && echo "login $(id -un)"
 echo "groups $(id -Gn)"
@@ -166,8 +167,9 @@ export const valuesIn = (text: string, pattern: RegExp | undefined): string[] =>
 
 const only = <Item>(items: readonly Item[]): Item | undefined => (items.length === 1 ? items[0] : undefined)
 
-/** A manager detaches its server, so the two are related only by their data directory, unit or container. */
-function serverOf(probe: Probe, main: HostProcess, { layout }: ProcessSignature): HostProcess | undefined {
+/** A manager detaches its server, so they are paired by data directory, unit or container, or as the only two. */
+function serverOf(probe: Probe, main: HostProcess, signature: ProcessSignature): HostProcess | undefined {
+  const { layout } = signature
   if (layout?.server === undefined) return main
   const [servers, [dataDir]] = [processesOf(probe, layout.server), valuesIn(main.settings, layout.dataDir)]
   const shares = ({ facts }: HostProcess, word: string): boolean =>
@@ -176,7 +178,11 @@ function serverOf(probe: Probe, main: HostProcess, { layout }: ProcessSignature)
     dataDir === undefined
       ? shares(server, 'contained') || (shares(server, 'unit') && main.facts('main')[0] === `MainPID=${main.pid}`)
       : valuesIn(server.settings, layout.server?.layout?.dataDir)[0] === dataDir
-  return only(servers.filter(isRelated))
+  const isSole = dataDir === undefined && processesOf(probe, signature).length === 1
+  return (
+    only(servers.filter(isRelated)) ??
+    only(servers.filter(({ uid, settings }) => isSole && uid === main.uid && layout.serverMark?.test(settings)))
+  )
 }
 
 /** They listen on no port, though they may run as the member's user. */
