@@ -203,7 +203,7 @@ export default {
 
   'cause.tunnel': '到其主机的 SSH 连接已断开。',
   'cause.host-busy': '成员或其他程序所需的资源超出了主机的容量。',
-  'cause.disk-fills': '日志、快照或其他程序占满了用户目录所在的磁盘。',
+  'cause.disk-fills': '日志、快照或其他程序占满了磁盘。',
   'cause.clock': '该主机或本机没有与时间服务器同步。',
   'cause.several-down': '有成员停机，或从这里无法访问。',
   'cause.source-unattached': '复制源已宕机、从这里访问需用另一个地址，或不接受监控用户。',

@@ -201,7 +201,7 @@ export const ENGLISH_MESSAGES = {
 
   'cause.tunnel': 'The SSH connection to its host is down.',
   'cause.host-busy': 'Members or other programs need more than the host has.',
-  'cause.disk-fills': 'Logs, snapshots or other programs fill the disk that holds the home directory.',
+  'cause.disk-fills': 'Logs, snapshots or other programs fill the disk.',
   'cause.clock': 'The host, or this computer, is not synchronized with a time server.',
   'cause.several-down': 'Members are down, or cannot be reached from here.',
   'cause.source-unattached':

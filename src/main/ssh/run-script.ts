@@ -66,7 +66,7 @@ export async function runScript(
     }
     stream.setEncoding('utf8').on('data', (text: string) => {
       output += text
-      const start = began.exec(output)
+      const start = processGroup === undefined ? began.exec(output) : null
       // What precedes the marker comes from the login shell.
       if (start) [processGroup, output] = [start[1], output.slice(start.index + start[0].length)]
       const end = ended.exec(output)

@@ -23,15 +23,21 @@ export const NO_PERMISSION = 77
  * - `as_user USER PROGRAM…` runs a program as that user: directly, by `runuser`, or by `sudo -n`.
  * - `as_reader PATH PROGRAM…` runs it as the first who may read the path: the SSH user, its owner, or root.
  *
- * `owner_of PATH` prints the owner of a path, or of its nearest visible ancestor.
+ * `owner_of PATH` prints the owner of a path, or of its nearest visible ancestor. `may_sudo USER PROGRAM…` tells
+ * whether sudo would run it without a password, which `sudo -l` alone does not.
  */
 export const PRIVILEGES = String.raw`PATH=$PATH:/usr/sbin:/sbin
+may_sudo() {
+  q_target=$1; shift
+  sudo -nlu "$q_target" -- "$@" && { sudo -nl | grep -E "\((ALL|$q_target)[^)]*\).*NOPASSWD:.*( ALL|/$(basename "$1"))" ||
+    sudo -nu "$q_target" true; }
+} </dev/null >/dev/null 2>&1
 q_become() {
   q_as=; q_user=$1; shift
   case $q_user in "" | "$(id -un)") return ;; *[!A-Za-z0-9._@-]*) return 1 ;; esac
   if [ "$(id -u)" = 0 ]; then q_as="runuser -u $q_user --"
-  elif sudo -nlu "$q_user" -- "$@"; then q_as="sudo -nHu $q_user --"
-  else sudo -nl runuser && q_as="sudo -n runuser -u $q_user --"; fi
+  elif may_sudo "$q_user" "$@"; then q_as="sudo -nHu $q_user --"
+  else may_sudo root runuser && q_as="sudo -n runuser -u $q_user --"; fi
 } </dev/null >/dev/null 2>&1
 q_deny() { echo "quorate: no permission. Add $1" >&2; return ${NO_PERMISSION}; }
 q_sudoers() { q_deny "to sudoers: $(id -un) ALL=($1) NOPASSWD: $2"; }

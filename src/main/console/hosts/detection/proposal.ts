@@ -54,9 +54,9 @@ function withoutProcess(service: Service, { finding, probe, sought: { endpoint }
 /** Prints `may` if sudo permits both commands, and a line for each log. Nothing is stopped or started. */
 function permissionScript({ logFiles = [] }: Service, control: Layout['control']): string {
   const permits = (action: string): string =>
-    commandOf(['sudo', '-nlu', control?.user ?? '', ...(control?.words(action) ?? [])])
+    commandOf(['may_sudo', control?.user ?? '', ...(control?.words(action) ?? [])])
   return [
-    control ? `{ ${permits('stop')} && ${permits('start')}; } >/dev/null 2>&1 && echo may` : '',
+    control ? `${permits('stop')} && ${permits('start')} && echo may` : '',
     control ? `echo "program $(command -v ${control.words('')[0] ?? ''})"` : '',
     'command -v journalctl >/dev/null && ! as_user root journalctl --version >/dev/null 2>&1 && echo no-journal',
     ...logFiles.map(shellQuote).map((file, at) => `echo "log ${at} $(as_reader ${file} head -c 0 ${file} 2>&1)"`),

@@ -225,7 +225,11 @@ async function acknowledge(): Promise<void> {
             v-if="hasAdvice"
             :cluster-id="incident.clusterId"
             :advice="incident.advice"
-            :former-primary-ids="incident.lostWrites?.map(({ formerPrimaryId }) => formerPrimaryId)"
+            :former-primary-ids="
+              [incident, ...(incident.dependents ?? [])]
+                .flatMap(({ lostWrites }) => lostWrites ?? [])
+                .map(({ formerPrimaryId }) => formerPrimaryId)
+            "
             :alerts="incidentAlerts"
             :primary="leading"
           />
