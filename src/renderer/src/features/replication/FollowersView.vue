@@ -2,6 +2,7 @@
 /** The lag of each follower, now and over time. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { isDown } from '../../../../core/observation'
 import { DEFAULT_THRESHOLDS, leaderOf } from '../../../../core/observe'
 import { useDerivation, useTime } from '../../composables'
 import { sharedCeiling } from '../../composables/charts/points'
@@ -46,8 +47,9 @@ const charted = useStable(() =>
 const linesById = computed(
   () => new Map(charted.value.map((id) => [id, linesOf(series.value, LAG_METRICS[unit.value], id, reporterOf)])),
 )
+const nodeOf = (nodeId: string) => derivation.value?.topology.nodes.find(({ id }) => id === nodeId)
 function faultOf(nodeId: string): string | undefined {
-  const node = derivation.value?.topology.nodes.find(({ id }) => id === nodeId)
+  const node = nodeOf(nodeId)
   return node === undefined || node.fault?.reason === 'lag' ? undefined : faultTextOf(node, t)
 }
 const panels = computed(() =>
@@ -58,6 +60,8 @@ const panels = computed(() =>
       lag: derivation.value?.lag.find((lag) => lag.nodeId === one.id) ?? null,
       lines: linesById.value.get(one.id) ?? [],
       fault: faultOf(one.id),
+      // The leader's last report of a dead member is outdated at once.
+      silentAfterMs: isDown(nodeOf(one.id)?.reachability) ? 0 : DEFAULT_THRESHOLDS.staleAfterMs,
     })),
 )
 const ceiling = computed(() => sharedCeiling([...linesById.value.values()], range.value.fromMs, range.value.toMs))
@@ -120,7 +124,7 @@ function toggle(id: string): void {
           :range="range"
           :moment-ms="time.viewMs"
           :leads="panel.id === leaderId"
-          :silent-after-ms="DEFAULT_THRESHOLDS.staleAfterMs"
+          :silent-after-ms="panel.silentAfterMs"
           :is-own-backlog="isView"
           @seek="time.goTo"
         />
