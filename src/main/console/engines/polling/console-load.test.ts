@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks'
 import { afterEach, expect, test, vi } from 'vitest'
-import { discountingOwnLoad } from './console-load'
+import { createOverloadTimeouts, discountingOwnLoad } from './console-load'
 
 afterEach(() => void vi.restoreAllMocks())
 
@@ -38,4 +38,15 @@ test('a response that lacks its member list is evidence unless the console used 
   expect((await poll(partial, 1_450, 50)).isEvidence).toBe(false)
   expect((await poll(partial, 700, 800)).isEvidence).toBe(true)
   expect((await poll(partial, 90, 1)).isEvidence).toBe(true)
+})
+
+test('timeouts grow only while the console stays saturated', () => {
+  const [now, load] = [vi.spyOn(performance, 'now').mockReturnValue(0), vi.spyOn(performance, 'eventLoopUtilization')]
+  const lengthened = createOverloadTimeouts()
+  const at = (ms, utilization) => {
+    now.mockReturnValue(ms)
+    load.mockReturnValue({ active: 10_000 * utilization, utilization })
+    return lengthened(1_000)
+  }
+  expect([at(9_000, 1), at(10_000, 1), at(15_000, 0), at(20_000, 0.5)]).toEqual([1_000, 5_000, 5_000, 1_000])
 })

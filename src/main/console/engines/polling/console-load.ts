@@ -20,6 +20,26 @@ export function watchOwnLoad(): (delayMs: number) => boolean {
   }
 }
 
+/** Shorter bursts of work, such as the start, are no overload. */
+const OVERLOAD_WINDOW_MS = 10_000
+const OVERLOAD_TIMEOUT_FACTOR = 5
+
+/**
+ * Returns a function that lengthens timeouts while the console is overloaded. A poll that times out is wasted and costs
+ * a new connection, which would deepen the overload.
+ */
+export function createOverloadTimeouts(): (timeoutMs: number) => number {
+  let [sinceMs, explains, factor] = [performance.now(), watchOwnLoad(), 1]
+  return (timeoutMs) => {
+    if (performance.now() - sinceMs >= OVERLOAD_WINDOW_MS) {
+      factor = explains(OVERLOAD_WINDOW_MS) ? OVERLOAD_TIMEOUT_FACTOR : 1
+      sinceMs = performance.now()
+      explains = watchOwnLoad()
+    }
+    return factor * timeoutMs
+  }
+}
+
 /**
  * If the console was saturated during `poll`, a long RTT becomes unknown. A timeout is then no evidence, nor is a
  * response that ran out of time before the member list.

@@ -11,7 +11,7 @@ import {
 } from '../../../../core/observation'
 import { ProgressTracker } from '../../../../core/progress'
 import { withPodManager } from '../managers/pod-marks'
-import { discountingOwnLoad } from './console-load'
+import { createOverloadTimeouts, discountingOwnLoad } from './console-load'
 import { isDialable, sanitizePollResult } from './sanitize'
 import type { ObservationIdentity, ConnectionConfig, MemberResponse, PollResult, Engine, MemberClient } from '../engine'
 import { DISCOVERY_ROUNDS_MAX, HINT_RETRY_MS, MEMBERS_MAX } from '../limits'
@@ -76,6 +76,7 @@ type Roster = ReturnType<typeof buildRoster>
 export class ObservedCluster {
   readonly #options: ObservedClusterOptions
   readonly #clients = new Map<string, MemberClient & { readonly isTrusted: boolean }>()
+  readonly #underLoad = createOverloadTimeouts()
   readonly #inFlight = new Map<string, Promise<NodeObservation>>()
   readonly #latest = new Map<string, NodeObservation>()
   /** By member: the fields of its last response other than the observation. */
@@ -357,7 +358,7 @@ export class ObservedCluster {
 
   async #poll(target: PollTarget): Promise<NodeObservation> {
     const [learnt, fromMs] = [this.#timeoutOf(target.endpoint), performance.now()]
-    const { withheld, timeoutMs = learnt.ms } = this.#options
+    const { withheld, timeoutMs = this.#underLoad(learnt.ms) } = this.#options
     if (target.memberId === null) this.#hintTriedAtMs.set(target.endpoint, this.#options.nowMs())
     const { outcome, isEvidence } = await discountingOwnLoad(timeoutMs, async () =>
       withheld === null
