@@ -5,6 +5,8 @@ import { SquareTerminal } from 'lucide-vue-next'
 import { CopyButton } from '../../ui'
 
 defineProps<{ command: string; member?: string; isShell?: boolean; host?: string; canCopy?: boolean }>()
+/** In characters. A long script would hide the other steps. */
+const FOLDED_FROM = 600
 const { t } = useI18n()
 </script>
 
@@ -16,7 +18,11 @@ const { t } = useI18n()
       }}</span
     >
     <small v-else-if="member !== undefined">{{ member }}</small>
-    <pre>{{ command }}</pre>
+    <details v-if="isShell && command.length > FOLDED_FROM">
+      <summary>{{ t('operate.plan.script') }}</summary>
+      <pre>{{ command }}</pre>
+    </details>
+    <pre v-else>{{ command }}</pre>
     <CopyButton v-if="canCopy" class="copy" bare :text="command" />
   </div>
 </template>

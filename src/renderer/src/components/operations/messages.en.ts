@@ -98,6 +98,7 @@ export default {
         continue: 'Best effort',
       },
       resumesWrites: 'Writes resume',
+      script: 'Show the script',
       noReturn: 'Point of no return',
       shell: 'Runs in a shell on {host}',
       probe: 'Checked with a read-only shell command',

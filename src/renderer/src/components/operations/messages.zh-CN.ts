@@ -93,6 +93,7 @@ export default {
       pausesWrites: '暂停写入',
       onFailure: { stop: '失败则中止操作', fail: '失败则操作记为失败', continue: '尽力而为' },
       resumesWrites: '恢复写入',
+      script: '显示脚本',
       noReturn: '此后不可回滚',
       shell: '在 {host} 的 shell 中运行',
       probe: '通过只读的 shell 命令检查',
