@@ -53,6 +53,8 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       apply: async () => (await import('./operations/commands')).applyCommand(dataDirectory, finish),
       approve: async () => (await import('./operations/approve-command')).approveCommand(dataDirectory, finish),
       operations: async () => (await import('./operations/commands')).operationsCommand(dataDirectory, finish),
+      maintenance: async () =>
+        (await import('./operations/maintenance-command')).maintenanceCommand(dataDirectory, finish),
       cluster: async () => (await import('./cluster-command')).clusterCommand(options, finish),
       data: async () =>
         (await import('./data/data-command')).dataCommand(dataDirectory, environment, write.err, finish),

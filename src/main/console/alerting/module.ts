@@ -50,7 +50,10 @@ export class AlertingModule implements Module {
       sharing: ha,
       cluster: registry.get,
       lab: (clusterId) => modules.managed.clusters.cluster(clusterId)?.state() ?? null,
-      hosts: (clusterId) => modules.hosts.used.statusesFor(clusterId),
+      hosts: (clusterId) =>
+        modules.hosts.used
+          .statusesFor(clusterId)
+          .map((each) => modules.operations.maintenance.reservations.withoutPlannedReboot(each)),
       overdue: (clusterId) => modules.readiness.backups.issuesOf(clusterId),
       disputes: (clusterId) => modules.traffic.discovery.issuesOf(clusterId),
       findings: (clusterId) => modules.readiness.issuesOf(clusterId),

@@ -18,6 +18,9 @@ const SSH_TIMEOUT_MS = 5_000
 /** A member that the host starts by itself may be recovering meanwhile. */
 const START_REFUSED_MS = 60_000
 
+/** The alerts of a host, such as on its load while it boots, take a minute. */
+const ALERTS_RESOLVE_MS = 90_000
+
 const ranBefore = ({ members }: Share): MaintainedMember[] => members.filter(({ wasRunning }) => wasRunning)
 
 async function whyDown(service: Service, { shell }: MaintenancePorts): Promise<Explanation | null> {
@@ -79,7 +82,11 @@ export function endTasks(host: string, shares: readonly Share[], ports: Maintena
         // An alert resolves some time after its cause, and would notify if its silence ended before that.
         const isAlerting = ({ clusterId, id }: MaintainedMember): boolean =>
           ports.hasSilencedAlert(clusterId, id, work.entry.startedAtMs)
-        await waitUntil(() => !shares.flatMap(ranBefore).some(isAlerting), { ...SETTLING, signal: work.signal })
+        await waitUntil(() => !shares.flatMap(ranBefore).some(isAlerting), {
+          ...SETTLING,
+          timeoutMs: ALERTS_RESOLVE_MS,
+          signal: work.signal,
+        })
         await caughtUp()
       },
     },

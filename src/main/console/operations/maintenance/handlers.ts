@@ -78,7 +78,7 @@ export function openMaintenance(
     hasSilencedAlert: (clusterId, memberId, sinceMs) =>
       health
         .open(clusterId)
-        .filter((alert) => alert.silencedUntilMs !== null && alert.sinceMs >= sinceMs)
+        .filter((alert) => alert.silencedUntilMs !== null && alert.sinceMs >= sinceMs && !alert.needsAcknowledgement)
         .some((alert) => alertMembersOf(alert).some(({ id }) => id === memberId)),
   }
   const reservations = new Reservations(list, ports)

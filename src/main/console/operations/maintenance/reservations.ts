@@ -1,8 +1,9 @@
 /** The reserved hosts. Their members count as lost wherever something else is about to be taken out. */
 import type { SharedList } from '../../../../contract/ha'
 import { isReserved, type MaintainedMember, type Reservation } from '../../../../contract/maintenance'
-import type { Result } from '../../../../core/base'
+import { nameKey, type Result } from '../../../../core/base'
 import type { NodeObservation } from '../../../../core/observation'
+import { sshHostOf, type HostStatus } from '../../../../core/observe'
 import type { Participant, PlannedOperation } from '../participants'
 import { OperationError, text } from '../verb'
 import type { MaintenancePorts } from './ports'
@@ -16,7 +17,7 @@ const RELEASED_MAX = 20
 const TAKES_MEMBER_OUT = ['defragment', 'rebuild', 'reinitialize', 'remove', 'replace']
 const HONOURED = text('A quorum remains without the hosts in maintenance', '不计维护中的主机，仍保有法定人数')
 
-type Ports = Pick<MaintenancePorts, 'cluster' | 'membersOf' | 'subjectOf' | 'evictedIn'> & {
+type Ports = Pick<MaintenancePorts, 'cluster' | 'membersOf' | 'subjectOf' | 'evictedIn' | 'nowMs'> & {
   readonly ha: Pick<MaintenancePorts['ha'], 'idOf'>
 }
 
@@ -97,6 +98,14 @@ export class Reservations {
   annotate(observation: NodeObservation): NodeObservation {
     const reservedHost = this.in(observation.clusterId).get(observation.nodeId)
     return reservedHost === undefined ? observation : { ...observation, reservedHost }
+  }
+
+  /** The alert of a reboot would outlast the silences of its maintenance. */
+  withoutPlannedReboot(status: HostStatus): HostStatus {
+    const atMs = this.#ports.nowMs() - (status.rebootedAgoMs ?? NaN)
+    const covers = ({ host, startedAtMs, untilMs }: Reservation): boolean =>
+      startedAtMs <= atMs && atMs <= untilMs && nameKey(host) === nameKey(sshHostOf(status.name))
+    return this.#list.get().some(covers) ? { ...status, rebootedAgoMs: null } : status
   }
 
   whyNotSpared(clusterId: string, own: readonly string[], handsOver: boolean): Objection | null {
