@@ -24,6 +24,8 @@ const memberSchema = v.object({
   endpoint: v.string(),
   /** It was not known to be down, so the end of the maintenance waits for it. */
   wasRunning: v.boolean(),
+  /** The conditions that were met when it was stopped. Some cannot be checked while it is down. */
+  checked: v.exactOptional(v.array(v.string())),
 })
 export type MaintainedMember = Readonly<v.InferOutput<typeof memberSchema>>
 

@@ -9,7 +9,7 @@ import { draw as drawRound, REPAIR_SEEDS_FROM, type Draw } from './draw'
 import { formatHistory, type History } from './history'
 import { controlOf, judge } from './oracle'
 import { Round } from './round'
-import type { Subject } from './subjects'
+import { repairable, type Subject } from './subjects'
 
 export { SUBJECTS } from './subjects'
 
@@ -72,7 +72,11 @@ export function nemesis(name: string, ...subjects: readonly Subject[]): void {
   describe.skipIf(!canRun(...subjects.map(({ engine }) => engine)))('npm run nightly --', () => {
     test.concurrent.for(seeds)(`nemesis ${name} --seed %d`, { timeout: ROUND_TIMEOUT_MS }, (seed) => {
       const subject = present(subjects[seed % subjects.length], 'a seed is a whole number')
-      return checkRound(`${name}-${seed}`, subject, drawRound(subject, seed))
+      return checkRound(
+        `${name}-${seed}`,
+        seed < REPAIR_SEEDS_FROM ? subject : repairable(subject),
+        drawRound(subject, seed),
+      )
     })
   })
 }

@@ -1,6 +1,8 @@
 /** The setups that the nemesis tries, and what each can do. */
 import { etcd, mariadb, mongodb, mysql, mysqlGroup, patroni, postgres, sentinel, SENTINEL_PORT } from '..'
 import type { Engine, Settings } from '../engine'
+import { FOLDERS } from '../engines/postgres'
+import { REPAIRABLE } from '../engines/repairable'
 
 export interface Subject {
   readonly engine: Engine
@@ -31,3 +33,10 @@ export const SUBJECTS = {
   mongodb: { engine: mongodb, failover: 'engine', repairs: [] },
   etcd: { engine: etcd, failover: 'engine' },
 } as const satisfies Record<string, Subject>
+
+/** The same subject, with the files that a repair needs among its host commands. */
+export function repairable(subject: Subject): Subject {
+  const engines: Readonly<Record<string, Engine>> = { ...REPAIRABLE, patroni: { ...patroni, serviceOptions: FOLDERS } }
+  const [name = ''] = Object.entries(SUBJECTS).find(([, each]) => each === subject) ?? []
+  return { ...subject, engine: engines[name] ?? subject.engine }
+}

@@ -14,6 +14,8 @@ import {
   SENTINEL_PORT,
 } from '../../bed'
 import { BedConsole } from '../../bed/console'
+import { FOLDERS } from '../../bed/engines/postgres'
+import { REPAIRABLE } from '../../bed/engines/repairable'
 import { Site } from '../../bed/site'
 import { until } from '../../integration/support/until'
 
@@ -65,8 +67,8 @@ describe.skipIf(!canRun(etcd, patroni, sentinel)).concurrent('maintenance', () =
   test('three scripts at once reboot three hosts in turn', LONG, async () => {
     const bed = await Bed.start([...MEMBERS, 'app', 'console'])
     await using store = new Site(bed, etcd)
-    await using orders = new Site(bed, patroni)
-    await using cache = new Site(bed, sentinel)
+    await using orders = new Site(bed, { ...patroni, serviceOptions: FOLDERS })
+    await using cache = new Site(bed, REPAIRABLE.sentinel)
     const sites = [store, orders, cache] as const
     for (const { db } of sites) await db.engine.start(db, () => [])
     const quorate = new BedConsole(bed, 'console', stackConfig(sites))

@@ -41,7 +41,7 @@ export function endTasks(host: string, shares: readonly Share[], ports: Maintena
       title: text(`Wait until ${host} accepts SSH`, `等待 ${host} 接受 SSH 连接`),
       run: (work) => work.until(() => whyDown(each, ports), Infinity),
     }))
-  const start = (share: Share, { id, name }: MaintainedMember): Task => ({
+  const start = (share: Share, { id, name, checked }: MaintainedMember): Task => ({
     title: about(share.info.name, text(`Start ${name}, unless it runs`, `启动 ${name}（如尚未运行）`)),
     isIndependent: true,
     run: (work) =>
@@ -50,7 +50,7 @@ export function endTasks(host: string, shares: readonly Share[], ports: Maintena
         async () =>
           responds((await share.cluster.observe()).moment, id)
             ? null
-            : share.draft(share.info.isManaged ? 'restart' : 'start', { member: id }),
+            : share.draft(share.info.isManaged ? 'restart' : 'start', { member: id }, checked),
         share.info.isManaged ? Infinity : START_REFUSED_MS,
       ),
   })

@@ -146,9 +146,9 @@ export class HostMaintenance {
     const members = host.members.flatMap(({ clusterId, nodeId: id }): MaintainedMember[] => {
       const [info, member] = [cluster(clusterId), membersOf(clusterId).find((each) => each.id === id)]
       if (!info || !member) return []
-      const wasRunning =
-        earlier.find((each) => each.clusterId === clusterId && each.id === id)?.wasRunning ??
-        !lossOf(subjectOf(clusterId), new Set()).failed.has(id)
+      const known = earlier.find((each) => each.clusterId === clusterId && each.id === id)
+      if (known) return [known]
+      const wasRunning = !lossOf(subjectOf(clusterId), new Set()).failed.has(id)
       return [{ clusterId, clusterName: info.name, id, name: member.name || id, endpoint: member.endpoint, wasRunning }]
     })
     const setting = this.#setting(author, [...new Set([...(before?.waived ?? []), ...(request.waive ?? [])])])

@@ -62,7 +62,7 @@ export class Share {
   }
 
   /** Plans a verb, with those waivers that it has a condition for. */
-  async draft(verb: VerbId, input: VerbInput): Promise<Draft | Refusal> {
+  async draft(verb: VerbId, input: VerbInput, checked: readonly string[] = []): Promise<Draft | Refusal> {
     const { ports, reservations, author, waive } = this.#setting
     const first = await ports.operations.draft(this.cluster, { verb, input, author, waive: [] })
     if ('code' in first) return first
@@ -70,7 +70,8 @@ export class Share {
     const silent = moment.expected.filter(({ id }) => !responds(moment, id))
     const areAllReserved = silent.length > 0 && silent.every(({ id }) => reserved.has(id))
     const codes = first.header.plan.conditions.flatMap((each) =>
-      !isSatisfied(each) && (waive.includes(each.code) || (areAllReserved && each.code === 'bystanders-respond'))
+      !isSatisfied(each) &&
+      ([...waive, ...checked].includes(each.code) || (areAllReserved && each.code === 'bystanders-respond'))
         ? each.code
         : [],
     )

@@ -273,7 +273,12 @@ export class StartPlan {
         command: commandOf(steps.filter((step) => !step.id.includes('hand-over.'))),
         run: async (work) => {
           await this.#verify(share, work)
-          await work.operate(share, async () => (responds((await cluster.observe()).moment, id) ? stop() : null))
+          const plan = await work.operate(share, async () =>
+            responds((await cluster.observe()).moment, id) ? stop() : null,
+          )
+          const checked = plan?.conditions.flatMap(({ code, canWaive }) => (canWaive ? code : [])) ?? []
+          const isIt = (each: MaintainedMember): boolean => each.clusterId === info.id && each.id === id
+          work.change({ members: work.entry.members.map((each) => (isIt(each) ? { ...each, checked } : each)) })
         },
       })
     }

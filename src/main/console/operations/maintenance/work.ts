@@ -81,7 +81,11 @@ export class Work {
   }
 
   /** Runs an operation to its end. `plan` resolves to null if none is needed. */
-  async operate({ info }: Share, plan: () => Promise<Draft | Refusal | null>, timeoutMs?: number): Promise<void> {
+  async operate(
+    { info }: Share,
+    plan: () => Promise<Draft | Refusal | null>,
+    timeoutMs?: number,
+  ): Promise<Run['plan'] | undefined> {
     const { operations, approvals } = this.#ports
     const started: Run[] = []
     const apply = async (): Promise<Explanation | null> => {
@@ -105,6 +109,7 @@ export class Work {
     }
     await this.until(() => apply().then((reason) => reason && explainAbout(info.name, reason)), timeoutMs)
     for (const run of started) await this.#follow(run)
+    return started[0]?.plan
   }
 
   async #follow(first: Run): Promise<void> {
