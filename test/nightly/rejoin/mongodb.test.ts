@@ -8,7 +8,7 @@ import { outputOf } from '../../integration/engines/support/operations'
 const INSERT = { insert: 'written', documents: [{ _id: 'lost' }], writeConcern: { w: 1, j: true }, $db: 'shop' }
 
 test.runIf(canRun(mongodb)).concurrent('mongodb: the incident points to the rollback files', async ({ expect }) => {
-  await using site = await deploy({ ...mongodb, serviceOptions: { dataDir: DATA } }, REPAIR_LAYOUT)
+  await using site = await deploy(mongodb, REPAIR_LAYOUT)
   const { bed, db, quorate } = site
   const writer = await site.startWriter()
   const heal = await bed.reject('n1', ['n2', 'n3'])

@@ -135,6 +135,7 @@ function ownReadings({
   status,
   server,
   hasRolledBack,
+  rollbackFolder = '',
   isServerStatusDenied,
   writes,
   topClient = '',
@@ -145,7 +146,7 @@ function ownReadings({
   return [
     ...((writes?.optionalMajorityMs ?? 0) >= PATIENCE_MS.writes ? [{ rule: 'mongodb.majority-writes' } as const] : []),
     ...(isFull ? [{ rule: 'mongodb.max-connections', detail: topClient } as const] : []),
-    ...(hasRolledBack ? [{ rule: 'mongodb.rollback' } as const] : []),
+    ...(hasRolledBack ? [{ rule: 'mongodb.rollback', detail: rollbackFolder } as const] : []),
     ...(isServerStatusDenied ? [{ rule: 'mongodb.no-server-status', about: null } as const] : []),
     ...(windowMs === undefined ? [] : [{ rule: 'mongodb.oplog-window', value: windowMs } as const]),
     ...(share > 0 && !isFull ? [{ rule: 'mongodb.connections', value: Number(share.toPrecision(2)) } as const] : []),

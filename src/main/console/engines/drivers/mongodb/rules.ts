@@ -124,6 +124,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'mongodb.rollback',
+    appendsDetail: true,
     severity: 'warning',
     limit: null,
     pendingForMs: 0,

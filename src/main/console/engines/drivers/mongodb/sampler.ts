@@ -29,6 +29,8 @@ export interface Sampled {
   readonly isServerStatusDenied: boolean
   readonly rates: { readonly reads?: number; readonly writes?: number }
   readonly hasRolledBack: boolean
+  /** Empty if the login may not read it. */
+  readonly rollbackFolder?: string | undefined
   readonly writes?: WriteFacts | undefined
   readonly blocking?: Blocking | undefined
   readonly topClient?: string | undefined
@@ -38,6 +40,21 @@ export interface Sampled {
 const isFatal = (error: unknown): boolean => !(error instanceof CommandError) && !v.isValiError(error)
 const hasWaiters = (server: ServerStatus | null): boolean => queuedWriters(server) > 0 || mayConflict(server)
 
+const optionsSchema = v.object({
+  parsed: v.object({ storage: v.object({ dbPath: v.pipe(v.string(), v.maxLength(200)) }) }),
+})
+
+async function readRollbackFolder(client: Client): Promise<string> {
+  try {
+    return v
+      .parse(optionsSchema, await client.command({ getCmdLineOpts: 1 }))
+      .parsed.storage.dbPath.replace(/\/?$/, '/rollback')
+  } catch (error) {
+    if (isFatal(error)) throw error
+    return ''
+  }
+}
+
 export class Sampler {
   readonly #isDue = createRefreshSchedule()
   readonly #ratesOf = createRates<'reads' | 'writes'>()
@@ -45,6 +62,7 @@ export class Sampler {
   readonly #writes = new WriteSampler()
   readonly #dueAtMs = { primary: 0, oplog: 0, topClient: 0, currentOp: 0 }
   #isDenied = false
+  #rollbackFolder: string | undefined
   #last: Sampled | null = null
 
   async read(client: Client, status: Status): Promise<Sampled> {
@@ -57,6 +75,8 @@ export class Sampler {
     const server = (await requests.optional('serverStatus', () => this.#serverStatus(client), { isFatal })) ?? null
     const { insert = NaN, update = NaN, delete: deleted = NaN, query = NaN } = server?.opcounters ?? {}
     if (server !== null) this.#rollbacks.record(server, status.myState, atMs)
+    const hasRolledBack = this.#rollbacks.isRecent(atMs)
+    this.#rollbackFolder = hasRolledBack ? (this.#rollbackFolder ?? (await readRollbackFolder(client))) : undefined
     const isLasting = hasWaiters(server) && (last === null || hasWaiters(last.server))
     const blocking = isLasting ? await this.#currentOp(client, readBlocking) : undefined
     return (this.#last = {
@@ -64,7 +84,8 @@ export class Sampler {
       blocking,
       isServerStatusDenied: this.#isDenied,
       rates: server === null ? {} : this.#ratesOf({ writes: insert + update + deleted, reads: query }),
-      hasRolledBack: this.#rollbacks.isRecent(atMs),
+      hasRolledBack,
+      rollbackFolder: this.#rollbackFolder,
       writes: isPrimary ? this.#writes.record({ atMs, status, server, blocking }) : undefined,
       topClient: await this.#topClient(client, server),
     })
