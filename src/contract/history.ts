@@ -93,7 +93,7 @@ export const historyContract = {
   'history.series': call<{ readonly series: readonly SeriesPoints[] }>('read')(seriesQuerySchema, ['unavailable']),
   /** `boundaries` ascend, and are those of the caller's days. */
   'history.availability': call<DailyAvailability>('read')(
-    v.object({ clusterId, boundaries: v.pipe(v.array(timeMs), v.minLength(2), v.maxLength(DAYS_MAX + 1)) }),
+    v.object({ clusterId, boundaries: v.pipe(v.array(timeMs), v.minLength(1), v.maxLength(DAYS_MAX + 1)) }),
     ['unavailable'],
   ),
   /** Returns the cluster at a past time: each member's latest observation up to then. */

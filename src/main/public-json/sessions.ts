@@ -30,7 +30,7 @@ export async function sessionsOfMembers(
   const members: SessionsOfMember[] = []
   const replies = await Promise.all(chosen.map(async ({ id, name }) => ({ nodeId: id, name, result: await read(id) })))
   for (const { result, ...named } of replies) {
-    if (!result.ok && result.error.code !== 'unavailable') return result
+    if (!result.ok && !['unavailable', 'not-supported'].includes(result.error.code)) return result
     const own = issues.flatMap(({ nodeId, sentence }) => (nodeId === named.nodeId ? formatInEnglish(sentence) : []))
     members.push(
       result.ok ? { ...named, error: null, ...result.value } : { ...named, error: result.error.message, issues: own },

@@ -31,7 +31,7 @@ export function summarize(raw: RawSessions, engine: Pick<EngineSessions, 'redact
   const clients = all.filter(({ kind }) => kind === 'client')
   const groups = new Map<string, RawSession[]>()
   for (const each of clients) {
-    const key = JSON.stringify([each.application, each.user, each.client])
+    const key = JSON.stringify([each.application, each.user, each.client].map((part) => part ?? ''))
     if (!groups.get(key)?.push(each)) groups.set(key, [each])
   }
   const shown = all

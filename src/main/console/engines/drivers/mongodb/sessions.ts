@@ -41,10 +41,13 @@ const operationSchema = v.object({
 })
 type Operation = v.InferOutput<typeof operationSchema>
 
+const OWN = 'quorate sessions'
 const LIST = {
   aggregate: 1,
+  comment: OWN,
   pipeline: [
     { $currentOp: { allUsers: true, idleConnections: true, idleSessions: true, truncateOps: true } },
+    { $match: { 'command.comment': { $ne: OWN } } },
     {
       $project: {
         ...Object.fromEntries(Object.keys(operationSchema.entries).map((field) => [field, 1])),
