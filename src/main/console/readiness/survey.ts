@@ -39,7 +39,9 @@ async function readMember(ports: SurveyPorts, survey: Survey, { id, witness }: E
   const observation = moment.observations.find(({ nodeId }) => nodeId === id)
   const sheet = new Sheet(earlier?.get(id))
   if (witness || observation?.isUnpolled || observation?.groups[0]?.role === 'witness') return sheet
-  const signal = AbortSignal.any([survey.signal, AbortSignal.timeout(MEMBER_TIMEOUT_MS)])
+  const deadline = new AbortController()
+  const timer = setTimeout(() => deadline.abort(), MEMBER_TIMEOUT_MS)
+  const signal = AbortSignal.any([survey.signal, deadline.signal])
   const service = ports.hosts.serviceOf(moment.clusterId, id)
   async function onHost(script: string): Promise<string> {
     if (!service) throw new Error('This needs access to the host.')
@@ -71,6 +73,8 @@ async function readMember(ports: SurveyPorts, survey: Survey, { id, witness }: E
   } catch (error) {
     sheet.gaps.push({ ...ALL_SETTINGS, code: 'unreachable', grant: null, reason: reasonOf(error) })
     return sheet
+  } finally {
+    clearTimeout(timer)
   }
 }
 

@@ -1,0 +1,2 @@
+/** The option that names the port of the HTTP endpoints. */
+export const HTTP_PORT = 'http-port'
