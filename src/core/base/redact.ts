@@ -40,7 +40,7 @@ export const redactSecrets = (text: string): string => apply(SECRETS, text)
 export const redactSetting = (name: string, value: string): string =>
   value !== '' && SECRET_NAME.test(name) ? '?' : redactSecrets(value)
 
-/** `standard`: double quotes enclose names. `backslash`: they enclose strings, and a backslash escapes in all strings. */
+/** `standard`: double quotes enclose names. `backslash`: they enclose strings, and backslashes escape. */
 export type Quoting = 'standard' | 'backslash'
 
 const WORD = String.raw`[\p{L}_$][\p{L}\d_$]*`

@@ -34,7 +34,8 @@ interface Draft {
   readonly key: string
 }
 
-const clip = (text: string, max: number): string => (text.length > max ? `${text.slice(0, max).toWellFormed()}…` : text)
+const clip = (text: string, max: number): string =>
+  text.length > max ? `${text.slice(0, max).replace(/\p{Cs}$/u, '')}…` : text
 
 /** Returns the index after the last line of the entry that begins at `start`. */
 function endOfEntry(lines: readonly LogLine[], start: number, format: EngineLogs): number {

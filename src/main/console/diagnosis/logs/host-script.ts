@@ -47,7 +47,7 @@ plain() {
 }
 unpacked() { { echo @whole; bounded $limit "$1" -dc <"$file"; } | narrow | choose; }
 files() {
-  exec 3>&1; export file size mtime skew=; count=0 old=0
+  exec 3>&1; export file size mtime skew=; count=0
   rotations "$2" "$3" "$4" | while IFS= read -r name; do
     file=$2/$name
     [ "$name" != "$3" ] && [ -L "$file" ] && continue
@@ -55,14 +55,18 @@ files() {
     [ -f "$file" ] || { echo @irregular; break; }
     about=$(stat -Lc '%s %Y' "$file" 2>/dev/null || stat -Lf '%z %m' "$file")
     size=${'$'}{about% *}; mtime=${'$'}{about#* }
-    [ $((mtime * 1000 + 2000)) -lt "$since" ] && { [ $((old += 1)) -gt 1 ] && break; continue; }
+    # The newest is always read: a network file system dates it by another clock.
+    [ "$count" != 0 ] && [ $((mtime * 1000 + 2000)) -lt "$since" ] && break
     [ $((count += 1)) -gt ${ROTATIONS_MAX} ] && { echo @truncated; break; }
     [ "$size" = 0 ] && continue
     printf '@source %s %s\n' "$1" "$file"
     [ -r "$file" ] || { echo @denied; continue; }
     case $name in
-      *.gz) out=$(unpacked gzip) ;; *.zst) out=$(unpacked zstd) ;; *.xz) out=$(unpacked xz) ;; *.bz2) out=$(unpacked bzip2) ;;
-      *) [ -n "$skew" ] || skew=$(tail -c ${BLOCK_BYTES} "$file" | narrow | $awk ${shellQuote(SKEW)}); out=$(plain) ;;
+      (*.gz) out=$(unpacked gzip) ;;
+      (*.zst) out=$(unpacked zstd) ;;
+      (*.xz) out=$(unpacked xz) ;;
+      (*.bz2) out=$(unpacked bzip2) ;;
+      (*) [ -n "$skew" ] || skew=$(tail -c ${BLOCK_BYTES} "$file" | narrow | $awk ${shellQuote(SKEW)}); out=$(plain) ;;
     esac
     printf '%s\n' "$out"
     left=$((left - ${'$'}{#out}))
@@ -84,9 +88,10 @@ permitted() {
 }
 # refused GROUP PROGRAM…: succeeds if it can name what is missing.
 refused() {
-  remedy=Add; [ -z "$1" ] || remedy="Add $(id -un) to the group $1, or add"; shift
+  group=$1; shift
   command -v "$1" >/dev/null || { echo "@absent $1"; return; }
-  $limit "$@" 2>&1 | grep -qiE 'permi(ssion|tted)' && ! q_become root "$@" && ! q_deny root "$remedy" "$(command -v "$1")"
+  $limit "$@" 2>&1 | grep -qiE 'permi(ssion|tted)' && ! q_become root "$@" || return
+  if [ -n "$group" ]; then ! q_deny "$(id -un) to the group $group."; else ! q_sudoers root "$(command -v "$1")"; fi
 }
 framed() { narrow | (export framed=$lines; choose); }
 # Only in reverse does every version stop at the newest lines of a range.

@@ -175,6 +175,16 @@ describe.runIf(process.platform === 'linux')('on a host', () => {
     ])
   })
 
+  test('names the missing group', async () => {
+    const { program, read } = member('postgres', { logFiles: [], container: 'db' })
+    program('id', 'echo ops')
+    program('docker', 'echo permission denied >&2; exit 1')
+    expect((await read()).sources[0]?.problem).toMatchObject({
+      code: 'permission',
+      hint: 'Add ops to the group docker.',
+    })
+  })
+
   test('merges the journal, the kernel and a container', async () => {
     const { program, read } = member('patroni', { logFiles: [], unit: 'patroni', container: 'db' })
     const stamp = (seconds: number): string => (NOON / 1_000 + seconds).toFixed(6)

@@ -3,6 +3,7 @@
 import { computed, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { entryText, LOG_LIMITS } from '../../../../contract/logs'
+import HostAccessButton from '../../components/hosts/HostAccessButton.vue'
 import { useAccess, useConsoleText, useFailureFormatter, useFormat, useTime } from '../../composables'
 import { Button, FailureNotice, LoadingState, Notice, Segmented, TextInput } from '../../ui'
 import { useLogs } from './useLogs'
@@ -97,6 +98,7 @@ watch([scope, grep, () => time.playing || time.viewMs], toEnd)
       :title="[...gap.members].join(', ')"
     >
       {{ gap.text }}
+      <template v-if="gap.needsSetup" #actions><HostAccessButton :cluster-id="gap.clusterId" size="s" /></template>
     </Notice>
     <div
       v-if="page?.entries.length"

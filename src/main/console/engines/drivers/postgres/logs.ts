@@ -17,12 +17,14 @@ const levelOf = (tag: string): LogSeverity | null =>
 /** Any other tag may be a translation of STATEMENT. */
 const PROSE_TAG =
   /^(D[EÉ]TAIL|HINT|[CK]ONTEXT[EO]?|LOCATION|TIPP|ZUSAMMENHANG|ASTUCE|DETALLE|ПОДРОБНОСТИ|详细信息|提示|上下文)$/
+const STATEMENT =
+  /^(?:\S+ ?: \S+ \S+ +)?(?:statement|execute .*?|AUDIT|Anweisung|instruction |sentencia|istruzione|оператор|语句|文): /
 const RAISED = /PL\/pgSQL.*RAISE|PL\/(?:Python|Perl|Tcl)/
 
 /** Names are quoted within a sentence, and values after a colon. */
 const withoutValues = (text: string): string =>
   text
-    .replace(/(?<!param[eè]t\S+ .{1,70})([:：] ?)["»«“][^]*/i, '$1?')
+    .replace(/([:：] ?)["»«“](?<!param[eè]t\S+ .{1,70})[^]*/i, '$1?')
     .replace(/\b(value|Token) "[^]*"(?= is | for "|$)/, '$1 ?')
     .replace(/^([^(\n]{1,60} )\((?![^)]*\) ?=)[^,]*, [^]*\)\.$/, '$1(?).')
 
@@ -47,10 +49,9 @@ const plain: LogParser = (text) => {
   const message = rest.slice(code ? 7 : 0)
   const client = /\]:? (.*\p{L}.*) $/u.exec(prefix)?.[1]
   // A second tag means that the first may be a user's name in the prefix, unless a peer's error is quoted.
-  const isClientText =
-    /^(?:duration: \S+ ms +)?(?:statement|execute .*?|AUDIT): /.test(message) ||
-    /(?<!:) (?:FATAL|ERROR|LOG): {2}/.test(message)
-  const redacted = message.startsWith('AUDIT: ') ? redactStatement(message) : withoutValues(message)
+  const isClientText = STATEMENT.test(message) || /(?<!:) (?:FATAL|ERROR|LOG): {2}/.test(message)
+  const lead = STATEMENT.exec(message)?.[0]
+  const redacted = lead ? lead + redactStatement(message.slice(lead.length)) : withoutValues(message)
   return { program, severity, pid, code, message: redacted, fields: { client }, isClientText }
 }
 
