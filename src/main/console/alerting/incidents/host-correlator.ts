@@ -40,8 +40,8 @@ export class HostCorrelator {
   }
 
   /**
-   * Returns the incidents that have the same host for their cause, the parent first. `openIn` returns the incidents of a
-   * cluster that are part of no other.
+   * Returns the incidents that have the same host for their cause, the parent first. `openIn` returns the incidents of
+   * a cluster that are part of no other.
    */
   groupOf(
     record: IncidentRecord,
