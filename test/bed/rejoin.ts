@@ -21,7 +21,7 @@ export async function loseWrites(site: Site, failOver?: () => Promise<unknown>):
   const { bed, db } = site
   const writer = await site.startWriter()
   // A reset also discards what the kernel would send later.
-  const heal = await bed.reject('n1', ['n2', 'n3'], { port: db.engine.port })
+  const heal = await bed.reject(['n2', 'n3'], 'n1', { port: db.engine.port })
   const count = writer.writes.length + 25
   await until('writes that only n1 has', PATIENCE_MS, () => writer.writes.length >= count)
   await bed.host('n1').kill(db.engine.service)

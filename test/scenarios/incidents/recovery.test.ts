@@ -40,6 +40,20 @@ describe('lost writes', () => {
     expect([losses(cluster.pass(10)), lossEvents(cluster).length]).toEqual([[], 1])
   })
 
+  test('keep their count once erased, and their place once saved, across a restart', () => {
+    const cluster = failOver(writing())
+    const found = (state: 'none' | 'on-disk' | 'saved', count: number) => {
+      const writes = { state, count, unit: 'transactions', host: 'db1', path: `/${state}` } as const
+      cluster.evaluator.incidents.recordWrites(cluster.incidents()[0]?.id ?? '', 'n1', writes)
+      cluster.restart(1_000)
+      return JSON.stringify(cluster.incidents().map((each) => publicIncident(each, () => 'orders')))
+    }
+    expect(found('on-disk', 5)).toMatch(/5 lost transactions.*not saved yet/)
+    expect(found('none', 0)).toMatch(/5 lost transactions.*are gone/)
+    found('saved', 5)
+    expect(found('none', 0)).toMatch(/5 lost transactions.*saved in \/saved on db1/)
+  })
+
   test.each(['webhook', 'pagerduty'] as const)('are a message of their own to a %s', (kind) => {
     const cluster = failOver(writing())
     const subjects = subjectsFor(

@@ -25,7 +25,12 @@ export function describeLoss({ sentence, finding, isIdle, onHost }: RecordedLoss
   return [
     ...(count && finding.verdict !== 'lost' ? [] : seen),
     ...(count
-      ? [incidentMessage(`incident.found.${unit}`, unit === 'bytes' ? { amount: formatBytes(count) } : { count })]
+      ? [
+          incidentMessage(
+            `incident.found.${unit}`,
+            unit === 'bytes' ? { amount: `${onHost.isLowerBound ? '≥ ' : ''}${formatBytes(count)}` } : { count },
+          ),
+        ]
       : []),
     ...(count && fromMs && toMs ? [incidentMessage('incident.found.when', { firstAtMs: fromMs, lastAtMs: toMs })] : []),
     incidentMessage(`incident.found.${state}`, { host, path }),

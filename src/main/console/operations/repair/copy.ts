@@ -90,7 +90,7 @@ export interface PlannedCopy<Control> {
   readonly loss?: Translations
 }
 
-/** The old data stays in place until the copy is complete, if both fit. Nothing is deleted for a copy that cannot fit. */
+/** The old data stays in place until the copy is complete, if both fit. */
 export function planCopy<Control>(
   target: Target,
   found: Survey,
@@ -112,7 +112,7 @@ export function planCopy<Control>(
     ...copy,
     id: 'copy',
     title: text(`Copy about ${size} to ${name}`, `向 ${name} 复制约 ${size}`),
-    script: `${NEW}\nrm -rf "$new"; mkdir "$new"
+    script: `${NEW}\nrm -rf "$home/new-data" "$new"; mkdir "$new"
 [ "$(df -Pk "$new" | awk 'END { print $4 }')" -ge ${Math.floor(bytes / 1_024)} ] || fail 'No space for ${size}.'
 (\n${copy.script}\n)\nsync -f "$new"`,
     cleanUp: `${NEW}; rm -rf "$new"`,

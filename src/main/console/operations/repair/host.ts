@@ -98,7 +98,8 @@ ask isMountPoint is_mount_point
 ask hasMounts [ -n "$(mounts | grep -F " $dir/")" ]
 ask isIncomplete is_marked
 echo "bytes=0$(du -sk "$dir" | cut -f1)"
-echo "freeBytes=$({ df -Pk "$dir" || df -Pk "$(dirname "$dir")"; } | awk 'END { print $4 }')"
+left=$(is_mount_point || du -sk "$home/new-data" | cut -f1)
+echo "freeBytes=$({ df -Pk "$dir" || df -Pk "$(dirname "$dir")"; } | awk -v left="$left" 'END { printf "%.0f", $4 + left }')"
 echo "saved=$saved"`
 const flag = v.pipe(
   v.picklist(['yes', 'no']),
@@ -118,6 +119,7 @@ const surveySchema = v.object({
   /** An earlier repair has begun to replace the data, so only a new copy helps. */
   isIncomplete: flag,
   bytes: kibibytes,
+  /** With the space of a copy that an earlier run has left. */
   freeBytes: kibibytes,
   /** Where this repair saves lost writes. */
   saved: v.string(),

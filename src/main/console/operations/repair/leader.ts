@@ -31,7 +31,7 @@ function epochsAhead(view: View, one: string, other: string): bigint | null {
     (id) => lastGroupsOf(view, id).find(({ role }) => role === 'leader' || role === 'primary')?.fence,
   )
   if (a === undefined || b === undefined || isUnknown(a) || isUnknown(b)) return null
-  return a.kind === b.kind && a.kind !== 'writer' && a.lineage === b.lineage ? a.value - b.value : null
+  return a.kind === b.kind && a.kind !== 'writer' ? a.value - b.value : null
 }
 
 /** Of two primaries, only one that is provably the former may lose its writes. */

@@ -108,10 +108,8 @@ export class LostWritesCounter {
     const snapshot = { ...snapshotOf(cluster, ports), services: Object.fromEntries(services) }
     const repair = repairOf(snapshot, { member: memberId, waive: [] })
     if ('code' in repair || repair.leader === null) return null
-    const [{ leader }, session] = [
-      repair,
-      new Session(cluster, snapshot, await ports.logins(cluster.info.id), ports.shell),
-    ]
+    const { leader } = repair
+    const session = new Session(cluster, snapshot, await ports.logins(cluster.info.id), ports.shell)
     const abort = (): void => session.abort()
     this.#closed.signal.addEventListener('abort', abort)
     try {

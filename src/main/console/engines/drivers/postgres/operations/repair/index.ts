@@ -1,3 +1,4 @@
+import type { Refusal } from '../../../../../../../contract/operations'
 import { managerOf } from '../../../../../../../core/observation'
 import type { Rejoin, RepairHook } from '../../../../../operations/repair/hook'
 import { readHost } from '../../../../../operations/repair/host'
@@ -34,7 +35,8 @@ export const repairHook: RepairHook<PostgresControl, Facts, boolean> = {
         `${name} cannot follow as it is: it was a primary, has diverged, or its data is incomplete.`,
         `${name} 无法直接跟随：它曾是主库、已经分叉，或数据不完整。`,
       )
-      return isRefused ? { code: 'conditions-not-met', message, advice: useRejoin(repair) } : {}
+      const refusal: Refusal = { code: 'conditions-not-met', message, advice: useRejoin(repair) }
+      return isRefused ? refusal : {}
     },
   },
   rejoin: {

@@ -73,7 +73,8 @@ async function readDisk(context: Shell, target: Target, leader: History): Promis
 
 /**
  * `segments TIMELINE FIRST` lists the files in "$wal" that hold what their names say, unlike recycled ones. `records
- * OPTION…` prints the records after the fork, and `gap` if some cannot be read.
+ * OPTION…` prints the records after the fork, and `gap` if some cannot be read. Unless it is given files, pg_waldump
+ * takes the segment size from any one, and fails on one that is preallocated.
  */
 function walFunctions({ switches, timeline, segmentBytes }: Disk, fork: Fork): string {
   const later = switches.flatMap((each, i) =>
@@ -90,9 +91,10 @@ segments() {
   done
 }
 dump() {
-  n=$1; t=$(printf %08X "$1"); first=$(segments "$t" "$2" | head -n 1); from=$3
+  t=$(printf %08X "$1"); from=$3; all=$(segments "$t" "$2"); first=$(echo "$all" | head -n 1); last=$(echo "$all" | tail -n 1)
   [ "$first" = "$t$2" ] || { echo gap; [ -n "$first" ] || return 0; from=$(start_of "$first"); }
-  shift 3; timeout "$seconds" pg_waldump -p "$wal" -t "$n" -s "$from" "$@" || [ $? != 124 ] || printf '\\ngap\\n'
+  [ $((($(address "$last") - $(address "$first")) / ${segmentBytes} + 1)) -eq "$(echo "$all" | wc -l)" ] || echo gap
+  shift 3; timeout "$seconds" pg_waldump -p "$wal" -s "$from" "$@" "$first" "$last" || [ $? != 124 ] || printf '\\ngap\\n'
 } 2>/dev/null
 records() { ${dumps.join('; ')}; }
 commits() { records -r Transaction | sed -n '/^gap/p; /desc: COMMIT/p'; }`
@@ -126,7 +128,7 @@ export async function examine(context: Shell, target: Target, leader: History): 
   if (!disk?.fork) return disk && { ...disk, hasDiverged: false, rewindFrom: null, lost: NONE }
   const { fork } = disk
   const lastCommon = `first=$(segments ${hex(fork.timeline)} 0 | head -n 1)
-[ -z "$first" ] || timeout $seconds pg_waldump -p "$wal" -t ${fork.timeline} -s "$(start_of "$first")" -e ${formatLsn(fork.at)} -r XLOG |
+[ -z "$first" ] || timeout $seconds pg_waldump -p "$wal" -e ${formatLsn(fork.at)} -r XLOG "$first" ${hex(fork.timeline)}${segmentOf(BigInt(fork.at) > 0n ? BigInt(fork.at) - 1n : 0n, disk.segmentBytes)} |
   sed -n 's/.*CHECKPOINT_[A-Z]* redo \\([0-9A-F/]*\\);.*/redo=\\1/p' | tail -n 1`
   const output = await readHost(
     context,

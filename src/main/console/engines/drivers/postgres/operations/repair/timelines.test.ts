@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest'
+import { forkOf, parseSwitches, segmentOf, type History } from './timelines'
+
+/** `1:10 2` is timeline 2, which left timeline 1 at 10. */
+function history(words: string): History {
+  const all = words.split(' ').map((word) => ({ timeline: parseInt(word), at: word.split(':')[1] ?? '' }))
+  return { timeline: all.pop()?.timeline ?? 0, switches: all }
+}
+
+it.each([
+  ['a former primary', '1', '1:10 2', true, [1, '10', false]],
+  ['one that missed two failovers', '1:10 2', '1:10 2:20 3:30 4', true, [2, '20', false]],
+  ['a standby', '1:10 2', '1:10 2', false, null],
+  ['a standby that was promoted by mistake', '1:10 2', '1', true, [1, '10', false]],
+  ['two promotions at different positions', '1:100 2', '1:20 2', true, [1, '20', false]],
+  ['two promotions at one position', '1:10 2', '1:10 3', true, [1, '10', false]],
+  ['two primaries of one timeline', '1:10 2', '1:10 2', true, [2, '10', true]],
+  ['a shortened history that has the fork', '1:10 2', '2:20 3', true, [2, '20', false]],
+  ['a shortened history that lacks it', '1', '2:20 3', false, [1, '0', true]],
+])('finds the fork of %s', (_name, own, leader, wasPrimary, expected) => {
+  const fork = forkOf(history(own), history(leader), wasPrimary)
+  expect(fork && [fork.timeline, fork.at, fork.isTwin]).toEqual(expected)
+})
+
+it('names the segments of a history', () => {
+  const switches = parseSwitches('00000003.history|1\t0/3000060\n\n2\t1A/FF000000\tno recovery target\n')
+  expect(switches.map(({ at }) => segmentOf(at, 16 * 1024 * 1024))).toEqual(['0000000000000003', '0000001A000000FF'])
+})
