@@ -1,6 +1,6 @@
 /** The rejoin of MariaDB and of MySQL. */
 import { describe, test } from 'vitest'
-import { canRun, deploy } from '../../bed'
+import { canRun, deploy, type Site } from '../../bed'
 import type { Engine } from '../../bed/engine'
 import { expectSaved, expectWhole, loseWrites, performOnce, REPAIR_LAYOUT } from '../../bed/rejoin'
 import { blockersOf, outputOf } from '../../integration/engines/support/operations'
@@ -8,8 +8,17 @@ import { until } from '../../integration/support/until'
 
 /** As packages have it: an owner who may write neither to the option file nor beside the data, and logs elsewhere. */
 const AS_PACKAGED = `mkdir logs; mv db/log.* logs; sed -i 's|^[.]/|/run/data/logs/|' logs/log.index
+sed -i /^user=/d my.cnf
 printf '%s\\n' user=mysql log-bin=/run/data/logs/log pid-file=/run/data/logs/pid read_only=0 >>my.cnf
 chown -R mysql: db logs; rm -f /tmp/mysql.sock*`
+
+/** On a busy machine, a condition may time out between plan and run. */
+const failOver = ({ quorate }: Site): Promise<unknown> =>
+  until(
+    'a failover',
+    120_000,
+    async () => (await quorate.apply(await quorate.readyPlan('failover', '--accept-loss'))).code === 0,
+  )
 
 export function describeRejoin(engine: Engine): void {
   describe.runIf(canRun(engine)).concurrent(engine.name, () => {
@@ -18,7 +27,7 @@ export function describeRejoin(engine: Engine): void {
       const [{ db, quorate }, host, n1] = [site, site.bed.host('n1'), site.db.endpoint('n1')]
       if (engine.name === 'mysql') await db.query('n1', 'SET PERSIST read_only = 0; SET PERSIST super_read_only = 0')
       await db.query('n1', 'FLUSH LOCAL BINARY LOGS')
-      const loss = await loseWrites(site, () => quorate.perform('failover', '--accept-loss'))
+      const loss = await loseWrites(site, () => failOver(site))
       await host.run(AS_PACKAGED)
       expect.soft(outputOf(await quorate.plan('start', n1))).toMatch(/second primary[^]*rejoin/)
 
@@ -44,9 +53,12 @@ export function describeRejoin(engine: Engine): void {
 
       // Without a writer, the next primary loses nothing.
       await site.bed.host(loss.primary).kill(engine.service)
-      await quorate.perform('failover', '--accept-loss')
+      await failOver(site)
       const writer = await site.startWriter()
       expect((await performOnce(site, 'rejoin', db.endpoint(loss.primary))).summary).toContain('has not diverged')
+      const leader = db.endpoint(await db.primary())
+      await quorate.perform('stop', leader)
+      await performOnce(site, 'start', leader)
       await expectWhole(site, { writer, lost: [] })
     }, 600_000)
 

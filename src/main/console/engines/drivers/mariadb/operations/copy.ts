@@ -37,7 +37,7 @@ trap 'exit 1' TERM
 sql() { "$client" --no-defaults --socket="$run/socket" --user=root --max-allowed-packet=1G --binary-mode --comments "$@"; }
 serve() {
   "$server" "$@" --user="$(id -un)" --skip-networking --socket="$run/socket" --pid-file="$run/pid" --log-error="$run/log.err" \\
-    --skip-log-bin --event-scheduler=DISABLED --max-allowed-packet=1G >>"$run/log.err" 2>&1 &
+    --skip-log-bin --event-scheduler=OFF --max-allowed-packet=1G >>"$run/log.err" 2>&1 &
   pid=$!
   until sql -e 'DO 1' 2>/dev/null; do kill -0 $pid 2>/dev/null; sleep 0.5; done
 }

@@ -129,7 +129,7 @@ export const BOOTSTRAP = bootstrapOf<Installation>({
       ],
       steps: [stop],
       settle: jobStep(target, {
-        id: 'recover',
+        id: `recover-${cluster.moment.expected.findIndex((each) => each.id === id) + 1}`,
         title: text(`Recover the position of ${name}`, `恢复 ${name} 的位置`),
         script: recover(installation),
       }),

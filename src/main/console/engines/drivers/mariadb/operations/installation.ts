@@ -84,7 +84,7 @@ export function targetOf(
   const [index, { binDir, start }] = [indexOf(options), repair.service]
   const folder = binDir ?? /(\/[^\s'"]*)\/(?:mariadbd|mysqld)['"]?\s+['"]?--/.exec(start)?.[1]
   const prelude = `${folder === undefined ? '' : `PATH=${shellQuote(`${folder}:${folder}/../bin:${folder}/../scripts`)}:$PATH`}
-program() { for name; do command -v "$name" && return; done; echo "$1"; }
+program() { for name; do found=$(command -v "$name") && readlink -f "$found" && return; done; echo "$1"; }
 ${Object.entries(programs)
   .map(([variable, names]) => `${variable}=$(program ${names})`)
   .join('; ')}

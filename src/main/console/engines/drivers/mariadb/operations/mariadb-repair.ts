@@ -25,7 +25,8 @@ const throttle = (rate: number): string =>
 const dump = (
   rate: number | null,
 ): string => `set -- "$@" --datadir="$new" --innodb-data-home-dir="$new" --innodb-log-group-home-dir="$new" \\
-  --innodb-undo-directory="$new" --aria-log-dir-path="$new" --skip-log-bin --skip-slave-start --general-log=0 --slow-query-log=0
+  --innodb-undo-directory="$new" --aria-log-dir-path="$new" --skip-log-bin --skip-slave-start --general-log=0 --slow-query-log=0 \\
+  --relay-log=quorate-relay --relay-log-index=quorate-relay.index --master-info-file=quorate-master.info --relay-log-info-file=quorate-relay.info
 "$(program mariadb-install-db mysql_install_db)" "$@" --user="$(id -un)" --log-error="$run/log.err" --skip-test-db \\
   --skip-name-resolve --auth-root-authentication-method=normal >>"$run/log.err" 2>&1
 serve "$@" --init-file=/dev/null --innodb-flush-log-at-trx-commit=2 --max-statement-time=0
@@ -36,7 +37,7 @@ serve "$@" --init-file=/dev/null --innodb-flush-log-at-trx-commit=2 --max-statem
 } | ${rate === null ? '' : throttle(rate)} sql -N 2>"$run/errors" | grep -qx loaded ||
   # The client quotes a failed statement, with its data.
   { grep -aoE '^ERROR [0-9]+ [(][0-9A-Z]+[)]' "$run/errors" | tail -n 1; echo 'The dump was not loaded whole.'; exit 1; }
-finish`
+finish; rm -f "$new"/quorate-*`
 
 /** Undefined if no member has been heard. */
 export const wasGalera = (cluster: ClusterSnapshot): boolean | undefined =>

@@ -86,18 +86,18 @@ const clone: RepairDialect['copy']['script'] = ({ id }, { host, port, args }, ra
   const settings = `SET GLOBAL clone_valid_donor_list = ${quote(`${host}:${port}`)}${
     rate === null ? '' : `, GLOBAL clone_max_data_bandwidth = ${Math.max(1, Math.floor(rate / 2 ** 20))}`
   };`
-  return String.raw`set -- --no-defaults --datadir="$new/.quorate-seed" ${args.map(shellQuote).join(' ')} \
+  return String.raw`set -- --no-defaults --datadir="$new/quorate-seed" ${args.map(shellQuote).join(' ')} \
   --innodb-buffer-pool-size=32M --loose-innodb-redo-log-capacity=8M --innodb-doublewrite=OFF --innodb-use-native-aio=OFF \
   --loose-mysqlx=OFF --loose-group-replication-start-on-boot=OFF --secure-file-priv=NULL
 "$server" "$@" --initialize-insecure --user="$(id -un)" --log-error="$run/log.err"
 serve "$@"
 sql -e ${shellQuote(settings)}
 printf "CLONE INSTANCE FROM %s@%s IDENTIFIED BY %s DATA DIRECTORY = '%s';\n" "$sql_user" ${shellQuote(`${quote(host)}:${port}`)} \
-  "$sql_password" "$(printf %s "$new/.quorate-clone" | sed 's/[\x27\\]/&&/g')" | sql 2>"$run/errors" ||
+  "$sql_password" "$(printf %s "$new/quorate-clone" | sed 's/[\x27\\]/&&/g')" | sql 2>"$run/errors" ||
   { grep -a ^ERROR "$run/errors"; exit 1; }
 finish
-entries "$new/.quorate-clone" -exec mv -t "$new" {} +
-rm -r "$new/.quorate-seed" "$new/.quorate-clone"
+entries "$new/quorate-clone" -exec mv -t "$new" {} +
+rm -r "$new/quorate-seed" "$new/quorate-clone"
 printf '[auto]\nserver-uuid=%s\n' ${shellQuote(id)} >"$new/auto.cnf"`
 }
 
