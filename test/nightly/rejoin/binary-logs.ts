@@ -85,6 +85,14 @@ export function describeRejoin(engine: Engine): void {
         /new-data|mysqld|mariadbd/,
       )
 
+      if (engine.name === 'mariadb') {
+        const failing = quorate.apply(await quorate.readyPlan('rejoin', n3, '--max-rate', '128K'))
+        await until('the dump', 90_000, () => host.run('grep -sx mariadb-dump /proc/[0-9]*/comm').catch(() => false))
+        await host.kill('mariadb-dump')
+        expect((await failing).run?.failure?.message).toContain('not loaded whole')
+        expect(await host.run('ls db/shop')).toContain('written.ibd')
+      }
+
       const plan = await quorate.readyPlan('rejoin', n3)
       quorate.atStep({ phase: 'sent', stepId: 'copy' }, () => quorate.host.kill('quorate'))
       await quorate.apply(plan)

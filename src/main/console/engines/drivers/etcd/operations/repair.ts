@@ -2,7 +2,7 @@
 import type { Refusal } from '../../../../../../contract/operations'
 import { PRIVILEGES, shellQuote } from '../../../../../ssh/shell'
 import { planCopy } from '../../../../operations/repair/copy'
-import type { Rejoin, RejoinPart, Repair, RepairHook, Target } from '../../../../operations/repair/hook'
+import type { Rejoin, RejoinPart, Repair, RepairHook, StartPart, Target } from '../../../../operations/repair/hook'
 import { directoryOf, fieldsOf, readHost, survey, type Survey } from '../../../../operations/repair/host'
 import { useRejoin } from '../../../../operations/repair/request'
 import { foreignConfiguration, unknownConfiguration } from '../../../../operations/repair/start-role'
@@ -215,7 +215,7 @@ export const repairHook: RepairHook<EtcdControl, Facts, { readonly isEmptied: bo
         return { isEmptied: false }
       }
     },
-    plan: (repair, { isEmptied }) =>
+    plan: (repair, { isEmptied }): StartPart<EtcdControl> | Refusal =>
       isEmptied
         ? {
             code: 'conditions-not-met',

@@ -1,6 +1,6 @@
 /**
- * Galera's `bootstrap`. The first node gets a saved primary component of which it is the only member. So its usual start
- * command forms the cluster, and no option remains that could form a second one.
+ * Galera's `bootstrap`. The first node gets a saved primary component of which it is the only member. So its usual
+ * start command forms the cluster, and no option remains that could form a second one.
  */
 import { isDown } from '../../../../../../core/observation'
 import type { Target } from '../../../../operations/repair/hook'

@@ -32,7 +32,7 @@ export function hasErrant(own: readonly GtidRange[], held: readonly GtidRange[])
 export const isBehind = (own: readonly GtidRange[], purged: readonly GtidRange[]): boolean =>
   purged.some(([source, , last]) => !own.some(([each, , to]) => domainOf(each) === source && to >= last))
 
-/** Reads one decoded log. Exits with 3 if its header names transactions that the leader lacks, which older logs have. */
+/** Reads one decoded log. Exits with 3 if its header names transactions that the leader lacks. */
 const COMPARE = String.raw`function domain(source) { if (source ~ /^[0-9]+-[0-9]+$/) sub(/-.*/, "", source); return source }
 function lacks(source, a, b,   i) {
   if (b + 0 > reached[domain(source)]) reached[domain(source)] = b + 0
