@@ -24,12 +24,12 @@ export const publicFinding = (finding: ReviewedFinding) => {
   }
 }
 
-export const publicUnchecked = ({ code, members, title, reason, grant, isUnread = false }: Unchecked) => ({
+export const publicUnchecked = ({ code, members, title, reason, grant, isUnread }: Unchecked) => ({
   code,
   members,
   text: `${title.en}: ${reason}`,
   grant,
-  isUnread,
+  isUnread: isUnread === true,
 })
 
 export const publicReadiness = (name: string, readiness: Readiness) => ({

@@ -117,7 +117,7 @@ export function prove({ engine, settings = () => [], faults, ...steps }: Experim
 
     await setFaults()
     await steps.meanwhile?.(site)
-    await db.bed.host('n1').kill(engine.service)
+    await db.bed.host('n1').kill()
     await act(db, 'n2', steps.promote)
     for (const { code, on = 'n2', trigger, probe, harm } of faults) {
       await act(db, on, trigger)
@@ -134,7 +134,7 @@ export function prove({ engine, settings = () => [], faults, ...steps }: Experim
 
 export const elected: Action = async (db) => expect(await db.primary()).toBe('n2')
 
-/** Ten failovers on two clusters, in which settings exclude n3. */
+/** Ten failovers on clusters side by side, in which settings exclude n3. */
 export function predict(
   { engine, settings = () => [], prepare }: Pick<Experiment, 'engine' | 'settings' | 'prepare'>,
   timeoutMs: number,
@@ -166,16 +166,17 @@ export function predict(
     await heal()
     return predicted.includes(successor) && tookMs >= minMs && tookMs <= maxMs
   }
-  async function rounds(): Promise<boolean[]> {
+  const hits: boolean[] = []
+  let begun = 0
+  async function rounds(): Promise<void> {
     await using site = await deploy(engine, { hasRoute: false, settings })
     await prepare?.(site.db)
-    const hits = []
-    for (let round = 0; round < 5; round += 1) hits.push(await failOver(site))
-    return hits
+    while (begun++ < 10) hits.push(await failOver(site))
   }
   test
     .skipIf(!canRun(engine))
     .concurrent(`${engine.name}: nine of ten failovers go as predicted`, { timeout: 900_000 }, async () => {
-      expect((await Promise.all([rounds(), rounds()])).flat().filter(Boolean).length).toBeGreaterThanOrEqual(9)
+      await Promise.all(Array.from({ length: Math.ceil(timeoutMs / 10_000) + 1 }, rounds))
+      expect(hits.filter(Boolean).length).toBeGreaterThanOrEqual(9)
     })
 }

@@ -43,8 +43,8 @@ export function experimentOn(engine: Engine): Experiment {
       {
         code: 'differs.max_allowed_packet',
         set: set('max_allowed_packet = 1048576'),
-        probe: "SELECT REPEAT('x', 2000000) IS NULL",
-        harm: /^1$/,
+        probe: `SELECT LENGTH('${'x'.repeat(1_100_000)}')`,
+        harm: /max_allowed_packet|closed|lost|EPIPE|ECONNRESET/,
       },
       {
         code: 'filtered-replica',

@@ -22,7 +22,7 @@ prove({
       code: 'rewind-off',
       on: 'n1',
       set: (db, member) => apply(db, member, 'patronictl edit-config --force -s postgresql.use_pg_rewind=false'),
-      // Crash recovery writes WAL that the new primary lacks.
+      // A write that the new primary lacks.
       async trigger(db) {
         await db.bed
           .host('n1')

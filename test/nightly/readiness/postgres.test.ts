@@ -71,9 +71,9 @@ prove({
       set: alter('synchronous_standby_names = ghost'),
       probe: (db, member) =>
         db.bed.switch.run(
-          `timeout 4 ${program('psql')} -h ${member} -U postgres -c "begin read write; ${WRITE}; commit"; echo exit $?`,
+          `timeout 4 ${program('psql')} -h ${member} -U postgres -c "begin read write; ${WRITE}; commit"`,
         ),
-      harm: /exit 124/,
+      harm: /Exit code 124/,
     },
     {
       code: 'unsaved.shared_buffers',

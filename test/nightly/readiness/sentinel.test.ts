@@ -1,4 +1,4 @@
-import { expect } from 'vitest'
+import { expect, vi } from 'vitest'
 import { CLUSTER, MEMBERS, PASSWORD, sentinel, type Database } from '../../bed'
 import { elected, predict, prove, restart } from './experiment'
 
@@ -60,7 +60,10 @@ prove({
   ],
   async meanwhile({ db, quorate }) {
     const status = async () => (await quorate.call('clusters.status', {})).clusters[0]
-    await expect.poll(status, { timeout: 15_000 }).toMatchObject({ summary: { state: 'quorate', canLose: 0 } })
+    await vi.waitFor(
+      async () => expect(await status()).toMatchObject({ summary: { state: 'quorate', canLose: 0 } }),
+      15_000,
+    )
     const condition = async (...flags: string[]) =>
       (await quorate.cli('plan', CLUSTER, 'switchover', '--to', db.endpoint('n2'), ...flags)).plan?.conditions.find(
         ({ code }) => code === 'maxmemory-evicts',

@@ -6,6 +6,7 @@ import { deviates, namesOf, referenceOf, settingNames, translated } from './memb
 const TITLE_VALUE_MAX = 60
 const WORDS = {
   is: ['{name} is {value} on {members}', '{members} 上的 {name} 为 {value}'],
+  on: ['{name} is enabled on {members}', '{members} 上启用了 {name}'],
   unset: ['{name} is not set on {members}', '{members} 上未设置 {name}'],
   differs: ['{name} differs on {members}', '{members} 上的 {name} 不一致'],
   instead: ['{name} is {value} on {members}, not {other}', '{members} 上的 {name} 为 {value}，而非 {other}'],
@@ -55,7 +56,7 @@ function findingOf(rules: ReadinessRules, check: Omit<Check, 'when'>, faulty: re
     severity: severity === 'critical' && isRemote ? 'warning' : severity,
     area,
     members: faulty.map((each) => each.name),
-    title: translated(check.title ?? (value === "''" ? WORDS.unset : WORDS.is), words),
+    title: translated(check.title ?? (value === "''" ? WORDS.unset : /^on$/i.test(value) ? WORDS.on : WORDS.is), words),
     consequence: translated(check.harm),
     values: valuesOf([...new Set(faulty.flatMap(({ group }) => group))], of),
     fix: [...commands]

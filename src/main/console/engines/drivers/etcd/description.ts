@@ -1,10 +1,10 @@
 import type { EngineSpec } from '../../engine'
 import { CHARTS } from './charts'
+import { HTTP_PORT } from './constants'
 import { PROMETHEUS_SERIES } from './prometheus-series'
 import { RULES } from './rules'
 
 export const CANARY_KEY = 'quorate/canary'
-export const HTTP_PORT = 'http-port'
 
 export const ETCD: EngineSpec = {
   id: 'etcd',

@@ -10,7 +10,8 @@ import {
 } from '../../connection/errors'
 import { isAuthDisabled, isStaleToken } from './endpoint'
 import type { StatusAuthFailure } from './response'
-import { ETCD, HTTP_PORT } from './description'
+import { HTTP_PORT } from './constants'
+import { ETCD } from './description'
 
 /** Returns null unless authentication rejected Status for a reason that does not imply a wrong password. */
 export function statusAuthFailureOf(error: ServiceError, hasPassword: boolean): StatusAuthFailure | null {

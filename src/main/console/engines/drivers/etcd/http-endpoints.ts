@@ -5,7 +5,7 @@
 import type { HttpResponse, HttpClient } from '../../connection/http-client'
 import { MEMBERS_MAX } from '../../limits'
 import type { MemberConnection } from '../../connection/member-connection'
-import { HTTP_PORT } from './description'
+import { HTTP_PORT } from './constants'
 
 /**
  * Syntax of `http-port`: `2381`; a list if members share a host; prefixed with `http:` if these ports have no TLS

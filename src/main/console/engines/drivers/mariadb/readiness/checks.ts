@@ -24,7 +24,7 @@ function assign(name: string, value: string, member: Member): string {
   if (user !== undefined) {
     const account = `${quote(user)}@${quote(host)}`
     return value === ''
-      ? `SET sql_log_bin = 0; DROP USER ${account};`
+      ? `-- create ${account} on the primary too, or drop it here, with sql_log_bin = 0`
       : `-- run their output from the primary here, with sql_log_bin = 0\nSHOW CREATE USER ${account}; SHOW GRANTS FOR ${account};`
   }
   if (name === 'plugins') return `-- with INSTALL PLUGIN and UNINSTALL PLUGIN, have exactly these: ${value}`

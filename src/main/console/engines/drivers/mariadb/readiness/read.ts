@@ -10,6 +10,11 @@ import { RULES } from './checks'
 const STATE = named('gtid_(executed|purged|owned|*_pos|binlog_state) wsrep_start_position innodb_buffer_pool_*_now')
 /** The server rounds or sizes many others, so their running value need not be the written one. */
 const EXACT = named('binlog_format max_allowed_packet max_connections *_timeout')
+/** MySQL reports a variable as set at run time even if only a session has set it. No session can set these. */
+const ONLY_GLOBAL =
+  named(`sync_* max_(connect*|binlog_*|prepared_stmt_count|allowed_packet) binlog_(expire|group)_* rpl_*
+  innodb_(flush*|buffer_pool_size|io_*|redo_*|doublewrite) replica_* *gtid_(mode|consistency) event_scheduler init_connect
+  require_secure_transport local_infile log_bin_* group_replication_(member_*|start_on_boot|autorejoin_tries|exit_*)`)
 const USER_SCHEMAS = "NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')"
 const rowsSchema = v.array(v.record(v.string(), v.nullish(v.string(), '')))
 
@@ -47,7 +52,8 @@ export async function readServer(source: MemberSource<MariadbControl, ControlCon
   ).catch(() => undefined)
   for (const [name, [value = '']] of running) {
     if (STATE.test(name) || (modern(name) !== name && running.has(modern(name)))) continue
-    const [origin, , isReadOnly] = origins?.get(name) ?? []
+    const [reported, , isReadOnly] = origins?.get(name) ?? []
+    const origin = reported === 'DYNAMIC' && !ONLY_GLOBAL.test(name) ? undefined : reported
     if (name !== 'wsrep_provider_options')
       sheet.set(name, value, { ...(origin && { origin: origin.toLowerCase() }), isStatic: isReadOnly === 'YES' })
     else for (const [, key, each = ''] of value.matchAll(/([\w.]+) = ([^;]*)/g)) sheet.set(`galera.${key}`, each)

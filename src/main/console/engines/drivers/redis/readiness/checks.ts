@@ -20,8 +20,12 @@ function assign(name: string, value: string, member: Member): string {
   if (own?.saved !== undefined && (own.digest ? value === '<VALUE>' : value === own.value)) return save.join()
   if (IMMUTABLE.test(name)) return `# in redis.conf, then restart it\n${name} ${quoted(value)}`
   if (!kind) return [`CONFIG SET ${name} ${quoted(value)}`, ...save].join('\n')
-  const rules = (member.leader?.get(name) ?? value).replaceAll('#<HASH>', '><PASSWORD>')
-  return [rules ? `ACL SETUSER ${key} reset ${rules}` : `ACL DELUSER ${key}`, ...save].join('\n')
+  const rules = (member.leader?.get(name) || member.get(name) || value).replaceAll('#<HASH>', '><PASSWORD>')
+  return [
+    ...(value === '' ? ['# on the members that lack it'] : []),
+    `ACL SETUSER ${key} reset ${rules}`,
+    ...save,
+  ].join('\n')
 }
 
 const limitOf = (member: Member): number => member.number('maxmemory') || Infinity
