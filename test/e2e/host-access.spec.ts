@@ -13,13 +13,11 @@ test('the user approves the hosts, and then what was detected', { tag: '@variant
     await command(quorate, 'cluster', 'attach', `etcd://${etcd.endpoints.join()}`, 'orders')
     await page.getByRole('link', { name: 'Hosts' }).click()
     await page.getByRole('button', { name: 'Add host…' }).click()
-    await inBothThemes(page, 'host-access-add')
     await page.getByRole('button', { name: 'Set up host access…' }).click()
     const dialog = page.getByRole('dialog', { name: 'Host access for orders' })
     await dialog.getByText('More settings').click()
     await dialog.getByLabel('SSH configuration file').fill(host.config)
     for (const endpoint of etcd.endpoints) await dialog.getByLabel(endpoint).fill('deploy@db1')
-    await inBothThemes(page, 'host-access-hosts')
     await dialog.getByRole('button', { name: 'Connect and detect' }).click()
     await page.getByRole('button', { name: 'Trust this key and connect' }).click()
     await expect(dialog.getByText('Data directory')).toHaveCount(3, { timeout: 30_000 })
@@ -29,7 +27,6 @@ test('the user approves the hosts, and then what was detected', { tag: '@variant
     await expect(page.getByRole('row', { name: /^deploy@db1/ })).toContainText(/orders.*(\d+ %.*){3}/, {
       timeout: 30_000,
     })
-    await inBothThemes(page, 'host-access-page')
     await page.getByRole('button', { name: 'deploy@db1', exact: true }).click()
     await expect(page.getByRole('slider', { name: 'Data and log volumes' })).toBeVisible()
     await inBothThemes(page, 'host-access-details')

@@ -111,7 +111,12 @@ export function hostAccessHandlers(modules: Modules): Handlers<typeof hostAccess
         })
       }
       const proposals = await Promise.all(wanted.map(detect))
-      operations.settings.detected.set(clusterId, proposals)
+      // Saved files that move to another login or host were not detected there.
+      const stays = ({ nodeId, service }: ServiceProposal): boolean => {
+        const saved = hosts.members.serviceOf(clusterId, nodeId)
+        return saved === null || (saved.host === service?.host && saved.sshConfig === service.sshConfig)
+      }
+      operations.settings.detected.set(clusterId, proposals.filter(stays))
       return ok(proposals)
     },
   }

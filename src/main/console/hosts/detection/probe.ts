@@ -4,7 +4,7 @@ import type { ProcessSignature } from '../../../../core/host'
 import { addressHostOf } from '../../../../core/observe'
 import { shellQuote } from '../../../ssh'
 
-const PROCESSES_MAX = 64
+const PROCESSES_MAX = 256
 /** The patterns of signatures are slow on long texts. */
 const LINE_CHARACTERS_MAX = 16_000
 
@@ -47,7 +47,10 @@ export function splitAddress(endpoint: string): { readonly host: string; readonl
   return { host, port: Number(port) }
 }
 
-/** Processes whose parent has the same name are left out, because some engines fork for each client. */
+/**
+ * Processes whose parent has the same name are left out, because some engines fork for each client. Files are read only
+ * for those whose user may own the socket.
+ */
 export function probeScript({ endpoint, signature, configFile }: Sought): string {
   const { host, port } = splitAddress(endpoint)
   const programs = [...signature.programs, ...(signature.layout?.server?.programs ?? [])]
@@ -95,7 +98,7 @@ while read -r pid parent uid state name; do
 {{range .Mounts}}{{.Destination}}:{{.Source}}{{println}}{{end}}'
     grep -q docker $p/cgroup &&
       { docker inspect -f "$format" $id || as_user root docker inspect -f "$format" $id; } | tag docker 40
-  else id=; fi
+  else id=; case $listeners in *" $uid "* | *" 0 "*) ;; *) continue ;; esac; fi
   cwd=; for who in '' "$user" root; do cwd=$(as_user "$who" readlink $p/cwd) && break; done
   if [ -n "$cwd" ]; then
     printf '%s\n' "$cwd" | tag cwd 1
