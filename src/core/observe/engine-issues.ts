@@ -44,13 +44,21 @@ function amountParameter(
   }
 }
 
+const asWords = (name: string): string => `_${name.toLowerCase().replace(/[^a-z\d]/g, '_')}_`
+
+const reservedNamedIn = (subject: string, { moment }: GroupState): string | undefined =>
+  moment.observations.find(
+    ({ name, reservedHost }) =>
+      reservedHost && [name, reservedHost].some((each) => asWords(subject).includes(asWords(each))),
+  )?.nodeId
+
 function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIssue[] {
   const found = new Map<string, HealthIssue>()
   const answeringCount = groupState.memberStates.filter((member) => member.answering).length
   for (const { id, name, answering, stale, observation } of groupState.memberStates) {
     for (const [
       reading,
-      { severity, limit, isEffect, stopsWrites, stopsSomeWrites, appendsDetail, isLayout = false },
+      { severity, limit, isEffect, stopsWrites, stopsSomeWrites, appendsDetail, namesConsumer, isLayout = false },
     ] of !stale && observation !== null ? violatedRules(observation, groupState.thresholds) : []) {
       const { rule: code, value, about = id, subject = '', detail = '' } = reading
       if (isLayout !== areLayouts) continue
@@ -79,12 +87,14 @@ function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIs
         reporting: by.length,
         answering: answeringCount,
       }
+      const peerId = namesConsumer && reservedNamedIn(subject, groupState)
       found.set(key, {
         key,
         code,
         severity,
         clusterId: groupState.moment.clusterId,
         ...(about !== null && { nodeId: about }),
+        ...(peerId && { peerId }),
         by,
         sentence: message(appendsDetail && detail !== '' ? `issue.${code}.detail` : `issue.${code}`, params),
         cause: `cause.${code}`,

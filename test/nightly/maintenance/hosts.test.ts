@@ -59,6 +59,8 @@ function stackConfig([store, orders, cache]: readonly [Site, Site, Site]): objec
         members: { ...members(cache), ...Object.fromEntries(sentinels) },
       },
     ],
+    // All hosts share this machine's processors. The slot's alert would otherwise take half an hour.
+    rules: { 'host-cpu': { enabled: false }, 'postgres.slot-inactive': { pendingFor: '5s' } },
     receivers: [{ name: 'pager', kind: 'command', command: ['sh', '-c', '{ cat; echo; } >>/run/data/pages'] }],
   }
 }
@@ -70,7 +72,8 @@ describe.skipIf(!canRun(etcd, patroni, sentinel)).concurrent('maintenance', () =
     await using orders = new Site(bed, { ...patroni, serviceOptions: FOLDERS })
     await using cache = new Site(bed, REPAIRABLE.sentinel)
     const sites = [store, orders, cache] as const
-    for (const { db } of sites) await db.engine.start(db, () => [])
+    await Promise.all([store, cache].map(({ db }) => db.engine.start(db, () => [])))
+    await patroni.start(orders.db, () => [])
     const quorate = new BedConsole(bed, 'console', stackConfig(sites))
     quorate.host.write('pages', '')
     await quorate.start()
@@ -140,6 +143,37 @@ describe.skipIf(!canRun(etcd, patroni, sentinel)).concurrent('maintenance', () =
     await maintain(second, `end ${host} --force`)
     await maintain(second, `end ${host}`)
     expect(await stateOf(second)).toBe('released')
+  })
+
+  test('over HTTP, one approval covers the way out and the way back', LONG, async () => {
+    await using site = await deploy(etcd, { hasRoute: false, cluster: { critical: true, approval: true } })
+    const { quorate } = site
+    const { token } = await quorate.call('tokens.create', {
+      name: 'patcher',
+      role: 'operator',
+      clusters: null,
+      expiresAtMs: null,
+    })
+    const url = `${/http:\/\/127\.0\.0\.1:\d+/.exec(quorate.log())?.[0]}/api/v1/maintenance`
+    const request = async (path: string, body?: object): Promise<unknown> =>
+      JSON.parse(
+        await quorate.host.run(
+          `curl -s -H 'Authorization: Bearer ${token}' ${url}${path} ${body ? `--json '${JSON.stringify(body)}'` : ''}`,
+        ),
+      )
+    const outcome = async (): Promise<unknown> => {
+      await until('its last step', PATIENCE_MS, async () => !(await stateOf(quorate))?.endsWith('ing'))
+      return request('/n1')
+    }
+    const start = { host: 'n1', stop: true, confirm: [CLUSTER] }
+    expect(await request('', start)).toMatchObject({ error: { code: 'approval-needed' } })
+    await quorate.call('approvals.approve', { id: (await quorate.call('approvals.list', {}))[0]?.id ?? '' })
+    expect(await request('', start)).toMatchObject({ maintenance: { state: 'starting' } })
+    expect(await outcome()).toMatchObject({ maintenance: { failure: null, isSafeToReboot: true } })
+    expect(site.bed.host('n1').runs('etcd')).toBe(false)
+    await request('/n1/end', {})
+    expect(await outcome()).toMatchObject({ maintenance: { failure: null, state: 'released' } })
+    expect(await request('', start)).toMatchObject({ error: { code: 'approval-needed' } })
   })
 
   test('vetoes and waivers apply, and a start that a crash has cut short can be repeated', LONG, async () => {

@@ -79,6 +79,7 @@ export function openMaintenance(
       health
         .open(clusterId)
         .filter((alert) => alert.silencedUntilMs !== null && alert.sinceMs >= sinceMs && !alert.needsAcknowledgement)
+        .filter(({ phase }) => phase === 'firing')
         .some((alert) => alertMembersOf(alert).some(({ id }) => id === memberId)),
   }
   const reservations = new Reservations(list, ports)

@@ -558,6 +558,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'postgres.slot-inactive',
+    namesConsumer: true,
     verb: 'drop-slot',
     severity: 'warning',
     limit: null,
