@@ -25,10 +25,13 @@ export type Call = <Name extends CallName<ConsoleContract>>(
 
 /** For a route that goes on after a call has failed. */
 export const resultOf = <Value>(called: Promise<Value>): Promise<Result<Value>> =>
-  called.then(ok, (error: unknown) => {
-    if (error instanceof ApiError) return { ok: false, error: error.failure }
-    throw error
-  })
+  called.then(
+    (value) => ok(value),
+    (error: unknown) => {
+      if (error instanceof ApiError) return { ok: false, error: error.failure }
+      throw error
+    },
+  )
 
 export interface RouteInput<Query = unknown, Body = unknown> {
   readonly call: Call

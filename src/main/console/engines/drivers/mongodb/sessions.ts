@@ -101,7 +101,8 @@ function sessionOf(operation: Operation): RawSession {
   const session = transaction && lsid?.id.length() === 16 ? lsid : undefined
   // Drivers keep a `hello` open to learn of changes.
   const isRunning = operation.active === true && !/^(hello|ismaster)$/i.test(commandName(operation))
-  const stateMs = msOf(operation.microsecs_running)
+  // The clock of an insert stops before it waits for its write concern.
+  const stateMs = operation.waitForWriteConcernDurationMillis ?? msOf(operation.microsecs_running)
   // Older versions show the wait only as a write that holds no lock.
   const awaitsReplica =
     operation.waitForWriteConcernDurationMillis !== undefined ||
@@ -114,9 +115,7 @@ function sessionOf(operation: Operation): RawSession {
   const waitsFor = waitingForLock
     ? `lock (${lock})`
     : awaitsReplica
-      ? (stateMs ?? 0) > 1_000
-        ? 'writeConcern'
-        : null
+      ? 'writeConcern'
       : isRetrying(operation)
         ? `WriteConflict (${ns})`
         : null
