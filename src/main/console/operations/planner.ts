@@ -191,7 +191,10 @@ export async function makePlan(
   try {
     let facts: unknown
     try {
-      facts = await session.attempt((context) => verb.inspect?.(context, snapshot, request), INSPECT_TIMEOUT_MS)
+      facts = await session.attempt(
+        (context) => verb.inspect?.(context, snapshot, request),
+        verb.inspectTimeoutMs ?? INSPECT_TIMEOUT_MS,
+      )
     } catch (error) {
       return { code: 'conditions-not-met', ...session.explain(error) }
     }

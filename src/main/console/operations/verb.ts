@@ -163,6 +163,8 @@ export interface Verb<Control, Facts = unknown> extends VerbDescription {
   readonly isInternal?: true
   /** It can be planned while no member responds. */
   readonly worksWhenDown?: true
+  /** For an `inspect` that reads files on a host. */
+  readonly inspectTimeoutMs?: number
   /** Returns why the cluster does not offer the verb, or null. Pure. */
   whyNot?(cluster: ClusterSnapshot): Explanation | null
   /**

@@ -99,6 +99,7 @@ export const rejoinVerb = <Control>(engine: NonNullable<RepairHook<Control>['rej
   ),
   risk: 'can-lose-data',
   inputs: { member: 'required', rebuild: 'optional', maxRate: 'optional', saveTo: 'optional', acceptLoss: 'optional' },
+  inspectTimeoutMs: 2 * HOST_TIMEOUT_MS,
   whyNot(cluster) {
     const lacking = whyNoCommands(cluster)
     return engine.whyNot?.(cluster) ?? (lacking && { ...lacking, advice: joined(MANUAL_STEPS, lacking.advice) })

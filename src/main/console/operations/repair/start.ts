@@ -7,7 +7,7 @@ import { joined, text, type Condition, type Verb } from '../verb'
 import type { RepairHook, StartPart } from './hook'
 import { ownCommandsCondition } from './own-commands'
 import { repairOf, useRejoin, whyNoCommands } from './request'
-import { startStep } from './steps'
+import { HOST_TIMEOUT_MS, startStep } from './steps'
 
 interface Facts {
   readonly restart?: unknown
@@ -27,6 +27,7 @@ export const startVerb = <Control>(
   risk: 'none',
   inputs: { member: 'required', ...(hook?.start && { saveTo: 'optional' }) },
   worksWhenDown: true,
+  inspectTimeoutMs: 2 * HOST_TIMEOUT_MS,
   whyNot: whyNoCommands,
   async inspect(context, cluster, request) {
     const repair = repairOf(cluster, request)

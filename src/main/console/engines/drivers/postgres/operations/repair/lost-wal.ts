@@ -33,7 +33,7 @@ export interface Examined extends Disk {
 }
 
 /** A plan has to be quick. The step that saves has no such limit. */
-const SCAN_SECONDS = 4
+const SCAN_SECONDS = 10
 
 const CONTROL = String.raw`[ -e "$dir/PG_VERSION" ] && ! is_marked || exit 0
 for program in pg_controldata pg_waldump; do
