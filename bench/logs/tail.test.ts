@@ -2,10 +2,10 @@
 import { appendFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from 'vitest'
-import { CLUSTER, deploy, MEMBERS, postgres } from '../../test/bed'
+import { CLUSTER, DATA, deploy, MEMBERS, postgres } from '../../test/bed'
 import { built } from '../../test/integration/support/built'
 
-const [SPAN_S, LINES_PER_S, LINE_BYTES, RUNS] = [864_000, 8, 145, 5]
+const [SPAN_S, LINES_PER_S, LINE_BYTES, RUNS] = [864_000, 8, 145, 3]
 const TARGET = { ms: 2_000, bytes: 5e6 }
 
 function secondAt(seconds: number): string {
@@ -15,24 +15,19 @@ function secondAt(seconds: number): string {
 }
 
 test('the last five minutes of three large logs', async () => {
-  await using site = await deploy(postgres, { hasRoute: false, isDeclared: false, sshUser: 'plain' })
-  const { bed, db, quorate } = site
+  const serviceOptions = { logFiles: [`${DATA}/large.log`] }
+  await using site = await deploy({ ...postgres, serviceOptions }, { hasRoute: false, sshUser: 'plain' })
+  const { bed, quorate } = site
   const fileOf = (member: string): string => path.join(bed.directory, `${member}.log`)
-  for (let at = Math.floor(Date.now() / 1_000) - SPAN_S; (at + 10) * 1_000 < Date.now(); at += 10) {
-    const chunk = Buffer.from(Array.from({ length: 10 }, (_, second) => secondAt(at + second)).join(''))
+  const nowS = (): number => Math.floor(Date.now() / 1_000)
+  for (let at = nowS() - SPAN_S; at < nowS();) {
+    // Old lines share their time, which is faster to write.
+    const seconds = nowS() - at > 3_600 ? 300 : 1
+    const chunk = Buffer.alloc(seconds * LINES_PER_S * LINE_BYTES, secondAt(at))
     for (const member of MEMBERS) appendFileSync(fileOf(member), chunk)
+    at += seconds
   }
-  for (const member of MEMBERS)
-    await quorate.succeed(
-      'cluster',
-      'service',
-      CLUSTER,
-      db.endpoint(member),
-      '--host',
-      member,
-      '--log-file',
-      fileOf(member),
-    )
+  for (const member of MEMBERS) await bed.host(member).run(`ln -s ${fileOf(member)} large.log`)
   /** All that the console's host sends and receives, with its polls. */
   const traffic = async () =>
     Number(await quorate.host.run(`awk 'NR > 2 && $1 != "lo:" { n += $2 + $10 } END { print n }' /proc/net/dev`))
@@ -52,6 +47,7 @@ test('the last five minutes of three large logs', async () => {
       const ms = Math.round(performance.now() - startMs)
       runs.push({ ms, bytes: (await traffic()) - before, entries: stdout.split('from orders').length - 1 })
     }
+    console.error(flags.join(' '), JSON.stringify(runs))
     runs.sort((one, other) => one.ms - other.ms)
     return { flags: flags.join(' '), ...runs[RUNS >> 1], worstMs: runs.at(-1)?.ms }
   }

@@ -41,6 +41,7 @@ test.each([
   `Access denied for user 'app'@'10.0.0.1' (using password: YES)`,
   `unknown variable 'max_conections=10'`,
   'failed to bind 10.0.0.1:2379: errno 98',
+  'Add to sudoers: ops ALL=(root) NOPASSWD: /usr/bin/dmesg',
   'could not select a sync source after 3 attempts',
 ])('a message keeps its names: %s', (text) => expect(redactMessage(text)).toBe(text))
 

@@ -4,7 +4,8 @@
  */
 
 const SECRET_WORD =
-  'pass(?:word|wd|phrase)|pwd|requirepass|auth[-_]?pass|[-_]pass|(?:master|primary|sst_|cli_)auth|secret(?:[-_]?id)?|' +
+  'pass(?:word|phrase)|(?<!\\bno)passwd|pwd|' +
+  'requirepass|auth[-_]?pass|[-_]pass|(?:master|primary|sst_|cli_)auth|secret(?:[-_]?id)?|' +
   'token|credentials?|cookie|(?:api|access|secret|private|account|unseal|encrypt(?:ion)?)[-_ ]?key'
 const SECRET_NAME = new RegExp(`(?:${SECRET_WORD}|^pass|^authorization)$`, 'i')
 const QUOTED = String.raw`''[^'\s][^']*''|'(?:[^'\\]|\\[^]|'')*'?|"(?:[^"\\]|\\[^])*"?|\\"[^"]*"?`

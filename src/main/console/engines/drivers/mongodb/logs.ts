@@ -5,6 +5,8 @@ import type { MongoControl } from './operations/control'
 
 /** These components log clients' documents under many names. */
 const DATA_COMPONENT = /^(COMMAND|WRITE|QUERY|INDEX|TXN|SHARDING|MIGRATE)/
+/** Their `doc` names the client's application and driver. */
+const HANDSHAKE_COMPONENT = /^(NETWORK|ACCESS)/
 const DATA_ATTRIBUTE =
   /command|cmd|query|filter|request$|doc(ument)?$|oplogEntry|^(op|o2?|CRUD|key|keyValue|_id|obj|record)$/i
 
@@ -19,7 +21,9 @@ const parse: LogParser = (text) => {
         !/^(command|cmd)/.test(value.includes('{') ? '' : name)
   const fields = Object.entries<unknown>({ ...(attr as object) }).map(([name, value]): [string, unknown] => [
     name,
-    holdsData(name, value) ? JSON.stringify(redactDocument(value)).replaceAll('"', '') : value,
+    value !== null && !(name === 'doc' && HANDSHAKE_COMPONENT.test(c)) && holdsData(name, value)
+      ? JSON.stringify(redactDocument(value)).replaceAll('"', '')
+      : value,
   ])
   return { message: msg, severity: severityOf(s), code: textOf(id), fields: Object.fromEntries(fields) }
 }

@@ -24,7 +24,7 @@ const RAISED = /PL\/pgSQL.*RAISE|PL\/(?:Python|Perl|Tcl)/
 /** Names are quoted within a sentence, and values after a colon. */
 const withoutValues = (text: string): string =>
   text
-    .replace(/([:：] ?)["»«“](?<!param[eè]t\S+ .{1,70})[^]*/i, '$1?')
+    .replace(/(: |： ?|:(?<=\p{Lo}:))["»«“](?<!param[eè]t\S+ .{1,70})[^]*/iu, '$1?')
     .replace(/\b(value|Token) "[^]*"(?= is | for "|$)/, '$1 ?')
     .replace(/^([^(\n]{1,60} )\((?![^)]*\) ?=)[^,]*, [^]*\)\.$/, '$1(?).')
 
