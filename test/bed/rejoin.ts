@@ -25,6 +25,8 @@ export async function loseWrites(site: Site, failOver?: () => Promise<unknown>):
   const count = writer.writes.length + 25
   await until('writes that only n1 has', PATIENCE_MS, () => writer.writes.length >= count)
   await bed.host('n1').kill(db.engine.service)
+  // The server of Patroni is not among its descendants.
+  await bed.host('n1').kill('postgres')
   const written = writer.writes.map(({ key }) => key)
   await failOver?.()
   const primary = await db.primary()

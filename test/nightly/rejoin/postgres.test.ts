@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import type { VerbInput } from '../../../src/contract/plans'
 import { canRun, CLUSTER, DATA, deploy, PATIENCE_MS, postgres, type Site } from '../../bed'
 import { expectSaved, expectWhole, loseWrites, performOnce, REPAIR_LAYOUT } from '../../bed/rejoin'
 import { serviceFlags } from '../../integration/engines/support/host-commands'
-import { outputOf } from '../../integration/engines/support/operations'
 import { until } from '../../integration/support/until'
 import { READ_WAL, untilOnIncident } from './support'
 
@@ -10,19 +10,21 @@ const failOver = (site: Site) => loseWrites(site, () => site.quorate.perform('fa
 const settings = (member: string) => (member === 'n1' ? [`work_mem = '7MB'`] : [])
 const OWN = `select current_setting('cluster_name'), current_setting('work_mem'), pg_is_in_recovery()`
 
-async function expectRefused({ quorate }: Site, argv: string, reason: RegExp): Promise<void> {
-  const reply = await quorate.plan(...argv.split(' '))
-  expect(reply.plan ? JSON.stringify(reply.plan.conditions.map((each) => each.reason)) : outputOf(reply)).toMatch(
-    reason,
-  )
-  expect(reply.code).toBe(1)
+const planOf = async ({ quorate }: Site, verb: string, input: VerbInput) =>
+  quorate.call('operations.plan', { clusterId: await quorate.clusterId(), verb, input, waive: [] })
+
+async function expectRefused(site: Site, argv: string, reason: RegExp): Promise<void> {
+  const [verb = '', member = '', flag] = argv.split(' ')
+  const reply = await planOf(site, verb, { member, rebuild: flag === '--rebuild' })
+  expect(JSON.stringify('plan' in reply ? reply.plan.conditions.map((each) => each.reason) : reply)).toMatch(reason)
 }
 
 /** Resolves once a slow copy is under way. */
-async function startCopy({ quorate }: Site, member: string, rate: string) {
-  const { plan, stdout } = await quorate.plan('rejoin', member, '--rebuild', '--max-rate', rate)
-  expect(plan?.canApply, stdout).toBe(true)
-  const id = plan?.id ?? ''
+async function startCopy(site: Site, member: string, maxRate: string) {
+  const [{ quorate }, reply] = [site, await planOf(site, 'rejoin', { member, rebuild: true, maxRate })]
+  if (!('plan' in reply)) throw new Error(reply.refusal.message.en)
+  const { id, conditions } = reply.plan
+  expect(conditions.flatMap(({ reason }) => reason?.message.en ?? [])).toEqual([])
   const run = async () => (await quorate.call('operations.get', { id })).run
   expect(await quorate.call('operations.apply', { id })).toHaveProperty('run')
   await until('progress', PATIENCE_MS, async () => {
@@ -42,7 +44,6 @@ describe.runIf(canRun(postgres)).concurrent('PostgreSQL', () => {
     await using site = await deploy(postgres, { ...REPAIR_LAYOUT, settings })
     const loss = await failOver(site)
     await expectRefused(site, `rejoin ${loss.primary}`, /is the leader/)
-    await site.quorate.succeed('plan', CLUSTER, 'rejoin', 'n1')
     await expectRefused(site, 'start n1', /plan db rejoin n1/)
     const { count } = await untilOnIncident(site, 'on-disk')
     // The last commit may not have been acknowledged.

@@ -208,7 +208,10 @@ ${examined.hasDiverged || examined.wasPrimary ? `echo '${fork.timeline} ${format
   return {
     ...step,
     async send(context) {
-      if (shapeOf(await readDisk(context, target, leader)) === shapeOf(examined)) return step.send?.(context)
+      const disk = await readDisk(context, target, leader)
+      // The control file of a running standby may name the leader's timeline only once it has stopped.
+      const follows = disk?.fork === null && examined?.hasDiverged === false
+      if (follows || shapeOf(disk) === shapeOf(examined)) return step.send?.(context)
       const message = text(
         `The timeline of ${name} has changed since the plan was made.`,
         `生成计划之后，${name} 的时间线已发生变化。`,
