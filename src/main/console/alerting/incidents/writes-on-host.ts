@@ -7,6 +7,8 @@ import { incidentMessage, type RecordedLoss } from './incident-record'
 export function mergeWrites(known: WritesOnHost | undefined, found: WritesOnHost): WritesOnHost {
   if (known?.state === 'saved')
     return found.state === 'saved' && (found.count ?? 0) >= (known.count ?? 0) ? found : known
+  // A rewind in progress has erased some.
+  if (known?.state === 'on-disk' && found.state === 'on-disk' && (found.count ?? 0) < (known.count ?? 0)) return known
   if (known === undefined || found.state === 'saved' || found.state === 'on-disk') return found
   if (known.state === 'none' || known.state === 'archived') return known
   const { path: _path, ...counted } = known

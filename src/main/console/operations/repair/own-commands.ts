@@ -17,6 +17,7 @@ function marksOf(cluster: ClusterSnapshot, id: string): string[] {
   const reports = [...moment.observations, ...lastResponses].filter(({ nodeId }) => nodeId === id)
   const [service, reported] = [services[id], reports.map(({ extras }) => extras['data_directory']).find(Boolean)]
   return [
+    memberName(cluster, id),
     addressOf(cluster, id).port,
     reported ?? (service && dataDirectoryOf(service)),
     service?.unit,
@@ -39,8 +40,11 @@ function namesOther(cluster: ClusterSnapshot, id: string, otherId: string): bool
   // A replica's start command may name the port of its source.
   const start = own.start.replace(/[\s:=]\d+\b/g, ' ')
   const isAstray = (command: string): boolean => names(command, otherId) && !names(command, id)
-  const isShared = own.stop === other?.stop && addressOf(cluster, id).host === addressOf(cluster, otherId).host
-  return isAstray(own.stop) || isAstray(start) || (isShared && (names(own.stop, otherId) || !names(own.stop, id)))
+  const isShared = (kind: 'stop' | 'start'): boolean =>
+    own[kind] === other?.[kind] &&
+    addressOf(cluster, id).host === addressOf(cluster, otherId).host &&
+    (names(own[kind], otherId) || !names(own[kind], id))
+  return isAstray(own.stop) || isAstray(start) || isShared('stop') || isShared('start')
 }
 
 export function ownCommandsCondition<Control>(cluster: ClusterSnapshot, memberId: string): Condition<Control> {
