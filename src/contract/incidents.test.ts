@@ -16,13 +16,13 @@ const INCIDENT = {
   ],
   parts: [part('store'), { ...part('orders'), clusterId: 'orders' }, { ...part('users'), clusterId: 'users' }],
   counts: { member: 3 },
-  diagnosis: { chain: [{ clusterId: 'store' }, { clusterId: 'orders' }], unread: [{ clusterId: 'users' }] },
   changedFirst: [part('store')],
   dependents: [dependent('orders'), dependent('users')],
 } as unknown as Incident
 
 test.each(['store', 'orders', 'users'])('a caller limited to %s gets an incident of that cluster alone', (own) => {
-  const shown = visibleIncident(INCIDENT, (id) => id === own)
+  const diagnosis = { chain: [{ clusterId: 'store' }, { clusterId: 'orders' }], unread: [{ clusterId: 'users' }] }
+  const shown = visibleIncident({ ...INCIDENT, diagnosis } as unknown as Incident, (id) => id === own)
   expect(shown).toMatchObject({ id: `${own}-t-1`, clusterId: own, alertIds: [`${own}/a/1`], counts: { member: 1 } })
   expect(new Set(JSON.stringify(shown).match(/store|orders|users/g))).toEqual(new Set([own]))
 })

@@ -103,7 +103,13 @@ function linksOf(findings: readonly Finding[]): CauseLink[] {
         nodeIds: members.map(({ nodeId }) => nodeId),
         sentence: {
           key: `diagnosis.${key}`,
-          parameters: { names: members.map(({ name }) => name).join(', '), ...parameters },
+          parameters: {
+            names: members
+              .map(({ name }) => name)
+              .sort()
+              .join(', '),
+            ...parameters,
+          },
         },
         lineIds: distinctIds(lines, SHOWN.linesMax),
       }
@@ -151,10 +157,11 @@ export function diagnose(capture: Capture, tables: Tables): Diagnosis {
     key.startsWith('partition') ? atMs - togetherMs : Math.min(atMs, member.downtime?.upAtMs ?? Infinity),
   )
   const fromMs = Math.max(earliestMs, Math.min(sinceMs, ...failedAtMs) - slackMs)
-  const isPartition = causes.some(({ key }) => key.startsWith('partition'))
+  // That its peers lost a failed member says nothing new.
+  const isExplained = hasCause(causes)
   const affected = lostStores.length > 0 ? dependents : inCluster(capture.clusterId)
   const consequences = shows(capture, 'down', 'leadership', 'replication', 'network')
-    ? consequencesOf(affected, fromMs, capture).filter(({ key }) => !isPartition || key !== 'peer-lost')
+    ? consequencesOf(affected, fromMs, capture).filter(({ key }) => !isExplained || key !== 'peer-lost')
     : []
   return {
     chain: linksOf([...causes, ...consequences]).slice(0, SHOWN.linksMax),

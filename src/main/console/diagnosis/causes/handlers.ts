@@ -33,7 +33,14 @@ export function openCauses(modules: Modules): Causes {
       return read?.ok ? read.value.output : null
     },
     logs: (...request) => modules.diagnosis.logs.read(...request),
-    sessions: (...request) => readSessions(modules, ...request),
+    sessions: async (clusterId, nodeId, signal) => {
+      const seen = clusters.live
+        .lastPublishedView(clusterId)
+        ?.moment.observations.find((each) => each.nodeId === nodeId)
+      return seen?.groups.some(({ kind }) => kind === 'watchers')
+        ? null
+        : readSessions(modules, clusterId, nodeId, signal)
+    },
     codesOf: ({ alertIds }) => alerting.health.open().flatMap(({ id, code }) => (alertIds.includes(id) ? code : [])),
     previousEndMs: ({ clusterId, sinceMs }, fromMs) => {
       const ends = alerting.incidents

@@ -1,5 +1,5 @@
 /** Captures evidence while an incident is open, and gives the incident its diagnosis. Nothing waits for it. */
-import type { Diagnosis, Evidence } from '../../../../contract/diagnosis'
+import { rootCauseOf, type Diagnosis, type Evidence } from '../../../../contract/diagnosis'
 import { affectedClusterIds, type Incident } from '../../../../contract/incidents'
 import type { Log } from '../../../../contract/ports'
 import type { ExpectedMember, NodeObservation } from '../../../../core/observation'
@@ -38,9 +38,11 @@ const LIMITS = {
   /** Incidents that are read at once. */
   roundsMax: 4,
   tickMs: 250,
-  /** A round publishes what it has after this long. A slower member joins a later round. */
+  /** A round publishes what it has after this long. A slower member is added when it is read. */
   roundMs: 3_000,
   readMs: 30_000,
+  /** Once the cause is known, a member that responds is read at most this often. */
+  bystanderMs: 10_000,
   /** The pause between rounds is a quarter of the time since the last news, within these limits. */
   pauseMs: { min: 2_000, whileDown: 20_000, max: 600_000 },
   /** For this long after the last news, a member that is down or a host that is away is read often. */
@@ -157,24 +159,41 @@ export class Causes {
       .sort((one, other) => one.dueAtMs - other.dueAtMs)
     for (const job of due.slice(0, LIMITS.roundsMax - (this.#jobs.size - idle.length))) {
       Object.assign(job, { isRunning: true, dueAtMs: Infinity })
-      this.#round(job).catch((error: unknown) => {
-        this.#ports.log.error(`Capturing ${job.incident.id} failed: ${String(error)}`)
-        this.#end(job.incident.id)
-      })
+      this.#round(job).catch((error: unknown) => this.#fail(job, error))
     }
+  }
+
+  #fail({ incident: { id } }: Job, error: unknown): void {
+    this.#ports.log.error(`Capturing ${id} failed: ${String(error)}`)
+    this.#end(id)
+  }
+
+  #publish(job: Job, tables: Tables): void {
+    if (job.stop.signal.aborted) return
+    const capture = this.#update(job)
+    this.#ports.save(job.incident, capture)
+    this.#ports.publish(job.incident.id, diagnose(capture, tables))
   }
 
   async #round(job: Job): Promise<void> {
     const { id, untilMs } = job.incident
     const before = this.#update(job)
     const tables = await tablesFor(before)
-    const reads = before.members.map((member) => this.#read(member, job, tables))
-    await withTimeoutOr(Promise.all(reads), untilMs === null ? LIMITS.roundMs : LIMITS.readMs, [])
-    if (job.stop.signal.aborted) return
+    // The failed members go first, since they mostly settle the cause.
+    const failed = before.members.filter(({ downtime }) => downtime !== null)
+    const others = before.members.filter((member) => !failed.includes(member))
+    for (const members of [failed, others]) {
+      const reads = members
+        .filter((member) => this.#isDue(member, job))
+        .map((member) => this.#read(member, job, tables))
+      if (reads.length === 0) continue
+      const isLate = (await withTimeoutOr(Promise.all(reads), LIMITS.roundMs, null)) === null
+      for (const read of isLate ? reads : [])
+        read.then(() => this.#publish(job, tables)).catch((error: unknown) => this.#fail(job, error))
+      this.#publish(job, tables)
+      if (job.stop.signal.aborted) return
+    }
     const capture = this.#update(job)
-    this.#ports.save(job.incident, capture)
-    this.#ports.publish(id, diagnose(capture, tables))
-
     const quietMs = performance.now() - job.newsAtMs
     const isAway =
       quietMs < LIMITS.vigilMs && capture.members.some((member) => isHostAway(member) || job.reading.has(member))
@@ -185,16 +204,24 @@ export class Causes {
     Object.assign(job, { isRunning: false, dueAtMs: Math.min(job.dueAtMs, performance.now() + pauseMs) })
   }
 
+  #isDue(member: OpenMember, { incident: { untilMs, diagnosis }, reading }: Job): boolean {
+    if (reading.has(member)) return false
+    if (member.readAtMs === null || isHostAway(member)) return true
+    if (untilMs !== null) return member.readAtMs <= untilMs
+    const isBystander = member.downtime === null && rootCauseOf(diagnosis) !== undefined
+    return !isBystander || Math.abs(this.#ports.nowMs() - member.readAtMs) >= LIMITS.bystanderMs
+  }
+
   async #read(member: OpenMember, { incident, reading, stop }: Job, tables: Tables): Promise<void> {
     const [cluster, { sinceMs, untilMs }] = [this.#ports.cluster(member.clusterId), incident]
     if (cluster?.isCaptured === false) member.unread = [CAPTURE_OFF]
-    const isDone = (member.readAtMs ?? 0) > (untilMs ?? Infinity) && !isHostAway(member)
-    if (!cluster?.isCaptured || isDone || reading.has(member)) return
+    if (!cluster?.isCaptured) return
     reading.add(member)
     member.readAtMs = this.#ports.nowMs()
     await readMember(member, {
       readers: this.#ports,
       table: tables.get(member.engine),
+      isSuspect: member.downtime !== null || member.wasLeader || incident.nodeIds.includes(member.nodeId),
       sinceMs,
       untilMs,
       ports: cluster.members.flatMap(({ endpoint }) => Number(/:(\d+)$/.exec(endpoint)?.[1]) || []),

@@ -25,6 +25,8 @@ export type OpenMember = { -readonly [Key in keyof CapturedMember]: CapturedMemb
 export interface Reading {
   readonly readers: Readers
   readonly table: CauseTable | undefined
+  /** The host of any other member is examined once. */
+  readonly isSuspect: boolean
   /** The incident's start, and its end unless it is open. */
   readonly sinceMs: number
   readonly untilMs: number | null
@@ -38,8 +40,8 @@ const READ = { linesMax: 1_000, beforeMs: 120_000, unseenMs: 86_400_000, statesM
 const essenceOf = ({ process, volumes, unit, pids }: MemberHostState): string =>
   JSON.stringify([process, pids[0], volumes.map(lackOf), unit?.['Result']])
 
-async function readHost(member: OpenMember, { readers, signal }: Reading): Promise<void> {
-  if (member.host === null) return
+async function readHost(member: OpenMember, { readers, isSuspect, signal }: Reading): Promise<void> {
+  if (member.host === null || (!isSuspect && member.hostStates.length > 0)) return
   const state = await readers.hostState(member.clusterId, member.nodeId, signal)
   if (!state.ok) return
   const [last, atMs] = [member.hostStates.at(-1), readers.nowMs()]
@@ -106,7 +108,8 @@ async function readSessions(member: OpenMember, { readers, sinceMs, untilMs, sig
 export async function readMember(member: OpenMember, reading: Reading): Promise<void> {
   await Promise.all([
     // In this order, a process that was found gone has written its last line.
-    readHost(member, reading).then(() => Promise.all([readLogs(member, reading), readSockets(member, reading)])),
+    readHost(member, reading).then(() => readLogs(member, reading)),
+    readSockets(member, reading),
     readSessions(member, reading),
   ])
 }

@@ -1,0 +1,122 @@
+/** Diagnoses captures of real faults again, and made-up ones for what the bed cannot bring about. */
+import { readdirSync, readFileSync } from 'node:fs'
+import path from 'node:path'
+import { brotliDecompressSync } from 'node:zlib'
+import { expect, test } from 'vitest'
+import { rootCauseOf } from '../../../src/contract/diagnosis'
+import type { LogEntry } from '../../../src/contract/logs'
+import { tablesFor } from '../../../src/main/console/diagnosis/causes'
+import type { Capture, CapturedMember } from '../../../src/main/console/diagnosis/causes/capture'
+import { diagnose } from '../../../src/main/console/diagnosis/causes/diagnose'
+import { excerptOf, SAVED } from '../../../src/main/console/diagnosis/causes/lines'
+import { CAUSES } from '../../../src/main/console/engines/drivers/postgres/causes'
+import { FAULTS } from './faults'
+
+const CAPTURES = process.env['CAPTURES'] ?? path.join(import.meta.dirname, 'captures')
+const causeOf = async (capture: Capture) => rootCauseOf(diagnose(capture, await tablesFor(capture)))?.kind ?? 'unknown'
+
+test.each(readdirSync(CAPTURES).filter((file) => file.endsWith('.br')))('%s', async (file) => {
+  const captures: Capture[] = JSON.parse(brotliDecompressSync(readFileSync(path.join(CAPTURES, file))).toString())
+  const [found, causes] = [await Promise.all(captures.map(causeOf)), FAULTS[file.split('.')[1] ?? '']?.causes]
+  expect(found).toContain(causes?.[0])
+  expect(found.filter((kind) => kind !== 'unknown' && !causes?.includes(kind))).toEqual([])
+})
+
+/** In seconds from the start of the incident. */
+const at = (seconds: number): number => 1_000_000_000 + seconds * 1_000
+const line = (seconds: number, message: string, rest: Partial<LogEntry> = {}): LogEntry => ({
+  ...{ id: `${seconds} ${message}`, atMs: at(seconds), isTimeEstimated: false, clusterId: 'c', nodeId: 'n1' },
+  ...{ source: 'file', program: 'postgres', pid: 100, severity: 'info', code: null, fields: {}, detail: '' },
+  ...{ message, isClientText: false, ...rest },
+})
+const host = (rest: Partial<CapturedMember['hostStates'][number]> = {}): Pick<CapturedMember, 'hostStates'> => ({
+  hostStates: [
+    {
+      atMs: at(1),
+      process: 'absent',
+      pids: [100],
+      volumes: [],
+      memory: null,
+      bootedAtMs: 0,
+      clockAheadMs: 0,
+      utcOffsetMinutes: 0,
+      unit: null,
+      ...rest,
+    },
+  ],
+})
+const downtime = { upAtMs: at(-1), downAtMs: at(0), refusedAtMs: at(0), untilMs: at(100), isOver: false }
+const DEAD: CapturedMember = {
+  ...{ clusterId: 'c', nodeId: 'n1', name: 'n1', engine: 'postgres', host: 'h', wasLeader: true, downtime, ...host() },
+  ...{ lines: [], sessions: null, readAtMs: at(100), logSpan: [at(-120), at(100)], hostSilentAtMs: null },
+  ...{ sockets: null, unread: [] },
+}
+const SILENT = { downtime: { ...downtime, refusedAtMs: null } }
+const RUNNING = { downtime: null, ...host({ process: 'running' }) }
+const [STOP, READY] = ['received fast shutdown request', 'database system is ready to accept connections']
+const NO_SPACE = 'could not extend file "base/5/1": No space left on device'
+const oom = (seconds: number, victim: string) =>
+  line(seconds, `Out of memory: Killed process ${victim} total-vm:17204512kB, anon-rss:1620kB`, { program: 'kernel' })
+const systemd = (text: string) => line(0, `postgresql@15-main.service: ${text}`, { program: 'systemd' })
+const full = (holds: 'data' | 'logs') => [{ mount: '/', usedBytes: 1e9, totalBytes: 1e9, inodes: null, holds: [holds] }]
+
+test.each<[string, string, Partial<CapturedMember>, Partial<Capture>?]>([
+  ['killed', 'a silent end', {}],
+  [
+    'out-of-memory',
+    'the OOM killer',
+    { lines: [oom(0, '100 (postgres)'), systemd('Main process exited, code=killed, status=9/KILL')] },
+  ],
+  [
+    'out-of-memory',
+    'its child',
+    {
+      ...RUNNING,
+      lines: [oom(0, '7 (postgres)'), line(0, 'server process (PID 7) was terminated by signal 9: Killed')],
+    },
+  ],
+  ['out-of-memory', "the unit's result", host({ unit: { Result: 'oom-kill' } })],
+  ['killed', 'other victims', { lines: [oom(-20, '100 (postgres)'), oom(0, '7 (java)'), oom(0, '8 (postgres)')] }],
+  ['crashed', 'a core dump', { lines: [systemd('Main process exited, code=dumped, status=11/SEGV')] }],
+  ['unknown', 'an exit status', { lines: [systemd('Main process exited, code=exited, status=1/FAILURE')] }],
+  ['killed', 'an earlier restart', { lines: [line(-9, STOP), line(-5, READY)] }],
+  ['killed', 'imitated lines', { lines: [line(0, STOP, { isClientText: true }), line(0, `statement: ${STOP}`)] }],
+  ['killed', 'an error that it survived', { lines: [line(-5, NO_SPACE, { severity: 'error' })] }],
+  ['stopped', 'a stop on a full disk', { lines: [line(0, STOP)], ...host({ volumes: full('data') }) }],
+  ['stopped', 'German', { lines: [line(0, 'schnelles Herunterfahren verlangt')] }],
+  ['unknown', 'an unknown language', { lines: [line(0, 'tog emot förfrågan om att stänga ner snabbt')] }],
+  [
+    'unknown',
+    'an unknown fatal error',
+    { lines: [line(-50, READY), line(0, 'stuck spinlock', { severity: 'fatal' })] },
+  ],
+  ['unknown', 'an unreadable log', { logSpan: null }],
+  ['unknown', 'a log that cannot grow', host({ volumes: full('logs') })],
+  ['unknown', 'a member that was never seen', { downtime: { ...downtime, upAtMs: null } }],
+  [
+    'stopped',
+    'a stop while the console slept',
+    { downtime: { ...downtime, upAtMs: at(-9_000) }, lines: [line(-5_000, STOP)] },
+  ],
+  ['unknown', 'a stop as a remedy', { ...SILENT, lines: [line(60, STOP)], ...host({ atMs: at(70) }) }],
+  ['unknown', 'a silent host', { ...SILENT, hostStates: [], logSpan: null, hostSilentAtMs: at(1) }],
+  ['rebooted', 'its return', { ...SILENT, ...host({ atMs: at(90), bootedAtMs: at(60) }) }],
+  ['unknown', "another member's incident", { lines: [line(0, STOP)] }, { nodeIds: ['n2'] }],
+  ['disk-full', 'failing writes', { ...RUNNING, lines: [line(-3, NO_SPACE)] }, { codes: ['writes-failing'] }],
+  ['unknown', 'an old error', { ...RUNNING, lines: [line(-60, NO_SPACE)] }, { codes: ['writes-failing'] }],
+  ['unknown', 'an unrelated alert', { ...RUNNING, lines: [line(-3, NO_SPACE)] }, { codes: ['host-cpu'] }],
+])('%s: %s', async (...[kind, , member, rest]) => {
+  const members = [
+    { ...DEAD, ...member },
+    { ...DEAD, ...RUNNING, nodeId: 'n2', wasLeader: false },
+  ]
+  const incident = { clusterId: 'c', sinceMs: at(0), earliestMs: at(-90), nodeIds: ['n1'], codes: ['refused'] }
+  expect(await causeOf({ ...incident, lostStores: [], members, ...rest })).toBe(kind)
+})
+
+test('a flood of errors is bounded, and displaces no line that explains', () => {
+  const flood = Array.from({ length: 1_000 }, (_, n) => line(n / 1_000, 'x'.repeat(3_000), { severity: 'error' }))
+  const saved = excerptOf([line(-20, STOP), ...flood], CAUSES, at(0))
+  expect(saved[0]?.message).toBe(STOP)
+  expect(JSON.stringify(saved).length).toBeLessThan(SAVED.charactersMax + SAVED.linesMax)
+})
