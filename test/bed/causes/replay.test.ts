@@ -102,6 +102,12 @@ test.each<[string, string, Partial<CapturedMember>, Partial<Capture>?]>([
   ['unknown', 'a silent host', { ...SILENT, hostStates: [], logSpan: null, hostSilentAtMs: at(1) }],
   ['rebooted', 'its return', { ...SILENT, ...host({ atMs: at(90), bootedAtMs: at(60) }) }],
   ['unknown', "another member's incident", { lines: [line(0, STOP)] }, { nodeIds: ['n2'] }],
+  [
+    'unknown',
+    'an earlier failure',
+    { downtime: { ...downtime, upAtMs: at(-61), downAtMs: at(-60) }, lines: [line(-60, STOP)] },
+    { nodeIds: [], codes: ['writes-waiting'] },
+  ],
   ['disk-full', 'failing writes', { ...RUNNING, lines: [line(-3, NO_SPACE)] }, { codes: ['writes-failing'] }],
   ['unknown', 'an old error', { ...RUNNING, lines: [line(-60, NO_SPACE)] }, { codes: ['writes-failing'] }],
   ['unknown', 'an unrelated alert', { ...RUNNING, lines: [line(-3, NO_SPACE)] }, { codes: ['host-cpu'] }],

@@ -10,16 +10,30 @@ import Sqlite from 'better-sqlite3'
 import { test } from 'vitest'
 import { diagnosisMessages, rootCauseOf } from '../../../src/contract/diagnosis'
 import type { Incident } from '../../../src/contract/incidents'
+import { toJson } from '../../../src/core/base'
 import { IncidentStore } from '../../../src/main/console/clusters/history/incident-store'
 import type { Capture } from '../../../src/main/console/diagnosis/causes/capture'
 import { HISTORY_FILE } from '../../../src/main/console/platform/data-directory'
 import { formatInEnglish } from '../../../src/main/console/platform/messages'
-import { canRun, deploy, etcd, mariadb, mongodb, mysql, patroni, postgres, sentinel } from '../../bed'
+import {
+  canRun,
+  DATA,
+  deploy,
+  PATIENCE_MS,
+  etcd,
+  mariadb,
+  mongodb,
+  mysql,
+  patroni,
+  postgres,
+  sentinel,
+} from '../../bed'
 import { FAULTS, type Fault } from '../../bed/causes/faults'
 import { CLUSTER } from '../../bed/console'
 import { MEMBERS, type Engine } from '../../bed/engine'
 import { SENTINEL_PORT } from '../../bed/engines/sentinel'
 import type { Site } from '../../bed/site'
+import { until } from '../../integration/support/until'
 
 const RESULTS = path.join(import.meta.dirname, '../../../test-results/causes')
 const WITHIN_MS = 30_000
@@ -31,17 +45,34 @@ const isChosen = (variable: string, name: string): boolean => process.env[variab
 
 async function prepare(engine: Engine): Promise<Site> {
   const settings = (member: string) => (engine.port === 3306 && member === 'n1' ? ['read_only=0'] : [])
-  const site = await deploy(engine, { isDeclared: false, hasRoute: false, sshUser: 'sudoer', settings })
-  const { quorate, db } = site
-  if (engine === patroni) {
-    await quorate.succeed('cluster', 'attach', `etcd://${db.endpoint('store', etcd.port)}`, 'dcs')
-    await quorate.succeed('cluster', 'depends', CLUSTER, '--on', 'dcs')
-    await quorate.succeed('cluster', 'service', 'dcs', 'store', '--host', 'store')
-    await quorate.succeed('cluster', 'service', 'dcs', '--detect', '--yes')
+  const site = await deploy(engine, { consoles: 0, sshUser: 'sudoer', settings })
+  const { db, passwordFile } = site
+  const { monitor, database } = engine.users
+  const on = (host: string, service: string) => ({
+    service: { host, dataDir: DATA, logFiles: [`/run/services/${service}.log`] },
+  })
+  const members = MEMBERS.flatMap((host) => [
+    ...[host, db.endpoint(host)].map((name) => [name, on(host, engine.service)]),
+    [db.endpoint(host, SENTINEL_PORT), on(host, 'redis-sentinel')],
+  ])
+  const stores = (engine.hosts ?? []).map((name) => ({
+    name,
+    address: `etcd://${db.endpoint(name, etcd.port)}`,
+    members: { [name]: on(name, 'etcd') },
+  }))
+  const cluster = {
+    name: CLUSTER,
+    address: engine.address(db),
+    members: Object.fromEntries(members),
+    dependsOn: stores[0]?.name,
+    ...(monitor && { user: monitor, passwordFile }),
+    ...(database && { dbUser: database, dbPasswordFile: passwordFile }),
   }
-  for (const member of engine === sentinel ? MEMBERS : [])
-    await quorate.succeed('cluster', 'service', CLUSTER, db.endpoint(member, SENTINEL_PORT), '--host', member)
-  await quorate.succeed('cluster', 'service', CLUSTER, '--detect', '--yes')
+  await site.startConsoles(['console'], { hasRoute: false, config: { clusters: [cluster, ...stores] } })
+  await until('all clusters to be healthy', PATIENCE_MS, async () => {
+    const { clusters } = await site.quorate.call('clusters.status', {})
+    return toJson(clusters).split('"state":"quorate"').length > clusters.length
+  })
   await site.startWriter(undefined, { clients: 1, writeMs: 200, retryMs: 500, reconnectMs: 5_000 })
   return site
 }
@@ -56,7 +87,7 @@ function captureOf({ quorate }: Site, { id }: Incident): Capture | undefined {
 async function play(site: Site, name: string, { causes, host, begin }: Fault) {
   const [leader, fromMs] = [site.bed.host(await site.db.primary()), Date.now()]
   const heal = await begin(site, leader)
-  const [beganMs, wrong] = [Date.now(), new Set<string>()]
+  const [beganMs, judged, wrong] = [Date.now(), new Set<string>(), new Set<string>()]
   let [rightMs, incidents] = [Infinity, [] as readonly Incident[]]
   async function watch(isDone: () => boolean): Promise<void> {
     do {
@@ -64,7 +95,11 @@ async function play(site: Site, name: string, { causes, host, begin }: Fault) {
       incidents = await site.quorate.call('incidents.list', { clusterId: null, fromMs, toMs: null, limit: 20 })
       for (const incident of incidents) {
         const root = rootCauseOf(incident.diagnosis)
-        if (root === undefined) continue
+        if (root === undefined || judged.has(formatInEnglish(root.sentence))) continue
+        judged.add(formatInEnglish(root.sentence))
+        console.log(
+          `${site.db.engine.name}.${name} after ${Date.now() - beganMs} ms: ${formatInEnglish(root.sentence)}`,
+        )
         const named = captureOf(site, incident)?.members.filter(({ nodeId }) => root.nodeIds.includes(nodeId))
         const isThere = named?.every((each) => each.host === (host ?? leader.name))
         if (root.kind === causes[0] && isThere) rightMs = Math.min(rightMs, Date.now() - beganMs)

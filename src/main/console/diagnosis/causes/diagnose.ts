@@ -29,12 +29,15 @@ function explainCluster(members: readonly Member[], capture: Capture): Finding[]
   const isNamed = ({ nodeId }: Member): boolean => nodeIds.includes(nodeId)
   const isAboutFailure = shows({ codes: codes.slice(0, 1) }, 'down') && members.some(isNamed)
   const isDisruption = shows(capture, 'down', 'leadership', 'writes', 'replication', 'network')
-  const findings = members.flatMap((member) => {
-    // One member's failure does not explain another's.
-    if (isAboutFailure && !isNamed(member)) return []
-    const isSuspect =
-      isNamed(member) || member.wasLeader || nodeIds.length === 0 || shows(capture, 'leadership', 'writes')
-    if (!isSuspect) return []
+  const locks = isAboutFailure ? [] : members.flatMap((member) => findLock(member, capture) ?? [])
+  const isLockQueue = locks.length > 0 && !shows(capture, 'leadership', 'network')
+  const isSuspect = (member: Member): boolean => {
+    if (isNamed(member)) return true
+    // One member's failure does not explain another's, and an earlier one has an incident of its own.
+    if (isAboutFailure || (member.downtime?.downAtMs ?? Infinity) < sinceMs - shutdownMs) return false
+    return member.wasLeader || (!isLockQueue && (nodeIds.length === 0 || shows(capture, 'leadership', 'writes')))
+  }
+  const findings = members.filter(isSuspect).flatMap((member) => {
     const failure = isDisruption ? explainFailure(member, capture) : []
     const failedAtMs = failure[0]?.atMs ?? Infinity
     if (hasCause(failure) && failedAtMs <= sinceMs + slackMs) return failure
@@ -49,11 +52,12 @@ function explainCluster(members: readonly Member[], capture: Capture): Finding[]
   const isWeak = ({ key }: Finding): boolean => ['slow-disk', 'connection-limit', 'store-lost'].includes(key)
   const strong = findings.filter((each) => !isWeak(each)).sort(byTime)
   if (hasCause(strong)) return strong
-  const down = members.filter((each) => each.downtime !== null && (isNamed(each) || !isAboutFailure))
+  const down = members.filter((each) => each.downtime !== null && isSuspect(each))
   const hasEnded = strong.some(({ atMs }) => atMs <= sinceMs + togetherMs)
-  const partition = isDisruption && !hasEnded ? findPartition(members, capture) : undefined
-  if (partition) return [partition, ...strong]
-  const locks = isAboutFailure ? [] : members.flatMap((member) => findLock(member, capture) ?? [])
+  const partition = isDisruption && !hasEnded && !isLockQueue ? findPartition(members, capture) : undefined
+  // A partition between others does not explain why a member is silent.
+  if (partition && (!isAboutFailure || members.some((each) => isNamed(each) && each.host === partition.member.host)))
+    return [partition, ...strong]
   const silent = down.flatMap((member) =>
     member.downtime &&
     member.downtime.refusedAtMs !== member.downtime.downAtMs &&

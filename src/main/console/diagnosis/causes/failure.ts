@@ -106,7 +106,8 @@ function unloggedEnd({ member, upAtMs, downAtMs, lines }: Failure): Finding | un
 function faultBefore(end: Finding, { member, lines }: Failure): Finding | undefined {
   if (['stopped', 'killed', 'out-of-memory'].includes(end.key)) return undefined
   const last = between(lines, end.atMs - togetherMs, end.atMs + slackMs)
-  const isSilent = end.key === 'killed.silently'
+  const isFull = firstOf(['disk-full'], member, last) && fullVolume(member, 'data', end.atMs + togetherMs)
+  const isSilent = end.key === 'killed.silently' && !isFull
   return (
     firstOf(
       FATAL_FAULTS,
