@@ -60,7 +60,7 @@ export const FORESIGHT_MESSAGES_EN = {
   'anomaly.spike.above': 'Rose to {value}, after staying between {low} and {high}.',
   'anomaly.spike.below': 'Fell to {value}, after staying between {low} and {high}.',
   'anomaly.level-shift':
-    'The median of the last {samples} samples moved to {value}, after staying between {low} and {high}.',
+    'Moved to {value}: most of the last {samples} samples are outside the earlier range of {low} to {high}.',
   'anomaly.broken-rhythm': 'Is {value} at a time of day at which it was between {low} and {high} on earlier days.',
   'anomaly.unlike-siblings': 'Rose to {value}, while its siblings were at most {high}.',
   'anomaly.of-member': '{metricKey} of {name}: {findingKey}',
