@@ -116,7 +116,7 @@ export function prove({ engine, settings = () => [], faults, ...steps }: Experim
     await expectFindings('fixed', [])
 
     await setFaults()
-    await steps.meanwhile?.(site)
+    await steps.meanwhile?.(site).catch((error: Error) => soft(false, error.message).toBe(true))
     await db.bed.host('n1').kill()
     await act(db, 'n2', steps.promote)
     for (const { code, on = 'n2', trigger, probe, harm } of faults) {
@@ -134,7 +134,7 @@ export function prove({ engine, settings = () => [], faults, ...steps }: Experim
 
 export const elected: Action = async (db) => expect(await db.primary()).toBe('n2')
 
-/** Ten failovers on clusters side by side, in which settings exclude n3. */
+/** Ten failovers on two clusters, in which settings exclude n3. */
 export function predict(
   { engine, settings = () => [], prepare }: Pick<Experiment, 'engine' | 'settings' | 'prepare'>,
   timeoutMs: number,
@@ -176,7 +176,7 @@ export function predict(
   test
     .skipIf(!canRun(engine))
     .concurrent(`${engine.name}: nine of ten failovers go as predicted`, { timeout: 900_000 }, async () => {
-      await Promise.all(Array.from({ length: Math.ceil(timeoutMs / 10_000) + 1 }, rounds))
+      await Promise.all([rounds(), rounds()])
       expect(hits.filter(Boolean).length).toBeGreaterThanOrEqual(9)
     })
 }

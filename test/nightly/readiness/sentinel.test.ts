@@ -64,12 +64,14 @@ prove({
       async () => expect(await status()).toMatchObject({ summary: { state: 'quorate', canLose: 0 } }),
       15_000,
     )
-    const condition = async (...flags: string[]) =>
-      (await quorate.cli('plan', CLUSTER, 'switchover', '--to', db.endpoint('n2'), ...flags)).plan?.conditions.find(
-        ({ code }) => code === 'maxmemory-evicts',
-      )
-    expect(await condition()).toMatchObject({ status: 'unknown', isWaived: false })
-    expect(await condition('--waive', 'maxmemory-evicts')).toMatchObject({ isWaived: true })
+    const plan = (...flags: string[]) => quorate.cli('plan', CLUSTER, 'switchover', '--to', db.endpoint('n2'), ...flags)
+    for (const flags of [[], ['--waive', 'maxmemory-evicts']]) {
+      const { plan: made, stderr } = await plan(...flags)
+      expect(
+        made?.conditions.find(({ code }) => code === 'maxmemory-evicts'),
+        stderr + JSON.stringify(made?.conditions),
+      ).toMatchObject({ status: 'unknown', isWaived: flags.length > 0 })
+    }
   },
 })
 predict(setup, 5_000)
