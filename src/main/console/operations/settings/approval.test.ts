@@ -12,11 +12,7 @@ it.each([
   ['api', FILES, false],
   ['terminal', DETECTED, true],
 ])('without a system dialog, the %s may save %j: %s', async (channel, service, isApproved) => {
-  const store = new OperationSettingsStore({
-    stored: new Map(),
-    detected: { get: () => [], value: [] },
-    cluster: () => null,
-  } as never)
+  const store = new OperationSettingsStore({ stored: new Map(), cluster: () => null } as never)
   store.detected.set('c', [{ nodeId: 'n1', service: DETECTED }])
   const refusal = await store.whyUnapproved({ id: 'c', name: 'c' }, [{ nodeId: 'n1', service }], { channel } as never)
   expect(refusal === null).toBe(isApproved)
