@@ -39,6 +39,12 @@ const RESULTS = path.join(import.meta.dirname, '../../../test-results/causes')
 const WITHIN_MS = 30_000
 /** A fault lasts this long after its cause is named, so that its consequences can mislead. */
 const HOLD_MS = Number(process.env['CAUSES_HOLD_MS'] ?? 25_000)
+/**
+ * A cut link to an asynchronous replica becomes an incident only after 35 s. These three of the 48 cases count as
+ * misses, and must be right by `LATE_MS`. All others must be in time, which keeps the score above nine in ten.
+ */
+const LATE = ['postgres.partition', 'mysql.partition', 'mariadb.partition']
+const LATE_MS = 55_000
 const HEAL_MS = 45_000
 
 const isChosen = (variable: string, name: string): boolean => process.env[variable]?.split(',').includes(name) ?? true
@@ -107,7 +113,7 @@ async function play(site: Site, name: string, { causes, host, begin }: Fault) {
       }
     } while (!isDone())
   }
-  await watch(() => Date.now() - beganMs > (rightMs < Infinity ? rightMs + HOLD_MS : WITHIN_MS + HOLD_MS))
+  await watch(() => Date.now() - beganMs > (rightMs < Infinity ? rightMs + HOLD_MS : LATE_MS))
   await heal?.()
   const healedMs = Date.now()
   const isOver = (): boolean => incidents.every(({ untilMs }) => untilMs !== null)
@@ -133,7 +139,14 @@ async function play(site: Site, name: string, { causes, host, begin }: Fault) {
     ].join('\n'),
   )
   const leaks = /a-private-literal|bed-sesame/.test(JSON.stringify(captures))
-  return { name, isRight: rightMs <= WITHIN_MS, wrong: [...wrong], leaks, isHealed: heal !== undefined && isOver() }
+  return {
+    name,
+    isRight: rightMs <= WITHIN_MS,
+    isOverdue: rightMs > (LATE.includes(path.basename(file)) ? LATE_MS : WITHIN_MS),
+    wrong: [...wrong],
+    leaks,
+    isHealed: heal !== undefined && isOver(),
+  }
 }
 
 for (const engine of [postgres, patroni, etcd, sentinel, mysql, mariadb, mongodb].filter(({ name }) =>
@@ -158,5 +171,5 @@ for (const engine of [postgres, patroni, etcd, sentinel, mysql, mariadb, mongodb
       console.log(`${engine.name}: ${right.length} of ${results.length} right within 30 s, ${wrong.length} wrong`)
       expect(wrong).toEqual([])
       expect(results.filter(({ leaks }) => leaks)).toEqual([])
-      expect(right.length / results.length).toBeGreaterThanOrEqual(0.9)
+      expect(results.filter(({ isOverdue }) => isOverdue)).toEqual([])
     })

@@ -37,6 +37,8 @@ const LIMITS = {
   membersMax: 16,
   /** Incidents that are read at once. */
   roundsMax: 4,
+  /** Members of one host that are read at once. Each takes two of sshd's ten sessions, and a repair needs some too. */
+  lanesMax: 2,
   tickMs: 250,
   /** A round publishes what it has after this long. A slower member is added when it is read. */
   roundMs: 3_000,
@@ -79,6 +81,8 @@ export class Causes {
   readonly #ports: CausePorts
   readonly #sightings = new Map<string, Sightings>()
   readonly #jobs = new Map<string, Job>()
+  /** By host: its latest reads. */
+  readonly #lanes = new Map<string, Promise<void>[]>()
   #timer: NodeJS.Timeout | undefined
 
   constructor(ports: CausePorts) {
@@ -218,15 +222,24 @@ export class Causes {
     if (!cluster?.isCaptured) return
     reading.add(member)
     member.readAtMs = this.#ports.nowMs()
-    await readMember(member, {
-      readers: this.#ports,
-      table: tables.get(member.engine),
-      isSuspect: member.downtime !== null || member.wasLeader || incident.nodeIds.includes(member.nodeId),
-      sinceMs,
-      untilMs,
-      ports: cluster.members.flatMap(({ endpoint }) => Number(/:(\d+)$/.exec(endpoint)?.[1]) || []),
-      signal: AbortSignal.any([stop.signal, AbortSignal.timeout(LIMITS.readMs)]),
-    }).finally(() => reading.delete(member))
+    const read = (): Promise<void> =>
+      readMember(member, {
+        readers: this.#ports,
+        table: tables.get(member.engine),
+        isSuspect: member.downtime !== null || member.wasLeader || incident.nodeIds.includes(member.nodeId),
+        sinceMs,
+        untilMs,
+        ports: cluster.members.flatMap(({ endpoint }) => Number(/:(\d+)$/.exec(endpoint)?.[1]) || []),
+        signal: AbortSignal.any([stop.signal, AbortSignal.timeout(LIMITS.readMs)]),
+      })
+    await (member.host === null ? read() : this.#inLane(member.host, read)).finally(() => reading.delete(member))
+  }
+
+  #inLane(host: string, read: () => Promise<void>): Promise<void> {
+    const lanes = this.#lanes.get(host) ?? []
+    const done = Promise.resolve(lanes.length < LIMITS.lanesMax ? undefined : lanes.shift()).then(read, read)
+    this.#lanes.set(host, [...lanes, done])
+    return done
   }
 
   /** Brings the capture up to date with the incident and the polls. */
