@@ -340,7 +340,7 @@ export function operationSettingsCommands(
       .option('--detect', 'propose the hosts, and then the unit or container, data directory and log files on each')
       .option('--yes', 'with --detect: approve both without a prompt')
       .option('--unit <unit>', 'its systemd unit')
-      .option('--container <name>', 'its Docker container')
+      .option('--container <name>', 'its container')
       .option('--log-file <file>', 'a log file on the host; repeatable', (file, files: string[] = []) => [
         ...files,
         file,

@@ -87,7 +87,7 @@ function service(source: Source) {
       stop: optional(stop.wrapped, 'The shell command that stops the member.'),
       start: optional(start.wrapped, 'The shell command that starts it.'),
       unit: optional(unit.wrapped, 'Its systemd unit.'),
-      container: optional(container.wrapped, 'Its Docker container.'),
+      container: optional(container.wrapped, 'Its container.'),
       logFiles: optional(logFiles.wrapped, 'Its log files on the host.'),
       configFile: optional(configFile.wrapped, 'Its configuration file on the host.'),
       dataDir: optional(dataDir.wrapped, 'Its data directory on the host.'),

@@ -42,7 +42,10 @@ interface ClusterEntry {
 }
 
 /** Puts the members of the last cluster on the hosts that `hosts.used` lists. */
-const subjectsOf = ({ members, settings }: FakeState): ImpactSubject[] =>
+const subjectsOf = ({
+  members,
+  settings,
+}: FakeState): (ImpactSubject & Pick<ReturnType<typeof viewOf>, 'derivation'>)[] =>
   members.slice(-1).map(({ cluster, info }) => {
     const whole = fullMomentOf(cluster, Date.now())
     const expected = whole.moment.expected.map((member, at) => {

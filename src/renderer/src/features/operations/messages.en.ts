@@ -88,7 +88,7 @@ export default {
       stop: 'Stop command',
       start: 'Start command',
       unit: 'systemd unit',
-      container: 'Docker container',
+      container: 'Container',
       logFiles: 'Log files',
       configFile: 'Configuration file',
       dataDir: 'Data directory',

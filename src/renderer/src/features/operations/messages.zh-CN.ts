@@ -82,7 +82,7 @@ export default {
       stop: '停止命令',
       start: '启动命令',
       unit: 'systemd 单元',
-      container: 'Docker 容器',
+      container: '容器',
       logFiles: '日志文件',
       configFile: '配置文件',
       dataDir: '数据目录',
