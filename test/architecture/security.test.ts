@@ -76,8 +76,9 @@ describe('other hosts', () => {
     ]))
 
   it('are asked for no privilege, and for nothing that starts by itself', () => {
-    expect(
-      naming(/\b(sudo|doas|setuid|crontab|systemctl|authorized_keys)\b/).filter((name) => /\/hosts?\//.test(name)),
-    ).toEqual([])
+    const onHosts = (pattern: RegExp): string[] => naming(pattern).filter((name) => /\/hosts?\//.test(name))
+    expect(onHosts(/\b(doas|setuid|crontab|authorized_keys|systemctl\W+enable)\b/)).toEqual([])
+    // With the user's approval, detection reads a member's unit, and proposes its host commands.
+    expect(onHosts(/\b(sudo|systemctl)\b/).filter((name) => !name.includes('/hosts/detection/'))).toEqual([])
   })
 })

@@ -22,6 +22,6 @@ export interface MemberHostState {
   readonly clockAheadMs: number | null
   /** Of the host's time zone, east of UTC. */
   readonly utcOffsetMinutes: number | null
-  /** From `systemctl show`: ActiveState, SubState, Result, ExecMainCode, ExecMainStatus, ExecMainPID and NRestarts. */
+  /** From systemd: ActiveState, SubState, Result, ExecMainCode, ExecMainStatus, ExecMainPID and NRestarts. */
   readonly unit: Readonly<Record<string, string>> | null
 }
