@@ -22,6 +22,9 @@ const HIGH_AVAILABILITY = /^src\/main\/(config\/ha\.ts$|console\/platform\/ha\/)
 const DISCOVERY =
   /^src\/(contract|main\/(cli|config|console\/traffic|serve\/api))\/discovery\b|features\/services\/|resolver[-/]messages\.ts$/
 
+/** A member of any engine may run in a container. */
+const CONTAINERS = /console\/(hosts\/detection\/|diagnosis\/logs\/host-script|operations\/repair\/host)/
+
 const nameIn = (text: string): string | undefined => NAMES.exec(text.replace(COMMENTS, '').replace(FORMATS, ''))?.[0]
 const placeholders = (text: string): string[] =>
   [...new Set(Array.from(text.matchAll(/\{(\w+)\}/g), ([, name = '']) => name))].sort()
@@ -35,7 +38,9 @@ it('no file outside the folders of the engines names one', () => {
       ? read(name).replace(/etcd/gi, '')
       : DISCOVERY.test(name)
         ? read(name).replace(/consul/gi, '')
-        : read(name)
+        : CONTAINERS.test(name)
+          ? read(name).replace(/docker/gi, '')
+          : read(name)
   expect(
     others.flatMap(({ name }) => (nameIn(textOf(name)) === undefined ? [] : [`${name}: ${nameIn(textOf(name))}`])),
   ).toEqual([])
