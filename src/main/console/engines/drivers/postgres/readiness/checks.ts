@@ -326,7 +326,10 @@ const REPLICATION_CHECKS: readonly Check[] = [
       if (it.leader === undefined || value === '' || it.isExcluded) return false
       const names = othersOf(it).map((each) => standbyName(each) || 'walreceiver')
       const unpolled = listOf(it.leader.get('senders')).filter((each) => ![...names, standbyName(it)].includes(each))
-      return listedCount(value, [...names, ...unpolled]) < requiredCount(value)
+      // A list of all members has the name that the primary will take as a standby, which is not known yet.
+      const listsAll = listedCount(value, [standbyName(it)]) > 0 && value.split(',').length >= it.group.length
+      const isUnnamed = listsAll && listedCount(value, [standbyName(it.leader)]) === 0
+      return listedCount(value, [...names, ...unpolled]) + Number(isUnnamed) < requiredCount(value)
     },
     harm: [
       'After its promotion, commits would wait for standbys that do not exist',

@@ -55,7 +55,7 @@ export async function compareWithFile({ file, running, start, hasRun, onHost }: 
   async function load(path: string): Promise<void> {
     if (++files > FILES_MAX || !path.startsWith('/')) throw new Error('A file on the host cannot be read.')
     const quoted = shellQuote(path)
-    const content = await onHost(`as_reader ${quoted} grep -E '^[[:space:]]*[A-Za-z]' ${quoted} || [ $? = 1 ]`)
+    const content = await onHost(`as_reader ${quoted} sed -n '/^[[:space:]]*[A-Za-z]/p' ${quoted}`)
     for (const line of content.split('\n')) {
       const [key = '', ...words] = (line.match(/"(?:[^"\\]|\\.)*"|'[^']*'|\S+/g) ?? []).map((word) =>
         /^["']/.test(word) ? word.slice(1, -1).replace(/\\(["\\])/g, '$1') : word,
