@@ -57,6 +57,7 @@ const PARTS = {
       reporter: 'verbose',
     }),
   },
+  sessions: { argv: vitest('--project=nightly', 'test/nightly/sessions'), env: {} },
   cases: { argv: vitest('--project=nightly', 'test/nightly/cases'), env: {} },
   'current-engines': { argv: vitest('--project=engines'), env: CURRENT, before: ensureCurrentEngines },
   'old-engines': {

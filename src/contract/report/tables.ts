@@ -1,7 +1,7 @@
 /** The report of a period as tables of text, which the terminal and the page lay out. */
 import type { LocalizedMessage } from '../../core/observe'
 import { formatRatio, WRITE_STATES, type Availability } from '../availability'
-import { diagnosisMessages } from '../diagnosis'
+import { diagnosisMessages, rootCauseOf } from '../diagnosis'
 import { titledMessagesOf, type Incident, type ReportLanguage } from '../incidents'
 import { sentenceOf } from '../readiness'
 import type { ClusterReport, Report, ReportPart } from './gather'
@@ -51,7 +51,7 @@ export function summaryRows({ clusters }: Report, { language, duration }: Wordin
 function incidentRows(incident: Incident, { language, message, duration }: Wording): Rows {
   const [{ sinceMs, untilMs, diagnosis, likelyCause }, words] = [incident, PERIOD_MESSAGES[language]]
   const cause = diagnosis
-    ? [words.cause, ...diagnosisMessages(diagnosis).map((each) => message(each))]
+    ? [...(rootCauseOf(diagnosis) ? [words.cause] : []), ...diagnosisMessages(diagnosis).map((each) => message(each))]
     : [words.likelyCause, message({ key: likelyCause, parameters: {} })]
   const what = titledMessagesOf(incident).map((each) => message(each))
   return [

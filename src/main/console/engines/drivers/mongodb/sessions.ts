@@ -61,6 +61,8 @@ const LIST = {
   // A batch that is not full leaves no cursor open.
   cursor: { batchSize: SESSIONS_MAX + 1 },
   maxTimeMS: 3_000,
+  // A secondary refuses an aggregation without it.
+  $readPreference: { mode: 'secondaryPreferred' },
 }
 const listSchema = v.object({ cursor: v.object({ firstBatch: v.array(operationSchema) }) })
 
@@ -158,13 +160,17 @@ function sessionsOf(operations: readonly Operation[]): RawSession[] {
   const [transaction] = all
     .flatMap(({ session }) => (session.transactionId && session.state !== 'waiting' ? session : []))
     .sort(oldestTransactionFirst)
+  const fsyncLock = all.find(({ operation }) => operation.desc === FSYNC_LOCK)?.session
   return all.map(({ operation, session }) => {
+    // The applier waits for fsyncLock on a mutex, which it does not report.
+    if (fsyncLock && operation.desc?.startsWith('OplogApplier'))
+      return { ...session, state: 'waiting', blockedBy: [fsyncLock.id] }
     if (session.state !== 'waiting' || session.awaitsReplica) return session
     const ahead = operation.waitingForLock ? exclusive.filter((each) => covers(each.operation, operation)) : []
     const head =
       ahead.find((each) => !each.operation.waitingForLock) ?? (exclusiveLevel(operation) ? undefined : ahead[0])
     const blocker = head?.session ?? transaction
-    return blocker ? { ...session, blockedBy: [blocker.id], isInferred: blocker.application !== FSYNC_LOCK } : session
+    return blocker ? { ...session, blockedBy: [blocker.id], isInferred: blocker !== fsyncLock } : session
   })
 }
 
