@@ -47,8 +47,8 @@ export interface LineOptions {
 export type LineRule = readonly [kind: LineKind, match: RegExp | readonly string[], options?: LineOptions]
 
 export interface CauseTable {
-  /** The names of its processes in the kernel's log. */
-  readonly processes: RegExp
+  /** The names of its processes in the kernel's log. Without them, only a known process ID matches. */
+  readonly processes?: RegExp
   /** The program whose messages may be in another language. */
   readonly translated?: string
   /** The first match counts. Only if they include `stopped` does a silent end prove a kill. */

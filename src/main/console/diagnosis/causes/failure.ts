@@ -18,7 +18,7 @@ interface Failure {
 function isVictim({ message }: Line, { table, hostStates, lines }: Member): boolean {
   const [, pid = '', name = ''] = OOM_KILL.exec(message) ?? []
   if (hostStates.some(({ pids, unit }) => pids.includes(Number(pid)) || unit?.['ExecMainPID'] === pid)) return true
-  if (table?.processes.test(name) !== true) return false
+  if (table?.processes?.test(name) !== true) return false
   if (lines.some((each) => isOwn(each) && (each.pid === Number(pid) || each.message.includes(`(PID ${pid})`))))
     return true
   // Without any process ID to compare, the name must do.

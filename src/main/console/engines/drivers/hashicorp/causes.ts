@@ -2,7 +2,6 @@ import { systemErrors, type CauseTable } from '../../cause-table'
 
 /** A message may begin with the name of its logger. */
 export const CAUSES: CauseTable = {
-  processes: /^(consul|nomad|vault)$/,
   lines: [
     ['crashed', /(panic|fatal error): /],
     ...systemErrors(/(\S+: )?failed to (commit|append to) logs.*/),
