@@ -254,7 +254,7 @@ export interface EngineLimit {
   readonly isLayout?: true
   /** Only some readings have a `detail`, which then follows the message. */
   readonly appendsDetail?: true
-  /** It says only that a consumer is absent. If `subject` names a member in maintenance, its silence covers this too. */
+  /** It reports an absent consumer. If `subject` names a member in maintenance, its silence covers this too. */
   readonly namesConsumer?: true
 }
 

@@ -20,7 +20,7 @@ const TOOLS = {
     restore: `${PGBACKREST} --pg1-path=${COPY} restore`,
   },
   barman: {
-    config: `[barman]\nbarman_user=postgres\nbarman_home=${DATA}/repo\nlog_file=${DATA}/barman.log\ncompression=gzip\n[shop]\nconninfo=host=/tmp dbname=postgres\nbackup_method=postgres\narchiver=on\nimmediate_checkpoint=true\npath_prefix=${FOLDERS.binDir}\n`,
+    config: `[barman]\nbarman_user=postgres\nbarman_home=${DATA}/repo\nlog_file=${DATA}/barman.log\ncompression=gzip\n[shop]\nconninfo=host=127.0.0.1 user=postgres dbname=postgres\nbackup_method=postgres\narchiver=on\nimmediate_checkpoint=true\npath_prefix=${FOLDERS.binDir}\n`,
     archive: `cp %p ${DATA}/repo/shop/incoming/%f`,
     create: 'mkdir -p repo/shop/incoming',
     backup: `sh -ec '${BARMAN} archive-wal shop; ${BARMAN} backup --wait shop'`,
@@ -37,7 +37,7 @@ const faultsOf = ({ findings }: Backups): string[] =>
   findings.flatMap(({ severity, code }) => (severity === 'info' ? [] : code))
 async function expectFaults(site: Site, codes: string[], ...flags: string[]): Promise<Backups> {
   const backups = await backupsOf(site, ...flags)
-  expect.soft(faultsOf(backups), JSON.stringify(backups)).toEqual(codes)
+  expect(faultsOf(backups), JSON.stringify(backups)).toEqual(codes)
   return backups
 }
 async function setArchiveCommand({ db }: Site, command: string): Promise<void> {
@@ -78,9 +78,9 @@ describe
           'n1',
           `select count(*) from unnest('{${rows.map(({ lsn }) => lsn).join()}}'::pg_lsn[]) at where at <= '${recoverableUntil?.position ?? '0/0'}'`,
         )
-        expect.soft([restored, promised]).toEqual([String(count), String(count)])
-        expect.soft(recoverableUntil?.atMs).toBeLessThanOrEqual(rows[count - 1]?.atMs ?? 0)
-        expect.soft(recoverableUntil?.atMs).toBeGreaterThan((rows[count - 2]?.atMs ?? 0) - 1_000)
+        expect([restored, promised]).toEqual([String(count), String(count)])
+        expect(recoverableUntil?.atMs).toBeLessThanOrEqual(rows[count - 1]?.atMs ?? 0)
+        expect(recoverableUntil?.atMs).toBeGreaterThan((rows[count - 2]?.atMs ?? 0) - 1_000)
       }
       host.write(CONFIG, tool.config)
       await host.run(`${AS} ${tool.create}`)

@@ -18,7 +18,7 @@ export const SUPERSEDED: Explanation = { message: text('The maintenance is being
 export const TIMED_OUT: Explanation = { message: text('The host was not back in time.', '主机未能按时恢复。') }
 export const NOT_SHARED: Explanation = {
   message: text('The reservation did not reach the other servers.', '预留未能同步到其他服务器。'),
-  advice: text('Check their etcd, and try again.', '请检查它们的 etcd，然后重试。'),
+  advice: text('Check their shared store, and try again.', '请检查它们的共享存储，然后重试。'),
 }
 
 export const explain = (error: unknown): Explanation =>
