@@ -23,7 +23,10 @@ const failOver = ({ quorate }: Site): Promise<unknown> =>
 export function describeRejoin(engine: Engine): void {
   describe.runIf(canRun(engine)).concurrent(engine.name, () => {
     test('a diverged primary is saved and copied, and takes no write', async ({ expect }) => {
-      await using site = await deploy(engine, REPAIR_LAYOUT)
+      await using site = await deploy(engine, {
+        ...REPAIR_LAYOUT,
+        settings: () => ['loose-slave-net-timeout=6', 'loose-replica-net-timeout=6'],
+      })
       const [{ db, quorate }, host, n1] = [site, site.bed.host('n1'), site.db.endpoint('n1')]
       if (engine.name === 'mysql') await db.query('n1', 'SET PERSIST read_only = 0; SET PERSIST super_read_only = 0')
       await db.query('n1', 'FLUSH LOCAL BINARY LOGS')
