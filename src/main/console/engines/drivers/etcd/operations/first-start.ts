@@ -71,7 +71,7 @@ export const HAS_DATA = `ls "$dir"/member/wal/*.wal >/dev/null 2>&1 && grep -qa 
 
 export const canJoinScript = (version: string, flags: Flags): string =>
   [
-    `etcd --version | grep -qF ${shellQuote(`Version: ${version.split('.', 2).join('.')}.`)} || fail 'No etcd of the version of the leader was found. Give --bin-dir.'`,
+    `etcd --version | grep -qF ${shellQuote(`Version: ${version.split('.', 2).join('.')}`)}'.' || fail 'No etcd of the version of the leader was found (--bin-dir).'`,
     ...TLS.flatMap((name) =>
       name.endsWith('-file') && flags[name]
         ? `[ -r ${shellQuote(flags[name])} ] || fail 'Its ${name} cannot be read.'`

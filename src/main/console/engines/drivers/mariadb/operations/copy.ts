@@ -103,7 +103,7 @@ export function copyOf(
       .join('\n')
   }
   const reaches = `${remote(source)}
-"$server" --no-defaults --version | grep -qF ${shellQuote(`Ver ${series}.`)} || fail "$server is not of the series of the leader. Give --bin-dir."
+"$server" --no-defaults --version | grep -qF ${shellQuote(`Ver ${series}`)}'.' || fail "$server is not of the series of the leader. Give --bin-dir."
 id=$(remote "$client" --connect-timeout=5 -NBe 'SELECT @@${dialect.idVariable}') || exit
 [ "$id" = ${shellQuote(leader.id)} ] || fail 'Another server answers at the address of the leader.'`
   const { steps, ...copy } = planCopy<MariadbControl>(target, survey, {

@@ -41,7 +41,7 @@ export const datadirOf = (options: StoredOptions): string =>
 export function addressProof({ cluster, member }: Repair, options: StoredOptions): string {
   const { host, port } = addressOf(cluster, member.id)
   return `has_address ${shellQuote(host)} && [ ${shellQuote(options['port']?.value ?? USUAL.port)} = ${Number(port)} ] ||
-  fail ${shellQuote(`This is not the server at ${host}:${port}.`)}`
+  fail 'This is not the server at' ${shellQuote(`${host}:${port}`)}'.'`
 }
 
 /** `known` is how it was launched when the plan was made. Throws an OperationError unless it is this member's. */

@@ -41,7 +41,8 @@ test.each([
 
 test('the last included file that the server reads decides, and no password leaves the host', async () => {
   const { directory, printed, mode } = host({
-    'my.cnf': '[mysqld]\nread_only\nwsrep_sst_auth=a:sesame\nreport_password=sesame\n!include DIR/missing\n!includedir DIR/conf.d/',
+    'my.cnf':
+      '[mysqld]\nread_only\nwsrep_sst_auth=a:sesame\nreport_password=sesame\n!include DIR/missing\n!includedir DIR/conf.d/',
     'conf.d/1.cnf': '[mysqld]\nread_only=1',
     'conf.d/2.cnf': '[mysqld]\n!include DIR/client\nread_only=0',
     'conf.d/3.cnf.old': '[mysqld]\nread_only=1',
