@@ -29,10 +29,19 @@ const asJson = (schema: object): object => ({ content: { 'application/json': { s
 export const responseSchemaOf = ({ response, list }: Route): v.GenericSchema =>
   list ? v.array(list) : v.looseObject({ version: v.literal(JSON_VERSION), ...response })
 
-/** In a merge patch, every key is optional, and may be null. */
+/** In a merge patch, every key is optional, may be null, and has no default. The POST route describes the keys. */
 function asPatch(schema: JsonSchema | boolean): JsonSchema | boolean {
   if (typeof schema === 'boolean') return schema
-  const { required: _required, properties, additionalProperties: others, oneOf, anyOf = oneOf, ...rest } = schema
+  const {
+    required: _required,
+    description: _description,
+    default: _default,
+    properties,
+    additionalProperties: others,
+    oneOf,
+    anyOf = oneOf,
+    ...rest
+  } = schema
   const orNull = (each: JsonSchema | boolean): JsonSchema => ({ anyOf: [asPatch(each), { type: 'null' }] })
   const keys = Object.entries(properties ?? {}).map(([key, each]) => [key, orNull(each)] as const)
   return {
