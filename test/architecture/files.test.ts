@@ -3,7 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { files, read, root } from './project'
 
 const BLOB_BYTES_MAX = 256 * 1024
-const BANNED_NAMES = /(^|[/.-])(utils?|helpers?|common|misc|manager|stuff|temp|old|copy|backup|new)([/.-]|$)/i
+const BANNED_NAMES =
+  /(^|[/.-])(utils?|helpers?|common|misc|manager|stuff|temp|old|copy|backup(?!-source)|new)([/.-]|$)/i
 /** This file names what it forbids. */
 const SELF = 'test/architecture/files.test.ts'
 

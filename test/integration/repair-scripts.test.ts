@@ -2,7 +2,7 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { planCopy, rateOf, setAsideStep } from '../../src/main/console/operations/repair/copy'
+import { planCopy, rateOf, setAsideStep } from '../../src/main/console/operations/repair/replace-data'
 import type { Target } from '../../src/main/console/operations/repair/hook'
 import { survey } from '../../src/main/console/operations/repair/host'
 import { ownCommandsCondition } from '../../src/main/console/operations/repair/own-commands'

@@ -3,7 +3,7 @@ import type { Refusal } from '../../../../contract/operations'
 import type { Explanation } from '../../../../contract/plans'
 import { lacksCommands } from '../restart'
 import { memberName, text, type ClusterSnapshot, type VerbRequest } from '../verb'
-import { rateOf } from './copy'
+import { rateOf } from './replace-data'
 import type { Repair } from './hook'
 import { leaderFor } from './leader'
 

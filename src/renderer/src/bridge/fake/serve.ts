@@ -45,7 +45,7 @@ interface ClusterEntry {
 const subjectsOf = ({
   members,
   settings,
-}: FakeState): (ImpactSubject & Pick<ReturnType<typeof viewOf>, 'derivation'>)[] =>
+}: FakeState): (Omit<ImpactSubject, 'derivation'> & Pick<ReturnType<typeof viewOf>, 'derivation'>)[] =>
   members.slice(-1).map(({ cluster, info }) => {
     const whole = fullMomentOf(cluster, Date.now())
     const expected = whole.moment.expected.map((member, at) => {

@@ -1,7 +1,7 @@
 /** `start` and `rejoin`. A member that has lost its data must not vote under its old ID, so it returns as a learner. */
 import type { Refusal } from '../../../../../../contract/operations'
 import { PRIVILEGES, shellQuote } from '../../../../../ssh/shell'
-import { planCopy } from '../../../../operations/repair/copy'
+import { planCopy } from '../../../../operations/repair/replace-data'
 import type { Rejoin, RejoinPart, Repair, RepairHook, StartPart, Target } from '../../../../operations/repair/hook'
 import { directoryOf, fieldsOf, readHost, survey, type Survey } from '../../../../operations/repair/host'
 import { useRejoin } from '../../../../operations/repair/request'

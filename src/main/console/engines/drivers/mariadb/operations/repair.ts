@@ -10,7 +10,7 @@ import { joined, text } from '../../../../operations/verb'
 import { withTimeoutOr } from '../../../../platform/time/with-timeout'
 import { permitted } from './accounts'
 import type { MariadbContext, MariadbControl } from './control'
-import { copyOf } from './copy'
+import { copyOf } from './rebuild'
 import type { MariadbStep } from './dialect'
 import {
   catchingUp,

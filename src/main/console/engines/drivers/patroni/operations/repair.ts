@@ -1,7 +1,7 @@
 /** Patroni follows, rewinds and copies by itself as it starts. So a repair saves and sets aside while it is stopped. */
 import * as v from 'valibot'
 import type { Refusal } from '../../../../../../contract/operations'
-import { planCopy, reportCopied, setAsideStep } from '../../../../operations/repair/copy'
+import { planCopy, reportCopied, setAsideStep } from '../../../../operations/repair/replace-data'
 import type { Rejoin, RejoinPart, RepairHook } from '../../../../operations/repair/hook'
 import { readHost, survey } from '../../../../operations/repair/host'
 import { provenCondition, startStep, stopStep } from '../../../../operations/repair/steps'

@@ -1,7 +1,7 @@
 /** Plans the rejoin of a server. */
 import * as v from 'valibot'
 import type { Refusal } from '../../../../../../../contract/operations'
-import { planCopy, rateOf } from '../../../../../operations/repair/copy'
+import { planCopy, rateOf } from '../../../../../operations/repair/replace-data'
 import type { Rejoin, RejoinPart } from '../../../../../operations/repair/hook'
 import { fieldsOf, PLAN_AGAIN, readHost, survey } from '../../../../../operations/repair/host'
 import { provenCondition, stopStep } from '../../../../../operations/repair/steps'

@@ -1,7 +1,7 @@
 /** A new copy of the leader. The member's host fetches it through a private server, which has no network port. */
 import path from 'node:path'
 import { shellQuote } from '../../../../../ssh/shell'
-import { planCopy, rateOf, setAsideStep, type PlannedCopy } from '../../../../operations/repair/copy'
+import { planCopy, rateOf, setAsideStep, type PlannedCopy } from '../../../../operations/repair/replace-data'
 import type { Target } from '../../../../operations/repair/hook'
 import { readHost, type Survey } from '../../../../operations/repair/host'
 import { HOST_TIMEOUT_MS, hostStep } from '../../../../operations/repair/steps'
