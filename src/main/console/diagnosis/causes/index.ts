@@ -175,6 +175,14 @@ export class Causes {
   #publish(job: Job, tables: Tables): void {
     if (job.stop.signal.aborted) return
     const capture = this.#update(job)
+    // A cause is not unknown before anything has been read.
+    if (
+      capture.members.every(
+        (each) => each.lines.length + each.unread.length === 0 && !each.logSpan && !each.sessions,
+      ) &&
+      job.reading.size > 0
+    )
+      return
     this.#ports.save(job.incident, capture)
     this.#ports.publish(job.incident.id, diagnose(capture, tables))
   }

@@ -70,10 +70,8 @@ export function excerptOf(entries: readonly LogEntry[], table: CauseTable | unde
       const key = `${kind} ${entry.atMs < atMs} ${shapeOf(entry)}`
       const count = (repeats.get(key) ?? 0) + 1
       repeats.set(key, count)
-      return {
-        entry,
-        rank: count > SAVED.repeatsMax ? 4 : kind && kind !== 'routine' ? 0 : isError(entry) ? 1 : kind ? 2 : 3,
-      }
+      const preferred = [kind !== null && kind !== 'routine', isError(entry), kind !== null, isOwn(entry), true]
+      return { entry, rank: count > SAVED.repeatsMax ? preferred.length : preferred.indexOf(true) }
     })
     .sort((one, other) => one.rank - other.rank)
   let characters = 0

@@ -7,7 +7,7 @@ import type { CauseTable } from '../../engines/cause-table'
 import { TIMING, type CapturedMember } from './capture'
 import { queuesOf } from './faults'
 import { lackOf } from './finding'
-import { excerptOf } from './lines'
+import { excerptOf, isOwn } from './lines'
 import { parseSockets, socketsScript } from './sockets'
 
 export interface Readers {
@@ -68,7 +68,9 @@ async function readLogs(member: OpenMember, { readers, table, sinceMs, untilMs, 
       signal,
     )
   const startOf = ({ sources, entries }: LogExcerpt): number =>
-    sources.some(({ isTruncated }) => isTruncated) ? (entries[0]?.atMs ?? atMs) : fromMs
+    sources.some(({ kind, isTruncated }) => isTruncated && kind !== 'kernel')
+      ? (entries.find(isOwn)?.atMs ?? atMs)
+      : fromMs
   const latest = await read(untilMs && untilMs + TIMING.slackMs)
   // The lines that follow a failure can outnumber the limit.
   const onset =
