@@ -82,7 +82,7 @@ export class LostWritesCounter {
       const cluster = await this.#ports.cluster(clusterId)
       if (!cluster?.repairHook?.findLostWrites || (subject.isOver && lastTries++ >= LAST_TRIES)) return
       const own = observationOf(cluster.view().moment, memberId)
-      const state = [own?.reachability, own?.groups[0]?.role, own?.groups[0]?.leaderId].join()
+      const state = JSON.stringify([own?.reachability, own?.groups[0]?.role, own?.groups[0]?.leaderId])
       if (state === seen && !subject.isOver && rest-- > 0) continue
       try {
         seen = state
