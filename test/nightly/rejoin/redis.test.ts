@@ -10,7 +10,17 @@ describe.runIf(canRun(sentinel)).concurrent('redis', () => {
   test('under Sentinel, a former primary is saved, and starts as a replica', async ({ expect }) => {
     await using site = await deploy(sentinel, REPAIR_LAYOUT)
     const [{ db, quorate }, n1] = [site, site.db.endpoint('n1')]
+    // Only what a poll has seen can be counted. A plan polls.
+    const heal = await site.bed.reject(['n2', 'n3'], 'n1', { port: sentinel.port })
+    await db.query('n1', 'set seen 1')
+    await quorate.call('operations.plan', {
+      clusterId: await quorate.clusterId(),
+      verb: 'rejoin',
+      input: { member: n1 },
+      waive: [],
+    })
     const loss = await loseWrites(site)
+    await heal()
     expect.soft(outputOf(await quorate.plan('start', n1))).toMatch(/second primary[^]*rejoin/)
     let atStart = ''
     quorate.atStep({ phase: 'after', stepId: 'start' }, async () => (atStart = await db.query('n1', 'role')))
@@ -35,6 +45,7 @@ describe.runIf(canRun(sentinel)).concurrent('redis', () => {
     await db.query('n3', 'set only-here 1')
     const { savedWrites } = await performOnce(site, 'rejoin', db.endpoint('n3'))
     expect(await site.bed.host('n3').run(`cat ${savedWrites?.path}/dump.rdb`)).toContain('only-here')
+    expect(savedWrites?.count).toBeGreaterThan(0)
     expect(await db.query('n3', 'exists only-here')).toBe('0')
     await expectWhole(site, { writer, lost: [] })
   })

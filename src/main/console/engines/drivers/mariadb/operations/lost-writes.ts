@@ -79,10 +79,11 @@ END {
 }`
 
 /** Defines `scan`, which goes from the newest log back to the fork, and prints `complete` if it gets there. */
-export const scanner = ({
-  held,
-  purged,
-}: Positions): string => String.raw`decode() { TZ=UTC "$decoder" --no-defaults "$@"; }
+export const scanner = ({ held, purged }: Positions): string => String.raw`decode() (
+  # An errant transaction puts MariaDB's sequence numbers out of order.
+  case $decoder in *mariadb-binlog) set -- --loose-gtid-strict-mode=0 "$@" ;; esac
+  TZ=UTC "$decoder" --no-defaults "$@"
+)
 scan() (
   set +e; echo began; purged=${shellQuote(purged.flat().join(' '))}; export log is_stale=
   [ "$(stat -c %Y "$(logs | tail -n 1)")" -ge "$(awk '$1 == "btime" { print $2 }' /proc/stat)" ] || is_stale=yes

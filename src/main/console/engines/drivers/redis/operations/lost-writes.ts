@@ -42,7 +42,11 @@ function bytesAhead(leader: Fields, history: string | undefined, offset: number)
 
 /** A primary may take further writes, so it never has none. */
 export function inMemory(own: Fields, leader: Fields): FoundWrites {
-  const count = bytesAhead(leader, own.get('master_replid'), offsetOf(own))
+  // A replica that was promoted by mistake knows the fork itself.
+  const count =
+    own.get('master_replid2') === leader.get('master_replid')
+      ? bytesAhead(own, leader.get('master_replid'), offsetOf(own))
+      : bytesAhead(leader, own.get('master_replid'), offsetOf(own))
   return count === 0 && !isPrimary(own) ? NONE : { state: 'on-disk', count: count || null, unit: 'bytes' }
 }
 
