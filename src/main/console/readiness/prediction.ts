@@ -88,6 +88,9 @@ function candidateOf(group: GroupProspect, member: MemberProspect, evidence: Evi
         each.onPromotion === 'destroys' ||
         (each.severity === 'critical' && !each.accepted),
     )
+  const leader = group.members.find((each) => each.id === group.leaderId)?.name ?? ''
+  const isSoAlready = ({ onPromotion, severity, members, area }: Finding): boolean =>
+    onPromotion === 'differs' && severity !== 'critical' && area !== 'failover' && members.includes(leader)
   return {
     nodeId: id,
     name,
@@ -95,8 +98,10 @@ function candidateOf(group: GroupProspect, member: MemberProspect, evidence: Evi
     verdict: !canSucceed ? 'excluded' : isUnsafe ? 'unsafe' : evidence.unread.includes(name) ? 'unknown' : 'works',
     excludedBy: canSucceed ? null : (ineligible?.setting ?? null),
     mayBeChosen,
-    loss: lossOf(group, id, evidence),
-    differences: findings.map(({ code }) => code),
+    loss: findings.some(({ onPromotion }) => onPromotion === 'destroys')
+      ? text('Part of the stored data', '部分已存储的数据')
+      : lossOf(group, id, evidence),
+    differences: findings.filter((each) => !isSoAlready(each)).map(({ code }) => code),
   }
 }
 

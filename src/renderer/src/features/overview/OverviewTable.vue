@@ -164,17 +164,17 @@ thead th {
   text-align: start;
 }
 thead .end {
-  width: 100px;
+  width: 88px;
 }
 table :deep(.readiness) {
-  width: 12%;
+  width: 104px;
   padding-left: var(--space-2);
 }
 .state {
   width: 120px;
 }
 .cluster {
-  width: 19%;
+  width: 14%;
 }
 .days {
   width: 180px;

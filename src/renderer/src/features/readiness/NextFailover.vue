@@ -51,7 +51,7 @@ const worstOf = (codes: readonly string[]): Finding[] =>
             {{ each.excludedBy ?? t('readiness.next.absent') }}
           </td>
           <template v-else>
-            <td :title="failover.duration?.basis">{{ pause }}</td>
+            <td class="whole" :title="failover.duration?.basis">{{ pause }}</td>
             <td>{{ translate(each.loss) }}</td>
             <td>
               <p v-for="{ code, severity, title } of worstOf(each.differences)" :key="code" :class="severity">
@@ -78,6 +78,12 @@ h2 {
 }
 table {
   border-top: 1px solid var(--line);
+}
+tbody :is(th, td) {
+  vertical-align: top;
+}
+p + p {
+  margin-top: var(--space-1);
 }
 .whole {
   white-space: nowrap;
