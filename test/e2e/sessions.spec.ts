@@ -47,7 +47,9 @@ test('a lock queue is ended from its incident, and the report counts it', { tag:
     expect(await writes).toMatchObject([{ rowCount: 1 }, { rowCount: 1 }, { rowCount: 1 }])
 
     await visit(page, '/')
-    await expect(page.getByRole('row', { name: /ledger/ }).last()).toContainText(/(?<![\d.])\d\d?(\.\d+)? %/)
+    await expect(page.getByRole('row', { name: /ledger/ }).last()).toContainText(/(?<![\d.])\d\d?(\.\d+)? %/, {
+      useInnerText: true,
+    })
     await inBothThemes(page, 'overview-availability')
     await page.getByRole('button', { name: 'Report…' }).click()
     const [saved] = await Promise.all([
