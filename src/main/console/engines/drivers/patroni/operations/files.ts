@@ -98,7 +98,8 @@ interface PlannedRescue {
   readonly warnings: readonly Explanation['message'][]
 }
 
-export function planRescue(repair: Repair, rescue: Rescue): PlannedRescue {
+/** `isLossStated`: the plan names these writes as its loss, so unreadable files are a warning, and need no waiver. */
+export function planRescue(repair: Repair, rescue: Rescue, isLossStated = false): PlannedRescue {
   const [{ name }, nothing] = [repair.member, { steps: [], conditions: [], warnings: [] }]
   if (rescue !== null && 'identity' in rescue) {
     const [{ examined, history }, target] = [rescue, targetOf(repair, rescue.identity)]
@@ -119,6 +120,7 @@ export function planRescue(repair: Repair, rescue: Rescue): PlannedRescue {
   const risk = text(`Patroni may erase writes that only ${name} has.`, `Patroni 可能清除仅 ${name} 拥有的写入。`)
   if (rescue === null)
     return { ...nothing, warnings: [joined(text('Another member may be promoted.', '其他成员可能被提升。'), risk)] }
+  if (isLossStated) return { ...nothing, warnings: [joined(risk, rescue.message, rescue.advice)] }
   const waiver = text(
     `Or copy its pg_wal yourself, and confirm that with --waive ${SAVED}.`,
     `或自行复制其 pg_wal，再用 --waive ${SAVED} 确认。`,

@@ -44,7 +44,8 @@ export const REINITIALIZE: Verb<PatroniControl, Topology & { readonly rescue?: R
   plan(snapshot, request, topology) {
     const [{ leader }, { member }, repair] = [topology, request, repairOf(snapshot, request)]
     if ('code' in repair && request.saveTo !== undefined) return repair
-    const rescue = 'code' in repair || !topology.rescue ? null : planRescue(repair, topology.rescue)
+    const rescue =
+      'code' in repair || !topology.rescue ? null : planRescue(repair, topology.rescue, request.saveTo === undefined)
     const standby = topology.standbys.find(({ id }) => id === member)
     if (standby === undefined)
       return {
