@@ -82,6 +82,7 @@ export interface LogQuery {
   readonly grep?: string
   /** The newest entries are kept. */
   readonly limit?: number
+  readonly skipsKernel?: boolean
 }
 
 /** With the member's name. That of a store's member begins with the store's. */

@@ -9,6 +9,7 @@ import { tablesFor } from '../../../src/main/console/diagnosis/causes'
 import type { Capture, CapturedMember } from '../../../src/main/console/diagnosis/causes/capture'
 import { diagnose } from '../../../src/main/console/diagnosis/causes/diagnose'
 import { excerptOf, SAVED } from '../../../src/main/console/diagnosis/causes/lines'
+import { readMember, type Readers } from '../../../src/main/console/diagnosis/causes/read-member'
 import { CAUSES } from '../../../src/main/console/engines/drivers/postgres/causes'
 import { FAULTS } from './faults'
 
@@ -49,7 +50,7 @@ const downtime = { upAtMs: at(-1), downAtMs: at(0), refusedAtMs: at(0), untilMs:
 const DEAD: CapturedMember = {
   ...{ clusterId: 'c', nodeId: 'n1', name: 'n1', engine: 'postgres', host: 'h', wasLeader: true, downtime, ...host() },
   ...{ lines: [], sessions: null, readAtMs: at(100), logSpan: [at(-120), at(100)], hostSilentAtMs: null },
-  ...{ sockets: null, unread: [] },
+  ...{ sockets: null, unread: [], loggedEarlier: true },
 }
 const SILENT = { downtime: { ...downtime, refusedAtMs: null } }
 const RUNNING = { downtime: null, ...host({ process: 'running' }) }
@@ -58,10 +59,27 @@ const NO_SPACE = 'could not extend file "base/5/1": No space left on device'
 const oom = (seconds: number, victim: string) =>
   line(seconds, `Out of memory: Killed process ${victim} total-vm:17204512kB, anon-rss:1620kB`, { program: 'kernel' })
 const systemd = (text: string) => line(0, `postgresql@15-main.service: ${text}`, { program: 'systemd' })
+/** Its log has nothing but these lines. */
+const only = (engine: string, ...lines: LogEntry[]) => ({ engine, lines, loggedEarlier: false })
+const etcd = (seconds: number, severity: LogEntry['severity']) =>
+  line(seconds, 'a', { program: 'etcd', pid: null, severity })
 const full = (holds: 'data' | 'logs') => [{ mount: '/', usedBytes: 1e9, totalBytes: 1e9, inodes: null, holds: [holds] }]
 
 test.each<[string, string, Partial<CapturedMember>, Partial<Capture>?]>([
   ['killed', 'a silent end', {}],
+  ['killed', 'a log of this run', only('postgres', line(-99, STOP), line(-90, READY))],
+  ['killed', 'a level that shows shutdowns', only('etcd', etcd(-50, 'info'))],
+  ['killed', 'a level that is high, but shows them', only('redis', line(-50, 'a', { severity: 'warning' }))],
+  ['killed', 'crash recovery', only('postgres', line(9, 'database system was interrupted'))],
+  ['unknown', 'an empty log', only('postgres')],
+  ['unknown', 'a raised level', only('etcd', etcd(-50, 'warning'))],
+  ['unknown', 'another format', only('etcd', etcd(-50, null))],
+  ['unknown', 'a log that goes on', only('etcd', etcd(-50, 'info'), etcd(20, 'info'))],
+  ['unknown', 'a log of an earlier run', only('postgres', line(-99, READY), line(-90, STOP), line(-89, 'a'))],
+  ['unknown', "another instance's log", only('postgres', line(-50, READY, { pid: 7 }))],
+  ['unknown', "the manager's log", only('patroni', line(-5, 'no action. I am', { program: 'patroni' }))],
+  ['unknown', 'a served log', only('mysql', line(-50, 'a', { source: 'engine' }))],
+  ['unknown', 'a redirected log', only('postgres', line(-50, 'redirecting log output to logging collector process'))],
   [
     'out-of-memory',
     'the OOM killer',
@@ -109,6 +127,7 @@ test.each<[string, string, Partial<CapturedMember>, Partial<Capture>?]>([
     { nodeIds: [], codes: ['writes-waiting'] },
   ],
   ['disk-full', 'failing writes', { ...RUNNING, lines: [line(-3, NO_SPACE)] }, { codes: ['writes-failing'] }],
+  ['unknown', 'a lost store', { ...RUNNING, lines: [line(7, NO_SPACE)] }, { codes: ['patroni.store-unseen'] }],
   ['unknown', 'an old error', { ...RUNNING, lines: [line(-60, NO_SPACE)] }, { codes: ['writes-failing'] }],
   ['unknown', 'an unrelated alert', { ...RUNNING, lines: [line(-3, NO_SPACE)] }, { codes: ['host-cpu'] }],
 ])('%s: %s', async (...[kind, , member, rest]) => {
@@ -118,6 +137,29 @@ test.each<[string, string, Partial<CapturedMember>, Partial<Capture>?]>([
   ]
   const incident = { clusterId: 'c', sinceMs: at(0), earliestMs: at(-90), nodeIds: ['n1'], codes: ['refused'] }
   expect(await causeOf({ ...incident, lostStores: [], members, ...rest })).toBe(kind)
+})
+
+test.each([
+  [READY, true],
+  [STOP, false],
+])('a quiet log is read back once: %s', async (message, loggedEarlier) => {
+  const { loggedEarlier: _unread, ...member } = { ...DEAD, host: null }
+  let reads = 0
+  const readers: Readers = {
+    nowMs: () => at(100),
+    logs: async ({ sinceMs }) => ({
+      entries: sinceMs < at(-9_000) && ++reads ? [line(-9_000, message)] : [],
+      sources: [],
+    }),
+    hostState: () => Promise.reject(new Error('It has no host.')),
+    onHost: async () => null,
+    sessions: async () => null,
+  }
+  const { signal } = new AbortController()
+  const reading = { readers, table: CAUSES, isSuspect: true, sinceMs: at(0), untilMs: null, ports: [], signal }
+  await readMember(member, reading)
+  await readMember(member, reading)
+  expect({ ...member, reads }).toMatchObject({ loggedEarlier, lines: [], reads: 1 })
 })
 
 test('a flood of errors is bounded, and displaces no line that explains', () => {

@@ -47,18 +47,28 @@ const LATE = ['postgres.partition', 'mysql.partition', 'mariadb.partition']
 const LATE_MS = 55_000
 const HEAL_MS = 45_000
 
-const isChosen = (variable: string, name: string): boolean => process.env[variable]?.split(',').includes(name) ?? true
+const ENGINES = [mysql, postgres, etcd, sentinel, patroni, mongodb, mariadb]
+
+const isChosen = (variable: string, ...names: string[]): boolean =>
+  process.env[variable]?.split(',').some((each) => names.includes(each)) ?? true
+
+async function isHealthy({ quorate }: Site): Promise<boolean> {
+  const { clusters } = await quorate.call('clusters.status', {})
+  return toJson(clusters).split('"state":"quorate"').length > clusters.length
+}
 
 async function prepare(engine: Engine): Promise<Site> {
   const settings = (member: string) => (engine.port === 3306 && member === 'n1' ? ['read_only=0'] : [])
   const site = await deploy(engine, { consoles: 0, sshUser: 'sudoer', settings })
   const { db, passwordFile } = site
   const { monitor, database } = engine.users
+  // The least that reading sessions needs.
+  if (engine.port === 3306) await db.query('n1', `GRANT PROCESS ON *.* TO ${monitor}`)
   const on = (host: string, service: string) => ({
     service: { host, dataDir: DATA, logFiles: [`/run/services/${service}.log`] },
   })
   const members = MEMBERS.flatMap((host) => [
-    ...[host, db.endpoint(host)].map((name) => [name, on(host, engine.service)]),
+    ...db.namesOf(host).map((name) => [name, on(host, engine.service)]),
     [db.endpoint(host, SENTINEL_PORT), on(host, 'redis-sentinel')],
   ])
   const stores = (engine.hosts ?? []).map((name) => ({
@@ -75,10 +85,7 @@ async function prepare(engine: Engine): Promise<Site> {
     ...(database && { dbUser: database, dbPasswordFile: passwordFile }),
   }
   await site.startConsoles(['console'], { hasRoute: false, config: { clusters: [cluster, ...stores] } })
-  await until('all clusters to be healthy', PATIENCE_MS, async () => {
-    const { clusters } = await site.quorate.call('clusters.status', {})
-    return toJson(clusters).split('"state":"quorate"').length > clusters.length
-  })
+  await until('all clusters to be healthy', PATIENCE_MS, () => isHealthy(site))
   await site.startWriter(undefined, { clients: 1, writeMs: 200, retryMs: 500, reconnectMs: 5_000 })
   return site
 }
@@ -95,7 +102,8 @@ async function play(site: Site, name: string, { causes, host, begin }: Fault) {
   const heal = await begin(site, leader)
   const [beganMs, judged, wrong] = [Date.now(), new Set<string>(), new Set<string>()]
   let [rightMs, incidents] = [Infinity, [] as readonly Incident[]]
-  async function watch(isDone: () => boolean): Promise<void> {
+  console.log(`${site.db.engine.name}.${name} began at ${new Date(beganMs).toISOString()}`)
+  async function watch(isDone: () => boolean | Promise<boolean>): Promise<void> {
     do {
       await delay(500)
       incidents = await site.quorate.call('incidents.list', { clusterId: null, fromMs, toMs: null, limit: 20 })
@@ -111,13 +119,14 @@ async function play(site: Site, name: string, { causes, host, begin }: Fault) {
         if (root.kind === causes[0] && isThere) rightMs = Math.min(rightMs, Date.now() - beganMs)
         else if (!causes.slice(1).includes(root.kind)) wrong.add(formatInEnglish(root.sentence))
       }
-    } while (!isDone())
+    } while (!(await isDone()))
   }
   await watch(() => Date.now() - beganMs > (rightMs < Infinity ? rightMs + HOLD_MS : LATE_MS))
   await heal?.()
   const healedMs = Date.now()
-  const isOver = (): boolean => incidents.every(({ untilMs }) => untilMs !== null)
-  await watch(() => !heal || isOver() || Date.now() - healedMs > HEAL_MS)
+  // An incident may open late, and must be scored against this fault and not the next.
+  const isOver = async (): Promise<boolean> => incidents.every(({ untilMs }) => untilMs !== null) && isHealthy(site)
+  await watch(async () => !heal || (await isOver()) || Date.now() - healedMs > HEAL_MS)
 
   const file = path.join(RESULTS, `${site.db.engine.name}.${name}`)
   const captures = incidents.toReversed().flatMap((each) => captureOf(site, each) ?? [])
@@ -145,13 +154,11 @@ async function play(site: Site, name: string, { causes, host, begin }: Fault) {
     isOverdue: rightMs > (LATE.includes(path.basename(file)) ? LATE_MS : WITHIN_MS),
     wrong: [...wrong],
     leaks,
-    isHealed: heal !== undefined && isOver(),
+    isHealed: heal !== undefined && (await isOver()),
   }
 }
 
-for (const engine of [postgres, patroni, etcd, sentinel, mysql, mariadb, mongodb].filter(({ name }) =>
-  isChosen('BED_DRIVERS', name),
-))
+for (const engine of ENGINES.filter(({ name }) => isChosen('BED_DRIVERS', name)))
   test
     .runIf(canRun(engine))
     .concurrent(`${engine.name}: incidents name their causes`, { timeout: 1_150_000 }, async ({ expect }) => {
@@ -159,7 +166,8 @@ for (const engine of [postgres, patroni, etcd, sentinel, mysql, mariadb, mongodb
       let site: Site | undefined
       try {
         for (const [name, fault] of Object.entries(FAULTS)) {
-          if (fault.engines?.includes(engine.name) === false || !isChosen('CAUSES_FAULTS', name)) continue
+          if (fault.engines?.includes(engine.name) === false) continue
+          if (!isChosen('CAUSES_FAULTS', name, `${engine.name}.${name}`)) continue
           site ??= await prepare(engine)
           results.push(await play(site, name, fault))
           if (!results.at(-1)?.isHealed) site = void (await site.close())

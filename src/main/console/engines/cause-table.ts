@@ -1,4 +1,5 @@
 /** The form of a driver's table of the log lines that explain. `diagnosis/causes/` decides when a line is evidence. */
+import type { LogSeverity } from '../../../contract/logs'
 
 /** How a process ended. `exited` gives no reason. */
 export const ENDINGS = ['stopped', 'killed', 'crashed', 'out-of-memory', 'exited'] as const
@@ -22,12 +23,16 @@ export type Fault =
   | 'store-lost'
   | 'slow-disk'
 
-/** `starting` and `ready` outdate a member's earlier lines. A `routine` line is never shown as an error. */
+/**
+ * `starting` and `ready` outdate a member's earlier lines. After `redirected`, it logs elsewhere. A `routine` line is
+ * never shown as an error.
+ */
 export type LineKind =
   | (typeof ENDINGS | typeof START_FAILURES | typeof CONSEQUENCES)[number]
   | Fault
   | 'starting'
   | 'ready'
+  | 'redirected'
   | 'routine'
 
 export interface LineOptions {
@@ -49,8 +54,10 @@ export type LineRule = readonly [kind: LineKind, match: RegExp | readonly string
 export interface CauseTable {
   /** The names of its processes in the kernel's log. Without them, only a known process ID matches. */
   readonly processes?: RegExp
-  /** The program whose messages may be in another language. */
+  /** The program whose messages may be in another language. It alone logs shutdowns. */
   readonly translated?: string
+  /** The highest log level that still shows a shutdown. Default: `info`. */
+  readonly shutdownLevel?: LogSeverity
   /** The first match counts. Only if they include `stopped` does a silent end prove a kill. */
   readonly lines: readonly LineRule[]
 }

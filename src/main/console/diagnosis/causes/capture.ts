@@ -30,6 +30,8 @@ export interface CapturedMember extends SavedMember {
   readonly readAtMs: number | null
   /** Its own log was read without an error or a gap, from the first of these times to the second. */
   readonly logSpan: readonly [number, number] | null
+  /** Lines from before that span show that its log would tell of a shutdown. Absent: they were not read. */
+  readonly loggedEarlier?: boolean
   readonly hostSilentAtMs: number | null
   readonly sockets: Sockets | null
   readonly unread: readonly Omit<UnreadSource, 'clusterId' | 'members'>[]

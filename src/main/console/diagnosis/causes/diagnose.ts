@@ -28,9 +28,9 @@ function explainCluster(members: readonly Member[], capture: Capture): Finding[]
   const { sinceMs, nodeIds, codes } = capture
   const isNamed = ({ nodeId }: Member): boolean => nodeIds.includes(nodeId)
   const isAboutFailure = shows({ codes: codes.slice(0, 1) }, 'down') && members.some(isNamed)
-  const isDisruption = shows(capture, 'down', 'leadership', 'writes', 'replication', 'network')
+  const isDisruption = shows(capture, 'down', 'leadership', 'store', 'writes', 'replication', 'network')
   const locks = isAboutFailure ? [] : members.flatMap((member) => findLock(member, capture) ?? [])
-  const isLockQueue = locks.length > 0 && !shows(capture, 'leadership', 'network')
+  const isLockQueue = locks.length > 0 && !shows(capture, 'leadership', 'store', 'network')
   const isSuspect = (member: Member): boolean => {
     if (isNamed(member)) return true
     // One member's failure does not explain another's, and an earlier one has an incident of its own.
@@ -164,8 +164,13 @@ export function diagnose(capture: Capture, tables: Tables): Diagnosis {
   // That its peers lost a failed member says nothing new.
   const isExplained = hasCause(causes)
   const affected = lostStores.length > 0 ? dependents : inCluster(capture.clusterId)
-  const consequences = shows(capture, 'down', 'leadership', 'replication', 'network')
-    ? consequencesOf(affected, fromMs, capture).filter(({ key }) => !isExplained || key !== 'peer-lost')
+  // A member that is cut off cannot win an election, so it won before.
+  const isEarlier = ({ key, member, atMs }: Finding): boolean =>
+    key.startsWith('promoted') && atMs < sinceMs && member === ownCause?.member && ownCause.key.startsWith('partition')
+  const consequences = shows(capture, 'down', 'leadership', 'store', 'replication', 'network')
+    ? consequencesOf(affected, fromMs, capture).filter(
+        (each) => !isEarlier(each) && (!isExplained || each.key !== 'peer-lost'),
+      )
     : []
   return {
     chain: linksOf([...causes, ...consequences]).slice(0, SHOWN.linksMax),

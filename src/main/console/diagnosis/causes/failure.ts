@@ -3,8 +3,11 @@ import { ENDINGS, FATAL_FAULTS, START_FAILURES } from '../../engines/cause-table
 import { TIMING, type Capture } from './capture'
 import { between, cause, firstOf, fullVolume, noCause, type Finding, type Member } from './finding'
 import { isOwn, OOM_KILL, type Line } from './lines'
+import { isAnothersLog, logsShutdowns } from './silence'
 
 const { slackMs, togetherMs, shutdownMs, faultMs } = TIMING
+
+type Onset = Pick<Capture, 'sinceMs' | 'earliestMs'>
 
 /** The member failed between these times. `lines` are those of the process that ran then, and all later ones. */
 interface Failure {
@@ -28,7 +31,7 @@ function isVictim({ message }: Line, { table, hostStates, lines }: Member): bool
   )
 }
 
-function failureOf(member: Member, { sinceMs, earliestMs }: Capture): Failure {
+function failureOf(member: Member, { sinceMs, earliestMs }: Onset): Failure {
   const { downtime } = member
   const downAtMs = downtime?.downAtMs ?? sinceMs
   // A manager goes on responding while its server is down, and a quick restart falls between two polls.
@@ -85,13 +88,14 @@ function unloggedEnd({ member, upAtMs, downAtMs, lines }: Failure): Finding | un
   const lastRun = lines.slice(0, restart && lines.indexOf(restart))
   const last = between(lastRun, upAtMs - slackMs, downAtMs + togetherMs)
   const isTranslatable = ({ program, isClientText }: Line): boolean => program === table?.translated && !isClientText
+  const wouldTell = (member.loggedEarlier || logsShutdowns(member, downAtMs)) && !isAnothersLog(member, restart?.atMs)
   const isSilent =
     table?.lines.some(([kind]) => kind === 'stopped') &&
     code !== '1' &&
     logSpan !== null &&
     logSpan[0] <= upAtMs &&
     logSpan[1] >= seen.atMs &&
-    (downtime !== null || lines.some(({ kind }) => kind === 'recovery')) &&
+    ((downtime !== null && wouldTell) || lines.some(({ kind }) => kind === 'recovery')) &&
     !fullVolume(member, 'logs', seen.atMs) &&
     !last.some(({ kind, severity }) =>
       kind === null ? severity === 'fatal' : ENDINGS.some((each) => each === kind),
@@ -134,8 +138,8 @@ function failedStart({ member, upAtMs, lines }: Failure, end: Finding | undefine
 }
 
 /** Returns the findings in causal order; none if nothing shows that the member failed. */
-export function explainFailure(member: Member, capture: Capture): Finding[] {
-  const failure = failureOf(member, capture)
+export function explainFailure(member: Member, onset: Onset): Finding[] {
+  const failure = failureOf(member, onset)
   const ofHost = hostFailure(failure)
   if (ofHost?.key === 'frozen') return [ofHost]
   const end = ofHost ?? loggedEnd(failure) ?? unloggedEnd(failure)

@@ -8,12 +8,13 @@ import { between, cause, firstOf, fullVolume, type Finding, type Member } from '
 export const SYMPTOMS = {
   down: /^(refused|silent|ended|killed|node-failed|not-observed|host-(away|down|reboot))|not-running|api-silent|went-back|loading/,
   leadership:
-    /quorum|leader|stepped-down|majority|disagree|two-primaries|unlocked|non-primary|dependency|store|unguarded/,
+    /quorum|leader|stepped-down|majority|disagree|two-primaries|unlocked|non-primary|dependency|unguarded|data-lost|primaries-at-once|former-primary|primary-unconfirmed/,
+  store: /store-unseen/,
   writes: /writes|commits|canary|proposals|commit-lock|sync-wait/,
   replication:
     /stalled|\blag\b|behind|replay|-stopped|upstream|source-|follow|astray|sync-l|standby|replica-|slot-|take-over|too-low/,
   network: /partition|link-|cut-off|seen-as-down|outside-group/,
-  disk: /disk|inodes|host-io|not-saved|fsync|rollbacks/,
+  disk: /disk|inodes|host-io|not-saved|file-store|fsync|rollbacks/,
   connections: /connections|clients/,
   quota: /quota|disk-full|alarm/,
 } as const
@@ -28,7 +29,7 @@ const LEADS_TO: readonly (readonly [Fault, ...Symptom[]])[] = [
   ['disk-error', 'disk', 'writes', 'replication', 'leadership'],
   ['quota', 'quota'],
   ['switchover', 'leadership'],
-  ['store-lost', 'leadership', 'down'],
+  ['store-lost', 'store', 'leadership', 'down'],
   ['write-lock', 'writes', 'replication'],
   ['log-removed', 'replication'],
   ['diverged', 'replication'],

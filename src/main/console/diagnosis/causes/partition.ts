@@ -22,7 +22,9 @@ export function findPartition(members: readonly Member[], capture: Capture): Fin
     )
   const found = (key: Finding['key'], member: Member, peers: readonly Member[]): Finding => ({
     ...cause(key, member, sinceMs, [member, ...peers].flatMap(lossesOf)),
-    parameters: { peers: [...new Set(peers.map(({ host, name }) => (peers.length > 2 && host) || name))].join(', ') },
+    parameters: {
+      peers: [...new Set(peers.map(({ host, name }) => (peers.length > 2 && host) || name))].sort().join(', '),
+    },
   })
   const weightOf = ({ nodeId, wasLeader }: Member): number => 2 * Number(wasLeader) + Number(nodeIds.includes(nodeId))
   const running = members

@@ -1,13 +1,15 @@
 /** Reads one member's host, logs and sessions, and adds them to what is saved about it. */
-import type { LogExcerpt, LogQuery } from '../../../../contract/logs'
+import type { LogEntry, LogExcerpt, LogQuery } from '../../../../contract/logs'
 import type { MemberSessions } from '../../../../contract/sessions'
 import type { Result } from '../../../../core/base'
 import type { MemberHostState } from '../../../../core/host'
 import type { CauseTable } from '../../engines/cause-table'
 import { TIMING, type CapturedMember } from './capture'
 import { queuesOf } from './faults'
-import { lackOf } from './finding'
-import { excerptOf, isOwn } from './lines'
+import { explainFailure } from './failure'
+import { lackOf, type Member } from './finding'
+import { excerptOf, isOwn, recognise } from './lines'
+import { logsShutdowns } from './silence'
 import { parseSockets, socketsScript } from './sockets'
 
 export interface Readers {
@@ -87,6 +89,25 @@ async function readLogs(member: OpenMember, { readers, table, sinceMs, untilMs, 
   ]
 }
 
+/** A quiet server may have logged nothing for weeks. Its last lines are judged once, and not saved. */
+async function readEarlier(member: OpenMember, { readers, table, sinceMs, signal }: Reading): Promise<void> {
+  const { clusterId, nodeId, downtime, hostStates, loggedEarlier } = member
+  if (downtime === null || loggedEarlier !== undefined) return
+  const having = (lines: readonly LogEntry[]): Member => ({
+    ...member,
+    table,
+    lines: lines.map((line) => recognise(line, table)),
+  })
+  const [recent, untilMs] = [having(member.lines), downtime.downAtMs]
+  const [end] = explainFailure({ ...recent, loggedEarlier: true }, { sinceMs, earliestMs: sinceMs })
+  if (end?.key !== 'killed.silently' || logsShutdowns(recent, untilMs)) return
+  const { entries, sources } = await readers.logs(
+    { clusterId, nodeId, sinceMs: hostStates[0]?.bootedAtMs ?? 0, untilMs, limit: READ.linesMax, skipsKernel: true },
+    signal,
+  )
+  if (sources.every(({ kind }) => kind !== 'host')) member.loggedEarlier = logsShutdowns(having(entries), untilMs)
+}
+
 async function readSessions(member: OpenMember, { readers, sinceMs, untilMs, signal }: Reading): Promise<void> {
   const isLate = untilMs !== null || readers.nowMs() > sinceMs + 2 * TIMING.faultMs
   if (member.downtime?.isOver === false || queuesOf(member.sessions).length > 0 || isLate) return
@@ -110,7 +131,9 @@ async function readSessions(member: OpenMember, { readers, sinceMs, untilMs, sig
 export async function readMember(member: OpenMember, reading: Reading): Promise<void> {
   await Promise.all([
     // In this order, a process that was found gone has written its last line.
-    readHost(member, reading).then(() => readLogs(member, reading)),
+    readHost(member, reading)
+      .then(() => readLogs(member, reading))
+      .then(() => readEarlier(member, reading)),
     readSockets(member, reading),
     readSessions(member, reading),
   ])

@@ -102,7 +102,7 @@ function toEntry({ line, parsed, continuations, atMs, key }: Draft, log: RawLog,
 export async function entriesOf(
   log: RawLog,
   origin: Origin,
-  query: Required<Omit<LogQuery, 'nodeId'>>,
+  query: Required<Omit<LogQuery, 'nodeId' | 'skipsKernel'>>,
 ): Promise<LogEntry[]> {
   let pauseAtMs = 0
   const pause = async (): Promise<void> => {

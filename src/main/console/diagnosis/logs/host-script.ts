@@ -148,6 +148,6 @@ export function hostScript({ logFiles = [], unit, container }: Service, selectio
     ...files,
     ...(unit === undefined ? [] : [`read_unit ${shellQuote(unit)}`]),
     ...(container === undefined ? [] : [`read_container ${shellQuote(container)}`]),
-    'read_kernel',
+    ...(selection.skipsKernel ? [] : ['read_kernel']),
   ].join('\n')
 }

@@ -134,6 +134,7 @@ export class Logs {
       // Punctuation may be escaped in the source, and hosts fold only the case of ASCII.
       words: grep.toLowerCase().match(/[a-z\d\p{Lo}]+/gu) ?? [],
       bytesMax: Math.min(SOURCE_BYTES.max, Math.max(SOURCE_BYTES.min, limit * SOURCE_BYTES.perEntry)),
+      skipsKernel: query.skipsKernel,
     }
     const toPart = async (log: RawLog): Promise<Part> => ({
       source: sourceOf(member, log),

@@ -12,6 +12,7 @@ export interface Selection {
   readonly words: readonly string[]
   /** Of each source, which keeps the newest. */
   readonly bytesMax: number
+  readonly skipsKernel?: boolean | undefined
 }
 
 /** Its lines are not redacted yet. */

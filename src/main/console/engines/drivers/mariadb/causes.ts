@@ -30,6 +30,7 @@ export const SHARED_LINES: readonly LineRule[] = [
 
 export const CAUSES: CauseTable = {
   processes: /^(mariadbd|mysqld)$/,
+  shutdownLevel: 'warning',
   lines: [
     ['stopped', /\S+( \(initiated by: .*\))?: Normal shutdown/],
     ['stopped', /(\S+: Shutdown complete|InnoDB: Starting shutdown)/, { isDetail: true }],

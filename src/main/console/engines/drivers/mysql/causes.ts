@@ -4,6 +4,7 @@ import { SHARED_LINES } from '../mariadb/causes'
 /** Codes are the same in every language. */
 export const CAUSES: CauseTable = {
   processes: /^mysqld$/,
+  shutdownLevel: 'error',
   lines: [
     ['stopped', ['MY-013172']],
     ['stopped', ['MY-010910'], { isDetail: true }],

@@ -3,6 +3,8 @@ import { systemErrors, type CauseTable } from '../../cause-table'
 export const CAUSES: CauseTable = {
   processes: /^(postgres|postmaster)$/,
   translated: 'postgres',
+  // LOG ranks above ERROR.
+  shutdownLevel: 'error',
   lines: [
     ['stopped', /received (fast|smart|immediate) shutdown request$/],
     // Its translations.
@@ -46,6 +48,7 @@ export const CAUSES: CauseTable = {
     ['peer-lost', /(streaming replication receiver "[^"]*" )?could not (connect to the primary|send end-of-streaming)/],
     ['promoted', /(received promote request|selected new timeline ID)/],
     ['recovery', /database system was (interrupted|not properly shut down)/],
+    ['redirected', /(redirecting log output to logging collector|ending log output to stderr)/],
     ['starting', /starting PostgreSQL /],
     ['ready', /database system is ready to accept/],
     ['routine', /(the database system is|terminating \w+( process)? (due to administrator|because of crash))/],

@@ -2,6 +2,7 @@ import { systemErrors, type CauseTable } from '../../cause-table'
 
 export const CAUSES: CauseTable = {
   processes: /^(redis|valkey)-(server|sentinel)$/,
+  shutdownLevel: 'warning',
   lines: [
     ['stopped', /(Received SIG(TERM|INT) scheduling shutdown|User requested shutdown|\w+ is now ready to exit)/],
     ['crashed', /(\w+ \S+ crashed by signal|=== \w+ BUG REPORT START|=== ASSERTION FAILED)/],
