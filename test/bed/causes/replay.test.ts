@@ -3,9 +3,12 @@ import { readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import { brotliDecompressSync } from 'node:zlib'
 import { expect, test } from 'vitest'
-import { rootCauseOf } from '../../../src/contract/diagnosis'
+import { rootCauseOf, type Diagnosis } from '../../../src/contract/diagnosis'
+import type { Incident } from '../../../src/contract/incidents'
 import type { LogEntry } from '../../../src/contract/logs'
-import { tablesFor } from '../../../src/main/console/diagnosis/causes'
+import type { NodeObservation } from '../../../src/core/observation'
+import type { ClusterDerivation } from '../../../src/core/observe'
+import { Causes, tablesFor, type CausePorts } from '../../../src/main/console/diagnosis/causes'
 import type { Capture, CapturedMember } from '../../../src/main/console/diagnosis/causes/capture'
 import { diagnose } from '../../../src/main/console/diagnosis/causes/diagnose'
 import { excerptOf, SAVED } from '../../../src/main/console/diagnosis/causes/lines'
@@ -160,6 +163,37 @@ test.each([
   await readMember(member, reading)
   await readMember(member, reading)
   expect({ ...member, reads }).toMatchObject({ loggedEarlier, lines: [], reads: 1 })
+})
+
+test('an incident that reopens withdraws its cause, and names that of the new failure', async ({ onTestFinished }) => {
+  const head = { clusterId: 'c', sinceMs: at(0), nodeIds: ['n1'] }
+  const first = { ...head, earliestMs: at(-90), codes: ['refused'], lostStores: [], members: [DEAD] }
+  const published: Diagnosis[] = []
+  const causes = new Causes({
+    log: console,
+    nowMs: () => at(121),
+    cluster: () => ({ engine: 'postgres', isCaptured: true, members: [{ id: 'n1', name: 'n1', endpoint: 'h:1' }] }),
+    hostOf: () => null,
+    onHost: async () => null,
+    logs: async () => ({ entries: [line(101, READY), line(120, STOP)], sources: [] }),
+    codesOf: () => [],
+    load: () => structuredClone(first),
+    save: () => undefined,
+    publish: (_id: string, diagnosis: Diagnosis) => published.push(diagnosis),
+  } as unknown as CausePorts)
+  onTestFinished(() => causes.close())
+  const diagnosis = diagnose(first, await tablesFor(first))
+  causes.onIncident({ ...head, id: 'i', cause: 'refused', untilMs: null, diagnosis } as unknown as Incident)
+  const polls = ['ok', 'refused'].map((reachability, n) => ({
+    nodeId: 'n1',
+    atMs: at(119 + n),
+    reachability,
+    groups: [],
+  }))
+  causes.observe(polls as unknown as NodeObservation[], { clusterId: 'c' } as ClusterDerivation)
+  await expect.poll(() => published.length, { timeout: 10_000 }).toBeGreaterThan(1)
+  expect(published.slice(0, 2).map((each) => rootCauseOf(each)?.kind)).toEqual([undefined, 'stopped'])
+  expect(published[1]?.chain.map(({ kind }) => kind)).toEqual(['killed', 'stopped'])
 })
 
 test('a flood of errors is bounded, and displaces no line that explains', () => {

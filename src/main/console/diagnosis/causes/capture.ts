@@ -1,5 +1,5 @@
 /** All that is saved about an incident's cause. It is plain JSON, with times on the console's clock. */
-import type { SavedMember, UnreadSource } from '../../../../contract/diagnosis'
+import type { CauseLink, SavedMember, UnreadSource } from '../../../../contract/diagnosis'
 
 /** A period in which a member did not respond to polls. */
 export interface Downtime {
@@ -39,7 +39,10 @@ export interface CapturedMember extends SavedMember {
 
 export interface Capture {
   readonly clusterId: string
+  /** The incident's start, or the failure that last reopened it. */
   readonly sinceMs: number
+  /** Only if it was reopened: the causes of its earlier failures. */
+  readonly earlier?: readonly CauseLink[]
   /** Earlier lines are too old, or belong to the cluster's previous incident. */
   readonly earliestMs: number
   /** The members that the incident names. */

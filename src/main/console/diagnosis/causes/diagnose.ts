@@ -1,4 +1,5 @@
 /** Joins the findings about all members into one chain. A pure function of the capture, so that it can be replayed. */
+import { isDeepStrictEqual } from 'node:util'
 import type { CauseLink, Diagnosis, UnreadSource } from '../../../../contract/diagnosis'
 import { CONSEQUENCES, type CauseTable } from '../../engines/cause-table'
 import { TIMING, type Capture } from './capture'
@@ -172,8 +173,13 @@ export function diagnose(capture: Capture, tables: Tables): Diagnosis {
         (each) => !isEarlier(each) && (!isExplained || each.key !== 'peer-lost'),
       )
     : []
+  const links = [...(capture.earlier ?? []), ...linksOf([...causes, ...consequences])]
+  // An earlier cause that recurs is told once.
+  const isRepeated = ({ sentence }: CauseLink, at: number): boolean =>
+    at < (capture.earlier?.length ?? 0) &&
+    links.slice(at + 1).some((each) => isDeepStrictEqual(each.sentence, sentence))
   return {
-    chain: linksOf([...causes, ...consequences]).slice(0, SHOWN.linksMax),
+    chain: links.filter((link, at) => !isRepeated(link, at)).slice(0, SHOWN.linksMax),
     unread: unreadOf(capture),
     savedLines: members.reduce((sum, { lines }) => sum + lines.length, 0),
   }

@@ -35,6 +35,7 @@ export interface CausePorts extends Readers {
 
 const LIMITS = {
   membersMax: 16,
+  earlierMax: 3,
   /** Incidents that are read at once. */
   roundsMax: 4,
   /** Members of one host that are read at once. Each takes two of sshd's ten sessions, and a repair needs some too. */
@@ -104,6 +105,8 @@ export class Causes {
     const { id, partOf, untilMs, cause, clusterId } = incident
     if (partOf !== undefined) return this.#end(id)
     const [job, nowMs] = [this.#jobs.get(id), performance.now()]
+    // After the poll that reopened it has reached `observe`.
+    if (untilMs === null && incident.diagnosis && job?.incident.untilMs !== null) queueMicrotask(() => this.#reopen(id))
     if (job !== undefined) {
       if (newsOf(job.incident) !== newsOf(incident))
         Object.assign(job, { newsAtMs: nowMs, dueAtMs: Math.min(job.dueAtMs, nowMs + LIMITS.pauseMs.min / 2) })
@@ -146,6 +149,32 @@ export class Causes {
 
   #load(incidentId: string): OpenCapture | null {
     return (this.#ports.load(incidentId) ?? null) as OpenCapture | null
+  }
+
+  /** A member that fails again after it recovered may do so for another reason, so the diagnosis starts anew. */
+  #reopen(incidentId: string): void {
+    const job = this.#jobs.get(incidentId)
+    if (!job?.incident.diagnosis) return
+    const { diagnosis, nodeIds } = job.incident
+    try {
+      const known = job.capture ?? this.#load(incidentId)
+      const [relapse] = (known?.members ?? []).flatMap(({ clusterId, nodeId, downtime }) => {
+        const now = this.#sightings.get(clusterId)?.members.get(nodeId)?.downtime
+        return nodeIds.includes(nodeId) && downtime && now && (now.upAtMs ?? 0) > downtime.untilMs
+          ? { sinceMs: now.downAtMs, earliestMs: downtime.untilMs }
+          : []
+      })
+      if (!known || !relapse) return
+      const earlier = [...(known.earlier ?? []), ...diagnosis.chain.filter(({ isCause }) => isCause)]
+        .slice(-LIMITS.earlierMax)
+        .map((link) => ({ ...link, isCause: false }))
+      job.capture = { ...known, ...relapse, earlier, codes: [], lostStores: [], members: [] }
+      for (const member of this.#update(job).members)
+        member.lines = known.members.find((each) => isSame(each, member))?.lines ?? []
+      this.#ports.publish(incidentId, { ...diagnosis, chain: earlier })
+    } catch (error) {
+      this.#fail(job, error)
+    }
   }
 
   #end(incidentId: string): void {
@@ -224,7 +253,7 @@ export class Causes {
     return !isBystander || Math.abs(this.#ports.nowMs() - member.readAtMs) >= LIMITS.bystanderMs
   }
 
-  async #read(member: OpenMember, { incident, reading, stop }: Job, tables: Tables): Promise<void> {
+  async #read(member: OpenMember, { incident, capture, reading, stop }: Job, tables: Tables): Promise<void> {
     const [cluster, { sinceMs, untilMs }] = [this.#ports.cluster(member.clusterId), incident]
     if (cluster?.isCaptured === false) member.unread = [CAPTURE_OFF]
     if (!cluster?.isCaptured) return
@@ -235,7 +264,7 @@ export class Causes {
         readers: this.#ports,
         table: tables.get(member.engine),
         isSuspect: member.downtime !== null || member.wasLeader || incident.nodeIds.includes(member.nodeId),
-        sinceMs,
+        sinceMs: capture?.sinceMs ?? sinceMs,
         untilMs,
         ports: cluster.members.flatMap(({ endpoint }) => Number(/:(\d+)$/.exec(endpoint)?.[1]) || []),
         signal: AbortSignal.any([stop.signal, AbortSignal.timeout(LIMITS.readMs)]),
@@ -253,17 +282,20 @@ export class Causes {
   /** Brings the capture up to date with the incident and the polls. */
   #update(job: Job): OpenCapture {
     const [{ incident }, ports] = [job, this.#ports]
-    const { clusterId, sinceMs, nodeIds } = incident
+    const { clusterId, nodeIds } = incident
     const known = job.capture ?? this.#load(incident.id)
+    const { sinceMs } = known?.earlier ? known : incident
     const fromMs = sinceMs - TIMING.faultMs
     const affected = affectedClusterIds(incident)
     const stores = [...new Set(affected.flatMap((id) => ports.cluster(id)?.storeId ?? []))]
     const members = known?.members ?? []
     const weightOf = ({ nodeId, downtime, wasLeader }: OpenMember): number =>
       4 * Number(nodeIds.includes(nodeId)) + 2 * Number(downtime !== null) + Number(wasLeader)
-    const current = [...new Set([...affected, ...stores])].flatMap((id) => this.#membersOf(id, incident))
+    const current = [...new Set([...affected, ...stores])].flatMap((id) =>
+      this.#membersOf(id, { ...incident, sinceMs }),
+    )
     for (const now of current.sort((one, other) => weightOf(other) - weightOf(one))) {
-      const member = members.find((each) => each.clusterId === now.clusterId && each.nodeId === now.nodeId)
+      const member = members.find((each) => isSame(each, now))
       if (member === undefined && members.length < LIMITS.membersMax) members.push(now)
       if (member === undefined) continue
       member.host = now.host
@@ -287,6 +319,7 @@ export class Causes {
     return (job.capture = {
       clusterId,
       sinceMs,
+      ...(known?.earlier && { earlier: known.earlier }),
       earliestMs: known?.earliestMs ?? Math.max(fromMs, ports.previousEndMs(incident, fromMs)),
       nodeIds,
       codes: [...new Set([incident.cause, ...(known?.codes ?? []), ...ports.codesOf(incident)])],
@@ -323,6 +356,9 @@ export class Causes {
     })
   }
 }
+
+const isSame = (one: OpenMember, other: OpenMember): boolean =>
+  one.clusterId === other.clusterId && one.nodeId === other.nodeId
 
 const isHostAway = ({ unread }: OpenMember): boolean =>
   unread.some(({ source, code }) => source !== 'engine' && code === 'unreachable')
