@@ -37,7 +37,7 @@ export const LEVEL_SAMPLES = 12
 /** An hour that is nearly constant still gets this share of the whole series' range. */
 const RHYTHM_FLOOR = 0.1
 /** The least margin, in mean absolute differences of successive samples: noise alone sets small records. */
-const NOISE_MARGIN = 0.75
+const NOISE_MARGIN = 1
 /** Within an episode, only a deviation this much stronger is reported. */
 const ESCALATION = 1.5
 /** A pause of this many usual intervals is a gap, across which nothing is compared. */
