@@ -51,7 +51,7 @@ export interface IncidentPorts {
   readonly notify: (incident: Incident, sentences: readonly LocalizedMessage[]) => void
 }
 
-const NO_INCIDENT = fail(
+export const NO_INCIDENT = fail(
   'not-found',
   'There is no incident with this id.',
   '`quorate incidents` lists them. Old ones expire with the history.',

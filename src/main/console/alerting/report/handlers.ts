@@ -1,6 +1,6 @@
 /** Joins the report of an incident to the history. */
 import type { ClusterInfo } from '../../../../contract/clusters'
-import { hasAccess, type Sees } from '../../../../contract/define'
+import { hasAccess } from '../../../../contract/define'
 import { visibleEvidence, type Evidence } from '../../../../contract/diagnosis'
 import type { EngineMetric } from '../../../../contract/engines'
 import type { SeriesQuery } from '../../../../contract/history'
@@ -10,9 +10,10 @@ import {
   type Incident,
   type incidentsContract,
 } from '../../../../contract/incidents'
-import { isSameName, ok } from '../../../../core/base'
+import { ok } from '../../../../core/base'
 import type { Thresholds } from '../../../../core/observe'
 import type { Handlers } from '../../../../wire/handlers'
+import { seenBy } from '../../access/seen-by'
 import type { Recorder } from '../../clusters/recorder'
 import type { ConsoleOptions } from '../../options'
 import { notificationText } from '../../platform/messages'
@@ -51,8 +52,7 @@ export const reportHandlers = (sources: Sources): Pick<Handlers<typeof incidents
     const found = sources.incidents.find(incidentId)
     if (!found.ok) return found
     // The evidence covers the cluster's store, which the caller may not see.
-    const sees: Sees = (id) =>
-      caller.clusters?.some((name) => isSameName(name, sources.describe(id ?? '')?.name ?? '')) ?? true
+    const sees = seenBy(caller, sources.describe)
     const evidence = hasAccess(caller.access, 'operate') ? await sources.evidenceOf(found.value) : undefined
     const { version, nowMs } = sources.options
     const clusters = affectedClusterIds(found.value).map((id) => recordedCluster(id, sources))

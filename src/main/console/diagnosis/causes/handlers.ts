@@ -1,7 +1,9 @@
 /** Joins the capture of evidence to the other modules. */
-import type { incidentsContract } from '../../../../contract/incidents'
+import { visibleIncident, type incidentsContract } from '../../../../contract/incidents'
 import { ok } from '../../../../core/base'
 import type { Handlers } from '../../../../wire/handlers'
+import { seenBy } from '../../access/seen-by'
+import { NO_INCIDENT } from '../../alerting/incidents/incidents'
 import type { Modules } from '../../module'
 import { operationSettingsCollection } from '../../operations/settings'
 import { readSessions } from '../sessions/handlers'
@@ -55,11 +57,14 @@ export function openCauses(modules: Modules): Causes {
 }
 
 export const causeHandlers = (
-  { alerting }: Modules,
+  { alerting, clusters }: Modules,
   causes: Causes,
 ): Pick<Handlers<typeof incidentsContract>, 'incidents.evidence'> => ({
-  'incidents.evidence': async ({ incidentId }) => {
+  'incidents.evidence': async ({ incidentId }, { caller }) => {
     const found = alerting.incidents.find(incidentId)
-    return found.ok ? ok(await causes.evidenceOf(found.value)) : found
+    if (!found.ok) return found
+    // The guard filters the members, which would still tell that the incident exists.
+    const isVisible = visibleIncident(found.value, seenBy(caller, clusters.describe))
+    return isVisible ? ok(await causes.evidenceOf(found.value)) : NO_INCIDENT
   },
 })
