@@ -54,7 +54,9 @@ as_reader() {
   q_owner=$(owner_of "$q_path")
   if q_become "$q_owner" "$@" || q_become root "$@"; then $q_as "$@"; return; fi
   q_group=$(ls -ldL -- "$q_path" | awk '$1 ~ /^....r/ && $4 != "root" { print $4 }')
-  if [ -n "$q_group" ]; then q_deny "$(id -un) to the group $q_group."; else q_sudoers "$q_owner" ALL; fi
+  if [ -n "$q_group" ]; then q_deny "$(id -un) to the group $q_group."
+  elif [ "$q_owner" = root ]; then q_deny "$(id -un) to a group, and let that group read $q_path."
+  else q_sudoers "$q_owner" ALL; fi
 }`
 
 /** Returns the remedy that a function of `PRIVILEGES` printed, or null if it had permission. */
