@@ -23,6 +23,7 @@ export default {
     },
     'site-not-connected': { text: 'The site of this cluster is not connected.', hint: 'See its state under Settings.' },
     'not-approved': { text: 'The host commands were not approved.', hint: 'Allow them in the system dialog.' },
+    'not-supported': { text: 'Quorate cannot do this for this engine.', hint: 'Use the engine’s own tools.' },
     'too-large': {
       text: 'The content is too large, or too many requests are in progress.',
       hint: 'Reduce its size, or try again shortly.',

@@ -86,6 +86,8 @@ export default {
       },
       mesh: { setRule: 'Set mesh rule', removeRule: 'Remove mesh rule' },
       metrics: { access: 'Show metrics token', renewToken: 'Renew metrics token' },
+      backups: { report: 'Report backup' },
+      maintenance: { plan: 'Plan maintenance', start: 'Start maintenance', end: 'End maintenance' },
       operations: {
         setMode: 'Change mode',
         setManager: 'Set manager',

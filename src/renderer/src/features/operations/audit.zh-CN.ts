@@ -76,6 +76,8 @@ export default {
       },
       mesh: { setRule: '设置网格规则', removeRule: '移除网格规则' },
       metrics: { access: '查看指标令牌', renewToken: '更新指标令牌' },
+      backups: { report: '上报备份' },
+      maintenance: { plan: '生成维护计划', start: '开始维护', end: '结束维护' },
       operations: {
         setMode: '更改模式',
         setManager: '设置管理程序',

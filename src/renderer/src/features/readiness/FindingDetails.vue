@@ -35,7 +35,7 @@ const compare = (): void =>
 
 /** Null until the user is asked for it. */
 const reason = ref<string | null>(null)
-const input = useTemplateRef('input')
+const input = useTemplateRef<{ focus(): void }>('input')
 async function ask(): Promise<void> {
   reason.value = ''
   await nextTick()
