@@ -20,8 +20,8 @@ test.describe('the first start', () => {
     expect((await accessibilityOf(page)).violations).toEqual([])
 
     await page.getByRole('main').focus()
-    // The header's three controls come first.
-    for (const key of ['Tab', 'Tab', 'Tab', 'Tab']) await page.keyboard.press(key)
+    // The header's four controls come first.
+    for (const key of ['Tab', 'Tab', 'Tab', 'Tab', 'Tab']) await page.keyboard.press(key)
     await expect(invitation().getByRole('button', { name: 'Attach a cluster' })).toBeFocused()
     await page.keyboard.press('Enter')
     await expect(page).toHaveURL(/#\/attach$/)

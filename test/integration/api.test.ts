@@ -70,6 +70,7 @@ function send(
     createSilence: { cluster: name, for: '1h', reason: 'walk', rule: 'high-latency' },
     createPlan: { cluster: name, verb: 'restart', input: { member: 'n1' } },
     applyPlan: { plan: ids['plans'] },
+    reportBackup: { report: 'ok' },
   }
   const parameter = pattern.includes('{name}') ? name : (ids[pattern.split('/')[1] ?? ''] ?? '')
   const filter = isFiltered && query?.['cluster'] ? `?cluster=${encodeURIComponent(name)}` : ''
@@ -147,12 +148,12 @@ afterAll(async () => {
 
 /** These belong to the console, not to a cluster. */
 const OF_CONSOLE = ROUTES.filter(({ path: pattern }) => /^\/(function|mesh|doctor)/.test(pattern))
-/** Traffic, services and resources have tests of their own. `setManager` is below. */
+/** Traffic, services and resources have tests of their own. `setManager`, hosts and maintenance are below. */
 const WALKED = ROUTES.filter(
   (route) =>
     !OF_CONSOLE.includes(route) &&
     route.id !== 'setManager' &&
-    !/^\/(routes|services|discovery|resources)\b/.test(route.path),
+    !/^\/(routes|services|discovery|resources|hosts|maintenance)\b/.test(route.path),
 )
 
 describe.each(WALKED.map((route) => [route.method, route.path, route] as const))('%s %s', (method, pattern, route) => {
@@ -160,8 +161,9 @@ describe.each(WALKED.map((route) => [route.method, route.path, route] as const))
     expect(await send(null, route, shown)).toMatchObject({ status: 401, json: { error: { code: 'unauthorized' } } })
   })
 
-  it('works for a viewer only if it changes nothing', async () => {
-    expect((await send(tokens.viewer, route, shown)).status).toBe(method === 'GET' ? 200 : 403)
+  it('works for a viewer only if it changes nothing, and quotes no log or statement', async () => {
+    const isOpen = method === 'GET' && !/\/(logs|evidence|sessions)$/.test(pattern)
+    expect((await send(tokens.viewer, route, shown)).status).toBe(isOpen ? 200 : 403)
   })
 
   it('neither shows nor changes a cluster outside the scope', async () => {
@@ -189,6 +191,31 @@ describe.each(WALKED.map((route) => [route.method, route.path, route] as const))
     // Nothing runs out in a sandbox.
     if (method === 'GET' && !/\{|outlook/.test(pattern)) expect(text).toContain(hidden.clusterId)
     for (const secret of [SECRET, ...Object.values(tokens)]) expect(text).not.toContain(secret)
+  })
+})
+
+describe('hosts', () => {
+  it('show only the members within the scope', async () => {
+    for (const { clusterId } of [shown, hidden])
+      value(await local.call('placement.set', { clusterId, nodeId: 'n2', host: 'db2' }))
+    await expect.poll(async () => (await request(tokens.unlimited, 'GET', '/hosts')).text).toContain(hidden.name)
+    const { text, json } = await request(tokens.viewer, 'GET', '/hosts')
+    expect(text).toContain(NAME)
+    expect(text).not.toContain('hidden')
+    v.parse(responseSchemaOf(ROUTES.find(({ id }) => id === 'listHosts') as Route), json)
+  })
+
+  it.each([
+    ['GET', '/hosts', undefined, 200],
+    ['GET', '/maintenance', undefined, 200],
+    ['GET', '/maintenance/db2', undefined, 404],
+    ['POST', '/maintenance-plans', { host: 'db2' }, 403],
+    ['POST', '/maintenance', { host: 'db2' }, 403],
+    ['POST', '/maintenance/db2/end', {}, 403],
+  ])('%s %s needs a token, and a limited one changes nothing', async (method, route, body, status) => {
+    expect((await request(null, method, route, body)).status).toBe(401)
+    for (const token of [tokens.viewer, tokens.operator, tokens.admin])
+      expect((await request(token, method, route, body)).status).toBe(status)
   })
 })
 

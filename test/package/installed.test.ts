@@ -49,6 +49,7 @@ it('holds only what runs, and what a desktop needs', () => {
     'docs',
     'grafana-dashboard.json',
     'licences.md',
+    'quorate-pg-rewind',
     'quorate.schema.json',
     'sbom.cdx.json',
   ])

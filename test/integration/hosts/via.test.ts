@@ -124,7 +124,8 @@ describe.skipIf(!mayHaveHosts() || !etcdInstalled())('an etcd behind two jump ho
     await until('the new member to answer', TIMEOUT_MS, async () =>
       (await momentOf(client, id)).observations.some((each) => each.name === 'later' && each.reachability === 'ok'),
     )
-    expect(sockets()).toHaveLength(4)
+    // A readiness check has tunnels of its own while it runs.
+    await expect.poll(sockets).toHaveLength(4)
 
     hosts.act('freeze', 'jump2')
     const seen = new Set<string>()

@@ -4,12 +4,14 @@ import type { ReportLanguage } from '../../../src/contract/incidents'
 import { expectedMembers } from '../../../src/core/observe/cluster.fixture'
 import { bytes, Standbys } from './standbys'
 
-function reportOf(
+async function reportOf(
   cluster: Standbys,
   language: ReportLanguage = 'en',
   incidentId = cluster.incidents()[0]?.id ?? '',
-): string {
-  const made = cluster.reports['incidents.report']({ incidentId, language }, undefined as never)
+): Promise<string> {
+  const made = await cluster.reports['incidents.report']({ incidentId, language }, {
+    caller: { access: 'read', clusters: null },
+  } as never)
   return 'value' in made ? made.value.html : JSON.stringify(made)
 }
 
@@ -27,9 +29,9 @@ function failedOver(name = 'n1'): Standbys {
     .pass(30, { down: {} })
 }
 
-test('holds the summary, the timeline, the topology before, during and after, and charts', () => {
+test('holds the summary, the timeline, the topology before, during and after, and charts', async () => {
   const cluster = failedOver()
-  const html = reportOf(cluster)
+  const html = await reportOf(cluster)
   expect(html).toMatch(
     /<h1>Failover from n1 to n3: writes lost, 11 s down\.<\/h1>.*n1 began to refuse.*n3 took over after 11 s.*lost at least 2 KiB/,
   )
@@ -45,17 +47,19 @@ test('holds the summary, the timeline, the topology before, during and after, an
   ])
   expect(html).toMatch(/Response time of the members.*<path class="line line-0" d="M[\d.]+ /s)
   expect(html).not.toMatch(/NaN|undefined|Infinity/)
-  expect(reportOf(cluster, 'zh-CN')).toMatch(/<html lang="zh-CN">.*<h1>从 n1 故障转移到 n3：写入丢失，中断 11 秒。/s)
+  expect(await reportOf(cluster, 'zh-CN')).toMatch(
+    /<html lang="zh-CN">.*<h1>从 n1 故障转移到 n3：写入丢失，中断 11 秒。/s,
+  )
   cluster.restart(1_000)
-  expect(reportOf(cluster)).toBe(html)
+  expect(await reportOf(cluster)).toBe(html)
 })
 
-test('runs nothing and fetches nothing, whatever a member is called', () => {
-  const html = reportOf(failedOver('"><script src=//a.test/></script><img src=x>'))
+test('runs nothing and fetches nothing, whatever a member is called', async () => {
+  const html = await reportOf(failedOver('"><script src=//a.test/></script><img src=x>'))
   expect(html).toContain('&#34;&#62;&#60;script')
   expect(html).not.toMatch(/<(script|img|link|a|iframe)\b|url\(|@import|https?:/)
 })
 
-test('an id that nobody knows is not found', () => {
-  expect(reportOf(new Standbys(), 'en', 'none')).toContain('not-found')
+test('an id that nobody knows is not found', async () => {
+  expect(await reportOf(new Standbys(), 'en', 'none')).toContain('not-found')
 })
