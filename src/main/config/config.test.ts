@@ -151,7 +151,7 @@ setings: {}
     [cluster('critical: yes'), 'Give true or false'],
     [cluster('user:'), 'The value is missing'],
     ['server: { listen: 8123 }', 'Give an IP address and a port'],
-    ['users: [{ name: a, role: boss }]', 'Give one of viewer, operator, admin.'],
+    ['users: [{ name: a, role: boss }]', 'Give one of viewer, operator, admin, reporter.'],
     ['rules: { xyzzy: {} }', '`quorate config schema` lists them'],
     ['receivers: [{ name: a, kind: slack, url: "https://a/${HOOK}" }]', 'its name as urlEnv'],
     [cluster('user: "${USER:-a}"'), 'not substituted'],
