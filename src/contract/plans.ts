@@ -36,7 +36,7 @@ export const verbInputSchema = v.strictObject({
   set: v.exactOptional(marked(line(1_024), 'audited')),
   /** A resharding: `add`, `remove 2`, `move 0-41,300 to 2`, `balance`, `continue` or `undo`. */
   change: v.exactOptional(marked(line(8_192), 'audited')),
-  /** Copies the data anew, even if the member could follow or rewind. */
+  /** Rebuilds from the leader, even if the member could follow or rewind. */
   rebuild: v.exactOptional(marked(v.boolean(), 'audited')),
   /** The limit of a copy, in bytes a second: `50M`. */
   maxRate: v.exactOptional(marked(line(32), 'audited')),

@@ -6,7 +6,7 @@ import { startSshHost } from './support/ssh-host'
 import { accessibilityOf, inBothThemes } from './support/story'
 
 test('the user approves the hosts, and then what was detected', { tag: '@variant' }, async ({ quorate }) => {
-  test.skip(!etcdInstalled() || process.platform !== 'linux')
+  test.skip(!etcdInstalled() || process.platform !== 'linux', 'Detection needs etcd, and the /proc of Linux.')
   const { page } = quorate
   const [etcd, host] = await Promise.all([EtcdTestCluster.start(), startSshHost('')])
   try {

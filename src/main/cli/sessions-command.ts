@@ -1,5 +1,6 @@
 /** `quorate sessions`: who holds the connections of each member, and who blocks whom. */
 import { Command } from 'commander'
+import { commandLine } from '../../contract/receivers'
 import { SESSION_STATES, type BlockingRow, type MemberSessions, type Session } from '../../contract/sessions'
 import { oneLine } from '../../core/base'
 import { formatDuration } from '../../core/observe'
@@ -22,7 +23,6 @@ const stateOf = ({ state, stateMs }: Session): string =>
   state.replaceAll('-', ' ') + (stateMs === null ? '' : ` for ${span(stateMs)}`)
 const brief = (statement: string | null): string =>
   statement && statement.length > STATEMENT_COLUMNS ? `${statement.slice(0, STATEMENT_COLUMNS)}…` : (statement ?? '')
-const argument = (name: string): string => (/^[\w.:-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`)
 const more = (count: number): string[] => (count > 0 ? [`  … and ${count} more`] : [])
 
 function treeLines(row: BlockingRow, plan: string): string[] {
@@ -76,7 +76,7 @@ function memberLines(cluster: string, member: SessionsOfMember): string[] {
   if (member.error !== null)
     return [`${name}: not read. ${oneLine(member.error)}`, ...member.issues.map((each) => `  ${oneLine(each)}`)]
   const { connections, connectionsMax, states, oldestTransactionMs, blocking, omitted, notes } = member
-  const plan = `quorate plan ${argument(cluster)} terminate ${argument(name)}`
+  const plan = commandLine(['quorate', 'plan', cluster, 'terminate', name])
   return [
     `${name}: ${connections}${connectionsMax === null ? '' : ` of ${connectionsMax}`} connections, ${states.waiting} waiting, ` +
       `${states['idle-in-transaction']} idle in transaction${oldestTransactionMs === null ? '' : `, oldest transaction ${span(oldestTransactionMs)}`}`,

@@ -310,7 +310,7 @@ export const planCommand = (dataDirectory: string, finish: Finish): Command =>
       (codes: string, earlier: readonly string[] = []) => [...earlier, ...codes.split(',').map((code) => code.trim())],
     )
     .option('--accept-loss', 'accept the loss of data that the plan states')
-    .option('--rebuild', 'rejoin: copy the data anew')
+    .option('--rebuild', 'rejoin: rebuild the member from the leader')
     .option('--max-rate <rate>', 'rejoin: the limit of a copy in bytes a second, such as 50M')
     .option('--save-to <directory>', "where lost writes are saved on the member's host")
     .option('--peer-url <url>', 'the peer URL of a new member')

@@ -174,7 +174,7 @@ export function diagnose(capture: Capture, tables: Tables): Diagnosis {
       )
     : []
   const links = [...(capture.earlier ?? []), ...linksOf([...causes, ...consequences])]
-  // An earlier cause that recurs is told once.
+  // An earlier cause that recurs is listed once.
   const isRepeated = ({ sentence }: CauseLink, at: number): boolean =>
     at < (capture.earlier?.length ?? 0) &&
     links.slice(at + 1).some((each) => isDeepStrictEqual(each.sentence, sentence))

@@ -151,7 +151,7 @@ export class Causes {
     return (this.#ports.load(incidentId) ?? null) as OpenCapture | null
   }
 
-  /** A member that fails again after it recovered may do so for another reason, so the diagnosis starts anew. */
+  /** A member that fails again after it recovered may do so for another reason, so the diagnosis restarts. */
   #reopen(incidentId: string): void {
     const job = this.#jobs.get(incidentId)
     if (!job?.incident.diagnosis) return

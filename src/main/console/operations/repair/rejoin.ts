@@ -44,7 +44,7 @@ async function whyLeaderChanged<Control>(
   const leads = observationOf(view.moment, leader.id)?.groups.some(
     ({ role }) => role === 'leader' || role === 'primary',
   )
-  // A member that is added anew has another id.
+  // A member that is added again has another id.
   const isKnown = view.moment.expected.some(({ id }) => id === member.id)
   if (isKnown ? leaderFor(view, member.id)?.id === leader.id : leads) return whyNotFollow(view, member.id, leader)
   return {
@@ -94,7 +94,7 @@ export const rejoinVerb = <Control>(engine: NonNullable<RepairHook<Control>['rej
   id: 'rejoin',
   title: text('Rejoin', '重新加入'),
   description: text(
-    'Saves the writes that only a member has, and makes it follow the leader: as it is, rewound, or copied anew.',
+    'Saves the writes that only a member has, and makes it follow the leader: as it is, rewound, or rebuilt.',
     '保存仅该成员拥有的写入，再让它跟随领导者：直接跟随、回退，或重新复制。',
   ),
   risk: 'can-lose-data',

@@ -38,7 +38,7 @@ export default {
     form: {
       choose: 'Choose…',
       all: 'All members, one at a time',
-      rebuild: 'Copy all data anew',
+      rebuild: 'Rebuild from the leader',
       acceptLoss: 'Accept the loss of acknowledged writes',
       any: { member: 'Automatic', to: 'Best candidate', group: 'Automatic' },
       labels: {

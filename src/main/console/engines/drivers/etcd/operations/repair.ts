@@ -167,7 +167,7 @@ function plan(repair: Rejoin, { own, members, version, bytes, files }: Facts): R
   return {
     summary: joined(
       text(
-        `${name} is removed, copies the data anew as a learner, and is promoted.`,
+        `${name} is removed, is added again as a learner, and is promoted.`,
         `${name} 将被移除，以学习者身份重新复制数据，然后被提升。`,
       ),
       files.hasData

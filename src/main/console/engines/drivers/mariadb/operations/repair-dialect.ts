@@ -1,4 +1,4 @@
-/** What differs between MariaDB and MySQL when a member is started, rejoined or copied anew. */
+/** What differs between MariaDB and MySQL when a member is started, rejoined or rebuilt. */
 import type { Explanation } from '../../../../../../contract/plans'
 import type { Repair } from '../../../../operations/repair/hook'
 import type { ClusterSnapshot } from '../../../../operations/verb'

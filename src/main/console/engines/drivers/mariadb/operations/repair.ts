@@ -201,7 +201,7 @@ function plan(
   return {
     ...shared,
     summary: joined(
-      text(`${name} is copied anew from ${leader.name}.`, `将从 ${leader.name} 重新复制 ${name}。`),
+      text(`${name} is rebuilt from ${leader.name}.`, `将从 ${leader.name} 重新复制 ${name}。`),
       copy.why,
       space,
     ),

@@ -86,7 +86,7 @@ export function summaryOf(
   const amount = examined?.lost.state === 'on-disk' ? amountOf(examined.lost) : undefined
   return joined(
     copy
-      ? text(`${name} is copied anew from ${leader.name}.`, `将从 ${leader.name} 重新复制 ${name}。`)
+      ? text(`${name} is rebuilt from ${leader.name}.`, `将从 ${leader.name} 重新复制 ${name}。`)
       : mustRewind(evidence)
         ? text(
             `${name} is rewound in place, because it diverged from ${leader.name} at ${at}.`,

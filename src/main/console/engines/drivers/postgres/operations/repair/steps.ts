@@ -38,7 +38,7 @@ export const rewindStep = (target: Target, source: Source, login: LoginKind, for
     title: text(`Rewind ${target.member.name}`, `回退 ${target.member.name}`),
     isPointOfNoReturn: true,
     secrets: (context) => exportPassword(context, target, source, login),
-    script: `! is_marked || fail 'A rewind that has failed cannot be repeated. A new plan copies the data anew.'
+    script: `! is_marked || fail 'A rewind that has failed cannot be repeated. A new plan rebuilds the member.'
 unused; unchanged; [ -s "$saved/fork" ] || fail "$saved is gone."
 source=${sqlConnection(target, source, login)}
 [ "$(psql -XwAt -d "$source" -c 'select pg_is_in_recovery()')" = f ] || fail 'The primary cannot be reached.'
