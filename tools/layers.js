@@ -6,7 +6,7 @@ const VUE = ['vue', 'vue-router', 'pinia', 'vue-i18n', 'lucide-vue-next']
 const R = 'src/renderer/src'
 const FEATURE_MAY = ['src/contract', 'src/core', `${R}/ui`, `${R}/components`, `${R}/composables`, `${R}/bridge`]
 /** The libraries that speak to engines. */
-const CLIENTS = ['@grpc/grpc-js', '@grpc/proto-loader', 'bson', 'mysql2', 'pg', 'yaml']
+const CLIENTS = ['@grpc/grpc-js', '@grpc/proto-loader', 'bson', 'kafka-ts', 'mysql2', 'pg', 'yaml']
 const row = (dir, may, node = false, pkg = []) => ({ dir, may, node, pkg })
 const CONSOLE = 'src/main/console'
 /** A module of the console: the other `modules` and the folders `outside` the console that it may import. */

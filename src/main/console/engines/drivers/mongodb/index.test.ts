@@ -18,7 +18,7 @@ import { MONGODB } from './description'
 import { DISCOVERY } from './discovery'
 import { authSourceOf } from './login'
 import { recorded } from './recorded.fixture'
-import { runScram } from './scram'
+import { runScram } from '../../connection/scram'
 import { lookUpSeeds } from './srv'
 
 const engine = { ...MONGODB, driver: async () => driver }

@@ -1,11 +1,12 @@
 /** Logs a client in, with SCRAM or with its TLS certificate. */
+import { createHash } from 'node:crypto'
 import { Binary, type Document } from 'bson'
 import * as v from 'valibot'
 import type { Login } from '../../../../../contract/engines'
 import { authFailedError, connectionError, DriverError } from '../../connection/errors'
 import type { ConnectionConfig } from '../../engine'
 import { hasCode, type Client } from './client'
-import { runScram, type ScramMechanism } from './scram'
+import { runScram, type ScramMechanism } from '../../connection/scram'
 import { lookUpAuthSource } from './srv'
 
 const X509 = 'MONGODB-X509'
@@ -32,6 +33,13 @@ async function negotiate(client: Client, { user }: Login, database: string): Pro
   return offered.includes('SCRAM-SHA-1') && !offered.includes('SCRAM-SHA-256') ? 'SCRAM-SHA-1' : 'SCRAM-SHA-256'
 }
 
+/** The mapping and normalisation of SASLprep. The server has already refused passwords with prohibited characters. */
+const saslPrep = (password: string): string =>
+  password
+    .replace(/[\p{Zs}\u200b]/gu, ' ')
+    .replace(/[\u00ad\u1806\u2060\ufeff]|\u034f|[\u180b-\u180d]|\u200c|\u200d|[\ufe00-\ufe0f]/g, '')
+    .normalize('NFKC')
+
 async function logInWithScram(client: Client, mechanism: ScramMechanism, auth: Login, database: string): Promise<void> {
   let last = null as v.InferOutput<typeof saslSchema> | null
   const exchange = async (message: string): Promise<string> => {
@@ -42,7 +50,11 @@ async function logInWithScram(client: Client, mechanism: ScramMechanism, auth: L
     last = v.parse(saslSchema, await client.command({ ...command, payload: Buffer.from(message) }, database))
     return last.payload.toString('utf8')
   }
-  await runScram(mechanism, auth, exchange)
+  const password =
+    mechanism === 'SCRAM-SHA-1'
+      ? createHash('md5').update(`${auth.user}:mongo:${auth.password}`).digest('hex')
+      : saslPrep(auth.password)
+  await runScram(mechanism, { ...auth, password }, exchange)
   if (last?.done === false) await exchange('')
 }
 

@@ -1,20 +1,13 @@
-/** The client's side of SCRAM (RFC 5802 and 7677), with MongoDB's treatment of passwords. */
+/** The client's side of SCRAM (RFC 5802 and 7677). The caller prepares the password as its engine does. */
 import { createHash, createHmac, pbkdf2, randomBytes } from 'node:crypto'
 import { promisify } from 'node:util'
-import type { Login } from '../../../../../contract/engines'
+import type { Login } from '../../../../contract/engines'
 
-export const SCRAM_HASHES = { 'SCRAM-SHA-256': 'sha256', 'SCRAM-SHA-1': 'sha1' } as const
+const SCRAM_HASHES = { 'SCRAM-SHA-512': 'sha512', 'SCRAM-SHA-256': 'sha256', 'SCRAM-SHA-1': 'sha1' } as const
 export type ScramMechanism = keyof typeof SCRAM_HASHES
 
 /** Fewer would make the proof easy to crack, and more would let a server occupy the console. */
 const ITERATIONS = { min: 4_096, max: 1_000_000 } as const
-
-/** The mapping and normalisation of SASLprep. The server has already refused passwords with prohibited characters. */
-const saslPrep = (password: string): string =>
-  password
-    .replace(/[\p{Zs}\u200b]/gu, ' ')
-    .replace(/[\u00ad\u1806\u2060\ufeff]|\u034f|[\u180b-\u180d]|\u200c|\u200d|[\ufe00-\ufe0f]/g, '')
-    .normalize('NFKC')
 
 /** `exchange` sends a message and returns the server's next one. Throws unless the server knows the password too. */
 export async function runScram(
@@ -31,10 +24,8 @@ export async function runScram(
   const iterations = Number(count)
   if (!fullNonce.startsWith(nonce) || !(iterations >= ITERATIONS.min && iterations <= ITERATIONS.max))
     throw new Error('its SCRAM challenge is invalid')
-  const secret =
-    hash === 'sha1' ? createHash('md5').update(`${user}:mongo:${password}`).digest('hex') : saslPrep(password)
   const keyBytes = createHash(hash).digest().length
-  const salted = await promisify(pbkdf2)(secret, Buffer.from(salt, 'base64'), iterations, keyBytes, hash)
+  const salted = await promisify(pbkdf2)(password, Buffer.from(salt, 'base64'), iterations, keyBytes, hash)
   const final = `c=biws,r=${fullNonce}`
   const transcript = `${first},${challenge},${final}`
   const clientKey = hmac(salted, 'Client Key')

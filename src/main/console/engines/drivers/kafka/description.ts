@@ -1,0 +1,18 @@
+import type { EngineSpec } from '../../engine'
+import { IDENTITY, MECHANISM_OPTION } from './identity'
+
+/** ApiVersions v0 with the correlation id `QUOR`. Every listener answers it without a login. */
+const API_VERSIONS = '\0\0\0\x11\0\x12\0\0QUOR\0\x07quorate'
+
+export const KAFKA: EngineSpec = {
+  ...IDENTITY,
+  fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
+  options: [{ name: MECHANISM_OPTION, label: { en: 'SASL mechanism', 'zh-CN': 'SASL 机制' }, usual: '' }],
+  synonyms: { 'sasl.mechanism': MECHANISM_OPTION, 'sasl.mechanisms': MECHANISM_OPTION },
+  needsPassword: true,
+  forgetsMembers: true,
+  testedUpTo: { Kafka: '4.4' },
+  greeting: { send: API_VERSIONS, pattern: /^\0\0..QUOR\0\0\0\0/s },
+  intervalMsMin: 1_000,
+  rules: [],
+}

@@ -1,0 +1,96 @@
+/** Opens a channel: negotiates versions, and logs in with SASL. */
+import type { Login } from '../../../../../contract/engines'
+import { authFailedError, connectionError, DriverError } from '../../connection/errors'
+import type { MemberConnection } from '../../connection/member-connection'
+import { runScram } from '../../connection/scram'
+import type { Channel } from './channel'
+import { API_ERROR } from './codec'
+import { MECHANISM_OPTION } from './identity'
+
+/** In order of preference. */
+const MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
+type Mechanism = (typeof MECHANISMS)[number]
+
+export const SOFTWARE = { clientSoftwareName: 'quorate', clientSoftwareVersion: '1' } as const
+/** The share of `connections.max.reauth.ms` after which a connection is replaced. */
+const LIFETIME_SHARE = 0.8
+
+/** What worked last, so that brokers log no further failed attempts. */
+const accepted = new WeakMap<Login, Mechanism>()
+
+const loginError = (message: string, hint: string): DriverError =>
+  new DriverError(connectionError('auth-failed', 'auth-failed', 'auth', message, hint))
+
+class Rejected extends Error {}
+
+async function authenticate(channel: Channel, mechanism: Mechanism, login: Login): Promise<void> {
+  const exchange = async (message: string): Promise<string> => {
+    const response = await channel.send('SASL_AUTHENTICATE', { authBytes: Buffer.from(message) })
+    if (response.errorCode !== 0) throw new Rejected()
+    if (response.sessionLifetimeMs > 0n)
+      channel.expiresAtMs = performance.now() + Number(response.sessionLifetimeMs) * LIFETIME_SHARE
+    return String(response.authBytes)
+  }
+  await (mechanism === 'PLAIN' ? exchange(`\0${login.user}\0${login.password}`) : runScram(mechanism, login, exchange))
+}
+
+async function negotiate(channel: Channel, endpoint: string): Promise<Channel> {
+  const { errorCode, versions } = await channel.send('API_VERSIONS', SOFTWARE)
+  if (errorCode === API_ERROR.UNSUPPORTED_VERSION)
+    throw new DriverError(
+      connectionError(
+        'too-old',
+        'unknown',
+        'status',
+        `${endpoint} runs a Kafka older than 2.4.`,
+        'Upgrade it to 3.9 or later.',
+      ),
+    )
+  channel.versions = versions
+  return channel
+}
+
+/** A failed attempt closes the socket, so each takes a new one from `open`. */
+export async function logIn({ endpoint, access }: MemberConnection, open: () => Channel): Promise<Channel> {
+  const { auth, options, tls } = access
+  if (auth === null) return negotiate(open(), endpoint)
+  const given = options?.[MECHANISM_OPTION]?.toUpperCase() || undefined
+  const choice =
+    'Set sasl-mechanism to one that the listener offers. Quorate supports SCRAM-SHA-512, SCRAM-SHA-256 and PLAIN, or else a client certificate.'
+  const candidates = MECHANISMS.filter((each) => each === (given ?? each))
+  if (candidates.length === 0) throw loginError('This SASL mechanism is not supported.', choice)
+  candidates.sort((a, b) => Number(b === accepted.get(auth)) - Number(a === accepted.get(auth)))
+  let offered: readonly string[] | undefined
+  let wasRejected = false
+  for (const mechanism of candidates) {
+    if (offered?.includes(mechanism) === false) continue
+    // A password that was meant for SCRAM must not cross the network in the clear.
+    if (mechanism === 'PLAIN' && wasRejected && tls === null)
+      throw new DriverError({
+        ...authFailedError(endpoint, auth),
+        hint: 'Check both. If the user logs in with PLAIN, add ?sasl-mechanism=PLAIN to the address.',
+      })
+    const channel = await negotiate(open(), endpoint)
+    const { errorCode, mechanisms } = await channel.send('SASL_HANDSHAKE', { mechanism })
+    if (errorCode === API_ERROR.ILLEGAL_SASL_STATE)
+      throw loginError(
+        `${endpoint} does not use SASL.`,
+        'Leave out the user and the password, or specify the port of a SASL listener.',
+      )
+    offered = mechanisms
+    if (errorCode !== 0) continue
+    try {
+      await authenticate(channel, mechanism, auth)
+      accepted.set(auth, mechanism)
+      return channel
+    } catch (error) {
+      if (!(error instanceof Rejected)) throw error
+      wasRejected = true
+    }
+  }
+  if (wasRejected) throw new DriverError(authFailedError(endpoint, auth))
+  throw loginError(
+    `${endpoint} offers only these SASL mechanisms: ${(offered ?? []).join(', ').slice(0, 200)}.`,
+    choice,
+  )
+}
