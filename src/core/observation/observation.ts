@@ -87,6 +87,7 @@ export interface Epoch {
     | 'redis-epoch'
     | 'zab-epoch'
     | 'leader-epoch'
+    | 'primary-term'
     | 'configuration'
     | 'writer'
   readonly value: bigint
@@ -229,6 +230,7 @@ export type RebuildStep = 'others' | 'view' | 'checkpoint'
  * - 'byzantine': enough voters to tolerate a third being Byzantine.
  * - 'primary': the leader alone, which any other member can replace.
  * - 'all': all voters.
+ * - 'isr': all in-sync replicas, of which there must be a minimum. Another group elects the leader, and changes the set.
  * - `{ read, write }`: leaderless, with read and write quorums.
  * - 'last-view': leaderless. Every member of a view accepts writes, and the next view needs a majority of the last one.
  */
@@ -237,6 +239,7 @@ export type QuorumRule =
   | 'byzantine'
   | 'primary'
   | 'all'
+  | 'isr'
   | 'last-view'
   | { readonly read: number; readonly write: number }
 
@@ -288,17 +291,39 @@ export interface SyncStandbyRequirement {
   readonly refusesBy?: string
 }
 
+/** The in-sync replicas (ISR) of a group. */
+export interface InSyncSet {
+  /** With the leader. */
+  readonly ids: readonly string[]
+  /** With fewer, the leader rejects writes. Null if it is hidden. */
+  readonly minimum: number | null
+  /** The configured number of replicas, which includes any that no member holds. */
+  readonly wanted: number
+}
+
 /**
- * The kind of a group in a multi-group cluster. Two kinds accept no client writes: `watchers` decide on failovers, and
- * `meta` decides which other groups exist.
+ * The kind of a group in a multi-group cluster. The last four accept no client writes: `watchers` decide on failovers,
+ * and `meta` decides which other groups exist. `controllers` and `voters` do both, for groups with the rule 'isr'.
  */
-export type GroupKind = 'data' | 'shard' | 'queue' | 'stream' | 'consumer' | 'watchers' | 'meta'
+export type GroupKind =
+  | 'data'
+  | 'shard'
+  | 'partition'
+  | 'queue'
+  | 'stream'
+  | 'consumer'
+  | 'watchers'
+  | 'meta'
+  | 'controllers'
+  | 'voters'
 
 export interface GroupObservation {
   readonly groupId: string
   readonly kind?: GroupKind
   /** Default: 'majority'. */
   readonly rule?: QuorumRule
+  /** For the rule 'isr'. A reporter that is not among `members` has the role `observer`. */
+  readonly isr?: InSyncSet
   /** The quorum size, if larger than the rule implies. */
   readonly needed?: number
   /**

@@ -4,7 +4,7 @@ import { AllQuorum, ByzantineQuorum, MajorityQuorum } from '../quorum'
 
 export function quorumSize(rule: QuorumRule, voters: readonly string[]): number {
   if (typeof rule === 'object') return Math.max(rule.read, rule.write)
-  if (rule === 'primary') return 1
+  if (rule === 'primary' || rule === 'isr') return 1
   return new { majority: MajorityQuorum, 'last-view': MajorityQuorum, byzantine: ByzantineQuorum, all: AllQuorum }[
     rule
   ](voters).size
