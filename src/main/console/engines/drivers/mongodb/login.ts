@@ -34,7 +34,7 @@ async function negotiate(client: Client, { user }: Login, database: string): Pro
 }
 
 /** The mapping and normalisation of SASLprep. The server has already refused passwords with prohibited characters. */
-const saslPrep = (password: string): string =>
+export const saslPrep = (password: string): string =>
   password
     .replace(/[\p{Zs}\u200b]/gu, ' ')
     .replace(/[\u00ad\u1806\u2060\ufeff]|\u034f|[\u180b-\u180d]|\u200c|\u200d|[\ufe00-\ufe0f]/g, '')
