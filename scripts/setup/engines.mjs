@@ -27,6 +27,21 @@ const patroniFromPyPi = (_name, version, prefix) => [
   ['install', '-D', '-t', `${prefix}/bin`, `${prefix}/venv/bin/patroni`, `${prefix}/venv/bin/patronictl`],
 ]
 
+/** Copies the jars that maven/NAME/pom.xml depends on. They get their place last, so that a cut download is redone. */
+const mavenJars = (name, version, prefix) => [
+  [
+    'mvn',
+    '--batch-mode',
+    '--quiet',
+    `--file=${inRoot('scripts/setup/maven', name, 'pom.xml')}`,
+    `-Dengine.version=${version}`,
+    `-DoutputDirectory=${prefix}/jars`,
+    `-DmarkersDirectory=${prefix}/markers`,
+    'org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies',
+  ],
+  ['mv', `${prefix}/jars`, `${prefix}/bin`],
+]
+
 export const CURRENT_VERSIONS = {
   etcd: '3.7.4',
   'nats-server': '2.15.3',
@@ -41,23 +56,27 @@ export const CURRENT_VERSIONS = {
   'redis-server': '8.8.0',
   'valkey-server': '9.1.0',
   'rabbitmq-server': '4.2.5',
+  kafka: '4.4.0',
   consul: '1.7.3',
   nomad: '1.11.3',
   vault: '2.0.1',
 }
 
 /** Earlier release lines that are still widely run. `ENGINE_VERSIONS=previous` selects them. */
-const PREVIOUS_VERSIONS = { etcd: '3.5.37', 'mysql-server': '8.4.2' }
+export const PREVIOUS_VERSIONS = { etcd: '3.5.37', kafka: '3.9.2', 'mysql-server': '8.4.2' }
 
 const SELECTED_VERSIONS = { ...CURRENT_VERSIONS, ...(process.env.ENGINE_VERSIONS === 'previous' && PREVIOUS_VERSIONS) }
 
 /** Debian's versions of these are years old, and conda-forge has no newer ones. All tests use the makers' instead. */
 const FROM_MAKERS = { etcd: goModule, 'nats-server': goModule, patroni: patroniFromPyPi }
 
+const SOURCES = { ...FROM_MAKERS, kafka: mavenJars }
+
 /** What test:full installs: those, and the engines of which Debian has no package. */
 export const CI_ENGINES = [
   ...Object.keys(FROM_MAKERS),
   'consul',
+  'kafka',
   'kubernetes-server',
   'mongodb',
   'mysql-server',
@@ -87,7 +106,7 @@ export function preferCurrentEngines() {
 /** Returns why it failed, or null. */
 async function install(name, version) {
   const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS: '-buildvcs=false', PIP_DISABLE_PIP_VERSION_CHECK: '1' }
-  for (const [command, ...args] of (FROM_MAKERS[name] ?? condaForge)(name, version, prefixOf(name, version))) {
+  for (const [command, ...args] of (SOURCES[name] ?? condaForge)(name, version, prefixOf(name, version))) {
     if (findCommand(command) === undefined) return `${command} is missing.`
     const { code, text } = await run(command, args, { env, timeoutMs: INSTALL_TIMEOUT_MS })
     if (code !== 0) return text.trim().split('\n').at(-1)
@@ -113,5 +132,5 @@ export async function ensureCurrentEngines(names = Object.keys(CURRENT_VERSIONS)
 export async function requirePreviousEngines() {
   const missing = await ensureCurrentEngines(Object.keys(PREVIOUS_VERSIONS), PREVIOUS_VERSIONS)
   if (missing.length > 0)
-    throw new SetupFailure(`Not installed: ${missing.join(', ')}.`, 'install Go and micromamba, and try again.')
+    throw new SetupFailure(`Not installed: ${missing.join(', ')}.`, 'install Go, Maven and micromamba, and try again.')
 }

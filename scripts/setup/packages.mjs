@@ -44,6 +44,7 @@ const TESTS = [
   command('redis-sentinel', 'redis-sentinel'),
   command('rabbitmq-server', 'rabbitmq-server'),
   command('/usr/share/java/zookeeper.jar', 'zookeeper'),
+  command('mvn', 'maven'),
   command('nats-server', 'nats-server'),
   command('mariadbd', 'mariadb-server'),
   command('/usr/lib/galera', 'galera-4'),
