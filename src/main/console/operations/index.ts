@@ -284,6 +284,11 @@ export class Operations {
     return operation === undefined ? null : this.#store.runOf(operation)
   }
 
+  /** Returns what a run has remembered. */
+  recall(id: string, key: string): string | undefined {
+    return this.#store.get(id)?.progress.memory.get(key)
+  }
+
   /** Returns the cluster of a plan, or null if there is no such plan. */
   clusterOf(id: string): string | null {
     return this.#store.get(id)?.progress.plan.clusterId ?? null

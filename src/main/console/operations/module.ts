@@ -12,6 +12,7 @@ import { DrainGuard } from './drain-guard'
 import type { HostMaintenance } from './maintenance'
 import { openMaintenance } from './maintenance/handlers'
 import { withMaintenanceVerb } from './maintenance/verb'
+import { leftOutParticipant } from './repair/left-out'
 import type { LostWritesCounter } from './repair/lost-writes'
 import { detectedManagersSchema, operationSettingsCollection, OperationSettingsStore } from './settings'
 
@@ -137,6 +138,7 @@ export class OperationsModule implements Module {
       shell: (...args) => this.settings.shell(...args),
       participants: () => [
         this.maintenance.reservations.participant,
+        leftOutParticipant(this.operations),
         functions.functions.participant,
         traffic.routes.participant,
         this.#modules.readiness.participant,

@@ -8,6 +8,7 @@ import type { Explanation } from '../../../../../../contract/plans'
 import { present } from '../../../../../../core/base'
 import { namesOf } from '../../../../operations/members'
 import type { Named, Repair } from '../../../../operations/repair/hook'
+import { leftOutKey } from '../../../../operations/repair/left-out'
 import { repairOf } from '../../../../operations/repair/request'
 import type { Preparation } from '../../../../operations/repair/start-role'
 import { mergeConditions } from '../../../../operations/restart/hand-over'
@@ -47,6 +48,8 @@ export interface GroupKind<Facts> {
   /** Returns the ids of the members that are in a group now. */
   inside(cluster: Pick<ClusterSnapshot, 'moment'>): string[]
   includes(this: void, position: string, other: string): boolean
+  /** How a member that was left out gets the group's data. */
+  readonly wayBack: Translations
   /** Throws if the member's position will stay unknown. */
   inspect(context: MariadbContext, cluster: ClusterSnapshot, member: Member): Promise<Facts>
   participant(cluster: ClusterSnapshot, member: Member, facts: Facts, request: VerbRequest): Participant
@@ -130,7 +133,8 @@ const chosenIn = (context: MariadbContext): string[] => context.recall(CHOSEN)?.
 
 function stepsOf(
   members: readonly (Member & Participant)[],
-  includes: GroupKind<unknown>['includes'],
+  all: readonly Member[],
+  { includes, wayBack }: Pick<GroupKind<unknown>, 'includes' | 'wayBack'>,
   request: VerbRequest,
 ): MariadbStep[] {
   const firstIn = (context: MariadbContext) =>
@@ -154,14 +158,17 @@ function stepsOf(
         const chosen = choose(positions, includes, request)
         const [{ id, name }] = chosen
         const at = positions.find((each) => each.id === id)?.position?.slice(0, 300)
-        const left = namesOf(members.filter((each) => !chosen.some((one) => one.id === each.id)))
+        const left = namesOf(all.filter((each) => !chosen.some((one) => one.id === each.id)))
         context.remember(CHOSEN, chosen.map((each) => each.id).join('\n'))
         context.report(text(`The group restarts from ${name}, at ${at}.`, `该组将从 ${name} 重启，位置为 ${at}。`))
         if (left !== '')
           context.report(
-            text(
-              `Left outside, with writes that may be lost: ${left}. Copy their data before they join.`,
-              `以下成员留在组外，可能含有丢失的写入：${left}。请在其加入之前复制其数据。`,
+            joined(
+              text(
+                `Left out, with writes that may be lost: ${left}. Such a member must not join as it is, also at a reboot.`,
+                `以下成员留在组外，可能含有丢失的写入：${left}。此类成员不得原样加入，主机重启时也不例外。`,
+              ),
+              wayBack,
             ),
           )
       },
@@ -181,6 +188,8 @@ function stepsOf(
           // A run may be continued after the members have moved on.
           const chosen = choose(await readPositions(context), includes, { ...request, to: first.id })
           context.remember(CHOSEN, chosen.map(({ id }) => id).join('\n'))
+          for (const { id, endpoint } of all)
+            context.remember(leftOutKey(endpoint), chosen.some((each) => each.id === id) ? '' : JSON.stringify(wayBack))
           for (const each of members) if (each !== first) await each.standBack?.(context)
         } catch (error) {
           // The runner would otherwise wait for a group that nobody has started.
@@ -276,7 +285,7 @@ export const bootstrapOf = <Facts>(kind: GroupKind<Facts>): Verb<MariadbControl,
         },
         ...mergeConditions(members.flatMap(({ conditions }) => conditions)),
       ],
-      steps: stepsOf(members, kind.includes, request),
+      steps: stepsOf(members, cluster.moment.expected, kind, request),
       async guard(context, { id }) {
         const rivals = kind.inside(await context.observe()).filter((each) => each !== chosenIn(context)[0])
         return id.endsWith('.join') ? null : whyNotDown(cluster, rivals)

@@ -83,6 +83,10 @@ function starting(target: Target, member: Member) {
 export const BOOTSTRAP = bootstrapOf<Installation>({
   isGroup: wasGalera,
   inside: primaryComponent,
+  wayBack: text(
+    'Copy its data directory to keep its lost writes. Then remove its grastate.dat, so that it starts with a full state transfer.',
+    '请先复制其数据目录以保留丢失的写入，再删除其 grastate.dat，使其启动时进行全量状态传输。',
+  ),
   includes(position, other) {
     const [[uuid, seqno = ''], [otherUuid, otherSeqno = '']] = [position.split(':'), other.split(':')]
     return uuid === otherUuid && BigInt(seqno) >= BigInt(otherSeqno)

@@ -1,0 +1,54 @@
+/**
+ * The members that a bootstrap has left out. Their group gives the numbers of their lost transactions to new ones, so
+ * no comparison of positions shows that they have diverged: only the journal knows.
+ */
+import type { Translations } from '../../../../contract/engines'
+import type { Run } from '../../../../contract/plans'
+import type { Participant } from '../participants'
+import { joined, memberName, OperationError, text } from '../verb'
+
+const CODE = 'data-replaced'
+const JOINING = ['start', 'restart', 'rejoin']
+
+/** Under this key, a bootstrap remembers how to bring the member back, as JSON; '' if it was not left out. */
+export const leftOutKey = (endpoint: string): string => `left-out ${endpoint}`
+
+interface Journal {
+  /** Newest first. */
+  runsOf(clusterId: string): readonly Run[]
+  recall(runId: string, key: string): string | undefined
+}
+
+export const leftOutParticipant = (journal: Journal): Participant => ({
+  name: 'left-out',
+  steps: () => [],
+  run: () => Promise.resolve(),
+  conditions({ cluster, verb, input }) {
+    const member = cluster.moment.expected.find(({ id }) => id === input.member)
+    if (member === undefined || !JOINING.includes(verb) || input.rebuild) return []
+    const last = journal
+      .runsOf(cluster.info.id)
+      .find(
+        ({ plan, state }) =>
+          journal.recall(plan.id, leftOutKey(member.endpoint)) !== undefined ||
+          (JOINING.includes(plan.verb) && plan.input.member === member.id && state === 'done'),
+      )
+    const advice = last && journal.recall(last.plan.id, leftOutKey(member.endpoint))
+    if (!advice) return []
+    const name = memberName(cluster, member.id)
+    const check = (): never => {
+      throw new OperationError({
+        message: text(
+          `A bootstrap has left ${name} out. It may hold lost writes, and would join with other data than its group.`,
+          `引导时 ${name} 被留在组外。它可能含有丢失的写入，加入后其数据会与组内不一致。`,
+        ),
+        advice: joined(
+          JSON.parse(advice) as Translations,
+          text(`If that is done: --waive ${CODE}`, `若已完成：--waive ${CODE}`),
+        ),
+      })
+    }
+    const title = text(`${name} has no data from before the bootstrap`, `${name} 没有引导之前的数据`)
+    return [{ code: CODE, text: title, canWaive: true, check }]
+  },
+})
