@@ -48,6 +48,7 @@ export function snapshotOf(cluster: OperableCluster, ports: OperationsPorts, vie
     derivation,
     services: controlledServices(services),
     operatorUser: operatorUser ?? cluster.monitoringUser,
+    lacksOperator: operatorUser === null,
     replicationUser,
     promotedAtMs: cluster.promotedAtMs?.() ?? {},
     lastResponses: (cluster.lastResponses?.() ?? []).filter(
@@ -96,16 +97,16 @@ export function whyNotAllowed(
     return {
       message: text(`${name} is read-only in Quorate.`, `${name} 在 Quorate 中为只读模式。`),
       advice: text(
-        `Allow operations in its Operations tab, or with: quorate cluster mode ${quoted} operate`,
-        `请在其“操作”页中允许操作，或运行：quorate cluster mode ${quoted} operate`,
+        `Allow operations in its Settings tab, or with: quorate cluster mode ${quoted} operate`,
+        `请在其“设置”页中允许操作，或运行：quorate cluster mode ${quoted} operate`,
       ),
     }
   if (!lacksSecret) return null
   return {
     message: text('The password for changes was not stored.', '用于变更的密码未被保存。'),
     advice: text(
-      `Enter it again in the Operations tab, or with: quorate cluster operator ${quoted}`,
-      `请在“操作”页中重新输入，或运行：quorate cluster operator ${quoted}`,
+      `Enter it again in the Settings tab, or with: quorate cluster operator ${quoted}`,
+      `请在“设置”页中重新输入，或运行：quorate cluster operator ${quoted}`,
     ),
   }
 }

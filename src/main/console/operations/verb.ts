@@ -27,6 +27,8 @@ export interface ClusterSnapshot extends Pick<ClusterView, 'moment' | 'derivatio
   readonly services: Readonly<Record<string, ControlledService>>
   /** The user that sends the commands; null without a login. */
   readonly operatorUser: string | null
+  /** No login for changes is set, so the monitoring login stands in. */
+  readonly lacksOperator?: boolean
   readonly replicationUser: string | null
   /** The last successful observation of each member that does not respond now, if this console has one. */
   readonly lastResponses?: readonly NodeObservation[]

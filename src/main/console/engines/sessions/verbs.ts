@@ -12,6 +12,11 @@ const UNTIL_ENDED = { timeoutMs: 10_000, intervalMs: 200 }
 /** A pool hands its connections on, so a plan for a lasting transaction holds only for that one. */
 const LASTING_MS = 1_000
 
+const SET_OPERATOR = text(
+  'Keep the monitoring login read-only. Enter a login with that privilege in the Settings tab, or with: quorate cluster operator CLUSTER --user USER --password-file FILE',
+  '监控账号应保持只读。请在“设置”页中输入具有该权限的账号，或运行：quorate cluster operator CLUSTER --user USER --password-file FILE',
+)
+
 const DESCRIPTIONS: Readonly<Record<SessionVerb, Pick<VerbDescription, 'title' | 'description' | 'risk'>>> = {
   cancel: {
     title: text('Cancel a query', '取消查询'),
@@ -129,7 +134,9 @@ const sessionVerb = (verb: SessionVerb, engine: EngineSessions): Verb<unknown, T
           text: text('The login may end it', '该账号有权结束它'),
           async check(context) {
             const now = await find(context)
-            return now && !refusalOf(now) ? engine.whyDenied(serverOf(context, cluster, member), verb, now) : null
+            if (now === undefined || refusalOf(now)) return null
+            const denial = await engine.whyDenied(serverOf(context, cluster, member), verb, now)
+            return denial && cluster.lacksOperator ? { ...denial, advice: SET_OPERATOR } : denial
           },
         },
       ],

@@ -65,8 +65,8 @@ const rank = (moment: ClusterSnapshot['moment'], id: string): number =>
 export const lacksCommands = (names: string): Explanation => ({
   message: text(`There are no stop and start commands for ${names}.`, `${names} 没有停止和启动命令。`),
   advice: text(
-    'Set them in the Operations tab, or with: quorate cluster service CLUSTER MEMBER --host H --stop COMMAND --start COMMAND',
-    '请在“操作”页中设置，或运行：quorate cluster service CLUSTER MEMBER --host H --stop COMMAND --start COMMAND',
+    'Set them in the Settings tab, or with: quorate cluster service CLUSTER MEMBER --host H --stop COMMAND --start COMMAND',
+    '请在“设置”页中设置，或运行：quorate cluster service CLUSTER MEMBER --host H --stop COMMAND --start COMMAND',
   ),
 })
 

@@ -16,7 +16,10 @@ const ASIDE: Rewrite = [
 /** Applied in order. */
 const ENGLISH: readonly Rewrite[] = [
   ASIDE,
-  [/in (?:its|the) Operations tab, or with: quorate cluster .+/g, 'under Settings > Permissions and logins.'],
+  [
+    /in (?:its|the) (?:Settings|Operations) tab, or with: quorate cluster .+/g,
+    'under Settings > Permissions and logins.',
+  ],
   [/--host, --pgdata, --bin-dir and --run-as/g, 'the SSH host, both directories and the system user'],
   [/--pgdata and --run-as/g, 'the data directory and the system user'],
   [/see --host and --pgdata of/g, 'set its SSH host and data directory with'],
@@ -63,7 +66,7 @@ const ENGLISH: readonly Rewrite[] = [
 
 const CHINESE: readonly Rewrite[] = [
   ASIDE,
-  [/“操作”页中([^，]+)，或运行：quorate cluster .+/g, '“设置 > 权限与账号”中$1。'],
+  [/“(?:设置|操作)”页中([^，]+)，或运行：quorate cluster .+/g, '“设置 > 权限与账号”中$1。'],
   [/ --host、--pgdata、--bin-dir 和 --run-as/g, ' SSH 主机、数据目录、程序目录和系统用户'],
   [/ --pgdata 和 --run-as/g, '数据目录和系统用户'],
   [/的 --host 和 --pgdata/g, '中的 SSH 主机和数据目录'],

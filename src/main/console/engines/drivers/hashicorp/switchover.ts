@@ -114,8 +114,8 @@ function conditionsOf(
                 `该操作需要${transfer.privilege['zh-CN']}。`,
               ),
               advice: text(
-                'Enter such a token in the Operations tab, or with: quorate cluster operator CLUSTER --token-file FILE',
-                '请在“操作”页中输入这样的令牌，或运行：quorate cluster operator CLUSTER --token-file FILE',
+                'Enter such a token in the Settings tab, or with: quorate cluster operator CLUSTER --token-file FILE',
+                '请在“设置”页中输入这样的令牌，或运行：quorate cluster operator CLUSTER --token-file FILE',
               ),
             },
     },

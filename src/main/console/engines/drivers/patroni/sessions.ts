@@ -1,10 +1,16 @@
 /** The sessions of a member's PostgreSQL. */
 import type { Explanation } from '../../../../../contract/plans'
 import type { SessionVerb } from '../../../../../contract/sessions'
+import { text } from '../../../operations/verb'
 import type { EngineSessions, RawSession, SessionServer } from '../../sessions/driver'
 import type { PostgresControl } from '../postgres/operations/control'
 import { SESSIONS as POSTGRES } from '../postgres/sessions'
 import type { DatabaseLogin, PatroniControl } from './operations/control'
+
+const CREATE_ROLE = text(
+  'Create a role with that privilege, and with the name and password of the login for changes.',
+  '请创建具有该权限的角色，其名称和密码须与变更账号相同。',
+)
 
 const inDatabase = <Value>(
   { control, clientAddress }: SessionServer<PatroniControl>,
@@ -20,9 +26,8 @@ async function chooseLogin(
 ): Promise<{ login: DatabaseLogin; denial: Explanation | null }> {
   const ask = (login: DatabaseLogin) => inDatabase(server, login, (each) => POSTGRES.whyDenied(each, verb, session))
   const denial = await ask('dbAuth')
-  return denial && (await ask('auth').catch(() => denial)) === null
-    ? { login: 'auth', denial: null }
-    : { login: 'dbAuth', denial }
+  if (denial === null) return { login: 'dbAuth', denial }
+  return { login: 'auth', denial: await ask('auth').catch(() => ({ ...denial, advice: CREATE_ROLE })) }
 }
 
 export const SESSIONS: EngineSessions<PatroniControl> = {

@@ -146,8 +146,8 @@ function whyDenied({ name }: Member, { status, reason }: Answer): Explanation | 
         `${name} 只接受使用 restapi.authentication 账号的变更（${reason || status}）。`,
       ),
       advice: text(
-        'Enter that login in the Operations tab, or with: quorate cluster operator CLUSTER --user USER --password-file FILE',
-        '请在“操作”页中输入该账号，或运行：quorate cluster operator CLUSTER --user USER --password-file FILE',
+        'Enter that login in the Settings tab, or with: quorate cluster operator CLUSTER --user USER --password-file FILE',
+        '请在“设置”页中输入该账号，或运行：quorate cluster operator CLUSTER --user USER --password-file FILE',
       ),
     }
   if (status !== 403 && status !== 405) return null
