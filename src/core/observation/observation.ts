@@ -537,8 +537,11 @@ export interface NodeObservation {
    * the last few seconds. Members without such evidence are omitted.
    */
   readonly peerStatus?: Readonly<Record<string, 'up' | 'down'>>
-  /** The engine reports a planned switchover: it is scheduled, in progress, or has just made this member the leader. */
-  readonly isSwitchingOver?: true
+  /**
+   * The engine reports a planned switchover: it is scheduled, in progress, or has just made this member the leader.
+   * False: if this member has stepped down, a fault forced it to.
+   */
+  readonly isSwitchingOver?: boolean
   /** Added by the console to the observation of the member that its canary writes to. */
   readonly canary?: CanaryResult
   /** Added by the console to the observation of every member. */

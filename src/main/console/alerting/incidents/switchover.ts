@@ -52,6 +52,10 @@ export class SwitchoverTracker {
       atMs,
     )
     this.trackLeaders(derivation)
+    if (moment.observations.some((each) => each.isSwitchingOver === false && this.former.includes(each.nodeId))) {
+      this.mark = null
+      if (this.change !== null) this.change.isPlanned = false
+    }
     const { change, mark, leaders } = this
     if (
       change !== null &&

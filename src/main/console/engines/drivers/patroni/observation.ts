@@ -34,6 +34,7 @@ import {
 import { RULES } from './rules'
 import { progressOf } from './progress'
 import { sourceLostReading, wasStandbyCluster } from './standby-cluster'
+import { hasLostDcs } from './switchover'
 import { pendingSettings } from './pending-restart'
 import {
   CLOCK_RESOLUTION_MS,
@@ -295,6 +296,7 @@ export function buildMemberResponse(result: ApiPollResult): MemberResponse {
       ...(lockHolder && { lockHolderId: memberIdOf(lockHolder.name) }),
       ...(own.tags.noloadbalance && { hiddenBy: 'noloadbalance' }),
       ...(result.isSwitchingOver && { isSwitchingOver: true }),
+      ...(hasLostDcs(result) && { isSwitchingOver: false }),
       vitals: {
         'clock-offset-ms': clockOffsetMs(result, dateMs, CLOCK_RESOLUTION_MS),
         ...(Number.isFinite(certificateEndsAtMs) && { 'certificate-ends-at': certificateEndsAtMs }),

@@ -40,6 +40,11 @@ test.each([
     [stopped({ state: 'crashed' }), stopped({ state: 'start failed', role: 'demoted' })],
     false,
   ],
+  [
+    'stops, and then turns out to miss the store',
+    [stopped({ state: 'stopping' }), stopped({ state: 'stopping', dcs_last_seen: NOW_MS / 1_000 - 30 })],
+    false,
+  ],
   ['restarts', [stopped({ state: 'restarting' })], false],
 ])('a leader that %s', (_what, pages, isPlanned) => {
   expect(after([primary(), ...pages])).toBe(isPlanned)

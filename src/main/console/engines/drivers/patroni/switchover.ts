@@ -3,19 +3,28 @@
  * down. Pure.
  */
 import { DEFAULT_SETTINGS, acceptsWrites } from './responses'
-import { CLOCK_RESOLUTION_MS, dcsAgeMs, type ApiPollResult } from './poll-result'
+import { CLOCK_RESOLUTION_MS, dcsAgeMs, dcsUnreachableForMs, type ApiPollResult } from './poll-result'
 
 /**
  * A scheduled switchover is due from this long before its time, and a switchover lasts this long after its last
  * evidence.
  */
 const MARGIN_MS = 10_000
+/** Each successful read of `/cluster` renews `dcs_last_seen`, and takes at most this long. */
+const READ_MS = 4_000
 
 type SwitchoverInput = Pick<ApiPollResult, 'own' | 'cluster' | 'settings' | 'dateMs' | 'requestedAtMs'>
 
 function isScheduledSwitchoverDue({ cluster, dateMs }: SwitchoverInput): boolean {
   return Math.abs(Date.parse(cluster?.scheduled_switchover?.at ?? '') - dateMs) <= MARGIN_MS
 }
+
+/**
+ * With etcd's v3 API, `/cluster` is served from a cache and still renews `dcs_last_seen`. So a leader that has lost the
+ * DCS steps down as if on request, and this shows only seconds later.
+ */
+export const hasLostDcs = (poll: SwitchoverInput): boolean =>
+  dcsUnreachableForMs(poll) !== null || (poll.cluster === null && (dcsAgeMs(poll) ?? 0) > READ_MS)
 
 /** Patroni also demotes a running leader if it has lost the DCS, or if PostgreSQL crashes and may not be restarted. */
 function stepsDownOnRequest(poll: SwitchoverInput): boolean {
@@ -40,6 +49,7 @@ export function createSwitchoverDetector(): (poll: SwitchoverInput) => boolean {
     const isLeader =
       (acceptsWrites(own) || own.role === 'standby_leader') && own.state === 'running' && !own.cluster_unlocked
     lastLeaderAtMs = isLeader || (stepsDown && own.state === 'stopping') ? requestedAtMs : -Infinity
+    if (hasLostDcs(poll)) lastLeaderAtMs = lastEvidenceAtMs = -Infinity
     return requestedAtMs - lastEvidenceAtMs <= MARGIN_MS
   }
 }
