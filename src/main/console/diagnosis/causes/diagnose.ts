@@ -6,7 +6,7 @@ import { TIMING, type Capture } from './capture'
 import { explainFailure } from './failure'
 import { findFault, findLock, shows } from './faults'
 import { between, cause, firstOf, noCause, type Finding, type Member } from './finding'
-import { isError, recognise, shapeOf, type Line } from './lines'
+import { isError, isOwn, recognise, shapeOf, type Line } from './lines'
 import { findPartition } from './partition'
 
 /** By engine. */
@@ -187,11 +187,14 @@ export function diagnose(capture: Capture, tables: Tables): Diagnosis {
 
 /** Returns the ids of the errors around the incident that the chain does not account for, the failed members' first. */
 export function unrecognisedIds(capture: Capture, tables: Tables, { chain }: Diagnosis): string[] {
+  // No failed statement explains a lock queue, and a busy server logs many.
+  const isLockQueue = chain.length > 0 && chain.every(({ kind }) => kind === 'lock')
   const errors = membersOf(capture, tables).flatMap(({ lines, downtime }) =>
     between(lines, capture.sinceMs - shutdownMs, Infinity)
       // What a process prints when it cannot start often has no severity.
       .filter((line) => isError(line) || (downtime?.isOver === false && line.isTimeEstimated && line.severity === null))
       .filter(({ kind }) => kind !== 'routine' && kind !== 'peer-lost' && !chain.some((link) => link.kind === kind))
+      .filter((line) => !isLockQueue || line.severity === 'fatal' || line.kind !== null || !isOwn(line))
       .map((line) => ({ line, rank: 2 * Number(downtime === null) + Number(line.severity !== 'fatal') })),
   )
   return distinctIds(

@@ -56,6 +56,7 @@ const LIMITS = {
 const SELF_EXPLAINING = /certificate|runs-out|clock|backup|maintenance|low-availability|pending-restart/
 
 const CAPTURE_OFF = { source: 'log', code: 'capture-off', message: 'Capture is turned off for this cluster.' }
+const PENDING = { source: 'host', code: 'pending', message: 'The host has not responded yet.' }
 
 type OpenCapture = Omit<Capture, 'members'> & { readonly members: OpenMember[] }
 
@@ -67,6 +68,8 @@ interface Job {
   dueAtMs: number
   isRunning: boolean
   readonly reading: Set<OpenMember>
+  /** Those whose read has outlasted its round. */
+  readonly overdue: Set<OpenMember>
   readonly stop: AbortController
 }
 
@@ -116,7 +119,7 @@ export class Causes {
       !SELF_EXPLAINING.test(cause) &&
       this.#ports.cluster(clusterId)
     ) {
-      const idle = { capture: null, isRunning: false, reading: new Set<OpenMember>() }
+      const idle = { capture: null, isRunning: false, reading: new Set<OpenMember>(), overdue: new Set<OpenMember>() }
       this.#jobs.set(id, { ...idle, incident, newsAtMs: nowMs, dueAtMs: nowMs, stop: new AbortController() })
       this.#timer ??= setInterval(() => this.#tick(), LIMITS.tickMs).unref()
     }
@@ -204,16 +207,16 @@ export class Causes {
   #publish(job: Job, tables: Tables): void {
     if (job.stop.signal.aborted) return
     const capture = this.#update(job)
-    // A cause is not unknown before anything has been read.
-    if (
-      capture.members.every(
-        (each) => each.lines.length + each.unread.length === 0 && !each.logSpan && !each.sessions,
-      ) &&
-      job.reading.size > 0
+    // A host that hangs takes half a minute to time out.
+    const members = capture.members.map((each) =>
+      each.host !== null && job.overdue.has(each) && isBlank(each)
+        ? { ...each, unread: [...each.unread, PENDING] }
+        : each,
     )
-      return
+    // A cause is not unknown before anything has been read.
+    if (members.every((each) => isBlank(each) && !each.sessions) && job.reading.size > 0) return
     this.#ports.save(job.incident, capture)
-    this.#ports.publish(job.incident.id, diagnose(capture, tables))
+    this.#ports.publish(job.incident.id, diagnose({ ...capture, members }, tables))
   }
 
   async #round(job: Job): Promise<void> {
@@ -229,6 +232,7 @@ export class Causes {
         .map((member) => this.#read(member, job, tables))
       if (reads.length === 0) continue
       const isLate = (await withTimeoutOr(Promise.all(reads), LIMITS.roundMs, null)) === null
+      for (const member of job.reading) job.overdue.add(member)
       for (const read of isLate ? reads : [])
         read.then(() => this.#publish(job, tables)).catch((error: unknown) => this.#fail(job, error))
       this.#publish(job, tables)
@@ -253,7 +257,7 @@ export class Causes {
     return !isBystander || Math.abs(this.#ports.nowMs() - member.readAtMs) >= LIMITS.bystanderMs
   }
 
-  async #read(member: OpenMember, { incident, capture, reading, stop }: Job, tables: Tables): Promise<void> {
+  async #read(member: OpenMember, { incident, capture, reading, overdue, stop }: Job, tables: Tables): Promise<void> {
     const [cluster, { sinceMs, untilMs }] = [this.#ports.cluster(member.clusterId), incident]
     if (cluster?.isCaptured === false) member.unread = [CAPTURE_OFF]
     if (!cluster?.isCaptured) return
@@ -269,7 +273,10 @@ export class Causes {
         ports: cluster.members.flatMap(({ endpoint }) => Number(/:(\d+)$/.exec(endpoint)?.[1]) || []),
         signal: AbortSignal.any([stop.signal, AbortSignal.timeout(LIMITS.readMs)]),
       })
-    await (member.host === null ? read() : this.#inLane(member.host, read)).finally(() => reading.delete(member))
+    await (member.host === null ? read() : this.#inLane(member.host, read)).finally(() => {
+      reading.delete(member)
+      overdue.delete(member)
+    })
   }
 
   #inLane(host: string, read: () => Promise<void>): Promise<void> {
@@ -359,6 +366,10 @@ export class Causes {
 
 const isSame = (one: OpenMember, other: OpenMember): boolean =>
   one.clusterId === other.clusterId && one.nodeId === other.nodeId
+
+/** No read of its logs has had a result. */
+const isBlank = ({ lines, logSpan, unread }: OpenMember): boolean =>
+  lines.length === 0 && logSpan === null && unread.every(({ source }) => source === 'sessions')
 
 const isHostAway = ({ unread }: OpenMember): boolean =>
   unread.some(({ source, code }) => source !== 'engine' && code === 'unreachable')
