@@ -7,6 +7,8 @@ import type { HealthIssue, LocalizedMessage } from '../../../../core/observe'
 export type Prediction = Omit<OutlookItem, 'sentence'>
 
 const CERTIFICATE_AHEAD_MS = 90 * UNIT_MS.d
+/** A cache that warms up looks like a leak, but is rarely sized above this share of a host's memory. */
+const MEMORY_SHARE_MIN = 0.8
 
 function whenOf(forecast: Forecast, nowMs: number): LocalizedMessage['parameters'] {
   const left = (atMs: number): number => Math.max(UNIT_MS.s, Math.round(atMs - nowMs))
@@ -56,8 +58,7 @@ export function dueAtMs({ kind, forecast }: Prediction, nowMs: number): number {
 export function issueOf(prediction: Prediction, days: number, wasRaised: boolean, nowMs: number): HealthIssue | null {
   const { clusterId, key, kind, nodeId, name, forecast, sentence } = itemAt(prediction, nowMs)
   if (kind === 'certificate' || kind === 'catches-up' || forecast.kind !== 'expected') return null
-  // A cache that warms up looks the same as a leak.
-  if (kind === 'host-memory') return null
+  if (kind === 'host-memory' && !wasRaised && (prediction.trend?.last?.value ?? 0) < MEMORY_SHARE_MIN) return null
   // A range that includes "never" is no reason to alert.
   if (forecast.latestMs === null && !wasRaised) return null
   if ((wasRaised ? forecast.earliestMs : forecast.atMs) - nowMs > days * UNIT_MS.d) return null

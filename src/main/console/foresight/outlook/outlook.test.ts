@@ -4,6 +4,7 @@ import { UNIT_MS } from '../../../../core/base'
 import { unknown, type NodeObservation } from '../../../../core/observation'
 import { renderMessage } from '../../../../core/observe'
 import { downsample } from '../../../../core/series'
+import { issueOf, type Prediction } from './items'
 import { Outlook } from './outlook'
 import type { TargetSources } from './targets'
 
@@ -165,4 +166,10 @@ it('reads the history again only when a forecast is old, or the value has jumped
   expect([readsAfter(0), readsAfter(15), readsAfter(60)]).toEqual([true, false, true])
   size = 200
   expect(readsAfter(15)).toBe(true)
+})
+
+it("alerts on a host's memory only once most of it is used", () => {
+  const forecast = { kind: 'expected', atMs: UNIT_MS.h, earliestMs: UNIT_MS.h, latestMs: UNIT_MS.d }
+  const at = (value: number) => ({ kind: 'host-memory', forecast, trend: { last: { value } } }) as Prediction
+  expect([0.5, 0.85].map((share) => issueOf(at(share), 3, false, 0)?.code)).toEqual([undefined, 'runs-out'])
 })
