@@ -62,6 +62,7 @@ export const FIELD_MESSAGES = {
       'redis-epoch': 'Epoch {value}',
       'zab-epoch': 'Epoch {value}',
       'leader-epoch': 'Leader epoch {value}',
+      'primary-term': 'Primary term {value}',
       writer: 'Last writer {value}',
     },
   },

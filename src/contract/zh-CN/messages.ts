@@ -3,6 +3,7 @@ import claims from './availability-messages'
 import progress from './progress-messages'
 import diagnosis from './diagnosis-messages'
 import managers from './managers-messages'
+import isr from './isr-messages'
 import domains from './domain-messages'
 import foresight from './foresight-messages'
 import resolver from './resolver-messages'
@@ -150,6 +151,7 @@ export default {
   ...diagnosis,
   ...managers,
   ...progress,
+  ...isr,
   ...domains,
   ...foresight,
   ...resolver,

@@ -1,6 +1,6 @@
 /** Updates the derivation state, one moment at a time. */
 import type { ClusterMoment } from '../observation'
-import { groupRankingOf } from './group-ranking'
+import { groupRankingOf, shownGroupsOf } from './group-ranking'
 import {
   stateOfOnlyGroup,
   stateOfRow,
@@ -9,7 +9,7 @@ import {
   type DerivationState,
 } from './derivation-state'
 import { groupMomentOf } from './group-table'
-import { GROUPS_SHOWN_MAX, onlyGroupId, withoutGroups } from './groups'
+import { onlyGroupId, withoutGroups } from './groups'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import type { Thresholds } from './types'
 
@@ -36,12 +36,10 @@ export function advanceDerivationState(
   }
   const members = advanceGroupState(prior, withoutGroups(moment), thresholds)
   const groups = new Map(
-    ranking.ranked
-      .slice(0, GROUPS_SHOWN_MAX)
-      .map(({ row }) => [
-        row.groupId,
-        advanceGroupState(stateOfRow(prior, row, thresholds), groupMomentOf(moment, row), thresholds),
-      ]),
+    shownGroupsOf(ranking).map(({ row }) => [
+      row.groupId,
+      advanceGroupState(stateOfRow(prior, row, thresholds), groupMomentOf(moment, row), thresholds),
+    ]),
   )
   const lags = ranking.ranked.some(({ row }) => row.overLimit > 0)
   return {

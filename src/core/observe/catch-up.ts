@@ -1,4 +1,5 @@
 import { isUnknown, knownOr, type ClusterMoment, type GroupObservation, type Position } from '../observation'
+import { isReplica } from './isr'
 import { applyTargetOf } from './lag-readings'
 import { isFault } from './promotion'
 import type { ClusterDerivation } from './types'
@@ -31,8 +32,10 @@ export class CatchUp {
       if (position === null || (role !== 'leader' && role !== 'primary')) continue
       if (this.#targets.get(groupId)?.lineage !== position.lineage) this.#targets.set(groupId, position)
     }
-    const isFaulty = [...reports, ...(own?.groups ?? [])].some(({ ineligible = [] }) =>
-      ineligible.some((each) => each.memberId === memberId && isFault(each)),
+    const isFaulty = [...reports, ...(own?.groups ?? [])].some(
+      (report) =>
+        report.ineligible?.some((each) => each.memberId === memberId && isFault(each)) ||
+        (report.isr?.ids.includes(memberId) === false && isReplica(report, memberId)),
     )
     const isAstray = derivation.issues.some(
       ({ code, nodeId, nodeIds = [nodeId] }) =>
@@ -41,8 +44,9 @@ export class CatchUp {
     return own?.reachability === 'ok' && !isFaulty && !isAstray && own.groups.every((each) => this.#holdsTarget(each))
   }
 
-  #holdsTarget({ groupId, role, isFedFromArchive, log: { applied } }: GroupObservation): boolean {
+  #holdsTarget({ groupId, role, isFedFromArchive, isr, log: { applied } }: GroupObservation): boolean {
     const target = this.#targets.get(groupId)
+    if (isr) return role === 'observer' || isr.ids.includes(this.#memberId)
     if (role === 'candidate') return false
     if (target === undefined || isUnknown(applied) || applied.unit !== target.unit) return true
     if (isFedFromArchive) return applied.value + UNARCHIVED_BYTES_MAX >= target.value

@@ -153,6 +153,7 @@ export function deriveGroup(
         margin,
         disagreements: disagreementsOf(groupState),
         lag: lagOf(groupState, prior),
+        ...(groupState.isr && { isr: groupState.isr }),
         ...(groupState.orderedMembership !== null && {
           configuration: configurationOf(groupState, groupState.orderedMembership),
         }),
@@ -227,12 +228,14 @@ export function groupAttentionLevel(derived: DerivedGroup, issues: readonly Heal
 export function groupOverviewOf(groupId: string, derived: DerivedGroup, need: AttentionLevel): GroupOverview {
   const { kind, groupState, group } = derived
   const [issues, agreeing] = [groupIssues(derived), agreeingVoters(groupState)]
-  const members = groupState.memberStates.map(({ id, name, group: report, answering }) => ({
-    nodeId: id,
-    name,
-    role: report?.role ?? unknown(answering ? 'not-reported' : 'unreachable'),
-    agrees: agreeing.has(id),
-  }))
+  const members = (groupState.isr ? groupState.voters : groupState.memberStates).map(
+    ({ id, name, group: report, answering }) => ({
+      nodeId: id,
+      name,
+      role: report?.role ?? unknown(answering ? 'not-reported' : 'unreachable'),
+      agrees: agreeing.has(id),
+    }),
+  )
   const symptom = symptomOf(summaryInputOf(derived, issues))
   return {
     ...group,

@@ -2,9 +2,9 @@
  * Derives a multi-group cluster: members and links once, the worst groups individually, and all other groups by shape.
  */
 import { present } from '../base'
-import { unknown, type ClusterMoment } from '../observation'
+import { knownOr, unknown, type ClusterMoment } from '../observation'
 import { withNotes } from './summary'
-import { GROUP_CONDITION_TESTS, deriveRow } from './group-ranking'
+import { GROUP_CONDITION_TESTS, deriveRow, shownGroupsOf } from './group-ranking'
 import type { MarginLimit } from './dependency'
 import {
   cohortOf,
@@ -22,7 +22,7 @@ import type { DerivationState } from './derivation-state'
 import { withoutSupersededIssues } from './engine-issues'
 import { multiGroupSummary } from './multi-group-summary'
 import { groupMomentOf, type GroupRanking, type GroupRow, type Placement, type GroupVerdict } from './group-table'
-import { GROUP_KINDS, GROUPS_SHOWN_MAX, WRITABLE_GROUPS_SUFFIX, isWritableKind, withoutGroups } from './groups'
+import { controlsIsr, GROUP_KINDS, WRITABLE_GROUPS_SUFFIX, isWritableKind, withoutGroups } from './groups'
 import { issuesOf } from './issues'
 import { criticalDomainsOf, type Cohort } from './loss'
 import { GROUPS_NAMED_MAX, messageForGroups, message } from './message-builders'
@@ -45,21 +45,49 @@ import { metricIssuesOf } from './metric-issues'
 import { withoutExplainedIssues } from './progress-issues'
 import { withRefusals, writesOfAll } from './writes'
 
-export function totalsOf({ cohorts, ranked }: GroupRanking): GroupTotals {
+/** Caches what follows from the cohorts alone. They stay the same until a report or a member's status changes. */
+function perCohorts<Rest extends unknown[], Value>(
+  compute: (ranking: GroupRanking, ...rest: Rest) => Value,
+): typeof compute {
+  const cache = new WeakMap<GroupRanking['cohorts'], Value>()
+  return (ranking, ...rest) => {
+    const value = cache.get(ranking.cohorts) ?? compute(ranking, ...rest)
+    cache.set(ranking.cohorts, value)
+    return value
+  }
+}
+
+/** Returns, for each cohort, in how many of its groups each member is. */
+const membershipsOf = perCohorts(({ cohorts }) =>
+  [...cohorts].map(([verdict, rows]) => {
+    const first = present(rows[0], 'a cohort has a group')
+    const counts = new Map(first.newest ? [] : first.ids.map((id) => [id, rows.length]))
+    for (const { newest } of first.newest ? rows : [])
+      for (const { id } of knownOr(newest?.members ?? [], [])) counts.set(id, (counts.get(id) ?? 0) + 1)
+    return { verdict, first, counts }
+  }),
+)
+
+export function totalsOf(ranking: GroupRanking): GroupTotals {
+  const { cohorts, ranked } = ranking
   const count = (holds: (verdict: GroupVerdict, first: GroupRow | undefined) => boolean): number =>
     [...cohorts].reduce((sum, [verdict, rows]) => sum + (holds(verdict, rows[0]) ? rows.length : 0), 0)
   const members = new Map<string, { nodeId: string; groups: number; leads: number; neededBy: number }>()
-  for (const [{ leaderId, state, margin }, rows] of cohorts) {
-    for (const [at, nodeId] of rows[0]?.ids.entries() ?? []) {
+  for (const { verdict, first, counts } of membershipsOf(ranking)) {
+    const { leaderId, state, margin } = verdict
+    for (const [nodeId, groups] of counts) {
       const member = members.get(nodeId) ?? { nodeId, groups: 0, leads: 0, neededBy: 0 }
-      const isNeeded =
-        margin.critical.includes(nodeId) ||
-        (state !== 'quorate' && state !== 'at-risk' && rows[0]?.reports[at] !== null)
+      // A member that the first group lacks is an in-sync follower of others.
+      const at = first.ids.indexOf(nodeId)
+      const isCritical = first.newest
+        ? margin.critical.includes(leaderId ?? '') && (at < 0 || first.newest.isr.ids.includes(nodeId))
+        : margin.critical.includes(nodeId)
+      const isNeeded = isCritical || (state !== 'quorate' && state !== 'at-risk' && first.reports[at] !== null)
       members.set(nodeId, {
         nodeId,
-        groups: member.groups + rows.length,
-        leads: member.leads + (leaderId === nodeId ? rows.length : 0),
-        neededBy: member.neededBy + (isNeeded ? rows.length : 0),
+        groups: member.groups + groups,
+        leads: member.leads + (leaderId === nodeId ? groups : 0),
+        neededBy: member.neededBy + (isNeeded ? groups : 0),
       })
     }
   }
@@ -126,18 +154,26 @@ function aggregatedIssues(
  * A member has its role in its only group, or in the meta group. A member of many groups is a leader if it leads any.
  */
 function topologyOfAll(
-  { cohorts }: GroupRanking,
+  ranking: GroupRanking,
   groupState: GroupState,
   totals: GroupTotals,
   derivedOf: (row: GroupRow) => DerivedGroup,
 ): ClusterDerivation['topology'] {
-  const firsts = [...cohorts].flatMap(([{ leaderId }, [row]]) => (row === undefined ? [] : [{ row, leaderId }]))
+  const firsts = membershipsOf(ranking).map(({ verdict: { leaderId }, first: row, counts }) => ({
+    row,
+    leaderId,
+    ids: [...counts.keys()],
+  }))
+  const controllers = firsts.find(({ row }) => controlsIsr(row.kind))
   const withRole = (node: TopologyNode): TopologyNode => {
     const tally = totals.members.find(({ nodeId }) => nodeId === node.id)
     if (groupState.byId.get(node.id)?.answering !== true) return node
-    const row = firsts.find(
-      (each) => (tally?.groups === 1 || each.row.kind === 'meta') && each.row.ids.includes(node.id),
-    )?.row
+    // Beside the leader of the voters, no member is shown as a leader.
+    if (controllers && !controllers.ids.includes(node.id))
+      return { ...node, role: 'observer', fence: unknown('not-supported') }
+    const row =
+      controllers?.row ??
+      firsts.find((each) => (tally?.groups === 1 || each.row.kind === 'meta') && each.row.ids.includes(node.id))?.row
     const own = row && nodesOf(derivedOf(row).groupState).find(({ id }) => id === node.id)
     if (own !== undefined && typeof own.role === 'string')
       return { ...own, ...(node.domain && { domain: node.domain }) }
@@ -149,7 +185,7 @@ function topologyOfAll(
   }
   const { nodes, links } = topologyOf(groupState)
   const flows = new Map(
-    firsts.flatMap(({ row: { ids }, leaderId }) =>
+    (controllers ? [{ ...controllers, ids: nodes.map(({ id }) => id) }] : firsts).flatMap(({ ids, leaderId }) =>
       leaderId !== null && ids.includes(leaderId)
         ? ids.filter((id) => id !== leaderId).map((id) => [`${leaderId}>${id}`, assumedLink(leaderId, id)] as const)
         : [],
@@ -221,13 +257,38 @@ function watchersLimit({ cohorts }: GroupRanking): MarginLimit | null {
   return { canLose, messages: canLose === 0 ? [] : [message('margin.plain', { canLose })] }
 }
 
-export const cohortsOf = ({ cohorts }: GroupRanking, derivedOf: (row: GroupRow) => DerivedGroup): Cohort[] =>
-  [...cohorts.values()].map((rows) =>
+/** Without a quorum of those that control them, in-sync sets cannot drop a failed member. */
+function controllersLimit({ cohorts }: GroupRanking): MarginLimit | null {
+  const spare = [...cohorts].find(([, [row]]) => controlsIsr(row?.kind))?.[0].margin.canLose ?? null
+  return spare === null ? null : { canLose: Math.max(0, spare), messages: [] }
+}
+
+/** Divides the groups of one shape by how many in-sync replicas they lose. */
+function splitByLoss(rows: readonly GroupRow[], gone: ReadonlySet<string>): GroupRow[][] {
+  const parts: GroupRow[][] = []
+  for (const row of rows) {
+    let lost = 0
+    for (const id of row.newest?.isr.ids ?? []) if (gone.has(id)) lost += 1
+    ;(parts[lost] ??= []).push(row)
+  }
+  return Object.values(parts)
+}
+
+export function cohortsOf({ cohorts }: GroupRanking, derivedOf: (row: GroupRow) => DerivedGroup): Cohort[] {
+  const of = (rows: readonly GroupRow[]): Cohort =>
     cohortOf(
       derivedOf(present(rows[0], 'a cohort has a group')),
       rows.map(({ groupId }) => groupId),
-    ),
+    )
+  return [...cohorts.values()].map((rows) =>
+    rows[0]?.newest ? { ...of(rows), split: (gone) => splitByLoss(rows, gone).map(of) } : of(rows),
   )
+}
+
+const criticalDomainsOfAll = perCohorts((ranking, derivedOf: (row: GroupRow) => DerivedGroup, members: GroupState) => {
+  let cohorts: readonly Cohort[] | undefined
+  return criticalDomainsOf(() => (cohorts ??= cohortsOf(ranking, derivedOf)), members.memberStates, 1)
+})
 
 export function deriveMultiGroup(
   ranking: GroupRanking,
@@ -242,13 +303,13 @@ export function deriveMultiGroup(
       derived.get(row) ?? derived.set(row, deriveRow(row, moment, asOfMs, thresholds, prior)).get(row),
       'it was just set',
     )
-  const groups = ranked
-    .slice(0, GROUPS_SHOWN_MAX)
-    .map(({ row, verdict }) => groupOverviewOf(row.groupId, derivedOf(row), verdict.need))
+  const groups = shownGroupsOf(ranking).map(({ row, verdict }) =>
+    groupOverviewOf(row.groupId, derivedOf(row), verdict.need),
+  )
   const writing = ranked.filter(({ row }) => isWritableKind(row.kind))
   const { row, verdict } = present(writing[0] ?? ranked[0], 'a census has a group')
   const [worst, totals, groupState] = [
-    withMarginLimit(derivedOf(row), watchersLimit(ranking)),
+    withMarginLimit(derivedOf(row), watchersLimit(ranking) ?? controllersLimit(ranking)),
     totalsOf(ranking),
     groupStateOf(membersOnlyMoment(ranking), asOfMs, thresholds),
   ]
@@ -266,11 +327,8 @@ export function deriveMultiGroup(
   )
   const issues = withRefusals(found, verdicts)
   const state = stateOfAll(ranking, groupState)
-  let cohorts: readonly Cohort[] | undefined
   const criticalDomains =
-    (worst.group.margin.canLose ?? -1) < 0
-      ? []
-      : criticalDomainsOf(() => (cohorts ??= cohortsOf(ranking, derivedOf)), groupState.memberStates, 1)
+    (worst.group.margin.canLose ?? -1) < 0 ? [] : criticalDomainsOfAll(ranking, derivedOf, groupState)
   const whole = withWrites(
     {
       ...withCriticalDomains(worst, criticalDomains),

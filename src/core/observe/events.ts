@@ -23,6 +23,7 @@ import {
   nameOf,
   groupStateOf,
 } from './group-state'
+import { isrMessage } from './isr-issues'
 import type { ClusterEvent, LocalizedMessage, Severity, Thresholds } from './types'
 import { viewOutageDiagnosis } from './membership-view-messages'
 
@@ -330,6 +331,7 @@ function membershipEvents({ before, after }: GroupTransition): EventDraft[] {
 
 function quorumLostMessage(groupState: GroupState, counts: LocalizedMessage['parameters']): LocalizedMessage {
   if (groupState.orderedMembership !== null) return blockedWritesDiagnosis(groupState).sentence
+  if (groupState.isr) return isrMessage(groupState, groupState.isr)
   if (groupState.rule === 'last-view') return viewOutageDiagnosis(groupState).sentence
   if (groupState.rule === 'primary') return primaryOutageDiagnosis(groupState).sentence
   return typeof groupState.rule === 'object'
@@ -344,9 +346,15 @@ function quorumEvents({ before, after, prior }: GroupTransition): EventDraft[] {
   const counts = { answering: margin.answering, agreeing: margin.agreeing, voters: margin.voters }
   const lacked =
     !before.quorum && (prior?.outage?.lackedMajority === true || (was === 'no-quorum' && lacksMajority(before)))
-  if ((before.quorum || was === 'no-quorum') && !lacked && is === 'no-quorum' && lacksMajority(after))
+  if (
+    (before.quorum || was === 'no-quorum') &&
+    !lacked &&
+    is === 'no-quorum' &&
+    (lacksMajority(after) || (after.isr && before.quorum))
+  )
     return [eventDraft('quorum-lost', 'critical', quorumLostMessage(after, counts))]
   if ((was !== 'no-quorum' && !lacked) || !after.quorum) return []
+  if (after.isr) return [eventDraft('quorum-regained', 'info', isrMessage(after, after.isr))]
   if (lacked) return [eventDraft('quorum-regained', 'info', message('event.quorum-regained', counts))]
   const sinceMs = prior?.outage?.sinceMs ?? null
   if (sinceMs === null) return []
@@ -365,7 +373,7 @@ function disagreementEvents({ before, after }: GroupTransition): EventDraft[] {
   if (twoLeaders(is) && !twoLeaders(was))
     return [eventDraft('disagreement', 'critical', message('event.two-leaders', {}))]
   // Members normally disagree during an election, and while a configuration propagates.
-  if (after.orderedMembership !== null) return []
+  if (after.orderedMembership !== null || after.isr) return []
   const differed = before.quorum && was.length > 0
   if (after.quorum && is.length > 0 && !differed)
     return [

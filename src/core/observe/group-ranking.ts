@@ -17,7 +17,14 @@ import {
   type EvaluatedGroup,
   type GroupVerdict,
 } from './group-table'
-import { ineligibleByWatchers, leaderOf, isWritableKind, hasSeveralGroups } from './groups'
+import {
+  controlsIsr,
+  GROUPS_SHOWN_MAX,
+  ineligibleByWatchers,
+  leaderOf,
+  isWritableKind,
+  hasSeveralGroups,
+} from './groups'
 import { isLinkSuspect } from './partition'
 import { isEmptyShard, placementAt, shardTableAt } from './shards/rows'
 import type { ClusterState, GroupCondition, AttentionLevel, Thresholds } from './types'
@@ -71,6 +78,7 @@ function evaluateRow(row: GroupRow, moment: ClusterMoment, thresholds: Threshold
     need,
     margin,
     rank,
+    condition: derived.groupState.isr?.condition,
     leaderId: leaderOf(derived.group),
     issues: issues.map(({ key }) => key),
   }
@@ -119,7 +127,7 @@ function buildRanking(moment: ClusterMoment, thresholds: Thresholds, before: Gro
   const [placement, last] = [placementAt(moment, before?.placement ?? null), before?.table ?? EMPTY_TABLE]
   const table =
     placement === null
-      ? tableAt(last, moment, thresholds.lagEntries)
+      ? tableAt(last, moment, thresholds)
       : shardTableAt(last, moment, placement, thresholds.lagEntries)
   const context = contextKey(moment, thresholds)
   const known = before?.context === context ? before : null
@@ -141,6 +149,13 @@ function buildRanking(moment: ClusterMoment, thresholds: Thresholds, before: Gro
   const cohorts = new Map<GroupVerdict, GroupRow[]>()
   for (const { row, verdict } of ranked) if (cohorts.get(verdict)?.push(row) === undefined) cohorts.set(verdict, [row])
   return { moment, table, placement, context, verdicts, named, ranked, cohorts }
+}
+
+/** Returns the groups that a view includes: the worst, and the quorum that controls them. */
+export function shownGroupsOf({ ranked, cohorts }: GroupRanking): EvaluatedGroup[] {
+  const worst = ranked.slice(0, GROUPS_SHOWN_MAX)
+  const [verdict, [row] = []] = [...cohorts].find(([, [first]]) => controlsIsr(first?.kind)) ?? []
+  return verdict && row && !worst.some((each) => each.row === row) ? worst.with(-1, { row, verdict }) : worst
 }
 
 /**

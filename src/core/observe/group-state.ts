@@ -17,6 +17,7 @@ import { isDown, isUnknown, knownOr, unknown } from '../observation'
 import { ByzantineQuorum } from '../quorum'
 import { configurationGroupMoment, dataGroups, isWitnessOnly } from './groups'
 import { hierarchicalSpare, type VotingGroups } from './hierarchical-quorum'
+import { isrStateOf, newestIsrReport, type IsrReport, type IsrState } from './isr'
 import { locationOf, NOWHERE } from './location'
 import { areOnDifferentSides, partitionOf, type Partition } from './partition'
 import { quorumSize } from './quorum-rule'
@@ -92,6 +93,8 @@ export interface GroupState {
   readonly orderedMembership: OrderedMembership | null
   /** Null unless the rule is 'last-view' and some member is in a view. */
   readonly view: MembershipView | null
+  /** Null unless the rule is 'isr'. */
+  readonly isr: IsrState | null
   /** The configuration group, which decides membership; null if no member reports one. */
   readonly configurationGroup: GroupState | null
   /** Interns the reported member lists; `rosterTexts` caches their formatted text. */
@@ -226,6 +229,15 @@ export function senderOf({ route, members }: OrderedMembership, member: MemberSt
   return at === 0 ? undefined : members[route === 'star' ? 0 : at - 1]
 }
 
+const isrReportIn = ({
+  moment,
+  nowMs,
+  thresholds,
+}: Pick<GroupState, 'moment' | 'nowMs' | 'thresholds'>): IsrReport | undefined =>
+  newestIsrReport(
+    moment.observations.map((each) => (isResponding(each, nowMs, thresholds.staleAfterMs) ? mainGroup(each) : null)),
+  )
+
 /** Returns the membership reported by the leader with the highest epoch, else by the member with the highest epoch. */
 export function authoritativeMembers({
   moment,
@@ -233,6 +245,8 @@ export function authoritativeMembers({
   thresholds,
   rosterOf,
 }: Pick<GroupState, 'moment' | 'nowMs' | 'thresholds' | 'rosterOf'>): readonly ReportedMember[] | null {
+  const newest = isrReportIn({ moment, nowMs, thresholds })
+  if (newest !== undefined) return knownOr(newest.members, null)
   let best: { fence: bigint; leading: boolean; members: readonly ReportedMember[] } | null = null
   for (const observation of moment.observations) {
     const group = isResponding(observation, nowMs, thresholds.staleAfterMs) ? mainGroup(observation) : null
@@ -529,19 +543,29 @@ function primaryTerm(voters: readonly MemberState[], byId: GroupState['byId']): 
   )
 }
 
+const isrTerm = ({ leaderId, fence }: IsrReport, { ids, failed, unseen }: IsrState): LeaderTerm | null =>
+  typeof leaderId === 'string'
+    ? {
+        leaderId,
+        fence,
+        agreeing: new Set(ids.filter((id) => !failed.includes(id) && !unseen.includes(id))),
+        denied: failed.includes(leaderId),
+      }
+    : null
+
 export const primaryOf = ({ leaderTerm, byId }: Pick<GroupState, 'leaderTerm' | 'byId'>): MemberState | undefined =>
   byId.get(leaderTerm?.leaderId ?? '')
 
 /** A leader needs its quorum. A primary remains the primary while its commits wait for standbys. */
 export const hasLeader = ({ quorum, rule, leaderTerm }: GroupState): boolean =>
-  quorum || (rule === 'primary' && leaderTerm !== null)
+  quorum || ((rule === 'primary' || rule === 'isr') && leaderTerm?.denied === false)
 
-function voterSetsOf(voters: readonly MemberState[], rule: QuorumRule): readonly VoterSet[] {
+function voterSetsOf(voters: readonly MemberState[], rule: QuorumRule, minimum: number): readonly VoterSet[] {
   const votingGroups = voters.find(({ group }) => group?.votingGroups !== undefined)?.group?.votingGroups
   if (votingGroups)
     return [{ ids: voters.map(({ id }) => id), needed: -hierarchicalSpare(votingGroups, new Set()), votingGroups }]
   const halves = voters.some(({ half }) => half !== undefined) ? (['incoming', 'outgoing'] as const) : [null]
-  const reportedQuorumSize = voters.reduce((most, { group }) => Math.max(most, group?.needed ?? 0), 0)
+  const reportedQuorumSize = voters.reduce((most, { group }) => Math.max(most, group?.needed ?? 0), minimum)
   return halves.map((other) => {
     const ids = voters.flatMap(({ id, half }) => (half === other ? [] : [id]))
     return { ids, needed: Math.max(reportedQuorumSize, quorumSize(rule, ids)) }
@@ -649,8 +673,11 @@ function computeGroupState(
   const voters = memberStates.filter((member) => member.voter)
   const rule = memberStates.find(({ group }) => group?.rule !== undefined)?.group?.rule ?? 'majority'
   const view = rule === 'last-view' ? newestView(voters) : null
+  const isrReport = rule === 'isr' ? isrReportIn(context) : undefined
   const voterSets =
-    view === null ? voterSetsOf(voters, rule) : [{ ids: [...view.agreeing], needed: view.needed - view.unasked }]
+    view === null
+      ? voterSetsOf(voters, rule, isrReport?.isr.minimum ?? 0)
+      : [{ ids: [...view.agreeing], needed: view.needed - view.unasked }]
   const needed = view?.needed ?? Math.max(...voterSets.map((each) => each.needed))
   const mute = rule === 'byzantine' ? unresponsiveToPeers(voters, thresholds.staleAfterMs) : new Set<string>()
   const partition = partitionOf(
@@ -683,6 +710,7 @@ function computeGroupState(
     ),
   )
   const orderedMembership = configuration && orderedMembershipOf(configuration, moment, byId)
+  const isr = isrReport ? isrStateOf(isrReport, byId, statuses) : null
   const leaderTerm =
     view !== null
       ? { leaderId: null, fence: view.fence, agreeing: view.agreeing, denied: false }
@@ -692,11 +720,15 @@ function computeGroupState(
           ? leaderlessTerm(eligible, needed, partition)
           : rule === 'primary'
             ? primaryTerm(eligible, byId)
-            : electedTerm(eligible, byId, rule, reportedDown)
+            : isrReport && isr
+              ? isrTerm(isrReport, isr)
+              : electedTerm(eligible, byId, rule, reportedDown)
   const waitsFor = primaryOf({ leaderTerm, byId })?.group?.waitsFor
   const commits =
     leaderTerm !== null && !leaderTerm.denied && (waitsFor === undefined || waitsFor.among.length >= waitsFor.count)
-  const quorum = commits && spareAmong(voterSets, leaderTerm.agreeing) >= 0
+  const quorum = isr
+    ? isr.condition === 'whole' || isr.condition === 'under-replicated'
+    : commits && spareAmong(voterSets, leaderTerm.agreeing) >= 0
   const configurationMoment = configurationGroupMoment(moment)
   const configurationGroup = configurationMoment && groupStateOf(configurationMoment, nowMs, thresholds)
   const expels = orderedMembership !== null || voters.some(({ group }) => group?.expelsMembers)
@@ -710,6 +742,7 @@ function computeGroupState(
     counted,
     orderedMembership,
     view,
+    isr,
     configurationGroup,
     rule,
     needed,

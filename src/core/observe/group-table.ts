@@ -14,11 +14,12 @@ import {
   type PlacementObservation,
 } from '../observation'
 import { ineligibleByWatchers, dataGroups } from './groups'
+import { isrSignatureOf, newestIsrReport, type IsrCondition, type IsrReport } from './isr'
 import { distanceBehind } from './lag-readings'
 import { advanceDataLossState, INITIAL_DATA_LOSS_STATE, type DataLossState } from './data-loss'
 import { digestOf, hasPlainRule, differsOnlyInPositions, createSignatureEncoder } from './report-signature'
 import { isLeaderRole } from './group-state'
-import type { GroupOverview } from './types'
+import type { GroupOverview, Thresholds } from './types'
 import { peerStatusIn } from './visibility'
 
 export interface GroupRow {
@@ -48,6 +49,8 @@ export interface GroupRow {
    * null.
    */
   readonly unevenSinceMs: number | null
+  /** For the rule 'isr': the newest report. Rows of one shape may then differ in their in-sync followers. */
+  readonly newest: IsrReport | undefined
   /** The group belongs to a sharded cluster. */
   readonly isOfShards?: true
 }
@@ -57,11 +60,12 @@ export interface GroupTable {
   readonly rows: ReadonlyMap<string, GroupRow>
   /** The reports in the rows, by member. */
   readonly lists: ReadonlyMap<string, readonly GroupObservation[]>
-  /** The unreachable members and the lag threshold, as a cache key. Every row depends on them. */
-  readonly terms: string
+  /** The members that are unreachable, or whose last response is stale. */
+  readonly silent: ReadonlySet<string>
+  readonly lagEntries: number
 }
 
-export const EMPTY_TABLE: GroupTable = { rows: new Map(), lists: new Map(), terms: '' }
+export const EMPTY_TABLE: GroupTable = { rows: new Map(), lists: new Map(), silent: new Set(), lagEntries: NaN }
 
 export const blankRow = (groupId: string): GroupRow => ({
   groupId,
@@ -77,6 +81,7 @@ export const blankRow = (groupId: string): GroupRow => ({
   everLed: true,
   known: INITIAL_DATA_LOSS_STATE,
   unevenSinceMs: null,
+  newest: undefined,
 })
 
 /** The grace period for a new or deleted group to appear in all reports. Members are polled at different times. */
@@ -133,10 +138,13 @@ export function groupMomentOf(moment: ClusterMoment, row: GroupRow): ClusterMome
 function withRefreshedMembers(
   row: GroupRow,
   unreachable: ReadonlySet<string>,
+  silent: ReadonlySet<string>,
   signatureOf: (report: GroupObservation) => string,
 ): GroupRow | null {
   const presentReports = row.reports.filter((report) => report !== null)
-  const isListed = presentReports.some(({ role, members }) => role === 'leader' && !isUnknown(members))
+  // Every replica knows all of the metadata, so one that responds shows that the group is deleted.
+  if (row.newest && presentReports.length === 0 && row.ids.some((id) => !unreachable.has(id))) return null
+  const isListed = presentReports.some(({ role, members, isr }) => (role === 'leader' || isr) && !isUnknown(members))
   const members = new Set(row.ids.filter((id, at) => row.reports[at] !== null || (unreachable.has(id) && !isListed)))
   for (const report of presentReports) for (const { id } of knownOr(report.members, [])) members.add(id)
   if (members.size === 0) return null
@@ -144,18 +152,37 @@ function withRefreshedMembers(
   const reports = ids.map((id) => row.reports[row.ids.indexOf(id)] ?? null)
   const kind = presentReports.length === 0 ? row.kind : (presentReports[0]?.kind ?? 'data')
   const isUneven = ids.some((id, at) => reports[at] === null && !unreachable.has(id))
-  return withSignatures({ ...row, kind, ids, reports, unevenSinceMs: isUneven ? row.unevenSinceMs : null }, signatureOf)
+  return withSignatures(
+    { ...row, kind, ids, reports, unevenSinceMs: isUneven ? row.unevenSinceMs : null },
+    signatureOf,
+    silent,
+  )
 }
 
-function withSignatures(row: GroupRow, signatureOf: (report: GroupObservation) => string): GroupRow {
+function withSignatures(
+  row: GroupRow,
+  signatureOf: (report: GroupObservation) => string,
+  silent = EMPTY_TABLE.silent,
+): GroupRow {
   const { kind, ids, reports } = row
   const epochs = reports.map((report) => (report === null || isUnknown(report.fence) ? -1n : report.fence.value))
+  const newest =
+    newestIsrReport(reports.map((report, at) => (silent.has(ids[at] ?? '') ? null : report))) ??
+    newestIsrReport(reports)
+  if (newest)
+    return {
+      ...row,
+      newest,
+      epochs: epochs.join(),
+      signatures: isrSignatureOf(newest, ids, reports, silent),
+      shape: '',
+    }
   const texts = reports.map((report, at) =>
     report === null
       ? ''
       : `${epochs.filter((other) => other < (epochs[at] ?? 0n)).length} ${hasPlainRule(report) ? signatureOf(report) : toJson(report)}`,
   )
-  return { ...row, epochs: epochs.join(), signatures: [kind, ...ids, ...texts].join('\n'), shape: '' }
+  return { ...row, newest, epochs: epochs.join(), signatures: [kind, ...ids, ...texts].join('\n'), shape: '' }
 }
 
 function entriesBehind(leader: GroupObservation, id: string, report: GroupObservation | null): number {
@@ -171,7 +198,7 @@ const isUnwritten = (report: GroupObservation | null): boolean =>
 /** Updates the parts of a row that depend on log positions. */
 function withPositionMarks(row: GroupRow, moment: ClusterMoment, lagEntries: number): GroupRow {
   const { ids, reports } = row
-  const everLed = !reports.every(isUnwritten) || reports.every((report) => report === null)
+  const everLed = row.newest !== undefined || !reports.every(isUnwritten) || reports.every((report) => report === null)
   const known = reports.some((report) => report?.log.keptAfter !== undefined)
     ? advanceDataLossState(groupMomentOf(moment, row), row.known)
     : row.known
@@ -180,7 +207,7 @@ function withPositionMarks(row: GroupRow, moment: ClusterMoment, lagEntries: num
   for (const [from, leader] of reports.entries()) {
     for (const [to, id] of leader !== null && isLeaderRole(leader) ? ids.entries() : []) {
       const behind = leader === null || from === to ? 0 : entriesBehind(leader, id, reports[to] ?? null)
-      if (behind > lagEntries) [marks, overLimit] = [`${marks} ${from}>${to}`, Math.max(overLimit, behind)]
+      if (behind > lagEntries) [marks, overLimit] = [`${marks} ${ids[from]}>${id}`, Math.max(overLimit, behind)]
     }
   }
   if (row.shape !== '' && marks === row.marks && overLimit === row.overLimit && known === row.known) return row
@@ -225,18 +252,33 @@ function forEachChange(
 }
 
 /** Returns the table after `moment`. Its `rows` are the identical map if no report changed. */
-export function tableAt(before: GroupTable, moment: ClusterMoment, lagEntries: number): GroupTable {
+export function tableAt(
+  before: GroupTable,
+  moment: ClusterMoment,
+  { lagEntries, staleAfterMs }: Thresholds,
+): GroupTable {
   const listOf = (each: NodeObservation) =>
     each.groups === before.lists.get(each.nodeId) ? each.groups : dataGroups(each)
   const lists = new Map(
     moment.observations.flatMap((each) => (each.reachability === 'ok' ? [[each.nodeId, listOf(each)] as const] : [])),
   )
   const unreachable = new Set(moment.observations.flatMap(({ nodeId }) => (lists.has(nodeId) ? [] : [nodeId])))
-  const terms = JSON.stringify([lagEntries, ...[...unreachable].sort()])
-  // An empty shape marks a row in which more than positions changed.
-  const changed = new Map<string, GroupRow>(
-    terms === before.terms ? [] : [...before.rows].map(([groupId, row]) => [groupId, { ...row, shape: '' }]),
+  const silent = new Set(
+    moment.observations.flatMap(({ nodeId, atMs }) =>
+      unreachable.has(nodeId) || moment.atMs - atMs > staleAfterMs ? nodeId : [],
+    ),
   )
+  const turned = new Set(
+    [...silent, ...before.silent].filter(
+      (id) => silent.has(id) !== before.silent.has(id) || lists.has(id) !== before.lists.has(id),
+    ),
+  )
+  // An empty shape marks a row in which more than positions changed.
+  const changed = new Map<string, GroupRow>()
+  if (turned.size > 0 || lagEntries !== before.lagEntries)
+    for (const row of before.rows.values())
+      if (lagEntries !== before.lagEntries || row.ids.some((id) => turned.has(id)))
+        changed.set(row.groupId, { ...row, shape: '' })
   for (const nodeId of new Set([...before.lists.keys(), ...lists.keys()])) {
     forEachChange(before.lists.get(nodeId) ?? [], lists.get(nodeId) ?? [], (groupId, report) => {
       const row = changed.get(groupId) ?? before.rows.get(groupId) ?? blankRow(groupId)
@@ -254,11 +296,11 @@ export function tableAt(before: GroupTable, moment: ClusterMoment, lagEntries: n
       )
     })
   }
-  if (changed.size === 0) return { rows: before.rows, lists, terms }
+  if (changed.size === 0) return { rows: before.rows, lists, silent, lagEntries }
   const [rows, signatureOf] = [new Map(before.rows), createSignatureEncoder(digestOf)]
   let hasGrown = false
   for (const [groupId, draft] of changed) {
-    const row = draft.shape === '' ? withRefreshedMembers(draft, unreachable, signatureOf) : draft
+    const row = draft.shape === '' ? withRefreshedMembers(draft, unreachable, silent, signatureOf) : draft
     hasGrown ||= !rows.has(groupId)
     if (row === null) rows.delete(groupId)
     else rows.set(groupId, withPositionMarks(row, moment, lagEntries))
@@ -266,7 +308,8 @@ export function tableAt(before: GroupTable, moment: ClusterMoment, lagEntries: n
   return {
     rows: hasGrown ? new Map([...rows].sort(([, one], [, other]) => (one.order < other.order ? -1 : 1))) : rows,
     lists,
-    terms,
+    silent,
+    lagEntries,
   }
 }
 
@@ -275,6 +318,7 @@ export interface GroupVerdict extends Pick<GroupOverview, 'state' | 'writes' | '
   /** The rule that makes them reject writes. */
   readonly refusal: string | undefined
   readonly leaderId: string | null
+  readonly condition: IsrCondition | undefined
   /** The keys of their issues. */
   readonly issues: readonly string[]
   /** Lower is worse. */

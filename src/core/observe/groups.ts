@@ -30,9 +30,23 @@ export const isWitnessOnly = (observation: NodeObservation): boolean =>
   !observation.groups.every(holdsData) && dataGroups(observation).every(({ role }) => role === 'witness')
 
 /** In the order in which the summary mentions them. */
-export const GROUP_KINDS: readonly GroupKind[] = ['data', 'shard', 'queue', 'stream', 'consumer', 'meta', 'watchers']
+export const GROUP_KINDS: readonly GroupKind[] = [
+  'data',
+  'shard',
+  'partition',
+  'queue',
+  'stream',
+  'consumer',
+  'meta',
+  'controllers',
+  'voters',
+  'watchers',
+]
 
-export const isWritableKind = (kind: GroupKind): boolean => kind !== 'watchers' && kind !== 'meta'
+/** True for the quorum that elects the leaders of groups with the rule 'isr'. */
+export const controlsIsr = (kind: GroupKind | undefined): boolean => kind === 'controllers' || kind === 'voters'
+
+export const isWritableKind = (kind: GroupKind): boolean => kind !== 'watchers' && kind !== 'meta' && !controlsIsr(kind)
 
 /** The key suffix of an issue about groups that accept writes. */
 export const WRITABLE_GROUPS_SUFFIX = '@groups'

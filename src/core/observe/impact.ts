@@ -193,7 +193,8 @@ function leaderChangesOf(effects: readonly CohortEffect[], gone: ReadonlySet<str
       return from === undefined || to === undefined
         ? []
         : groupIds
-            .slice(0, LEADER_CHANGES_MAX)
+            // The other groups of such a cohort have other followers.
+            .slice(0, groupState.isr ? 1 : LEADER_CHANGES_MAX)
             .map((group) => ({ group: total > 1 ? group : null, from, to: to.name, toId: to.id }))
     })
     .slice(0, LEADER_CHANGES_MAX)

@@ -5,6 +5,7 @@ import { accusationsOf, MISBEHAVIOUR } from './accusations'
 import { smallerMarginMessage, blockedWritesDiagnosis } from './configuration'
 import { dependencyDownIssues } from './dependency'
 import { engineIssues, violatedRules } from './engine-issues'
+import { isrOutageDiagnosis, underReplicatedIssues } from './isr-issues'
 import { isCutBetween, isCutFromLeader, linkIssues } from './link-issues'
 import { lacksMajority } from './margin'
 import { notObservedIssues } from './not-observed'
@@ -179,7 +180,7 @@ function highLatency({ groupState, links }: IssueInput): HealthIssue[] {
 
 function lowAvailability({ groupState, state, margin }: IssueInput): HealthIssue[] {
   // With a margin of zero or less, other issues are more informative.
-  if (state !== 'at-risk' || (margin.canLose ?? 0) === 0 || groupState.rule === 'primary') return []
+  if (state !== 'at-risk' || (margin.canLose ?? 0) === 0 || groupState.rule === 'primary' || groupState.isr) return []
   const value =
     (margin.answering +
       (groupState.view?.unasked ?? 0) +
@@ -232,6 +233,7 @@ function outageDiagnosis(
       code: lacksMajority(groupState) || orderedMembership.members[0]?.answering === true ? 'quorum-lost' : 'no-leader',
       ...blockedWritesDiagnosis(groupState),
     }
+  if (groupState.isr) return isrOutageDiagnosis(groupState, groupState.isr)
   if (rule === 'primary') return primaryOutageDiagnosis(groupState)
   if (rule === 'last-view') return viewOutageDiagnosis(groupState)
   if (typeof rule === 'object')
@@ -291,7 +293,7 @@ function quorumIssues({ groupState, state, margin, disagreements }: IssueInput):
     ]
   }
   // Each standby that is unreachable or not replicating has its own issue.
-  if (state !== 'at-risk' || margin.canLose !== 0 || groupState.rule === 'primary') return []
+  if (state !== 'at-risk' || margin.canLose !== 0 || groupState.rule === 'primary' || groupState.isr) return []
   // A single cause has its own, more specific issue.
   const unreachable = groupState.counted.filter((member) => !member.answering && !member.stale).length
   const others =
@@ -506,6 +508,7 @@ const GROUP_DETECTORS = [
   quorumIssues,
   splitViewIssues,
   primaryIssues,
+  underReplicatedIssues,
   ineligibilityIssues,
   disagreementIssues,
   lowAvailability,
@@ -521,6 +524,7 @@ const ALL_DETECTORS = [
   quorumIssues,
   splitViewIssues,
   primaryIssues,
+  underReplicatedIssues,
   disagreementIssues,
   linkIssues,
   unstableLinkIssues,

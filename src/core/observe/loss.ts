@@ -9,7 +9,7 @@ import {
   type GroupState,
   type MemberState,
 } from './group-state'
-import { isWritableKind } from './groups'
+import { controlsIsr, isWritableKind } from './groups'
 import { domainsAt, type FailureDomain } from './location'
 import { managerIn } from './managers'
 import { agreeingVoters, candidatesIn, reliableVoters, spareWithout } from './margin'
@@ -39,11 +39,15 @@ export const OUTCOME_OF_EFFECT = {
   unobserved: 'unknown',
   'depends-on-unplaced': 'unknown',
   'dependency-unknown': 'unknown',
+  'minimum-hidden': 'unknown',
+  uncontrolled: 'unknown',
   manual: 'needs-promotion',
   ineligible: 'needs-promotion',
   watchers: 'needs-promotion',
   'already-stopped': 'stops-writes',
   quorum: 'stops-writes',
+  'min-isr': 'stops-writes',
+  'isr-frozen': 'stops-writes',
   'fixed-roles': 'stops-writes',
   standbys: 'stops-writes',
   'elects-stalled': 'stops-writes',
@@ -62,6 +66,8 @@ export interface Cohort {
   readonly groupIds: readonly string[]
   readonly groupState: GroupState
   readonly state: QuorumState
+  /** If the groups differ in their followers: divides them into those on which the loss has the same effect. */
+  readonly split?: (gone: Gone) => Cohort[]
 }
 
 type Gone = ReadonlySet<string>
@@ -149,11 +155,13 @@ function mayRelyOnUnobserved(groupState: GroupState, gone: Gone): boolean {
 }
 
 export function effectOnGroup({ groupState, state }: Cohort, gone: Gone, hasWatchers = true): Effect {
-  if (!groupState.memberStates.some(({ id }) => gone.has(id))) return 'none'
+  const { isr, voters, memberStates } = groupState
+  if (!(isr ? voters : memberStates).some(({ id }) => gone.has(id))) return 'none'
   if (!groupState.quorum) return state === 'no-quorum' || state === 'stopped' ? 'already-stopped' : 'state-unknown'
   if (wouldElectStalled(groupState, gone) && lostLeaderOf(groupState, gone)) return 'elects-stalled'
   if (groupState.rule !== 'primary') {
     const effect = effectOnQuorum(groupState, gone)
+    if (isr) return effect === 'quorum' ? 'min-isr' : isr.minimum === null ? 'minimum-hidden' : effect
     return effect === 'quorum' && mayRelyOnUnobserved(groupState, gone) ? 'unobserved' : effect
   }
   const effect = effectOnPrimary(groupState, gone, hasWatchers)
@@ -173,6 +181,18 @@ function losesMostPrimaries(cohorts: readonly Cohort[], gone: Gone): boolean {
   return losing.length > 0 && 2 * (losing.length + failed.length) >= shards.length
 }
 
+/** Only a quorum of `controllers` can take a lost replica out of the in-sync set. */
+function effectOfControllers(controllers: Cohort, gone: Gone): (cohort: Cohort) => Effect {
+  const own = effectOnGroup(controllers, gone)
+  const isLost = stopsWrites(own) || controllers.state === 'no-quorum'
+  const isUnknown = OUTCOME_OF_EFFECT[own] === 'unknown' || controllers.state === 'unknown'
+  return ({ groupState: { isr } }) => {
+    const shrinks = isr?.ids.some((id) => gone.has(id))
+    if (!shrinks && own === 'none') return 'none'
+    return isLost ? (shrinks ? 'isr-frozen' : 'uncontrolled') : isUnknown ? 'unobserved' : 'none'
+  }
+}
+
 export interface CohortEffect {
   readonly cohort: Cohort
   readonly effect: Effect
@@ -188,9 +208,13 @@ export function effectsOn(cohorts: readonly Cohort[], gone: Gone): CohortEffect[
   const ofWatchers = watchers === undefined ? 'none' : effectOnGroup(watchers, gone)
   const hasWatchers = !stopsWrites(ofWatchers) && watchers?.state !== 'no-quorum'
   const areWatchersUnknown = OUTCOME_OF_EFFECT[ofWatchers] === 'unknown' || watchers?.state === 'unknown'
+  const controllers = cohorts.find(({ kind }) => controlsIsr(kind))
+  const inheritedBy = controllers && effectOfControllers(controllers, gone)
   return (writable.length > 0 ? writable : cohorts)
+    .flatMap((cohort) => cohort.split?.(gone) ?? cohort)
     .map((cohort): CohortEffect => {
-      const effect = effectOnGroup(cohort, gone, hasWatchers)
+      const [own, inherited = 'none'] = [effectOnGroup(cohort, gone, hasWatchers), inheritedBy?.(cohort)]
+      const effect = severityOf(inherited) > severityOf(own) ? inherited : own
       return { cohort, effect: effect === 'election' && areWatchersUnknown ? 'unobserved' : effect }
     })
     .sort((one, other) => severityOf(other.effect) - severityOf(one.effect))

@@ -56,7 +56,8 @@ export function hasHadLeader(moment: ClusterMoment): boolean {
 
 /** True if too few voters remain for the group to recover by itself, through an election or a new configuration. */
 export function lacksMajority(groupState: GroupState): boolean {
-  const { voterSets, voters, orderedMembership, configurationGroup, rule } = groupState
+  const { voterSets, voters, orderedMembership, configurationGroup, rule, isr } = groupState
+  if (isr !== null) return isr.condition === 'offline' || isr.condition === 'below-minimum'
   if (orderedMembership !== null)
     return (
       !voters.some(({ answering }) => answering) || (configurationGroup !== null && lacksMajority(configurationGroup))
@@ -160,7 +161,11 @@ function spareBeforeEviction(groupState: GroupState): number {
 }
 
 export function quorumStateOf(groupState: GroupState, prior: { readonly everLed: boolean }): QuorumState {
-  const { voters, rule, quorum, configurationGroup } = groupState
+  const { voters, rule, quorum, configurationGroup, isr } = groupState
+  if (isr !== null) {
+    if (quorum) return isr.condition === 'whole' && !hasFaultyMember(groupState) ? 'quorate' : 'at-risk'
+    return isr.condition === 'unseen' || isr.condition === 'hidden' ? 'unknown' : 'no-quorum'
+  }
   if (voters.length === 0) return 'unknown'
   // The members of an ordered membership name their first member before any configuration is decided.
   const isNew =
@@ -231,15 +236,16 @@ export function marginOf(groupState: GroupState, state: QuorumState): QuorumMarg
   const spare = Math.min(spareWithout(groupState) - faulty, spareBeforeEviction(groupState))
   const unpolled = groupState.view?.unasked ?? 0
   // Members that only the console cannot reach may provide the margin.
-  const isUnseen =
-    quorum &&
-    spare <= 0 &&
-    (voters.some(({ id }) => groupState.unobserved.has(id)) ||
-      (voters.length === 1 && unpolledStandbys(groupState).length > 0))
+  const isUnseen = groupState.isr
+    ? quorum && groupState.isr.minimum === null
+    : quorum &&
+      spare <= 0 &&
+      (voters.some(({ id }) => groupState.unobserved.has(id)) ||
+        (voters.length === 1 && unpolledStandbys(groupState).length > 0))
   const canLose =
     state === 'unknown' || state === 'stopped' || isUnseen ? null : quorum ? Math.max(spare, 0) : Math.min(-1, spare)
   return {
-    voters: voters.length + unpolled,
+    voters: Math.max(voters.length + unpolled, groupState.isr?.wanted ?? 0),
     answering: voters.filter((member) => member.answering).length,
     agreeing: agreeing.size + unpolled,
     faulty,

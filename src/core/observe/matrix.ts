@@ -21,6 +21,7 @@ const PRIMARY_COLUMNS: readonly MatrixColumn[] = ['leader', 'fence', 'last', 'ap
  */
 const BEHIND_BYTES_MIN = 16n * 1024n * 1024n
 const LEADERLESS_COLUMNS: readonly MatrixColumn[] = ['members', 'age']
+const ISR_COLUMNS = MATRIX_COLUMNS.filter((column) => column !== 'applied')
 const VIEW_COLUMNS: readonly MatrixColumn[] = ['fence', 'committed', 'age']
 
 /** The text of a leader cell if the member reports no leader. */
@@ -36,6 +37,11 @@ export function membersText(groupState: GroupState, group: GroupObservation): Me
   if (group.route !== undefined)
     return group.members
       .flatMap(({ id, voter, witness }) => (voter && witness !== true ? [nameOf(groupState, id)] : []))
+      .join(', ')
+  const { isr } = group
+  if (isr)
+    return group.members
+      .map(({ id }) => nameOf(groupState, id) + (isr.ids.includes(id) ? '' : ' (out of sync)'))
       .join(', ')
   const memberList = groupState.rosterOf(group.members)
   const known = groupState.rosterTexts.get(memberList)
@@ -223,7 +229,9 @@ export function matrixOf(groupState: GroupState): DisagreementMatrix {
         ? VIEW_COLUMNS
         : groupState.rule === 'primary'
           ? PRIMARY_COLUMNS
-          : MATRIX_COLUMNS
+          : groupState.isr
+            ? ISR_COLUMNS
+            : MATRIX_COLUMNS
   return {
     columns,
     rows: dataMembers(groupState).map((member) => ({

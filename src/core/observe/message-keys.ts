@@ -10,6 +10,7 @@
 import { DIAGNOSIS_MESSAGE_PARAMETERS } from './diagnosis-messages'
 import { MANAGER_MESSAGE_PARAMETERS } from './managers-messages'
 import { AVAILABILITY_MESSAGE_PARAMETERS } from './availability-messages'
+import { ISR_MESSAGE_PARAMETERS } from './isr-messages'
 import { DOMAIN_MESSAGE_PARAMETERS } from './domain-messages'
 import { FORESIGHT_MESSAGE_PARAMETERS } from './foresight-messages'
 import { GROUP_MESSAGE_PARAMETERS } from './group-messages'
@@ -126,6 +127,7 @@ export const MESSAGE_PARAMETERS = {
   ...DIAGNOSIS_MESSAGE_PARAMETERS,
   ...MANAGER_MESSAGE_PARAMETERS,
   ...PROGRESS_MESSAGE_PARAMETERS,
+  ...ISR_MESSAGE_PARAMETERS,
   ...DOMAIN_MESSAGE_PARAMETERS,
   ...FORESIGHT_MESSAGE_PARAMETERS,
   ...RESOLVER_MESSAGE_PARAMETERS,

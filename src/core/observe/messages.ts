@@ -6,6 +6,7 @@ import { PROGRESS_MESSAGES_EN } from './progress-messages'
 import { DIAGNOSIS_MESSAGES_EN } from './diagnosis-messages'
 import { MANAGER_MESSAGES_EN } from './managers-messages'
 import { AVAILABILITY_MESSAGES_EN } from './availability-messages'
+import { ISR_MESSAGES_EN } from './isr-messages'
 import { DOMAIN_MESSAGES_EN } from './domain-messages'
 import { FORESIGHT_MESSAGES_EN } from './foresight-messages'
 import { RESOLVER_MESSAGES_EN } from './resolver/messages'
@@ -146,6 +147,7 @@ export const ENGLISH_MESSAGES = {
   ...DIAGNOSIS_MESSAGES_EN,
   ...MANAGER_MESSAGES_EN,
   ...PROGRESS_MESSAGES_EN,
+  ...ISR_MESSAGES_EN,
   ...DOMAIN_MESSAGES_EN,
   ...FORESIGHT_MESSAGES_EN,
   ...RESOLVER_MESSAGES_EN,

@@ -20,7 +20,13 @@ import type { GroupState } from './group-state'
 import type { GroupOverview, LocalizedMessage } from './types'
 
 /** Issues that the group counts, or the messages about unreachable members, already cover. */
-const COVERED_ISSUE_CODES = [...WRITE_ISSUE_CODES, 'not-observed', 'node-failed', 'low-availability']
+const COVERED_ISSUE_CODES = [
+  ...WRITE_ISSUE_CODES,
+  'not-observed',
+  'node-failed',
+  'low-availability',
+  'under-replicated',
+]
 
 const acceptsWrites = ({ writes }: GroupVerdict): boolean => writes === 'accepted'
 
@@ -39,6 +45,7 @@ function tallyOf({ cohorts }: GroupRanking, kind: GroupKind) {
     }
   }
   return {
+    kind,
     among,
     going: among(acceptsWrites).count,
     noun: { total: among(() => true).count, nounsKey: `group.nouns.${kind}` },
@@ -47,25 +54,45 @@ function tallyOf({ cohorts }: GroupRanking, kind: GroupKind) {
 
 type Tally = ReturnType<typeof tallyOf>
 
-function conditionMessages({ among, going, noun }: Tally): LocalizedMessage[] {
+function conditionMessages({ kind, among, going, noun }: Tally): LocalizedMessage[] {
   const kindKey = noun.nounsKey.replace('nouns', 'noun')
   const describe = (key: string, holds: (verdict: GroupVerdict) => boolean): LocalizedMessage[] => {
     const { count, groups, canLose } = among(holds)
     if (count === 1 && noun.total === 1) return [message(`groups.one.${key}`, { kindKey, group: groups, canLose })]
     return count === 0
       ? []
-      : [message(`groups.${key}`, { ...noun, count, ...(key === 'stopped' ? { groups } : { canLose }) })]
+      : [message(`groups.${key}`, { ...noun, count, ...(key === 'stopped' || canLose < 0 ? { groups } : { canLose }) })]
   }
   const hasZeroMargin = (verdict: GroupVerdict): boolean =>
     acceptsWrites(verdict) && GROUP_CONDITION_TESTS.edge(verdict)
   const edge = among((verdict) => hasZeroMargin(verdict) && verdict.state === 'at-risk').count > 0 ? 'edge' : 'small'
-  const worse = [
-    ...describe('stopped', GROUP_CONDITION_TESTS.stopped),
-    ...describe(edge, hasZeroMargin),
-    ...describe('reduced', (verdict) => acceptsWrites(verdict) && GROUP_CONDITION_TESTS.reduced(verdict)),
-    ...describe('unknown', GROUP_CONDITION_TESTS.unknown),
-    ...describe('unobserved', (verdict) => acceptsWrites(verdict) && verdict.margin.canLose === null),
-  ]
+  const inCondition = (key: string, condition = key): LocalizedMessage[] =>
+    describe(key, (verdict) => verdict.condition === condition)
+  const isReduced = (verdict: GroupVerdict): boolean => acceptsWrites(verdict) && GROUP_CONDITION_TESTS.reduced(verdict)
+  const worse =
+    among(({ condition }) => condition !== undefined).count > 0 && noun.total > 1
+      ? [
+          ...inCondition(kind === 'shard' ? 'unassigned' : 'offline', 'offline'),
+          ...inCondition('below-minimum'),
+          ...inCondition('waiting'),
+          ...describe('stopped', ({ writes, state, condition }) =>
+            writes === 'refused' && (state !== 'no-quorum' || !condition)),
+          ...describe(
+            kind === 'shard' ? 'last-copy' : 'at-minimum',
+            (each) => hasZeroMargin(each) && each.state === 'at-risk',
+          ),
+          ...describe('under-replicated', isReduced),
+          ...describe('small', (each) => hasZeroMargin(each) && each.state === 'quorate'),
+          ...describe('unknown', GROUP_CONDITION_TESTS.unknown),
+          ...describe('unobserved', (each) => acceptsWrites(each) && each.margin.canLose === null),
+        ]
+      : [
+          ...describe('stopped', GROUP_CONDITION_TESTS.stopped),
+          ...describe(edge, hasZeroMargin),
+          ...describe('reduced', isReduced),
+          ...describe('unknown', GROUP_CONDITION_TESTS.unknown),
+          ...describe('unobserved', (verdict) => acceptsWrites(verdict) && verdict.margin.canLose === null),
+        ]
   if (worse.length > 0) return worse
   const { canLose } = among(acceptsWrites)
   return [

@@ -1,7 +1,8 @@
 /** For each group: who could succeed its leader, and what the leader's failure would do. */
 import type { GroupKind, Ineligibility, QuorumRule } from '../observation'
 import { dependencyIn } from './dependency'
-import { primaryOf, type MemberState } from './group-state'
+import { groupStateOf, primaryOf, type MemberState } from './group-state'
+import { withoutGroups } from './groups'
 import { cohortsAt, type ImpactSubject } from './impact'
 import { criticalDomainsOf, effectsOn, successorsOf, type Cohort, type CriticalDomain, type Effect } from './loss'
 import { failoverModeOf } from './primary'
@@ -62,7 +63,11 @@ export function prospectsOf(subject: ImpactSubject): Prospects {
     effects.set(id, effect)
     return effect
   }
-  const all = [...new Map(cohorts.flatMap(({ groupState }) => [...groupState.byId])).values()]
+  const { moment, thresholds } = subject
+  const states = cohorts.some(({ split }) => split)
+    ? [groupStateOf(withoutGroups(moment), moment.atMs, thresholds)]
+    : cohorts.map(({ groupState }) => groupState)
+  const all = [...new Map(states.flatMap(({ byId }) => [...byId])).values()]
   return {
     groups: cohorts.map((cohort) => prospectOf(cohort, effectOf)),
     domains: criticalDomainsOf(() => cohorts, all, 0).map((domain) => {

@@ -12,6 +12,7 @@ import type { DerivationState } from './derivation-state'
 import { isEngineRule } from './engine-issues'
 import { layoutMessages } from './layouts'
 import { cutOffMembers, PARTITION_ISSUE_KEY } from './link-issues'
+import { isrMessage } from './isr-issues'
 import type { CriticalDomain } from './loss'
 import { lacksMajority } from './margin'
 import { notObservedIssues } from './not-observed'
@@ -41,7 +42,7 @@ const TRANSIENT_GRACE_MS = 5_000
 /** Critical issues for which `failureClause` has a shorter message. */
 const COVERED_BY_FAILURE_CLAUSE: readonly IssueCode[] = ['data-lost', 'member-damaged', 'misbehaviour']
 /** Issues that the margin messages already cover. */
-const COVERED_BY_MARGIN_MESSAGES: readonly IssueCode[] = ['not-observed', 'cannot-take-over']
+const COVERED_BY_MARGIN_MESSAGES: readonly IssueCode[] = ['not-observed', 'cannot-take-over', 'under-replicated']
 
 export interface SummaryInput {
   readonly groupState: GroupState
@@ -179,7 +180,7 @@ function failureClause(input: SummaryInput): LocalizedMessage | null {
   if (failed.length > 0) return unreachableClauseWithDuration(input, failed)
   const partitioned = cutOffMembers(groupState)
   if (partitioned.length > 0) return membersMessage('trouble.cut-off', partitioned)
-  if (!groupState.quorum) return null
+  if (!groupState.quorum || groupState.isr) return null
   if (groupState.orderedMembership !== null)
     return unreachableMembers(groupState).length > 0
       ? null
@@ -217,6 +218,14 @@ function marginMessages(
 ): LocalizedMessage[] {
   const { voters, agreeing } = margin
   const canLose = margin.canLose ?? 0
+  if (groupState.isr)
+    return [
+      isrMessage(groupState, groupState.isr),
+      ...clauseAsMessages(failure),
+      ...(limit?.messages ?? [
+        margin.canLose === null ? message('margin.not-known') : message('margin.plain', { canLose }),
+      ]),
+    ]
   if (groupState.counted.some(({ id }) => groupState.unobserved.has(id))) {
     return [
       ...clauseAsMessages(failure),
@@ -366,6 +375,7 @@ function summaryWithQuorum(input: SummaryInput, startTimes: StartTimes): Localiz
 
 function outageMessage({ groupState, margin: { answering, voters } }: SummaryInput): LocalizedMessage {
   if (groupState.orderedMembership !== null) return blockedWritesDiagnosis(groupState).sentence
+  if (groupState.isr) return isrMessage(groupState, groupState.isr)
   if (groupState.rule === 'last-view') return viewOutageDiagnosis(groupState).sentence
   if (groupState.rule === 'primary') return primaryOutageDiagnosis(groupState).sentence
   return typeof groupState.rule === 'object'
@@ -452,6 +462,8 @@ export function summaryOf(input: SummaryInput): LocalizedMessage {
     return joinMessages(message('writes.stopped'), ...refusalMessages(input))
   if (state === 'starting') return message('state.starting', { answering: margin.answering, voters: margin.voters })
   if (state === 'stopped') return message('state.stopped', { voters: margin.voters })
+  if (state === 'unknown' && groupState.isr)
+    return joinMessages(message('writes.unknown'), isrMessage(groupState, groupState.isr))
   if (state === 'unknown') {
     const why = unknownStateMessage(groupState, margin, prior)
     return KEYS_NAMING_THE_CAUSE.includes(why.key) || groupState.unobserved.size === 0
@@ -495,11 +507,13 @@ export function unreachableMessages(
 /** Returns a group's main problem as one message; null if it is healthy. */
 export function symptomOf(input: SummaryInput): LocalizedMessage | null {
   const { state, issues } = input
-  if (state === 'no-quorum') return outageMessage(input)
+  const { isr } = input.groupState
+  if (state === 'no-quorum' || (isr && state === 'unknown')) return outageMessage(input)
   if (state !== 'quorate' && state !== 'at-risk') return summaryOf(input)
   return (
     ruleMessages(input, refusingRule(input.groupState) ?? writesInDoubtRule(input.groupState))[0] ??
     issues.find(({ severity }) => severity === 'critical')?.sentence ??
+    (isr?.condition === 'under-replicated' ? isrMessage(input.groupState, isr) : undefined) ??
     clauseAsMessages(state === 'at-risk' ? failureClause(input) : null)[0] ??
     issues[0]?.sentence ??
     null

@@ -19,6 +19,7 @@ import type {
   Writes,
 } from '../observation'
 import type { SharedRuleCode, ThresholdName } from './rules'
+import type { IsrState } from './isr'
 import type { LimitUnit, Severity } from './rules/rule'
 import type { MetricName } from './metrics'
 import type { ShardsDerivation } from './shards/types'
@@ -333,6 +334,7 @@ export interface GroupDerivation {
   readonly store?: LeaderlessDerivation
   /** Set only for the rules without elections that have neither `configuration` nor `store`. */
   readonly rule?: 'primary' | 'last-view'
+  readonly isr?: IsrState
 }
 
 /** One group of a multi-group cluster, as lists show it. */

@@ -46,7 +46,7 @@ interface Group {
 }
 
 const holdsData = ({ kind, purpose }: GroupObservation): boolean =>
-  purpose === undefined && kind !== 'watchers' && kind !== 'meta'
+  purpose === undefined && kind !== 'watchers' && kind !== 'meta' && kind !== 'controllers' && kind !== 'voters'
 
 export class ProgressTracker {
   readonly #groups = new Map<string, Group>()

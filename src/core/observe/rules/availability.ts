@@ -218,6 +218,30 @@ export const AVAILABILITY_RULES = [
     },
   },
   {
+    code: 'under-replicated',
+    pendingForMs: 60_000,
+    resolveAfterMs: 5_000,
+    notify: true,
+    needs: 'engine',
+    family: 'effect',
+    isAttachedOnly: true,
+    translations: {
+      en: {
+        title: 'Under-replicated',
+        description: 'A partition or shard has fewer in-sync replicas than configured.',
+        'cause.under-replicated': 'A replica is catching up, cannot keep up, or has no member to run on.',
+        'advice.under-replicated':
+          'Check the disk, network and replication throttles of that member. Restart no other until it is in sync.',
+      },
+      'zh-CN': {
+        title: '副本不足',
+        description: '分区或分片的同步副本少于配置的数量。',
+        'cause.under-replicated': '副本正在追赶、无法跟上，或没有可承载它的成员。',
+        'advice.under-replicated': '检查该成员的磁盘、网络和复制限流。在它同步之前，不要重启其他成员。',
+      },
+    },
+  },
+  {
     code: 'standby-astray',
     verb: 'rejoin',
     pendingForMs: 15_000,

@@ -94,7 +94,8 @@ export function shardTableAt(
       rowFor(CONFIGURATION_GROUP_ID, null),
     ]),
     lists,
-    terms: '',
+    silent: new Set(),
+    lagEntries: NaN,
   }
 }
 

@@ -9,9 +9,13 @@ const leads = ({ role }: GroupObservation): boolean => role === 'leader' || role
 
 export const leadsAnyGroup = ({ groups }: NodeObservation): boolean => groups.some(leads)
 
-/** True if a responding member is in a group that no responding member leads. */
+/** True if a responding member is in a group that no responding member leads, or that waits for a silent member. */
 export function lacksLeader(observations: readonly NodeObservation[]): boolean {
-  const groups = observations.flatMap((each) => each.groups).filter(({ kind }) => kind !== 'watchers')
+  const responding = new Set(observations.flatMap(({ nodeId, reachability }) => (reachability === 'ok' ? nodeId : [])))
+  const waits = ({ isr, leaderId }: GroupObservation): boolean =>
+    isr !== undefined && (leaderId === null || isr.ids.some((id) => !responding.has(id)))
+  if (observations.some(({ groups }) => groups.some(waits))) return true
+  const groups = observations.flatMap((each) => each.groups.filter(({ kind, isr }) => kind !== 'watchers' && !isr))
   const led = new Set(groups.filter(leads).map(({ groupId }) => groupId))
   return groups.some(({ groupId }) => !led.has(groupId))
 }
@@ -24,12 +28,12 @@ const livenessOf = ({ reachability, peerStatus = {} }: NodeObservation) => [
     .sort(),
 ]
 
-const leadershipOf = ({ role, leaderId, fence, writesRefused, peers }: GroupObservation) => [
+const leadershipOf = ({ role, leaderId, fence, writesRefused, peers, isr }: GroupObservation) => [
   role,
   leaderId,
   fence,
   writesRefused ?? null,
-  peers.map(({ id }) => id).sort(),
+  isr?.ids ?? peers.map(({ id }) => id).sort(),
 ]
 
 /** Compares two observations of one member. A group that was created or deleted is no change. */
@@ -37,8 +41,9 @@ export function changeBetween(before: NodeObservation, after: NodeObservation): 
   if (diff(livenessOf(before), livenessOf(after)) !== undefined) return 'liveness'
   if (before.isSwitchingOver !== true && after.isSwitchingOver === true) return 'leadership'
   if (after.lockHolderId !== undefined && after.lockHolderId !== before.lockHolderId) return 'leadership'
-  if (after.groups.every((group, at) => group === before.groups[at])) return null
-  const earlier = new Map(before.groups.map((group) => [group.groupId, group]))
+  const replaced = before.groups.filter((group, at) => group !== after.groups[at])
+  if (replaced.length === 0) return null
+  const earlier = new Map(replaced.map((group) => [group.groupId, group]))
   const hasChanged = (group: GroupObservation): boolean => {
     const was = earlier.get(group.groupId) ?? group
     return was !== group && diff(leadershipOf(was), leadershipOf(group)) !== undefined

@@ -65,6 +65,15 @@ export function costOfStopping(
   memberId: string,
 ): 'none' | 'pause' | 'outage' | 'unknown' {
   if (!responds(moment, memberId)) return derivation.state === 'unknown' ? 'unknown' : 'none'
+  const { totals, groups, state, margin } = derivation
+  // A view lists only the worst groups, but its totals cover all.
+  if (totals && groups.some(({ isr }) => isr)) {
+    const controllers = groups.find(({ kind }) => kind === 'controllers' || kind === 'voters')
+    if (controllers?.state === 'no-quorum') return 'outage'
+    if (margin.canLose === null || totals.conditions.unknown > 0) return 'unknown'
+    if (!totals.members.find(({ nodeId }) => nodeId === memberId)?.neededBy) return 'none'
+    return state === 'quorate' ? 'pause' : 'outage'
+  }
   const isStalled = stalledIn(moment)
   const confirmsCommits = moment.observations.some(({ groups }) =>
     groups.some(({ groupId, waitsFor }) => {

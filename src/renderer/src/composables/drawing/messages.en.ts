@@ -16,6 +16,7 @@ export default {
       'redis-epoch': 'E',
       'zab-epoch': 'E',
       'leader-epoch': 'E',
+      'primary-term': 'T',
       writer: 'W',
     },
     linkTitle: '{from} to {to}',

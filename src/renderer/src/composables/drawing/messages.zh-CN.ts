@@ -53,6 +53,7 @@ export default {
       'redis-epoch': '纪元 {value}',
       'zab-epoch': '纪元 {value}',
       'leader-epoch': '领导者纪元 {value}',
+      'primary-term': '主分片任期 {value}',
       writer: '最近写入者 {value}',
     },
     epochLetter: {
@@ -64,6 +65,7 @@ export default {
       'redis-epoch': 'E',
       'zab-epoch': 'E',
       'leader-epoch': 'E',
+      'primary-term': 'T',
       writer: 'W',
     },
     linkTitle: '{from} 到 {to}',
