@@ -19,7 +19,11 @@ it('a console that did not run says that it is behind, blames no member, and goe
   client.open('clusters.views', {}, ({ patch }) => void (view = applyPatch(view, patch) as ClusterView))
   const { id: clusterId } = await createCluster(client, 3, 'Late')
   const shown = () => (view === undefined ? undefined : withStaleness(view.derivation, Date.now(), view.thresholds))
-  await until('the window to show it', 30_000, () => shown()?.state === 'quorate')
+  // A new cluster has a quorum before its third member has caught up.
+  await until('the window to show it healthy', 30_000, () => {
+    const now = shown()
+    return now?.state === 'quorate' && now.margin?.canLose === 1 && now.issues.length === 0
+  })
 
   const stoppedAtMs = Date.now()
   onTestFinished(() => void serve.process.kill('SIGCONT'))
