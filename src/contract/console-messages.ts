@@ -270,6 +270,8 @@ export const CONSOLE_MESSAGES = {
   'notice.receiver-fails': 'Alerts cannot be delivered to {name}. {reason}',
   'notice.receiver-works': 'Alerts could not be delivered here. Delivery works again.',
   'notice.more-faults': 'Further faults of the kind {code}: {count}. The log names each.',
+  'notice.polling-late':
+    'Quorate is overloaded and skips most polls, so it notices failures late. Lengthen the poll interval, or split the fleet into sites.',
   'notice.polling-stalled':
     'No poll has been evaluated for over {limitMs}, so an outage would go unnoticed. Check the load of this machine, and restart Quorate.',
   'notice.server-certificate-expiry':

@@ -237,6 +237,8 @@ export default {
   'notice.receiver-fails': '告警无法送达 {name}。{reason}',
   'notice.receiver-works': '告警此前无法送达这里，现已恢复。',
   'notice.more-faults': '另有 {count} 个 {code} 类故障，详见日志。',
+  'notice.polling-late':
+    'Quorate 已过载，跳过了大部分轮询，因此发现故障会延迟。请加长轮询间隔，或将集群拆分到多个站点。',
   'notice.polling-stalled': '已超过 {limitMs}没有评估任何轮询，故障将无法被发现。请检查本机负载，并重启 Quorate。',
   'notice.server-certificate-expiry': '{file} 中的服务器证书将于 {date} 到期。请续期；新文件无需重启即可生效。',
   'notice.server-certificate-expired': '{file} 中的服务器证书已于 {date} 到期。请续期；新文件无需重启即可生效。',

@@ -39,6 +39,7 @@ export const ADVICE_TARGETS = {
     'advice.console-fault',
     'advice.functions-unavailable',
     'notice.disk-unwritable',
+    'notice.polling-late',
     'notice.polling-stalled',
     'notice.metrics-port',
   ],

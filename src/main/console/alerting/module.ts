@@ -153,6 +153,8 @@ export class AlertingModule implements Module {
         nowMs: options.nowMs,
         pollIntervalMs: () => settings.get().pollIntervalMs,
         hasPolledSince: (atMs) => this.evaluator.hasPolledSince(atMs, this.#modules.clusters.registry.list()),
+        isLate: () =>
+          this.#modules.clusters.registry.list().some(({ id }) => this.#modules.engines.engines.slowdownOf(id) > 1),
       }),
     ]
   }

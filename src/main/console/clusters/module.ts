@@ -129,8 +129,10 @@ export class ClustersModule implements Module {
     return Math.max(intervalMsMin, this.#modules.platform.settings.get().pollIntervalMs)
   }
 
-  readonly thresholds = (clusterId: string): Thresholds =>
-    this.#modules.alerting.health.thresholds(clusterId, thresholdsFor(this.pollIntervalMs(clusterId)))
+  readonly thresholds = (clusterId: string): Thresholds => {
+    const intervalMs = this.pollIntervalMs(clusterId) * this.#modules.engines.engines.slowdownOf(clusterId)
+    return this.#modules.alerting.health.thresholds(clusterId, thresholdsFor(intervalMs))
+  }
 
   /** Waits for the first poll of every cluster. */
   readonly polled = (): Promise<void> => {

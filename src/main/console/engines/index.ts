@@ -394,7 +394,13 @@ export class Engines {
    * up, and one that is further behind skips rounds.
    */
   pollAll(withinMs = this.#attached.size * FIRST_POLL_SLOT_MS): void {
+    for (const { backlog } of this.#queued) backlog.onSkip()
     this.#poll([...this.#attached.values()], withinMs)
+  }
+
+  /** Above 1 while the console is too busy to poll the cluster in time. */
+  slowdownOf(clusterId: string): number {
+    return this.#attached.get(clusterId)?.backlog.slowdown ?? 1
   }
 
   #poll(clusters: readonly Attachment[], withinMs: number): void {
@@ -407,7 +413,8 @@ export class Engines {
     const previous = this.#openRounds++ > 0 ? this.#lastRound : undefined
     for (const attached of due) this.#queued.add(attached)
     const poll = (attached: Attachment): Promise<unknown> => {
-      const { info } = attached
+      const { info, backlog } = attached
+      backlog.onPoll()
       if (attached === due[0]) for (const each of due) this.#queued.delete(each)
       return this.observeAll(info.id).catch((error: unknown) => {
         this.#ports.log.error(

@@ -4,6 +4,7 @@ import type { ClusterInfo } from '../../../../contract/clusters'
 import type { Target } from '../../../../contract/engines'
 import { isUnsaved } from '../../platform/stored-secret'
 import type { Engine } from '../engine'
+import { Backlog } from '../polling/backlog'
 import { FirstRound } from '../polling/first-round'
 import { expectedMembersOf, type Membership } from '../polling/membership'
 import { ObservedCluster } from '../polling/observed-cluster'
@@ -18,6 +19,7 @@ const CERTIFICATE_RELOAD_INTERVAL_MS = 60_000
 const TIMER_JITTER_MS = 100
 
 export class Attachment {
+  readonly backlog = new Backlog()
   readonly engine: Engine
   readonly #ports: EnginesPorts
   readonly #firstRound = new FirstRound((observation) => this.#ports.onObservation(observation))
