@@ -11,8 +11,12 @@ const SECRET_NAME = new RegExp(`(?:${SECRET_WORD}|^pass|^authorization)$`, 'i')
 const QUOTED = String.raw`''[^'\s][^']*''|'(?:[^'\\]|\\[^]|'')*'?|"(?:[^"\\]|\\[^])*"?|\\"[^"]*"?`
 
 type Rule = readonly [pattern: RegExp, replacement: string]
+/** Most rules match nothing, which a search finds out faster. */
 const apply = (rules: readonly Rule[], text: string): string =>
-  rules.reduce((rest, [pattern, replacement]) => rest.replace(pattern, replacement), text)
+  rules.reduce(
+    (rest, [pattern, replacement]) => (rest.search(pattern) < 0 ? rest : rest.replace(pattern, replacement)),
+    text,
+  )
 
 const SECRETS: readonly Rule[] = [
   [/(-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----)[^]*?(?=-----END|$)/g, '$1?'],

@@ -90,7 +90,9 @@ BEGIN {
   end = int(ENVIRON["size"] / ${BLOCK_BYTES}) + 1
   if (until < mtime) end = bisect(0, end, until + 1, 1)
   least = end - ENVIRON["scan"]; if (least < 0) least = 0
-  start = bisect(least, end, since, 0)
+  # Each probe starts four processes, and most ranges are short.
+  near = end - 16 > least ? first(end - 16) : 0
+  start = bisect(near && near < since ? end - 16 : least, end, since, 0)
   print start, end - start + 1, (start > 0 && start == least)
 }`
 
