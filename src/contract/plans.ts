@@ -71,6 +71,7 @@ export const VERB_IDS = [
   'options',
   'pause',
   'promote',
+  'rebalance',
   'rebuild',
   'recover',
   'reinitialize',

@@ -26,6 +26,8 @@ export interface ProcessLayout {
   /** These two extract a path from its settings. */
   readonly dataDir?: RegExp
   readonly logFile?: RegExp
+  /** If it has open logs that match, its others only repeat them, or list requests. */
+  readonly mainLogs?: RegExp
   /** Returns what follows from its settings by the conventions of a package. */
   readonly packaged?: (settings: string) => { readonly logFile: string; readonly control: string } | null
   /** The database server that it starts, which holds the data. */

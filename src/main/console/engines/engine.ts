@@ -10,7 +10,7 @@ import type { NodeObservation, ProgressFacts, Reading } from '../../../core/obse
 import type { Logins } from '../operations/ports'
 import type { RepairHook } from '../operations/repair/hook'
 import type { RestartHook } from '../operations/restart'
-import type { Verb } from '../operations/verb'
+import type { ClusterSnapshot, Condition, Verb } from '../operations/verb'
 import type { EngineBackups } from './backups'
 import type { CauseTable } from './cause-table'
 import type { EngineLogs } from './log-format'
@@ -247,10 +247,12 @@ export interface EngineOperations<Control extends { close(): void } = { close():
    * command. `close` makes the commands in flight fail.
    */
   openControl(endpoint: string, access: ControlConfig): Control
-  /** Without a `restart` of its own, the engine gets the one through the host commands. */
+  /** Without a `restart`, `start` or `stop` of its own, the engine gets the one through the host commands. */
   readonly verbs: readonly Verb<Control>[]
   readonly restartHook?: RestartHook<Control>
   readonly repairHook?: RepairHook<Control>
+  /** What must hold, beyond what polls show, before the host of these members goes into maintenance. */
+  maintenanceConditions?(cluster: ClusterSnapshot, memberIds: readonly string[]): readonly Condition<Control>[]
 }
 
 export interface EngineReadiness<Control = unknown> extends ReadinessRules {

@@ -23,13 +23,13 @@ export async function operableCluster(current: () => Attachment, source: ViewSou
   const own = operations?.verbs ?? []
   const find = (verbId: string) => own.find(({ id }) => id === verbId)
   const { restartHook, repairHook } = operations ?? {}
-  const verbs = [
-    ...own,
-    ...(find('restart') ? [] : [restartVerb(find('switchover'), restartHook)]),
+  const shared = [
+    restartVerb(find('switchover'), restartHook),
     startVerb(restartHook, repairHook),
     stopVerb(find('switchover'), restartHook),
     ...(repairHook?.rejoin ? [rejoinVerb(repairHook.rejoin)] : []),
   ]
+  const verbs = [...own, ...shared.filter(({ id }) => !find(id))]
   const sessions = (await engine.loadSessions?.())?.SESSIONS
   return {
     info: source.info,
@@ -37,6 +37,7 @@ export async function operableCluster(current: () => Attachment, source: ViewSou
     ...(repairHook && { repairHook }),
     verbs: () => Promise.resolve([...verbs, ...(sessions ? sessionVerbs(sessions) : [])]),
     warnings: (snapshot) => untestedVersionWarnings(engine, snapshot),
+    maintenanceConditions: (snapshot, memberIds) => operations?.maintenanceConditions?.(snapshot, memberIds) ?? [],
     view: source.view,
     observe: () => source.pollAll().then(source.view),
     openControl: (memberId, logins, mayChange) =>

@@ -11,7 +11,7 @@ import type { NodeObservation } from '../../../core/observation'
 import type { CommandTracker } from './command-tracker'
 import type { Participant } from './participants'
 import type { RepairHook } from './repair/hook'
-import type { ClusterSnapshot, ShellResult, Verb } from './verb'
+import type { ClusterSnapshot, Condition, ShellResult, Verb } from './verb'
 
 export interface Logins {
   /** Null: the monitoring login is used. */
@@ -33,6 +33,7 @@ export interface OperableCluster {
   verbs(): Promise<readonly Verb<unknown>[]>
   /** Returns the warnings of every plan, whatever its verb. */
   warnings?(snapshot: ClusterSnapshot): Plan['warnings']
+  maintenanceConditions?(snapshot: ClusterSnapshot, memberIds: readonly string[]): readonly Condition<unknown>[]
   /** Returns the view from the last polls. */
   view(): ClusterView
   /** Polls all members, and returns the view. */

@@ -66,6 +66,7 @@ function findingOf(rules: ReadinessRules, check: Omit<Check, 'when'>, faulty: re
       .join('\n'),
     source: new URL(check.source, rules.docs).href,
     ...(onPromotion && { onPromotion }),
+    ...(check.isClusterWide && { members: [], values: [{ member: '', name, value: faulty[0]?.get(name) ?? null }] }),
   }
 }
 

@@ -86,7 +86,7 @@ export async function readMembers(ports: SurveyPorts, survey: Survey): Promise<M
     for (const member of queue) member.sheet = await readMember(ports, survey, member)
   }
   await Promise.all(Array.from({ length: MEMBERS_AT_ONCE }, work))
-  return membersOf(read, survey.groups)
+  return membersOf(read, survey.rules?.isUniform ? [] : survey.groups)
 }
 
 export function uncheckedOf(members: readonly Member[]): Unchecked[] {

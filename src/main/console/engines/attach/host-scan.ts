@@ -38,7 +38,7 @@ export const hostScanScript = (
   marker: string,
 ): string => String.raw`exec 2>/dev/null </dev/null
 LC_ALL=C; export LC_ALL
-settings() { [ -f "$1" ] || return 0; printf 'file %s\n' "$1"; grep -iE '^[^#]*(port|listen)' "$1" | head -n ${LINES_MAX} | cut -c 1-${LINE_CHARACTERS_MAX} | sed 's/^/line /'; }
+settings() { [ -f "$1" ] || return 0; printf 'file %s\n' "$1"; grep -iE '^[^#]*(port|listen)' "$1" | grep -viE '^[^=]*(jaas|password|user_)[^=]*=' | head -n ${LINES_MAX} | cut -c 1-${LINE_CHARACTERS_MAX} | sed 's/^/line /'; }
 echo; echo ${marker}
 for p in /proc/[0-9]*; do
   read -r name <"$p/comm" || continue
@@ -51,7 +51,7 @@ for p in /proc/[0-9]*; do
   printf 'process %s %s %s\n' "$uid" "$name" "$words"
   ls -l "$p/fd" | sed -n 's/.*socket:\[\([0-9]*\)\]$/socket \1/p' | head -n 2000
   set -f
-  for word in $(printf '%s\n' "$words" | tr = ' '); do case $word in /*.conf|/*.cfg|/*.cnf|/*.yml|/*.yaml) settings "$word" ;; esac; done
+  for word in $(printf '%s\n' "$words" | sed -E 's/ -(D[a-z0-9]+\.|javaagent:)[^ ]*//g' | tr = ' '); do case $word in /*.conf|/*.cfg|/*.cnf|/*.yml|/*.yaml|/*.properties) settings "$word" ;; esac; done
   set +f
 done
 echo usual

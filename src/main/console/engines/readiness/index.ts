@@ -39,6 +39,8 @@ export interface Check {
   readonly harm: Words
   /** The right value of the first, or the commands. Default: the leader's value. */
   readonly fix?: string | ((member: Member, value: string) => string)
+  /** One member reads the fact for all, so the finding names none. */
+  readonly isClusterWide?: true
   /** Relative to `docs`. */
   readonly source: string
   readonly onPromotion?: NonNullable<Finding['onPromotion']>
@@ -62,6 +64,8 @@ export interface ReadinessRules {
   readonly docs: string
   /** Starts a comment in a fix. */
   readonly comment: string
+  /** Every member leads some groups, so each is compared with the most common value in the cluster. */
+  readonly isUniform?: true
   /** The settings that differ by design, or that checks judge. Any other difference is a finding. */
   readonly expected: RegExp
   /** Those whose difference no client notices. */

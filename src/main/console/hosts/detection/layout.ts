@@ -38,7 +38,7 @@ function dataDirOf(process: HostProcess, { worksInData, dataFile, dataDir }: Pro
   ].find((each) => !/^\/(tmp)?$| \(deleted\)$/.test(each))
 }
 
-function logFilesOf(process: HostProcess, { logFile, packaged }: ProcessLayout = {}): string[] {
+function logFilesOf(process: HostProcess, { logFile, packaged, mainLogs }: ProcessLayout = {}): string[] {
   const open = linksOf(process).filter(
     ({ mode, name, path }) =>
       /^[12]$/.test(name) || (mode === '-wx' && LOG_NAME.test(path) && !OTHER_LOG.test(posix.basename(path))),
@@ -46,7 +46,8 @@ function logFilesOf(process: HostProcess, { logFile, packaged }: ProcessLayout =
   const usual = process.facts('cwd').length === 0 ? packaged?.(process.settings)?.logFile : undefined
   // A server may still write to a file that was rotated.
   const current = open.map(({ path }) => path.replace(/(?<=\.log)[.-]\d+$/, ''))
-  return [...current, ...pathsIn(process, logFile), ...(usual ? [usual] : [])].filter(
+  const main = current.filter((path) => mainLogs?.test(path))
+  return [...(main.length > 0 ? main : current), ...pathsIn(process, logFile), ...(usual ? [usual] : [])].filter(
     (each) => !each.startsWith('/dev/'),
   )
 }

@@ -49,7 +49,7 @@ export function splitAddress(endpoint: string): { readonly host: string; readonl
 
 /**
  * Processes whose parent has the same name are left out, because some engines fork for each client. Files are read only
- * for those whose user may own the socket.
+ * for those whose user may own the socket. A JVM's own options name no configuration of its engine.
  */
 export function probeScript({ endpoint, signature, configFile }: Sought): string {
   const { host, port } = splitAddress(endpoint)
@@ -59,7 +59,7 @@ tag() { cut -c 1-${LINE_CHARACTERS_MAX} | head -n "$2" | sed "s/^/$1 /"; }
 wanted='^[^#]*(port|listen|dir|path|log.?(file|error))'
 settings() {
   as_reader "$1" grep -D skip -iE "$wanted" "$1" | sed 's/#.*//' | tr '{},' '\n\n\n' | grep -iE "$wanted" |
-    grep -viE '^[^/]*(pass|secret|token)' | cut -c 1-300 | tag "$2" 60
+    grep -viE '^[^/]*(pass|secret|token|jaas|user_)' | cut -c 1-300 | tag "$2" 60
 }
 [ -r /proc/net/tcp ] && echo "login $(id -un)"
 echo "groups $(id -Gn)"
@@ -108,8 +108,8 @@ while read -r pid parent uid state name; do
     printf '%s\n' "$open" | sed -n 's/^l\(...\).* \([^ ]*\) -> \(\/.*\)/\1 \2 \3/p' | sort | tag link 300
   fi
   set -f
-  [ -n "$id" ] || for word in $(printf '%s\n' "$words" | tr = ' '); do
-    case $word in *.conf | *.cfg | *.cnf | *.yml | *.yaml | *.hcl) ;; *) continue ;; esac
+  [ -n "$id" ] || for word in $(printf '%s\n' "$words" | sed -E 's/ -(D[a-z0-9]+\.|javaagent:)[^ ]*//g' | tr = ' '); do
+    case $word in *.conf | *.cfg | *.cnf | *.yml | *.yaml | *.hcl | *.properties) ;; *) continue ;; esac
     case $word in /*) ;; *) [ -n "$cwd" ] || continue; word=$cwd/$word ;; esac
     printf 'config %s\n' "$word"; settings "$word" setting
   done

@@ -12,6 +12,7 @@ import { responds } from '../restart/readiness'
 import { text } from '../verb'
 import type { MaintenancePorts } from './ports'
 import type { Reservations } from './reservations'
+import { maintenanceVerb } from './verb'
 
 export interface Setting {
   readonly ports: MaintenancePorts
@@ -64,7 +65,11 @@ export class Share {
   /** Plans a verb, with those waivers that it has a condition for. */
   async draft(verb: VerbId, input: VerbInput, checked: readonly string[] = []): Promise<Draft | Refusal> {
     const { ports, reservations, author, waive } = this.#setting
-    const first = await ports.operations.draft(this.cluster, { verb, input, author, waive: [] })
+    const consent = maintenanceVerb(this.cluster, this.isWhole ? [] : this.ids)
+    const among = verb === consent.id ? Promise.resolve([consent]) : undefined
+    const plan = (waived: readonly string[]): Promise<Draft | Refusal> =>
+      ports.operations.draft(this.cluster, { verb, input, author, waive: waived }, among)
+    const first = await plan([])
     if ('code' in first) return first
     const [{ moment }, reserved] = [first.basis.snapshot, reservations.in(this.info.id)]
     const silent = moment.expected.filter(({ id }) => !responds(moment, id))
@@ -75,7 +80,7 @@ export class Share {
         ? each.code
         : [],
     )
-    return codes.length === 0 ? first : ports.operations.draft(this.cluster, { verb, input, author, waive: codes })
+    return codes.length === 0 ? first : plan(codes)
   }
 
   async offers(verb: VerbId): Promise<boolean> {

@@ -1,5 +1,6 @@
 /** Whether a cluster can spare some members, besides those that are already out. Pure. */
 import type { Explanation } from '../../../../contract/plans'
+import type { ClusterMoment, GroupObservation } from '../../../../core/observation'
 import { lossOf, type ImpactSubject } from '../../../../core/observe'
 import { responds } from '../restart/readiness'
 import { joined, memberName, text } from '../verb'
@@ -7,6 +8,24 @@ import { joined, memberName, text } from '../verb'
 export interface Objection extends Explanation {
   /** It may pass when other members are back. */
   readonly mayPass: boolean
+}
+
+const hasNoSpare = ({ isr }: GroupObservation): boolean => isr !== undefined && isr.wanted <= (isr.minimum ?? 1)
+
+/** The partitions and shards on these members that need every replica. They take a waiver instead of an objection. */
+export function groupsWithoutSpare({ observations }: ClusterMoment, own: readonly string[]): string[] {
+  const groups = observations.flatMap((each) => (own.includes(each.nodeId) ? each.groups.filter(hasNoSpare) : []))
+  return [...new Set(groups.flatMap(({ groupId, role }) => (role === 'observer' ? [] : groupId)))]
+}
+
+function withSpareOnly(subject: ImpactSubject): ImpactSubject {
+  const { moment } = subject
+  if (!moment.observations.some(({ groups }) => groups.some(hasNoSpare))) return subject
+  const observations = moment.observations.map((each) => ({
+    ...each,
+    groups: each.groups.filter((group) => !hasNoSpare(group)),
+  }))
+  return { ...subject, moment: { ...moment, observations } }
 }
 
 /**
@@ -23,7 +42,7 @@ export function whyNotSpared(
   const others = moment.expected.flatMap(({ id }) =>
     !own.includes(id) && (out.has(id) || !responds(moment, id)) ? id : [],
   )
-  const { outcome, failed, losesControl } = lossOf(subject, new Set([...own, ...others]))
+  const { outcome, failed, losesControl } = lossOf(withSpareOnly(subject), new Set([...own, ...others]))
   if (own.every((id) => failed.has(id))) return null
   const stops = outcome === 'stops-writes' || (outcome === 'needs-promotion' && !handsOver)
   if (!stops && !losesControl && outcome !== 'unknown') return null

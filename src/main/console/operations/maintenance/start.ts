@@ -10,17 +10,21 @@ import type { Draft } from '../planner'
 import { isSatisfied } from '../preflight'
 import { NO_OTHER_OPERATION } from '../refusals'
 import { groupsLedBy, responds } from '../restart/readiness'
+import { noSpareReason, SPARE_REPLICAS } from '../spare-replicas'
 import { SUCCESSOR_STAYS } from '../stalled-members'
 import { joined, OperationError, text } from '../verb'
 import type { KnownHost } from './ports'
 import { RESERVED_CONDITION } from './reservations'
 import { about, explainAbout, type Setting, type Share } from './share'
+import { groupsWithoutSpare } from './spare'
 import { labelOf, type Task, type Work } from './work'
 
 /** Where the engine chooses the successor, it may take another member of the host. */
 const EXTRA_HAND_OVERS = 2
 /** When a member stops, it has handed over and is reserved. */
 const OUTDATED = [SUCCESSOR_STAYS, RESERVED_CONDITION]
+/** The conditions of an engine's consent that hold again once other members are back. */
+const MAY_PASS = ['quorum-holds', 'member-can-be-spared']
 
 const commandOf = (steps: readonly PlanStep[]): string => steps.flatMap(({ command }) => command || []).join('\n')
 const stillLeads = (names: string): Explanation => ({
@@ -106,13 +110,14 @@ export class StartPlan {
       this.#require(draft.code, about(info.name, title), draft)
       return []
     }
-    const { conditions, warnings, steps } = draft.header.plan
+    const { conditions, warnings, steps, verb } = draft.header.plan
     for (const each of conditions.filter(({ code }) => !except.includes(code))) {
       const condition = { ...each, text: about(info.name, each.text) }
       if (this.#conditions.some((other) => other.text.en === condition.text.en && other.status === each.status))
         continue
       this.#conditions.push(condition)
-      if (each.code === NO_OTHER_OPERATION) this.passing.add(condition)
+      if (each.code === NO_OTHER_OPERATION || (verb === 'maintenance' && MAY_PASS.includes(each.code)))
+        this.passing.add(condition)
     }
     this.#warnings.push(...warnings.map((each) => about(info.name, each)))
     return steps
@@ -172,6 +177,9 @@ export class StartPlan {
       steps.push(...this.#include(share, text('Its members respond', '其成员有响应'), draft))
       if (share.isWhole) this.#require('members-elsewhere', title, { message }, { canWaive: true })
       else this.#require('host-can-be-spared', title, objection, { mayPass: objection?.mayPass === true })
+      const noSpare = noSpareReason(groupsWithoutSpare(this.#setting.ports.subjectOf(share.info.id).moment, share.ids))
+      if (noSpare !== null && !share.isWhole)
+        this.#require(SPARE_REPLICAS.code, about(share.info.name, SPARE_REPLICAS.text), noSpare, SPARE_REPLICAS)
     }
     this.tasks.push({
       title: text(`Reserve ${name} in its clusters`, `在各集群中预留 ${name}`),
@@ -300,7 +308,8 @@ export class StartPlan {
 /** Explains a plan that cannot be applied. `isSettling`: another maintenance may be the cause of any condition. */
 export function refusalOf(plan: MaintenancePlan, passing: ReadonlySet<PlanCondition>, isSettling: boolean): Refusal {
   const unmet = plan.conditions.filter((each) => !isSatisfied(each))
-  const isSetup = ({ code }: PlanCondition): boolean => /^(operate-mode|not-offered|.*-elsewhere)$/.test(code)
+  const isSetup = ({ code }: PlanCondition): boolean =>
+    /^(operate-mode|not-offered|spare-replicas|.*-elsewhere)$/.test(code)
   const lasting = unmet.find((each) => !passing.has(each) && (isSetup(each) || !isSettling))
   const { code = '', text: title, reason, canWaive } = lasting ?? unmet[0] ?? {}
   const waiver = text(`To go on without it: --waive ${code}`, `如要继续：--waive ${code}`)

@@ -23,13 +23,15 @@ interface HostRestart<Control> {
   /** Makes the ids of its steps unique. */
   readonly prefix: string
   readonly pausesWrites: boolean
+  /** It goes on shutting down once it refuses connections, so only `isUp` shows its end. */
+  readonly outlivesPort?: boolean
   /** The engine's own steps, once the member responds again. */
   readonly afterStart: readonly Step<Control>[]
 }
 
 export function stopAndStart<Control>(
   cluster: ClusterSnapshot,
-  { memberId, service, prefix, pausesWrites, afterStart }: HostRestart<Control>,
+  { memberId, service, prefix, pausesWrites, afterStart, outlivesPort }: HostRestart<Control>,
   isUp = async (context: Context<Control>): Promise<boolean> => responds((await context.observe()).moment, memberId),
 ): [stop: Step<Control>, start: Step<Control>, ...Step<Control>[]] {
   const [name, { host }, stoppedAt] = [memberName(cluster, memberId), service, `${prefix}stopped-at`]
@@ -66,7 +68,7 @@ export function stopAndStart<Control>(
       async isDone(context) {
         const sinceMs = Number(context.recall(stoppedAt) ?? NaN)
         if (Number.isNaN(sinceMs)) return false
-        return Date.now() - sinceMs < SILENCE_MS ? isRefusing(context) : !(await isUp(context))
+        return !outlivesPort && Date.now() - sinceMs < SILENCE_MS ? isRefusing(context) : !(await isUp(context))
       },
       async send(context) {
         const result = await context.shell(memberId, service.stop)

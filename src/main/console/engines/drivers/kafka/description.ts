@@ -13,6 +13,11 @@ export const KAFKA: EngineSpec = {
   forgetsMembers: true,
   testedUpTo: { Kafka: '4.4' },
   greeting: { send: API_VERSIONS, pattern: /^\0\0..QUOR\0\0\0\0/s },
+  loadDiscovery: () => import('./discovery'),
+  loadLogs: () => import('./logs'),
+  loadCauses: () => import('./causes'),
+  loadOperations: () => import('./operations'),
+  loadReadiness: () => import('./readiness'),
   intervalMsMin: 1_000,
   rules: [],
 }

@@ -1,0 +1,33 @@
+import { systemErrors, type CauseTable } from '../../cause-table'
+
+/** The first line of a stack trace is an entry of its own. */
+const thrown = (rest: string): RegExp =>
+  new RegExp(String.raw`(?:Caused by: |Exception in thread "[^"]*" )?(?:[a-z]\w*\.)+${rest}`)
+
+/** "Shrinking ISR" proves nothing: an isolated leader logs it too. */
+export const CAUSES: CauseTable = {
+  processes: /^java$/,
+  lines: [
+    ['stopped', /Terminating process due to signal SIG(TERM|INT)/],
+    ...systemErrors(thrown('(IO|FileSystem|FileNotFound|Bind|Socket)Exception: .*')),
+    ['no-memory', thrown('OutOfMemoryError')],
+    ['no-memory', /(Terminating due to java\.lang\.OutOfMemoryError|# There is insufficient memory for the Java)/],
+    ['crashed', /# A fatal error has been detected by the Java Runtime/],
+    ['no-permission', thrown(String.raw`(AccessDeniedException|FileNotFoundException: .*\(Permission denied)`)],
+    ['bad-setting', thrown('(ConfigException|IllegalArgumentException: requirement failed)')],
+    ['bad-setting', thrown(String.raw`RuntimeException: (Invalid cluster\.id|Stored node id|No readable meta)`)],
+    ['disk-full', /Stopping serving logs in dir/, { isDetail: true }],
+    ['exited', /(Shutdown broker because|Exiting Kafka due to fatal exception|Encountered fatal fault)/],
+    ['connection-limit', /Rejected connection from \S+ address already has the configured maximum/],
+    ['peer-lost', /Unable to send a heartbeat because the RPC got timed out/, { isTimeout: true }],
+    ['peer-lost', /Disconnecting from node \d+ due to (request|socket connection setup) timeout/, { isTimeout: true }],
+    ['peer-lost', /Fencing broker \d+/],
+    ['quorum-lost', /Did not receive fetch request from the majority of the voters/],
+    ['demoted', /Renouncing the leadership/],
+    ['promoted', /Becoming the active controller/],
+    ['recovery', /Recovering \d+ logs from .* since no clean shutdown file was found/],
+    ['starting', /Registered `?kafka:type=kafka\.Log4jController/],
+    ['starting', /Registered signal handlers/],
+    ['ready', /Kafka Server started/],
+  ],
+}

@@ -1,0 +1,157 @@
+/** What must hold before a node stops. They are asked for the plan, and again before each stop. */
+import type { Explanation } from '../../../../../../contract/plans'
+import { mergeConditions } from '../../../../operations/restart/hand-over'
+import { listSome, noSpareReason, SPARE_REPLICAS } from '../../../../operations/spare-replicas'
+import { joined, memberName, OperationError, text } from '../../../../operations/verb'
+import type { ClusterSnapshot, Condition, Context } from '../../../../operations/verb'
+import { GRANT_ADVICE, type Control } from './control'
+import { explained, idOf, Reader } from './state'
+import { isReady, mayBeRecovering, partitionsNeeding, quorumNeeds, withoutSpare, type State } from './verdict'
+
+export const READ_TIMEOUT_MS = 30_000
+const BRING_BACK = text(
+  'Start the nodes that are down, and wait until they are in sync.',
+  '请启动已停止的节点，并等待其完成同步。',
+)
+
+interface Rule extends Pick<Condition<Control>, 'code' | 'text' | 'canWaive'> {
+  whyNot(this: void, state: State, reader: Reader): Promise<Explanation | null> | Explanation | null
+}
+
+/** `named` are the topics without a spare that the plan has named. A waiver covers no others. */
+function rulesFor(cluster: ClusterSnapshot, ids: readonly string[], named?: readonly string[]): Rule[] {
+  const namesOf = (some: readonly string[]): string => listSome([...new Set(some)].map((id) => memberName(cluster, id)))
+  /** The restart of a node that is not ready may be what lets the others stop. */
+  const judged = (state: State): readonly string[] => (isReady(state, ids[0] ?? '') ? ids : ids.slice(0, 1))
+  const missing = (some: readonly string[]) =>
+    text(`Down or behind: ${namesOf(some)}.`, `已停止或落后：${namesOf(some)}。`)
+  const allRun: Rule = {
+    code: 'members-respond',
+    text: text('All members respond', '所有成员均有响应'),
+    whyNot({ running }) {
+      const names = namesOf(ids.filter((id) => !running.has(id)))
+      return names ? { message: text(`No response from ${names}.`, `${names} 没有响应。`), advice: BRING_BACK } : null
+    },
+  }
+  return [
+    ...(ids.length > 1 ? [allRun] : []),
+    {
+      code: 'quorum-holds',
+      text: text('No other failure puts the controller quorum at risk', '没有其他故障危及控制器法定人数'),
+      whyNot(state) {
+        const name = namesOf(judged(state).filter((id) => quorumNeeds(state, id)))
+        if (name === '') return null
+        const effect = text(`The controller quorum needs ${name}.`, `控制器法定人数离不开 ${name}。`)
+        const others = state.voters.filter((id) => !state.current.has(id))
+        return { message: joined(effect, missing(others)), advice: BRING_BACK }
+      },
+    },
+    {
+      code: 'member-can-be-spared',
+      text: text(
+        'No other failure takes a partition below min.insync.replicas',
+        '没有其他故障使分区低于 min.insync.replicas',
+      ),
+      async whyNot(state, reader) {
+        const stopping = judged(state)
+        for (const id of stopping) {
+          const needing = partitionsNeeding(state, id)
+          if (needing.length === 0) continue
+          const [name, list] = [namesOf([id]), listSome(needing.map(idOf))]
+          const others = needing.flatMap(({ replicas, inSync }) =>
+            replicas.filter((each) => !inSync.includes(each) || !state.serving.has(each)),
+          )
+          const effect = text(
+            `Without ${name}, too few replicas of ${list} would be in sync.`,
+            `缺少 ${name} 时，${list} 的同步副本将不足。`,
+          )
+          return { message: joined(effect, missing(others)), advice: BRING_BACK }
+        }
+        const added = listSome(
+          withoutSpare(state, ids).flatMap((each) => (named?.includes(each.topic) === false ? idOf(each) : [])),
+        )
+        if (added !== '')
+          return {
+            message: text(
+              `The plan did not know that ${added} has no spare replica.`,
+              `计划未包含 ${added} 没有多余副本的情况。`,
+            ),
+            advice: text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。'),
+          }
+        const held = state.partitions.filter(
+          ({ leader, inSync }) => state.serving.has(leader ?? '') && inSync.some((id) => stopping.includes(id)),
+        )
+        const stuck = listSome((await reader.uncommitted(held)).map(idOf))
+        if (stuck === '') return null
+        return {
+          message: text(
+            `Writes to ${stuck} wait for a replica that is listed as in sync.`,
+            `${stuck} 的写入正在等待某个被列为同步的副本。`,
+          ),
+          advice: text(
+            'Check the disks of the brokers, and the network between them.',
+            '请检查各 broker 的磁盘及其之间的网络。',
+          ),
+        }
+      },
+    },
+    { ...SPARE_REPLICAS, whyNot: (state) => noSpareReason(withoutSpare(state, ids).map(idOf)) },
+    {
+      code: 'topics-visible',
+      text: text('All topics and their settings can be read', '可以读取所有主题及其设置'),
+      canWaive: true,
+      async whyNot(state, reader) {
+        const count = (await reader.hiddenTopics(state, ids)).length
+        const message = text(
+          `ACLs hide ${count} of the topics, or their settings. Their writes may stop.`,
+          `ACL 隐藏了 ${count} 个主题或其设置，它们的写入可能会停止。`,
+        )
+        return count === 0 ? null : { message, advice: GRANT_ADVICE }
+      },
+    },
+    {
+      code: 'not-recovering',
+      text: text('No log recovery is interrupted', '不会中断日志恢复'),
+      canWaive: true,
+      whyNot(state) {
+        const name = namesOf(ids.filter((id) => mayBeRecovering(state, id)))
+        if (name === '') return null
+        return {
+          message: text(
+            `${name} runs but is fenced, as during log recovery.`,
+            `${name} 正在运行但已被隔离，可能正在恢复日志。`,
+          ),
+          advice: text(
+            'A stop makes the recovery start over. If its log shows none: --waive not-recovering',
+            '停止会使恢复从头开始。若其日志显示并未在恢复：--waive not-recovering',
+          ),
+        }
+      },
+    },
+  ]
+}
+
+/** Conditions that are asked together share one reading. */
+export function stopConditions(
+  cluster: ClusterSnapshot,
+  ids: readonly string[],
+  named?: readonly string[],
+): Condition<Control>[] {
+  let reading: Promise<State> | undefined
+  return rulesFor(cluster, ids, named).map(({ whyNot, ...rule }) => ({
+    ...rule,
+    timeoutMs: READ_TIMEOUT_MS,
+    async check(context: Context<Control>) {
+      const reader = new Reader(context, cluster)
+      reading ??= reader.stateWithMinimums().finally(() => (reading = undefined))
+      const reason = await whyNot(await reading.catch(explained), reader)
+      // Only an unknown condition can be waived.
+      if (reason !== null && rule.canWaive) throw new OperationError(reason)
+      return reason
+    },
+  }))
+}
+
+/** The maintenance itself judges the host's members together, and names the partitions without a spare. */
+export const maintenanceConditions = (cluster: ClusterSnapshot, ids: readonly string[]): Condition<Control>[] =>
+  mergeConditions(ids.flatMap((id) => stopConditions(cluster, [id]))).filter(({ code }) => code !== SPARE_REPLICAS.code)

@@ -1,0 +1,119 @@
+/** The verb `rebalance`: preferred leader elections, for one broker at a time. */
+import { observationOf } from '../../../../operations/restart/readiness'
+import { listSome } from '../../../../operations/spare-replicas'
+import { memberName, OperationError, text } from '../../../../operations/verb'
+import type { ClusterSnapshot, Context, Step, Verb } from '../../../../operations/verb'
+import { API_ERROR, errorName } from '../codec'
+import { READ_TIMEOUT_MS } from './conditions'
+import { GRANT_ADVICE, REQUEST_TIMEOUT_MS, type Control } from './control'
+import { byTopic, explained, idOf, Reader } from './state'
+import { electable } from './verdict'
+
+const ALTER_BIT = 1 << 7
+const PREFERRED = 0
+/** As many as the controller's own balancing moves at once. */
+const BATCH = 1_000
+const HARMLESS: readonly number[] = [0, API_ERROR.ELECTION_NOT_NEEDED, API_ERROR.UNKNOWN_TOPIC_OR_PARTITION]
+/** Until producers have found the new leaders. */
+export const LEADER_MOVE = { expectedMs: 1_000 }
+
+export async function mayElect(control: Control): Promise<boolean> {
+  const response = await control.send('DESCRIBE_CLUSTER', { includeClusterAuthorizedOperations: true })
+  return (response.clusterAuthorizedOperations & ALTER_BIT) !== 0
+}
+
+export function electStep(cluster: ClusterSnapshot, id: string, prefix: string): Step<Control> {
+  const name = memberName(cluster, id)
+  async function read(context: Context<Control>) {
+    const state = await new Reader(context, cluster).state()
+    if (!state.serving.has(id)) throw new Error(`${name} does not respond.`)
+    return { source: state.source, partitions: electable(state, id) }
+  }
+  return {
+    id: `${prefix}elect`,
+    memberId: id,
+    title: text(`Elect ${name} where it is the preferred leader`, `在以 ${name} 为首选领导者的分区中选举它`),
+    command: `ElectLeaders PREFERRED (partitions whose first replica is ${id})`,
+    timeoutMs: 2 * READ_TIMEOUT_MS,
+    changesTopology: true,
+    isSafePoint: true,
+    isDone: async (context) => (await read(context)).partitions.length === 0,
+    async send(context) {
+      const { source, partitions } = await read(context)
+      for (let at = 0; at < partitions.length; at += BATCH) {
+        const topicPartitions = byTopic(partitions.slice(at, at + BATCH))
+        const request = { electionType: PREFERRED, topicPartitions, timeoutMs: REQUEST_TIMEOUT_MS }
+        const { replicaElectionResults } = await context.control(source).send('ELECT_LEADERS', request)
+        const failed = replicaElectionResults
+          .flatMap(({ partitionResult }) => partitionResult)
+          .find(({ errorCode }) => !HARMLESS.includes(errorCode))
+        const code = failed && errorName(failed.errorCode)
+        if (code) throw new OperationError({ message: text(`An election failed: ${code}.`, `选举失败：${code}。`) })
+      }
+      const list = listSome(partitions.map(idOf))
+      if (list) context.report(text(`${name} leads ${list} again.`, `${name} 重新领导 ${list}。`))
+    },
+  }
+}
+
+interface Facts {
+  readonly source: string
+  readonly moves: readonly { readonly id: string; readonly count: number }[]
+  /** The partitions whose preferred leader cannot lead. */
+  readonly staying: string
+}
+
+export const REBALANCE: Verb<Control, Facts> = {
+  id: 'rebalance',
+  title: text('Rebalance leaders', '均衡领导者'),
+  description: text(
+    'Returns each partition to its preferred leader, if that is in sync. No data moves.',
+    '将各分区交还给处于同步状态的首选领导者。不迁移数据。',
+  ),
+  risk: 'pauses-writes',
+  inputs: {},
+  inspectTimeoutMs: READ_TIMEOUT_MS,
+  async inspect(context, cluster) {
+    const state = await new Reader(context, cluster).state().catch(explained)
+    const ids = cluster.moment.expected.flatMap(({ id }) => (observationOf(cluster.moment, id)?.reservedHost ? [] : id))
+    const moving = new Set(ids.flatMap((id) => electable(state, id)))
+    const staying = state.partitions.filter((each) => each.leader !== each.replicas[0] && !moving.has(each))
+    return {
+      source: state.source,
+      moves: ids.map((id) => ({ id, count: electable(state, id).length })).filter(({ count }) => count > 0),
+      staying: listSome(staying.map(idOf)),
+    }
+  },
+  plan(cluster, _request, { source, moves, staying }) {
+    const { canLose } = cluster.derivation.margin
+    const shares = moves.map(({ id, count }) => `${memberName(cluster, id)} (${count})`).join(', ')
+    const left = text(
+      `The preferred leader of ${staying} is down, out of sync or in maintenance, and is not elected.`,
+      `${staying} 的首选领导者已停止、未同步或处于维护中，不会被选举。`,
+    )
+    const denied = {
+      message: text('It lacks Alter on the cluster.', '它没有集群的 Alter 权限。'),
+      advice: GRANT_ADVICE,
+    }
+    return {
+      summary: shares
+        ? text(`Partitions return to their preferred leaders: ${shares}.`, `分区将交还给首选领导者：${shares}。`)
+        : staying
+          ? text('No leader can move now.', '目前没有可迁移的领导者。')
+          : text('Every partition has its preferred leader already.', '所有分区均已由首选领导者领导。'),
+      ...(shares ? { pause: LEADER_MOVE } : { risk: 'none' }),
+      tolerates: { during: canLose, after: canLose },
+      undo: text('None: leaders stay where they have moved.', '无：已迁移的领导者保持不变。'),
+      isPersistent: true,
+      warnings: staying ? [left] : [],
+      conditions: [
+        {
+          code: 'may-elect',
+          text: text('The login may elect leaders', '该登录名可以选举领导者'),
+          check: async (context) => ((await mayElect(context.control(source))) ? null : denied),
+        },
+      ],
+      steps: moves.map(({ id }, at) => electStep(cluster, id, `${at + 1}.`)),
+    }
+  },
+}

@@ -1,0 +1,221 @@
+/** The verbs `restart`, `stop` and `start`. A broker that is stopped cleanly hands its partitions over by itself. */
+import type { ControlledService } from '../../../../../../contract/operation-settings'
+import type { Refusal } from '../../../../../../contract/operations'
+import type { Explanation } from '../../../../../../contract/plans'
+import { ownCommandsCondition } from '../../../../operations/repair/own-commands'
+import { startVerb } from '../../../../operations/repair/start'
+import { stopVerb } from '../../../../operations/repair/stop'
+import { lacksCommands, restartVerb } from '../../../../operations/restart'
+import { firstReason, mergeConditions } from '../../../../operations/restart/hand-over'
+import { catchUp, stopAndStart } from '../../../../operations/restart/member-steps'
+import { memberName, OperationError, text } from '../../../../operations/verb'
+import type { ClusterSnapshot, Context, Procedure, Step, Verb, VerbRequest } from '../../../../operations/verb'
+import { retry } from '../../../../platform/time/wait'
+import { READ_TIMEOUT_MS, stopConditions } from './conditions'
+import type { Control } from './control'
+import { electStep, LEADER_MOVE, mayElect } from './rebalance'
+import { explained, Reader, unlessDenied } from './state'
+import { isReady, restartOrder, withoutSpare } from './verdict'
+
+/** Kafka gives its controlled shutdown five minutes. */
+const STOP_TIMEOUT_MS = 330_000
+/** Includes log recovery. */
+const CATCH_UP_TIMEOUT_MS = 3_600_000
+const SETTLING = { timeoutMs: 12_000, intervalMs: 500 }
+/** A node that waits for a quorum shows no sign of life, and exits after a minute. The next must start before that. */
+const BLIND_START_MS = 10_000
+/** The wait for a node ends once it has been gone for this long. */
+const GONE_MS = 60_000
+const OUTAGE = { expectedMs: 30_000 }
+
+interface Facts {
+  readonly order: readonly string[]
+  readonly running: readonly string[]
+  /** The brokers that are some partition's preferred leader; null if the login may not elect. */
+  readonly preferred: readonly string[] | null
+  readonly topicsWithoutSpare: readonly string[]
+}
+
+async function inspect(context: Context<Control>, cluster: ClusterSnapshot, { member }: VerbRequest): Promise<Facts> {
+  const state = await new Reader(context, cluster).stateWithMinimums().catch(explained)
+  const order = restartOrder(state, member === undefined ? cluster.moment.expected.map(({ id }) => id) : [member])
+  const preferred = order.filter((id) => state.partitions.some(({ replicas }) => replicas[0] === id))
+  return {
+    order,
+    running: order.filter((id) => state.running.has(id)),
+    preferred: (await mayElect(context.control(state.source))) ? preferred : null,
+    topicsWithoutSpare: [...new Set(withoutSpare(state, order).map(({ topic }) => topic))],
+  }
+}
+
+function hostSteps(
+  cluster: ClusterSnapshot,
+  memberId: string,
+  service: ControlledService,
+  prefix: string,
+  isUp = (context: Context<Control>): Promise<boolean> => new Reader(context, cluster).isRunning(memberId),
+): [stop: Step<Control>, start: Step<Control>] {
+  const own = { memberId, service, prefix, pausesWrites: false, afterStart: [], outlivesPort: true }
+  const [stop, start] = stopAndStart(cluster, own, isUp)
+  return [
+    { ...stop, timeoutMs: STOP_TIMEOUT_MS },
+    { ...start, changesTopology: true },
+  ]
+}
+
+function inSyncStep(cluster: ClusterSnapshot, id: string, prefix: string): Step<Control> {
+  const name = memberName(cluster, id)
+  const advice = text('Check its log. No further node was stopped.', '请查看其日志。未再停止其他节点。')
+  let seenAtMs: number | undefined
+  return {
+    ...catchUp(cluster, id, prefix),
+    title: text(`Wait until ${name} is in sync`, `等待 ${name} 完成同步`),
+    timeoutMs: CATCH_UP_TIMEOUT_MS,
+    advice,
+    async isDone(context) {
+      const state = await new Reader(context, cluster).state().catch(unlessDenied)
+      if (seenAtMs === undefined || state?.running.has(id)) seenAtMs = performance.now()
+      if (performance.now() - seenAtMs > GONE_MS) {
+        const message = text(`${name} has ended, or reaches no controller.`, `${name} 已退出，或无法连接控制器。`)
+        throw new OperationError({ message, advice })
+      }
+      return state !== null && isReady(state, id)
+    },
+  }
+}
+
+/** What `restart` and `stop` share. */
+function planStops(
+  cluster: ClusterSnapshot,
+  { waive }: VerbRequest,
+  { order, running, topicsWithoutSpare }: Facts,
+  stepsOf: (id: string, service: ControlledService, prefix: string) => Step<Control>[],
+): Omit<Procedure<Control>, 'summary' | 'undo'> | Refusal {
+  const lacking = order.flatMap((id) => (cluster.services[id] ? [] : memberName(cluster, id)))
+  if (lacking.length > 0) return { code: 'not-offered', ...lacksCommands(lacking.join(', ')) }
+  const { canLose } = cluster.derivation.margin
+  const onHosts = mergeConditions(order.map((id) => ownCommandsCondition<Control>(cluster, id))).map((each) => ({
+    ...each,
+    text: text('The host commands point at no other member', '主机命令未指向其他成员'),
+  }))
+  return {
+    ...(running.length > 0 ? { pause: topicsWithoutSpare.length > 0 ? OUTAGE : LEADER_MOVE } : { risk: 'none' }),
+    tolerates: { during: canLose && canLose - Math.sign(running.length), after: canLose },
+    conditions: [...stopConditions(cluster, order, topicsWithoutSpare), ...onHosts],
+    steps: order.flatMap((id, at) => (cluster.services[id] ? stepsOf(id, cluster.services[id], `${at + 1}.`) : [])),
+    async guard(context, { stopsMember, memberId }) {
+      if (!stopsMember || memberId === null) return null
+      const asked = stopConditions(cluster, [memberId], topicsWithoutSpare).filter(
+        ({ code, canWaive }) => !(canWaive && waive.includes(code)),
+      )
+      const whyNot = (): Promise<Explanation | null> =>
+        firstReason(asked, context).catch((error: Error) =>
+          error instanceof OperationError ? error.explanation : { message: text(error.message, error.message) },
+        )
+      return retry(whyNot, Boolean, { ...SETTLING, signal: context.signal })
+    },
+  }
+}
+
+export const RESTART: Verb<Control, Facts> = {
+  ...restartVerb(),
+  description: text(
+    'Restarts one node, or all in turn: standby controllers, the active one, then brokers, each in sync before the next.',
+    '重启一个节点，或依次重启全部节点：备用控制器、活动控制器，然后是 broker，每个完成同步后再重启下一个。',
+  ),
+  inputs: { member: 'optional', all: 'optional' },
+  inspectTimeoutMs: READ_TIMEOUT_MS,
+  inspect,
+  plan(cluster, request, facts) {
+    const { order, preferred } = facts
+    const stops = planStops(cluster, request, facts, (id, service, prefix) => [
+      ...hostSteps(cluster, id, service, prefix),
+      inSyncStep(cluster, id, prefix),
+      ...(preferred?.includes(id) ? [electStep(cluster, id, prefix)] : []),
+    ])
+    if ('code' in stops) return stops
+    const names = order.map((id) => memberName(cluster, id)).join(', ')
+    const unbalanced = text(
+      'The login lacks Alter on the cluster, so leaders return only by auto.leader.rebalance.enable.',
+      '该登录名没有集群的 Alter 权限，领导者只能靠 auto.leader.rebalance.enable 迁回。',
+    )
+    return {
+      ...stops,
+      summary:
+        order.length === 1
+          ? text(`${names} is restarted.`, `将重启 ${names}。`)
+          : text(`${names} are restarted in this order.`, `将依次重启 ${names}。`),
+      undo: text(
+        'A rollback starts the member that is stopped, and leaves the rest as they are.',
+        '回滚会启动已停止的成员，其余成员保持不变。',
+      ),
+      warnings: preferred === null ? [unbalanced] : [],
+    }
+  },
+}
+
+export const STOP: Verb<Control, Facts> = {
+  ...stopVerb(),
+  description: text(
+    'Stops a node if the controller quorum and every partition can do without it.',
+    '在控制器法定人数和所有分区均不受影响的前提下停止节点。',
+  ),
+  inputs: { member: 'required' },
+  inspectTimeoutMs: READ_TIMEOUT_MS,
+  inspect,
+  plan(cluster, request, facts) {
+    const stops = planStops(cluster, request, facts, (id, service) => hostSteps(cluster, id, service, '').slice(0, 1))
+    if ('code' in stops) return stops
+    const name = memberName(cluster, request.member ?? '')
+    // Without a spare, the pause lasts until the node is started.
+    const { pause: _pause, tolerates, ...rest } = stops
+    return {
+      ...rest,
+      summary: text(`${name} is stopped.`, `将停止 ${name}。`),
+      tolerates: { ...tolerates, after: tolerates.during },
+      undo: text(`Start ${name}.`, `启动 ${name}。`),
+    }
+  },
+}
+
+export const START: Verb<Control, { readonly isRunning: boolean; readonly hasController: boolean }> = {
+  ...startVerb(),
+  description: text(
+    'Starts a node that is down, and waits until it is in sync.',
+    '启动已停止的节点，并等待其完成同步。',
+  ),
+  async inspect(context, cluster, { member = '' }) {
+    const reader = new Reader(context, cluster)
+    const state = await reader.state().catch(() => null)
+    return { hasController: state !== null, isRunning: state?.running.has(member) ?? (await reader.isRunning(member)) }
+  },
+  plan(cluster, { member: id = '' }, { isRunning, hasController }) {
+    const [name, service, { canLose }] = [memberName(cluster, id), cluster.services[id], cluster.derivation.margin]
+    if (service === undefined) return { code: 'not-offered', ...lacksCommands(name) }
+    const unverified = text(
+      `No active controller can be reached, so Quorate does not wait for ${name}. Start the other nodes at once: without a quorum, a broker exits after a minute.`,
+      `无法连接活动控制器，因此 Quorate 不会等待 ${name}。请立即启动其他节点：没有法定人数时，broker 会在一分钟后退出。`,
+    )
+    const hasWaited = (context: Context<Control>): Promise<boolean> =>
+      Promise.resolve(isRunning || Date.now() - Number(context.recall('started-at')) > BLIND_START_MS)
+    const [, start] = hostSteps(cluster, id, service, '', hasController ? undefined : hasWaited)
+    async function startBlindly(context: Context<Control>): Promise<void> {
+      context.remember('started-at', String(Date.now()))
+      await start.send?.(context)
+      context.report(unverified)
+    }
+    const { isDone: _isDone, ...unobserved } = start
+    const blind = isRunning ? start : { ...unobserved, send: startBlindly }
+    return {
+      summary: isRunning
+        ? text(`${name} runs already.`, `${name} 已在运行。`)
+        : text(`${name} is started.`, `将启动 ${name}。`),
+      tolerates: { during: canLose, after: isRunning ? canLose : null },
+      undo: text(`Stop ${name}.`, `停止 ${name}。`),
+      warnings: hasController ? [] : [unverified],
+      conditions: [ownCommandsCondition(cluster, id)],
+      isPersistent: true,
+      steps: hasController ? [start, inSyncStep(cluster, id, '')] : [blind],
+    }
+  },
+}

@@ -1,0 +1,247 @@
+/** The readiness checks of Kafka. Each broker gives its own settings, and one of them those of the topics. */
+import { listSome } from '../../../operations/spare-replicas'
+import type { EngineReadiness } from '../../engine'
+import { ALL_SETTINGS, HARMS, isSet, named, type Check, type Member, type Sheet } from '../../readiness'
+import { RESOURCE, type Control } from './operations/control'
+
+const MINIMUM = 'min.insync.replicas'
+const UNCLEAN = 'unclean.leader.election.enable'
+const THROTTLED = ['leader', 'follower'].map((side) => `${side}.replication.throttled.replicas`)
+const DISK_USED = 'fullest log directory (%)'
+const DISK_USED_MAX = 85
+const ORIGINS: Readonly<Record<number, string>> = { 2: 'dynamic', 3: 'cluster default', 4: 'file', 5: 'default' }
+/** Kafka withholds its passwords, but not the secrets in every setting's value. */
+const MAY_HOLD_SECRET = /jaas|password|secret$|keystore\.key$|user\.info$/
+
+const CONFIGS = 'kafka-configs.sh --bootstrap-server BROKER --alter'
+const REASSIGN = 'kafka-reassign-partitions.sh --bootstrap-server BROKER --execute --reassignment-json-file FILE'
+const ADD_REPLICAS = `# list more replicas for each partition in FILE\n${REASSIGN}`
+const acl = (rest: string): string =>
+  `kafka-acls.sh --bootstrap-server BROKER --add --allow-principal User:USER ${rest}`
+
+interface Topic {
+  readonly isInternal: boolean
+  /** Of the partition that has the fewest. */
+  readonly replicas: number
+  /** The fewest replicas that a partition keeps without one rack. NaN unless there are several racks. */
+  readonly withoutRack: number
+  /** NaN if it is hidden. */
+  readonly minimum: number
+  readonly isUnclean: boolean
+  readonly isThrottled: boolean
+}
+
+interface TopicCheck extends Pick<Check, 'code' | 'severity' | 'area' | 'title' | 'harm'> {
+  readonly fact: string
+  readonly finds: (topic: Topic) => boolean
+  /** `TOPIC` stands for each one. */
+  readonly fix: string
+}
+
+const TOPIC_CHECKS: readonly TopicCheck[] = [
+  {
+    code: 'internal-single-replica',
+    severity: 'critical',
+    area: 'durability',
+    fact: 'internal topics with one replica',
+    finds: ({ isInternal, replicas }) => isInternal && replicas === 1,
+    title: ['Internal topics have one replica: {value}', '内部主题只有一个副本：{value}'],
+    harm: ['Consumer groups or transactions stop with one broker', '一个 broker 停止就会使消费者组或事务中断'],
+    fix: ADD_REPLICAS,
+  },
+  {
+    code: 'single-replica',
+    area: 'durability',
+    fact: 'topics with one replica',
+    finds: ({ isInternal, replicas }) => !isInternal && replicas === 1,
+    title: ['Topics have one replica: {value}', '主题只有一个副本：{value}'],
+    harm: [
+      'They are offline without their broker, and lost with its disk',
+      '其 broker 停止时它们会离线，磁盘损坏时会丢失',
+    ],
+    fix: ADD_REPLICAS,
+  },
+  {
+    code: 'no-spare-replica',
+    area: 'restart',
+    fact: 'topics without a spare replica',
+    finds: ({ replicas, minimum }) => replicas > 1 && minimum >= replicas,
+    title: [`${MINIMUM} needs every replica of {value}`, `{value} 的 ${MINIMUM} 要求全部副本同步`],
+    harm: ['Writes with acks=all stop whenever one of their brokers does', '任一 broker 停止，acks=all 的写入就会中断'],
+    fix: ADD_REPLICAS,
+  },
+  {
+    code: 'minimum-of-one',
+    area: 'durability',
+    fact: `topics with ${MINIMUM}=1`,
+    finds: ({ replicas, minimum }) => replicas > 1 && minimum === 1,
+    title: [`${MINIMUM} is 1 for {value}`, `{value} 的 ${MINIMUM} 为 1`],
+    harm: [
+      'A write with acks=all can be acknowledged with a single copy',
+      'acks=all 的写入可能在只有一份副本时就被确认',
+    ],
+    fix: `# only with three replicas or more\n${CONFIGS} --topic TOPIC --add-config ${MINIMUM}=2`,
+  },
+  {
+    code: 'unclean-election',
+    area: 'durability',
+    fact: 'topics with unclean elections',
+    finds: ({ replicas, isUnclean }) => replicas > 1 && isUnclean,
+    title: ['Unclean leader election is enabled for {value}', '{value} 启用了不完全领导者选举'],
+    harm: [
+      'A replica that is out of sync can lead, which loses acknowledged writes',
+      '未同步的副本可能当选，从而丢失已确认的写入',
+    ],
+    fix: `${CONFIGS} --topic TOPIC --add-config ${UNCLEAN}=false`,
+  },
+  {
+    code: 'rack-breaks-minimum',
+    area: 'placement',
+    fact: 'topics that need one rack',
+    finds: ({ replicas, withoutRack, minimum }) => replicas > minimum && withoutRack < minimum,
+    title: ['Too many replicas of {value} share a rack', '{value} 有过多副本位于同一机架'],
+    harm: [`The loss of that rack takes them below ${MINIMUM}`, `失去该机架会使其低于 ${MINIMUM}`],
+    fix: `# spread the replicas over three racks in FILE\n${REASSIGN}`,
+  },
+  {
+    code: 'leftover-throttle',
+    area: 'restart',
+    fact: 'throttled topics',
+    finds: ({ isThrottled }) => isThrottled,
+    title: ['Replication is throttled without a reassignment: {value}', '没有重分配，复制却仍被限流：{value}'],
+    harm: ['A restarted broker catches up slowly, or never', '重启后的 broker 追赶缓慢，甚至永远追不上'],
+    fix: `${CONFIGS} --topic TOPIC --delete-config ${THROTTLED.join()}`,
+  },
+]
+
+const forEachTopic = (fix: string, list: string): string =>
+  fix.replace(/.*TOPIC.*/, (line) =>
+    list
+      .split(/,? /)
+      .flatMap((topic) => (/^[\w.-]+$/.test(topic) ? line.replace('TOPIC', topic) : []))
+      .join('\n'),
+  )
+
+const CHECKS: readonly Check[] = [
+  ...TOPIC_CHECKS.map(({ fact, fix, finds: _finds, ...check }): Check => ({
+    ...check,
+    of: [fact],
+    when: isSet,
+    fix: (_, list) => forEachTopic(fix, list),
+    source: '#topicconfigs',
+    isClusterWide: true,
+  })),
+  {
+    code: 'no-controlled-shutdown',
+    area: 'restart',
+    of: ['controlled.shutdown.enable'],
+    when: 'false',
+    harm: ['At each stop, writes hang until the broker is fenced', '每次停止时，写入都会挂起，直到该 broker 被隔离'],
+    fix: 'true',
+    source: '#brokerconfigs',
+  },
+  {
+    code: 'no-rack',
+    area: 'placement',
+    of: ['broker.rack'],
+    when: ({ cluster }, rack) => rack === '' && cluster.some((each) => each.get('broker.rack')),
+    harm: ['Replicas may be placed in the same rack', '副本可能被放在同一机架'],
+    fix: 'RACK',
+    source: '#basic_ops_racks',
+  },
+  {
+    code: 'filling-disk',
+    area: 'capacity',
+    of: [DISK_USED],
+    when: (_, used) => Number(used) >= DISK_USED_MAX,
+    title: ['A log directory is {value} % full on {members}', '{members} 上有日志目录已使用 {value} %'],
+    harm: ['A full one stays offline until the broker restarts', '写满的目录会一直离线，直到 broker 重启'],
+    fix: () => '# enlarge the volume, lower retention.ms or retention.bytes, or move partitions away',
+    source: '#topicconfigs',
+  },
+]
+
+function assign(name: string, value: string, { id, sheet }: Member): string {
+  if (sheet.setting(name)?.origin !== 'dynamic') return `# in server.properties, then restart it\n${name}=${value}`
+  return `${CONFIGS} --broker ${id} --delete-config ${name}\n# and in server.properties\n${name}=${value}`
+}
+
+/** `stored` are the topics in this broker's log directories, which ACLs do not hide. */
+async function readTopics(control: Control, sheet: Sheet, stored: readonly string[]): Promise<void> {
+  const { brokers, topics } = await control.send('METADATA', { topics: null })
+  const names = topics.map(({ name }) => name)
+  const configs = await control.configs(RESOURCE.topic, names, [MINIMUM, UNCLEAN, ...THROTTLED])
+  const valueOf = (topic: string, key: string) => configs.get(topic)?.find(({ name }) => name === key)?.value
+  const throttled = new Set(names.filter((name) => THROTTLED.some((key) => valueOf(name, key))))
+  if (throttled.size > 0) {
+    const moving = await control.send('LIST_PARTITION_REASSIGNMENTS', { timeoutMs: 3_000, topics: null })
+    for (const { name } of moving.topics) throttled.delete(name)
+  }
+  const racks = new Map(brokers.flatMap(({ nodeId, rack }) => (rack ? [[nodeId, rack]] : [])))
+  const hasRacks = new Set(racks.values()).size > 1
+  const outsideLargestRack = (ids: readonly number[]): number =>
+    ids.length - Math.max(...[...Map.groupBy(ids, (id) => racks.get(id) ?? id).values()].map(({ length }) => length))
+  const judged = topics.map(({ name, isInternal, partitions }) => {
+    const least = (count: (ids: readonly number[]) => number): number =>
+      partitions.reduce((fewest, { replicaNodes }) => Math.min(fewest, count(replicaNodes)), Infinity)
+    return {
+      name,
+      isInternal,
+      replicas: least(({ length }) => length),
+      withoutRack: hasRacks ? least(outsideLargestRack) : NaN,
+      minimum: Number(valueOf(name, MINIMUM) ?? NaN),
+      isUnclean: valueOf(name, UNCLEAN) === 'true',
+      isThrottled: throttled.has(name),
+    }
+  })
+  const hidden = new Set([...names, ...stored].filter((name) => !configs.has(name))).size
+  for (const { fact, finds } of TOPIC_CHECKS) {
+    const found = judged.flatMap((topic) => (finds(topic) ? topic.name : []))
+    if (found.length > 0 || hidden === 0) sheet.note(fact, listSome(found.sort()))
+  }
+  if (hidden > 0) throw new Error('ACLs hide some topics, or their settings.')
+}
+
+export const READINESS: EngineReadiness<Control> = {
+  checks: CHECKS,
+  docs: 'https://kafka.apache.org/documentation/',
+  comment: '#',
+  isUniform: true,
+  expected: named('node.id broker.(id|rack) process.roles *listeners *log.dirs? *.location'),
+  harmless: named('*threads* *metric* num.replica.fetchers socket.*.buffer.bytes log.cleaner.*.size'),
+  harms: [
+    [named(`${MINIMUM} ${UNCLEAN} log.flush.*`), 'durability', HARMS.durability],
+    [
+      named('log.retention.* log.cleanup.policy offsets.retention.minutes'),
+      'durability',
+      ['The records that consumers can read depend on the leader', '消费者能读到哪些记录取决于由谁领导'],
+    ],
+    [named('message.max.bytes socket.request.max.bytes max.connection*'), 'capacity', HARMS.capacity],
+    [named('sasl.* ssl.* listener.* authorizer.*'), 'logins', HARMS.logins],
+  ],
+  assign,
+  async read({ control, observation: { nodeId, extras } }, sheet) {
+    if (extras['process.roles'] === 'controller') return
+    const { brokers } = await control.send('METADATA', { topics: [] })
+    await sheet.attempt({ ...ALL_SETTINGS, grant: acl('--operation DescribeConfigs --cluster') }, async () => {
+      const configs = (await control.configs(RESOURCE.broker, [nodeId], null)).get(nodeId)
+      if (configs === undefined) throw new Error('The broker denied the request for its settings.')
+      for (const { name, value, isSensitive, configSource, readOnly } of configs) {
+        const about = { origin: ORIGINS[configSource] ?? '', isStatic: readOnly }
+        if (!isSensitive) sheet.set(name, value ?? '', about, value && MAY_HOLD_SECRET.test(name) ? '?' : undefined)
+      }
+    })
+    const directories = await sheet.attempt(
+      { code: 'log-directories', title: ['Log directories', '日志目录'], grant: acl('--operation Describe --cluster') },
+      async () => (await control.send('DESCRIBE_LOG_DIRS', { topics: null })).results,
+    )
+    const used = (directories ?? []).flatMap(({ totalBytes, usableBytes }) =>
+      totalBytes > 0n ? Number(((totalBytes - usableBytes) * 100n) / totalBytes) : [],
+    )
+    if (used.length > 0) sheet.note(DISK_USED, Math.max(...used))
+    if (brokers.some((each) => each.nodeId < Number(nodeId))) return
+    const stored = (directories ?? []).flatMap(({ topics }) => topics.map(({ name }) => name))
+    const grant = acl("--operation Describe --operation DescribeConfigs --topic '*'")
+    await sheet.attempt({ code: 'topics', title: ['Topics', '主题'], grant }, () => readTopics(control, sheet, stored))
+  },
+}
