@@ -5,6 +5,7 @@ import { CONSUL } from './drivers/consul/description'
 import { DOCKER } from './drivers/docker/description'
 import { ETCD } from './drivers/etcd/description'
 import { KUBERNETES } from './drivers/k8s/description'
+import { KAFKA } from './drivers/kafka/description'
 import { MARIADB } from './drivers/mariadb/description'
 import { MONGODB } from './drivers/mongodb/description'
 import { MYSQL } from './drivers/mysql/description'
@@ -28,6 +29,7 @@ export const ENGINES: readonly [Engine, ...Engine[]] = [
   { ...MARIADB, driver: () => import('./drivers/mariadb') },
   { ...MONGODB, driver: () => import('./drivers/mongodb') },
   { ...NATS, driver: () => import('./drivers/nats') },
+  { ...KAFKA, driver: () => import('./drivers/kafka') },
   { ...CONSUL, driver: () => import('./drivers/consul') },
   { ...NOMAD, driver: () => import('./drivers/nomad') },
   { ...VAULT, driver: () => import('./drivers/vault') },

@@ -68,6 +68,8 @@ export interface MemberResponse {
   readonly canaryGroupId?: string
   /** `members` is a partial list. No member is removed because it is missing there. */
   readonly namesSome?: true
+  /** The driver has built `members` from what all members report, so no majority has to confirm it. */
+  readonly isListAgreed?: true
   /**
    * `members` is cached from an earlier round. The member is polled again immediately, with a new `known`, unless
    * another member has just read the same list.
@@ -103,6 +105,8 @@ export interface ConnectionConfig {
   /** Opens tunnels to other ports of the member's host. */
   readonly tunnels?: Tunnels
   readonly options?: Target['options']
+  /** The same for all polls of a cluster: the key, in a WeakMap, of what a driver shares between them. */
+  readonly scope?: object
   /** Only for the steps of a run, and the canary. Without it, clients send only reads (`connection/read-only.ts`). */
   readonly mayChange?: boolean
   /** It is not for polls, so a response may be larger, such as a list of all sessions. */

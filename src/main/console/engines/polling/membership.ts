@@ -51,6 +51,8 @@ const ADDRESSES_MAX = 8
 const BOOTSTRAP_ENDPOINT = '(entrance)'
 /** The note with a guess at a member's address. It counts only if the user gave that address. */
 export const LIKELY_ADDRESS = 'likely'
+/** The note with a member's rack, which places it while it does not respond. */
+export const RACK_NOTE = 'rack'
 export const endpointId = (endpoint: string): string => endpoint.slice(-NODE_ID_CHARACTERS_MAX)
 
 /** Returns the id for a member that its engine identifies by name. The name may be too long for an id. */
@@ -163,11 +165,16 @@ export interface MembershipReport {
   readonly memberId: string
   /** Null if the member reports no list. */
   readonly members: readonly KnownMember[] | null
+  readonly isListAgreed?: true | undefined
 }
 
-function applyMemberList(membership: Membership, reporterId: string, reported: readonly KnownMember[]): Membership {
-  const lists = { ...membership.lists, [reporterId]: reported.map(({ id, voter }) => ({ id, voter })) }
-  const confirmed = confirmedList(lists)
+function applyMemberList(
+  membership: Membership,
+  { memberId, isListAgreed }: MembershipReport,
+  reported: readonly KnownMember[],
+): Membership {
+  const lists = { ...membership.lists, [memberId]: reported.map(({ id, voter }) => ({ id, voter })) }
+  const confirmed = isListAgreed ? reported : confirmedList(lists)
   const confirmedIds = confirmed === null ? null : new Set(confirmed.map((each) => each.id))
   const current = reported.filter(
     (member) => confirmedIds?.has(member.id) === true || !membership.removed.includes(member.id),
@@ -275,6 +282,6 @@ export function applyMembershipReport(
     ? mergeMembers(located, report)
     : ignoresList
       ? located
-      : applyMemberList(located, report.memberId, report.members ?? [])
+      : applyMemberList(located, report, report.members ?? [])
   return diff(membership, next) === undefined ? membership : next
 }

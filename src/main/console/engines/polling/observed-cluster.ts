@@ -26,6 +26,7 @@ import {
   findMemberByAddress,
   newMembership,
   pollTargetsOf,
+  RACK_NOTE,
   withoutMember,
   type MembershipReport,
   type Membership,
@@ -40,6 +41,7 @@ import { destinationOf } from '../connection/transport'
 import { untrustedHostError, notRelayedError, connectionError, type ConnectionError } from '../connection/errors'
 import { extendAllowlist, isHostAllowed, tlsAuthenticatesMembers } from './password-allowlist'
 import { hasSeceded, prevailingReports } from './other-cluster'
+import { locationFromTags } from './observation-builders'
 import { PollTimeout } from './poll-timeout'
 import { RegressionDetector } from './position-regression'
 import { QuickPolls } from './quick-polls'
@@ -477,6 +479,7 @@ export class ObservedCluster {
       return {
         ...unreachableObservation(about, reachability, `${message} ${hint}`),
         ...(clientAddress !== undefined && { clientAddress }),
+        ...locationFromTags({ rack: this.#roster.known.find(({ id }) => id === target.nodeId)?.notes?.[RACK_NOTE] }),
         ...(lacksSecret && { lacksSecret }),
         ...(outcome.connectionError.isOtherCluster && { isOtherCluster: true }),
         ...(isUnpolled && { isUnpolled }),
@@ -519,6 +522,7 @@ export class ObservedCluster {
       clusterId,
       memberId,
       members: reported.members,
+      isListAgreed: reported.isListAgreed,
       dropsNobody: reported.namesSome ?? this.#options.engine.forgetsMembers,
     })
     for (const { id } of this.#membership.members)
@@ -602,7 +606,12 @@ export class ObservedCluster {
         if (each.endpoint === endpoint) this.#quick.onConnectionClosed(each.nodeId)
     }
     const member = {
-      ...connectMember(engine, endpoint, { tls, auth: isTrusted ? auth : null, dbAuth, options, onClosed }, tunnels),
+      ...connectMember(
+        engine,
+        endpoint,
+        { tls, auth: isTrusted ? auth : null, dbAuth, options, onClosed, scope: this },
+        tunnels,
+      ),
       isTrusted,
     }
     this.#clients.set(endpoint, member)

@@ -64,6 +64,10 @@ export class Channel {
       .on('close', () => this.close())
   }
 
+  get isClosed(): boolean {
+    return this.#failure !== null
+  }
+
   get isUsable(): boolean {
     return this.#failure === null && (this.#pending.length > 0 || performance.now() < this.expiresAtMs)
   }

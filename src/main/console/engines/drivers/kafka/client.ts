@@ -17,6 +17,11 @@ export class KafkaClient {
     this.connection = connection
   }
 
+  /** True if its socket has closed, and the next request would open another. */
+  get isBroken(): boolean {
+    return this.#channel?.isClosed === true
+  }
+
   /** Throws a `KafkaError` for the response's own error code. Those of its topics and partitions are the caller's. */
   async send<Name extends ApiName>(name: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
     const response = await (await this.#connect()).send(name, request)

@@ -1,5 +1,7 @@
 import type { EngineSpec } from '../../engine'
 import { IDENTITY, MECHANISM_OPTION } from './identity'
+import { METRICS } from './metrics'
+import { RULES } from './rules'
 
 /** ApiVersions v0 with the correlation id `QUOR`. Every listener answers it without a login. */
 const API_VERSIONS = '\0\0\0\x11\0\x12\0\0QUOR\0\x07quorate'
@@ -10,7 +12,6 @@ export const KAFKA: EngineSpec = {
   options: [{ name: MECHANISM_OPTION, label: { en: 'SASL mechanism', 'zh-CN': 'SASL 机制' }, usual: '' }],
   synonyms: { 'sasl.mechanism': MECHANISM_OPTION, 'sasl.mechanisms': MECHANISM_OPTION },
   needsPassword: true,
-  forgetsMembers: true,
   testedUpTo: { Kafka: '4.4' },
   greeting: { send: API_VERSIONS, pattern: /^\0\0..QUOR\0\0\0\0/s },
   loadDiscovery: () => import('./discovery'),
@@ -19,5 +20,19 @@ export const KAFKA: EngineSpec = {
   loadOperations: () => import('./operations'),
   loadReadiness: () => import('./readiness'),
   intervalMsMin: 1_000,
-  rules: [],
+  rules: RULES,
+  sharedRules: [
+    'quorum-lost',
+    'no-leader',
+    'members-disagree',
+    'quorum-at-risk',
+    'low-availability',
+    'replication-lag',
+  ],
+  metrics: METRICS,
+  terms: {
+    position: { en: 'Offset', 'zh-CN': '偏移量' },
+    traffic: { metric: 'kafka.records-in', unit: { en: 'records/s', 'zh-CN': '记录/秒' } },
+    keyMetrics: ['kafka.records-in', 'kafka.under-replicated', 'kafka.leaders', 'kafka.disk'],
+  },
 }

@@ -21,6 +21,17 @@ const accepted = new WeakMap<Login, Mechanism>()
 const loginError = (message: string, hint: string): DriverError =>
   new DriverError(connectionError('auth-failed', 'auth-failed', 'auth', message, hint))
 
+export const controllerPortError = (endpoint: string): DriverError =>
+  new DriverError(
+    connectionError(
+      'wrong-engine',
+      'unknown',
+      'status',
+      `${endpoint} is the listener of a controller.`,
+      'Specify a broker, as in bootstrap.servers. Its port is usually 9092. Quorate finds the controllers from there.',
+    ),
+  )
+
 class Rejected extends Error {}
 
 async function authenticate(channel: Channel, mechanism: Mechanism, login: Login): Promise<void> {
@@ -71,6 +82,7 @@ export async function logIn({ endpoint, access }: MemberConnection, open: () => 
         hint: 'Check both. If the user logs in with PLAIN, add ?sasl-mechanism=PLAIN to the address.',
       })
     const channel = await negotiate(open(), endpoint)
+    if (channel.codecOf('METADATA') === undefined) throw controllerPortError(endpoint)
     const { errorCode, mechanisms } = await channel.send('SASL_HANDSHAKE', { mechanism })
     if (errorCode === API_ERROR.ILLEGAL_SASL_STATE)
       throw loginError(

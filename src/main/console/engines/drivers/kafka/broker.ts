@@ -1,0 +1,219 @@
+/** The polls of one broker. Only ApiVersions decides whether it responds; all else is read beside that. */
+import { unknown, type GroupObservation } from '../../../../../core/observation'
+import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import type { MemberConnection } from '../../connection/member-connection'
+import type { MemberResponse } from '../../engine'
+import { compactMetricValues } from '../../polling/broker-metrics'
+import { IsrGroups } from '../../polling/isr-groups'
+import type { KnownMember } from '../../polling/membership'
+import {
+  buildLogObservation,
+  buildObservation,
+  locationFromTags,
+  NOT_REPORTED,
+} from '../../polling/observation-builders'
+import { createRates } from '../../polling/rates'
+import { censusOf, emptyCensus } from './census'
+import { KafkaClient } from './client'
+import type { Cluster, Peer } from './cluster'
+import { relayedControllers } from './controller'
+import type { Features } from './features'
+import type { Identity } from './identify'
+import { splitPartitionId } from './identity'
+import { readLogDirs, type LogDirs } from './log-dirs'
+import { brokerName, membersOf, peerStatusOf, quorumGroupsOf } from './members'
+import type { Metadata } from './metadata'
+import { MetadataWatch } from './metadata-watch'
+import { readOffsets, type Offsets } from './offsets'
+import { SILENT_AFTER_MS } from './quorum'
+import { clusterReadings, ownReadings } from './readings'
+import { DENIED_RETRY_MS, Task } from './task'
+
+const QUORUM_EVERY_MS = 200
+const OFFSETS = { minMs: 100, perReplicaMs: 2 } as const
+const LOG_DIRS = { minMs: 3_000, perReplicaMs: 20, maxMs: 60_000 } as const
+/** Long enough for a first look to find that the quorum is lost. */
+const FIRST_READS_MS = SILENT_AFTER_MS + 200
+
+const REFUSED = unknown('refused')
+const HIDDEN_PARTITION = {
+  kind: 'partition',
+  rule: 'isr',
+  role: REFUSED,
+  leaderId: REFUSED,
+  fence: REFUSED,
+  members: REFUSED,
+  isr: { ids: [], minimum: null, wanted: 0 },
+  log: buildLogObservation({}),
+  peers: [],
+} as const
+
+export class BrokerPolls {
+  readonly #id: string
+  readonly #identity: Identity
+  readonly #cluster: Cluster
+  readonly #connection: MemberConnection
+  readonly #peer: Peer
+  readonly #quorumClient: KafkaClient
+  readonly #watch: MetadataWatch
+  readonly #tasks: Readonly<Record<'quorum' | 'offsets' | 'logDirs', Task>>
+  readonly #partitions = new IsrGroups('partition')
+  readonly #rates = createRates<'records'>()
+  #offsets: Offsets | null = null
+  #dirs: LogDirs | null = null
+  #hidden: readonly GroupObservation[] = []
+  #firstReads: Promise<void> | undefined
+
+  constructor(connection: MemberConnection, id: string, identity: Identity, cluster: Cluster) {
+    const logs = new KafkaClient(connection)
+    this.#id = id
+    this.#identity = identity
+    this.#cluster = cluster
+    this.#connection = connection
+    this.#peer = { logs, offset: null, isStale: false, hasHiddenTopics: false }
+    this.#quorumClient = new KafkaClient(connection)
+    this.#watch = new MetadataWatch(new KafkaClient(connection), cluster, this.#peer)
+    this.#tasks = {
+      quorum: new Task(null, this.#quorumClient),
+      offsets: new Task('ListOffsets', logs),
+      logDirs: new Task('DescribeLogDirs', logs),
+    }
+  }
+
+  /** What has not arrived after `waitMs` is left for the next poll. */
+  async poll(
+    features: Features,
+    rttMs: number,
+    known: readonly KnownMember[],
+    waitMs: number,
+  ): Promise<MemberResponse> {
+    const [id, cluster] = [this.#id, this.#cluster]
+    if (cluster.responding.length === 0) cluster.quorum.forgetQuestions()
+    cluster.peers.set(id, this.#peer)
+    cluster.onResponse(id)
+    const reads = Promise.all([this.#refreshPartitions(features), this.#refreshQuorum(features)]).then(() => undefined)
+    this.#firstReads ??= withTimeoutOr(reads, FIRST_READS_MS, undefined)
+    await withTimeoutOr(reads, waitMs, undefined)
+
+    const [members, { metadata }, offsets] = [
+      membersOf(cluster, this.#identity, known),
+      this.#watch,
+      this.#currentOffsets(),
+    ]
+    const own = members.find((each) => each.id === id)
+    const [clientAddress] = own?.addresses ?? []
+    const { certificateExpiresAtMs } = this.#connection
+    return {
+      clusterId: this.#identity.clusterId,
+      memberId: id,
+      members,
+      isListAgreed: true,
+      pendingUpdate: this.#firstReads,
+      ...relayedControllers(cluster, members),
+      progress: { groups: offsets?.facts ?? new Map(), ...(offsets && { ageMs: performance.now() - offsets.atMs }) },
+      report: buildObservation({
+        rttMs,
+        version: features.version ?? NOT_REPORTED,
+        groups: [],
+        ...(metadata && this.#stateOf(metadata, features, members)),
+        ...(clientAddress !== undefined && { clientAddress }),
+        ...locationFromTags(own?.notes ?? {}),
+        ...(Number.isFinite(certificateExpiresAtMs) && { vitals: { 'certificate-ends-at': certificateExpiresAtMs } }),
+        extras: {
+          ...(features.mode !== 'zookeeper' && { 'process.roles': own?.notes?.['roles'] ?? 'broker' }),
+          ...this.#identity.settings,
+          ...(features.mode === 'zookeeper' && metadata && { 'controller.id': metadata.controllerId }),
+          ...(features.offset !== null && { 'metadata.offset': features.offset }),
+        },
+      }),
+    }
+  }
+
+  close(): void {
+    if (this.#cluster.peers.get(this.#id) === this.#peer) this.#cluster.peers.delete(this.#id)
+  }
+
+  #currentOffsets(): Offsets | null {
+    return this.#tasks.offsets.isHanging ? null : this.#offsets
+  }
+
+  async #refreshQuorum({ mode }: Features): Promise<void> {
+    const [{ quorum }, nowMs] = [this.#cluster, performance.now()]
+    // Even a denial comes from the active controller, so it is worth asking for while the metadata stands still.
+    const deniedMs = nowMs - quorum.advancedAtMs < SILENT_AFTER_MS ? DENIED_RETRY_MS : SILENT_AFTER_MS
+    if (mode === 'kraft' && nowMs - quorum.answeredAtMs >= (quorum.isDenied ? deniedMs : QUORUM_EVERY_MS))
+      await this.#tasks.quorum.run(0, () => quorum.refresh(this.#quorumClient))
+  }
+
+  async #refreshPartitions({ offset }: Features): Promise<void> {
+    await this.#watch.refresh(offset)
+    const [{ metadata }, { logs }] = [this.#cluster, this.#peer]
+    if (metadata === null) return
+    const { sampled, replicas } = censusOf(metadata.partitions).brokers.get(this.#id) ?? emptyCensus()
+    const isDenied = this.#dirs?.isDenied === true || this.#peer.hasHiddenTopics
+    await Promise.all([
+      this.#tasks.offsets.run(OFFSETS.minMs + OFFSETS.perReplicaMs * sampled.length, async () => {
+        this.#offsets = await readOffsets(logs, this.#id, sampled, this.#cluster, this.#offsets).catch(
+          (error: unknown) => {
+            this.#offsets = null
+            throw error
+          },
+        )
+      }),
+      this.#tasks.logDirs.run(
+        isDenied ? DENIED_RETRY_MS : Math.min(LOG_DIRS.maxMs, LOG_DIRS.minMs + LOG_DIRS.perReplicaMs * replicas),
+        async () => {
+          this.#dirs = await readLogDirs(logs, metadata)
+          this.#peer.hasHiddenTopics = this.#dirs.hiddenTopics.length > 0
+          this.#hidden = this.#dirs.hiddenPartitions.map((groupId) => ({ ...HIDDEN_PARTITION, groupId }))
+        },
+      ),
+    ])
+  }
+
+  #stateOf(metadata: Metadata, features: Features, members: readonly KnownMember[]): Partial<MemberResponse['report']> {
+    const [id, cluster, dirs, offsets] = [this.#id, this.#cluster, this.#dirs, this.#currentOffsets()]
+    const census = censusOf(metadata.partitions)
+    const own = census.brokers.get(id) ?? emptyCensus()
+    const knowsMinimums = census.withoutMinimum.length === 0
+    const partitions = this.#partitions.update({
+      self: id,
+      groups: metadata.partitions,
+      reporting: cluster.responding.filter((each) => cluster.peers.get(each)?.isStale === false),
+      offsets: offsets?.replicas,
+      nameOf: brokerName,
+    })
+    const others = [
+      ...quorumGroupsOf(cluster, id, members),
+      ...this.#hidden.filter(({ groupId }) => !metadata.topics.has(splitPartitionId(groupId).topic)),
+    ]
+    return {
+      groups: others.length === 0 ? partitions : others.concat(partitions),
+      peerStatus: peerStatusOf(cluster, members),
+      readings: [
+        ...ownReadings(id, cluster, this.#watch.behindMs, dirs),
+        ...clusterReadings(cluster, cluster.metadata ?? metadata, features, members, dirs),
+      ],
+      storage: {
+        usedBytes: dirs?.fullest?.usedBytes ?? NOT_REPORTED,
+        inUseBytes: NOT_REPORTED,
+        quotaBytes: dirs?.fullest?.totalBytes ?? NOT_REPORTED,
+      },
+      metrics: compactMetricValues({
+        'kafka.records-in':
+          offsets !== null && own.sampled.length === own.replicas
+            ? this.#rates({ records: offsets.records }, offsets.atMs).records
+            : undefined,
+        'kafka.leaders': own.leaders,
+        'kafka.not-preferred': own.notPreferred,
+        'kafka.under-replicated': own.underReplicated,
+        'kafka.at-minimum': knowsMinimums ? own.atMinimum : undefined,
+        'kafka.below-minimum': knowsMinimums ? own.belowMinimum : undefined,
+        'kafka.offline': census.leaderless,
+        'kafka.metadata-lag': Math.floor(this.#watch.behindMs / 1_000) * 1_000,
+        'kafka.log-bytes': Number(dirs?.logBytes),
+        'kafka.disk': dirs?.fullest?.share,
+      }),
+    }
+  }
+}

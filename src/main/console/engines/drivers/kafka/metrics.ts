@@ -1,0 +1,76 @@
+import { defineBrokerMetrics } from '../../polling/broker-metrics'
+
+export const METRICS = defineBrokerMetrics([
+  [
+    'kafka.records-in',
+    'rate',
+    'sum',
+    ['Records committed', 'Growth of the high watermarks per second. Measured up to 2,000 partitions.'],
+    ['已提交的记录', '高水位每秒的增量。最多测量 2,000 个分区。'],
+  ],
+  [
+    'kafka.under-replicated',
+    'count',
+    'sum',
+    ['Under-replicated partitions', 'Partitions that it leads with a replica outside the ISR.'],
+    ['副本不足的分区', '它领导的、有副本不在 ISR 中的分区。'],
+  ],
+  [
+    'kafka.at-minimum',
+    'count',
+    'sum',
+    ['Partitions at their minimum', 'Partitions that it leads with exactly the effective min.insync.replicas.'],
+    ['处于下限的分区', '它领导的、同步副本数恰为有效 min.insync.replicas 的分区。'],
+  ],
+  [
+    'kafka.below-minimum',
+    'count',
+    'sum',
+    ['Partitions below their minimum', 'Partitions that it leads, and that refuse writes with acks=all.'],
+    ['低于下限的分区', '它领导的、拒绝 acks=all 写入的分区。'],
+  ],
+  [
+    'kafka.offline',
+    'count',
+    'highest',
+    ['Offline partitions', 'Partitions of the cluster without a leader.'],
+    ['离线分区', '集群中没有领导者的分区。'],
+  ],
+  [
+    'kafka.leaders',
+    'count',
+    'sum',
+    ['Partitions led', 'Partitions whose leader it is.'],
+    ['领导的分区', '以它为领导者的分区。'],
+  ],
+  [
+    'kafka.not-preferred',
+    'count',
+    'sum',
+    ['Leaders not preferred', 'Partitions that it leads in place of their first replica.'],
+    ['非首选领导者', '它代替首个副本领导的分区。'],
+  ],
+  [
+    'kafka.metadata-lag',
+    'ms',
+    'highest',
+    ['Metadata lag', 'How long it has lacked metadata that another broker has.'],
+    ['元数据延迟', '它缺少其他 broker 已有元数据的时长。'],
+    'kafka.stale-metadata',
+  ],
+  [
+    'kafka.log-bytes',
+    'bytes',
+    'sum',
+    ['Log size', 'The size of its replicas, from DescribeLogDirs.'],
+    ['日志大小', '其副本的大小，来自 DescribeLogDirs。'],
+  ],
+  [
+    'kafka.disk',
+    'share',
+    'highest',
+    ['Disk used', 'The fullest disk with a log directory, from DescribeLogDirs.'],
+    ['磁盘用量', '日志目录所在磁盘中最满的一块，来自 DescribeLogDirs。'],
+    'kafka.disk-full',
+  ],
+])

@@ -1,0 +1,112 @@
+/** The log ends and high watermarks of one broker's replicas. They show lag, and writes that hang. */
+import type { GroupFacts } from '../../../../../core/observation'
+import { withTimeoutOr } from '../../../platform/time/with-timeout'
+import type { ReplicaOffsets } from '../../polling/isr-groups'
+import { isBelowMinimum } from './census'
+import type { KafkaClient } from './client'
+import type { Cluster } from './cluster'
+import { partitionId } from './identity'
+import type { Partition } from './metadata'
+
+/** A consumer is told the high watermark, and only by the leader. The debugging id gets any replica's log end. */
+const REPLICA_IDS = { 'high-watermark': -1, 'log-end': -2 } as const
+const LATEST = -1n
+const FOLLOWER_TIMEOUT_MS = 1_000
+/** Replication takes milliseconds, so a high watermark never rests behind the log end for this long. */
+const STUCK_AFTER_MS = 5_000
+
+/** Returns the offsets by group id. A partition with an error is left out. */
+export async function listOffsets(
+  client: KafkaClient,
+  which: keyof typeof REPLICA_IDS,
+  partitions: readonly Pick<Partition, 'topic' | 'index'>[],
+): Promise<Map<string, bigint>> {
+  const offsets = new Map<string, bigint>()
+  if (partitions.length === 0) return offsets
+  const byTopic = new Map<string, number[]>()
+  for (const { topic, index } of partitions)
+    if (byTopic.get(topic)?.push(index) === undefined) byTopic.set(topic, [index])
+  const { topics } = await client.send('LIST_OFFSETS', {
+    replicaId: REPLICA_IDS[which],
+    isolationLevel: 0,
+    topics: Array.from(byTopic, ([name, indexes]) => ({
+      name,
+      partitions: indexes.map((partitionIndex) => ({ partitionIndex, currentLeaderEpoch: -1, timestamp: LATEST })),
+    })),
+  })
+  for (const topic of topics)
+    for (const { partitionIndex, errorCode, offset } of topic.partitions)
+      if (errorCode === 0 && offset >= 0n) offsets.set(partitionId(topic.name, partitionIndex), offset)
+  return offsets
+}
+
+export interface Offsets {
+  readonly atMs: number
+  readonly replicas: ReadonlyMap<string, ReplicaOffsets>
+  /** Of the partitions that it leads. */
+  readonly facts: ReadonlyMap<string, GroupFacts>
+  /** A counter of the records that were committed to those. */
+  readonly records: number
+}
+
+export async function readOffsets(
+  client: KafkaClient,
+  self: string,
+  partitions: readonly Partition[],
+  { peers, failingSinceMs }: Cluster,
+  before: Offsets | null,
+): Promise<Offsets> {
+  const led = partitions.filter(({ leaderId }) => leaderId === self)
+  // The log end is read first, so that later writes look neither uncommitted nor like lag.
+  const [ends, watermarks] = await Promise.all([
+    listOffsets(client, 'log-end', partitions),
+    listOffsets(client, 'high-watermark', led),
+  ])
+  const atMs = performance.now()
+  const replicas = new Map<string, ReplicaOffsets>(Array.from(ends, ([id, last]) => [id, { last }]))
+  const facts = new Map<string, GroupFacts>()
+  const trailing = new Map<string, (Partition & { readonly end: bigint; readonly behind: Map<string, bigint> })[]>()
+  let records = before?.records ?? 0
+  for (const partition of led) {
+    const { groupId, inSync } = partition
+    const [end, committed, earlier] = [
+      ends.get(groupId),
+      watermarks.get(groupId),
+      before?.replicas.get(groupId)?.committed,
+    ]
+    if (end === undefined) continue
+    const isCommitted = committed !== undefined && committed >= end
+    const behind = new Map<string, bigint>()
+    replicas.set(groupId, { last: isCommitted ? committed : end, committed, behind })
+    if (committed !== undefined && earlier !== undefined && committed > earlier) records += Number(committed - earlier)
+    for (const id of partition.replicas.filter((each) => each !== self)) {
+      if (inSync.includes(id) && isCommitted) behind.set(id, 0n)
+      else if (!inSync.includes(id) || committed === earlier)
+        trailing.set(id, [...(trailing.get(id) ?? []), { ...partition, end, behind }])
+    }
+    if (committed === undefined || isBelowMinimum(partition)) continue
+    const reason = {
+      rule: 'kafka.commits-stuck',
+      subject: 'acks=all',
+      detail: groupId,
+      afterMs: STUCK_AFTER_MS,
+    } as const
+    facts.set(groupId, { commits: committed, waiting: isCommitted ? [] : [{ on: 'commit', reason }] })
+  }
+  await Promise.all(
+    Array.from(trailing, async ([id, asked]) => {
+      const follower = failingSinceMs.has(id) ? undefined : peers.get(id)?.logs
+      if (follower === undefined) return
+      const theirs = await withTimeoutOr(
+        listOffsets(follower, 'log-end', asked).catch(() => null),
+        FOLLOWER_TIMEOUT_MS,
+        null,
+      )
+      for (const { groupId, end, behind } of asked) {
+        const last = theirs?.get(groupId)
+        if (last !== undefined) behind.set(id, end > last ? end - last : 0n)
+      }
+    }),
+  )
+  return { atMs, replicas, facts, records }
+}
