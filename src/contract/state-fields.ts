@@ -1,5 +1,6 @@
 /** A cluster's leader, replicas and fault tolerance, as the window's header and the command line show them. */
 import {
+  controlsIsr,
   isLeaderless,
   isOrderedEpoch,
   isWritableKind,
@@ -124,6 +125,15 @@ export function fieldsOf(now: ClusterDerivation | null, condition: Condition, wo
     ...(hasOneLeader
       ? leaderFields(members, now, words)
       : [
+          ...now.groups
+            .filter(({ kind }) => controlsIsr(kind))
+            .map((group) => ({
+              id: 'leader',
+              label: formatMessage({ key: `isr.leader.${group.kind}`, parameters: {} }),
+              value:
+                members.find(({ id }) => id === leaderOf(group))?.name ??
+                t(group.state === 'no-quorum' ? 'state.none' : 'state.unknown'),
+            })),
           { id: 'members', label: t('state.all'), ...countOf(members, now, words) },
           ...(kinds ?? []).map(({ kind, total }) => ({
             id: kind,

@@ -7,6 +7,7 @@
  */
 import type { CanaryResult, DependencyStatus, Ineligibility, RouteFault, UnfinishedOperation } from './availability'
 import type { PlacementObservation, ShardObservation } from './shards'
+import type { ConsumerGroupList } from './consumer-groups'
 import type { MemberLocation } from './location'
 import type { Manager } from './managers'
 import type { MemberMetricName } from './member-metrics'
@@ -561,6 +562,7 @@ export interface NodeObservation {
   readonly groups: readonly GroupObservation[]
   /** The member reported more groups, which are omitted to keep the message small. */
   readonly hasMoreGroups?: true
+  readonly consumerGroups?: ConsumerGroupList
   readonly links: readonly LinkObservation[]
   readonly alarms: readonly Alarm[]
   readonly readings?: readonly Reading[]

@@ -228,7 +228,7 @@ export function groupAttentionLevel(derived: DerivedGroup, issues: readonly Heal
 export function groupOverviewOf(groupId: string, derived: DerivedGroup, need: AttentionLevel): GroupOverview {
   const { kind, groupState, group } = derived
   const [issues, agreeing] = [groupIssues(derived), agreeingVoters(groupState)]
-  const members = (groupState.isr ? groupState.voters : groupState.memberStates).map(
+  const members = (groupState.isr?.wanted ? groupState.voters : groupState.memberStates).map(
     ({ id, name, group: report, answering }) => ({
       nodeId: id,
       name,

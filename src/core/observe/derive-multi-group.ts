@@ -61,8 +61,9 @@ function perCohorts<Rest extends unknown[], Value>(
 const membershipsOf = perCohorts(({ cohorts }) =>
   [...cohorts].map(([verdict, rows]) => {
     const first = present(rows[0], 'a cohort has a group')
-    const counts = new Map(first.newest ? [] : first.ids.map((id) => [id, rows.length]))
-    for (const { newest } of first.newest ? rows : [])
+    const differ = Array.isArray(first.newest?.members)
+    const counts = new Map(differ ? [] : first.ids.map((id) => [id, rows.length]))
+    for (const { newest } of differ ? rows : [])
       for (const { id } of knownOr(newest?.members ?? [], [])) counts.set(id, (counts.get(id) ?? 0) + 1)
     return { verdict, first, counts }
   }),
@@ -73,6 +74,7 @@ export function totalsOf(ranking: GroupRanking): GroupTotals {
   const count = (holds: (verdict: GroupVerdict, first: GroupRow | undefined) => boolean): number =>
     [...cohorts].reduce((sum, [verdict, rows]) => sum + (holds(verdict, rows[0]) ? rows.length : 0), 0)
   const members = new Map<string, { nodeId: string; groups: number; leads: number; neededBy: number }>()
+  const isIsrFrozen = count(({ state }, first) => controlsIsr(first?.kind) && state === 'no-quorum') > 0
   for (const { verdict, first, counts } of membershipsOf(ranking)) {
     const { leaderId, state, margin } = verdict
     for (const [nodeId, groups] of counts) {
@@ -80,7 +82,7 @@ export function totalsOf(ranking: GroupRanking): GroupTotals {
       // A member that the first group lacks is an in-sync follower of others.
       const at = first.ids.indexOf(nodeId)
       const isCritical = first.newest
-        ? margin.critical.includes(leaderId ?? '') && (at < 0 || first.newest.isr.ids.includes(nodeId))
+        ? (isIsrFrozen || margin.critical.includes(leaderId ?? '')) && (at < 0 || first.newest.isr.ids.includes(nodeId))
         : margin.critical.includes(nodeId)
       const isNeeded = isCritical || (state !== 'quorate' && state !== 'at-risk' && first.reports[at] !== null)
       members.set(nodeId, {

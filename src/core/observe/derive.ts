@@ -113,7 +113,9 @@ export function derive(
       ? asCluster(deriveOnlyGroup(moment, asOfMs, thresholds, before))
       : deriveMultiGroup(ranking, asOfMs, thresholds, before)
   const whole = withUnfinishedOperation(withRouteFaults(derived, moment), moment)
-  return withStaleness({ ...whole, evidence: evidenceOf(whole, moment) }, nowMs, thresholds)
+  const counts = moment.observations.flatMap(({ consumerGroups }) => consumerGroups?.total ?? [])
+  const consumers = counts.length > 0 && { consumerGroups: counts.reduce((sum, each) => sum + each) }
+  return withStaleness({ ...whole, ...consumers, evidence: evidenceOf(whole, moment) }, nowMs, thresholds)
 }
 
 /**

@@ -112,7 +112,7 @@ export function groupMomentOf(moment: ClusterMoment, row: GroupRow): ClusterMome
   const named = row.ids.flatMap((id) => (known.some((each) => each.id === id) ? [] : (reportedMemberIn(row, id) ?? [])))
   const observations = moment.observations
     .filter(({ nodeId }) => row.ids.includes(nodeId))
-    .map(({ readings: _readings, progress: _progress, ...observation }) => {
+    .map(({ readings: _readings, progress: _progress, consumerGroups: _consumerGroups, ...observation }) => {
       const report = row.reports[row.ids.indexOf(observation.nodeId)]
       return { ...observation, groups: report ? [report] : [] }
     })

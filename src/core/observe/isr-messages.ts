@@ -7,6 +7,9 @@ export const ISR_MESSAGE_PARAMETERS = {
   'isr.unplaced': ['count', 'wanted', 'copiesKey'],
   'isr.hidden': ['count', 'wanted', 'copiesKey'],
   'isr.below-minimum': ['count', 'wanted', 'copiesKey', 'needed'],
+  'isr.undescribed': [],
+  'isr.leader.controllers': [],
+  'isr.leader.voters': [],
   'isr.offline': [],
   'isr.unassigned': [],
   'isr.waiting': ['names', 'count'],
@@ -57,6 +60,9 @@ export const ISR_MESSAGES_EN = {
     '{count} of {wanted} {copiesKey} is in sync, and the minimum cannot be read. | {count} of {wanted} {copiesKey} are in sync, and the minimum cannot be read.',
   'isr.below-minimum':
     '{count} of {wanted} {copiesKey} is in sync, and writes with acks=all need {needed}. | {count} of {wanted} {copiesKey} are in sync, and writes with acks=all need {needed}.',
+  'isr.undescribed': 'The monitoring user may not describe it.',
+  'isr.leader.controllers': 'Active controller',
+  'isr.leader.voters': 'Cluster manager',
   'isr.offline': 'It is offline: no replica leads.',
   'isr.unassigned': 'It has no active primary.',
   'isr.waiting':

@@ -10,8 +10,17 @@ export type IsrReport = GroupObservation & { readonly isr: InSyncSet }
  * Worst first. The first three stop writes.
  * - waiting: a failed replica is still in the ISR.
  * - unseen, hidden: writes depend on a replica that cannot be polled, or on a minimum that cannot be read.
+ * - undescribed: only its name is known.
  */
-export type IsrCondition = 'offline' | 'below-minimum' | 'waiting' | 'unseen' | 'hidden' | 'under-replicated' | 'whole'
+export type IsrCondition =
+  | 'offline'
+  | 'below-minimum'
+  | 'waiting'
+  | 'unseen'
+  | 'hidden'
+  | 'undescribed'
+  | 'under-replicated'
+  | 'whole'
 
 export interface IsrState extends InSyncSet {
   readonly condition: IsrCondition
@@ -48,6 +57,7 @@ export function isrStateOf(
   const silent = isr.ids.filter((id) => statuses.has(id) && (statuses.get(id) !== 'up' || refuses(id)))
   const failed = silent.filter((id) => statuses.get(id) === 'down' || (statuses.get(id) !== 'up' && refuses(id)))
   const conditionOf = (): IsrCondition => {
+    if (isUnknown(leaderId)) return 'undescribed'
     if (leaderId === null) return 'offline'
     if (isr.ids.length < (isr.minimum ?? 1)) return 'below-minimum'
     if (silent.length > 0) return failed.length > 0 ? 'waiting' : 'unseen'

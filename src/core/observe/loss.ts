@@ -156,7 +156,7 @@ function mayRelyOnUnobserved(groupState: GroupState, gone: Gone): boolean {
 
 export function effectOnGroup({ groupState, state }: Cohort, gone: Gone, hasWatchers = true): Effect {
   const { isr, voters, memberStates } = groupState
-  if (!(isr ? voters : memberStates).some(({ id }) => gone.has(id))) return 'none'
+  if (!(isr?.wanted ? voters : memberStates).some(({ id }) => gone.has(id))) return 'none'
   if (!groupState.quorum) return state === 'no-quorum' || state === 'stopped' ? 'already-stopped' : 'state-unknown'
   if (wouldElectStalled(groupState, gone) && lostLeaderOf(groupState, gone)) return 'elects-stalled'
   if (groupState.rule !== 'primary') {

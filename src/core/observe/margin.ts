@@ -164,7 +164,7 @@ export function quorumStateOf(groupState: GroupState, prior: { readonly everLed:
   const { voters, rule, quorum, configurationGroup, isr } = groupState
   if (isr !== null) {
     if (quorum) return isr.condition === 'whole' && !hasFaultyMember(groupState) ? 'quorate' : 'at-risk'
-    return isr.condition === 'unseen' || isr.condition === 'hidden' ? 'unknown' : 'no-quorum'
+    return ['unseen', 'hidden', 'undescribed'].includes(isr.condition) ? 'unknown' : 'no-quorum'
   }
   if (voters.length === 0) return 'unknown'
   // The members of an ordered membership name their first member before any configuration is decided.

@@ -390,6 +390,8 @@ export interface ClusterDerivation extends Omit<GroupDerivation, 'groupId' | 'st
   readonly issues: readonly HealthIssue[]
   /** The worst groups, worst first. Empty if there is only one. */
   readonly groups: readonly GroupOverview[]
+  /** How many the members coordinate. Omitted if none reports on consumer groups. */
+  readonly consumerGroups?: number
   /** In a multi-group cluster: the group that the leader, margin and matrix belong to. */
   readonly groupId?: string
   /** Omitted if there is only one group. */

@@ -38,6 +38,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       events: async () => (await import('./alerts/list-commands')).eventsCommand(dataDirectory, finish),
       report: async () => (await import('./report-command')).periodReportCommand(dataDirectory, finish),
       sessions: async () => (await import('./sessions-command')).sessionsCommand(dataDirectory, finish),
+      consumers: async () => (await import('./consumers-command')).consumersCommand(dataDirectory, finish),
       logs: async () => (await import('./logs-command')).logsCommand(dataDirectory, watcher, finish),
       readiness: async () => (await import('./readiness/commands')).readinessCommand(dataDirectory, finish),
       parameters: async () => (await import('./readiness/commands')).parametersCommand(dataDirectory, finish),

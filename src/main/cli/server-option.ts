@@ -15,6 +15,7 @@ const REMOTE_COMMANDS = [
   'incidents',
   'logs',
   'sessions',
+  'consumers',
   'report',
   'events',
   'anomalies',

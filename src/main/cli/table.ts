@@ -10,6 +10,8 @@ import {
   type Position,
 } from '../../core/observation'
 import {
+  consumerGroupsOf,
+  controlsIsr,
   formatBytes,
   formatCount,
   formatDuration,
@@ -26,6 +28,7 @@ import { CONDITION_NAMES, conditionOf } from '../../core/observe/condition'
 import { formatInEnglish, termsOf } from '../console/platform/messages'
 import type { ClusterIdentity } from '../public-json/observation'
 import { columnLines } from './columns'
+import { consumerGroupLines } from './consumer-lines'
 import { fieldLines } from './state-fields'
 
 /** The placeholder for an unknown value. */
@@ -99,19 +102,24 @@ const GROUP_LINES_MAX = 10
 
 function groupLines({ groups, totals }: ClusterDerivation, nameOf: (id: string) => string): string[] {
   if (totals === undefined) return []
+  const hasIsr = groups.some(({ isr }) => isr)
   const rows = groups
-    .slice(0, GROUP_LINES_MAX)
-    .map(({ groupId, kind, state, leader, margin, ailment }) => [
+    .filter(({ kind }, at) => at < GROUP_LINES_MAX || controlsIsr(kind))
+    .map(({ groupId, kind, state, leader, margin, ailment, isr }) => [
       groupId,
       kind === 'watchers' ? 'sentinels' : kind,
-      state,
+      isr === undefined || state === 'unknown' ? state : isr.condition.replace('whole', 'in-sync'),
       'value' in leader ? nameOf(leader.value ?? 'none') : UNKNOWN,
+      ...(hasIsr ? [isr?.wanted ? `${isr.ids.length}/${isr.wanted}, min ${isr.minimum ?? UNKNOWN}` : '-'] : []),
       margin.canLose === null ? UNKNOWN : String(Math.max(0, margin.canLose)),
       ailment === null ? '' : formatInEnglish(ailment),
     ])
   const more = totals.total - rows.length
   return [
-    ...columnLines([['GROUP', 'KIND', 'STATE', 'LEADER', 'CAN LOSE', 'ISSUE'], ...rows]),
+    ...columnLines([
+      ['GROUP', 'KIND', 'STATE', 'LEADER', ...(hasIsr ? ['IN SYNC'] : []), 'CAN LOSE', 'ISSUE'],
+      ...rows,
+    ]),
     ...(more > 0 ? [`… and ${formatCount(more)} more, none worse. --group NAME shows one.`] : []),
     '',
   ]
@@ -331,6 +339,8 @@ export function observationTable(
         new Set(moment.observations.flatMap((each) => (each.reachability === 'ok' ? [each.nodeId] : []))),
       ),
     )
+  if (derivation.consumerGroups)
+    lines.push('', ...consumerGroupLines(consumerGroupsOf(moment, derivation), GROUP_LINES_MAX))
   lines.push(...slotLines(moment), ...metricLines(byName))
   const alarms = moment.observations.flatMap((each) =>
     each.alarms.map(

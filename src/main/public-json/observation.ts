@@ -19,6 +19,8 @@ import type {
   QuorumMargin,
   LeaderlessDerivation,
 } from '../../core/observe'
+import { consumerGroupsOf } from '../../core/observe/consumer-groups'
+import { publicConsumerGroups } from './consumer-groups'
 import { formatInEnglish } from '../console/platform/messages'
 import { JSON_VERSION } from './version'
 
@@ -105,6 +107,7 @@ function publicGroup(group: GroupObservation) {
     ...(purpose && { purpose }),
     ...(store && { store }),
     ...(kind && { kind }),
+    ...(group.isr && { isr: group.isr }),
     ...(group.needed !== undefined && { needed: group.needed }),
     ...(failover && { failover }),
     ...(waitsFor && { waitsFor }),
@@ -291,6 +294,7 @@ function publicSummary(derivation: ClusterDerivation) {
     id: group.groupId,
     kind: group.kind,
     ...publicStatus(group),
+    ...(group.isr && { isr: group.isr }),
     need: group.need,
   }))
   return {
@@ -319,6 +323,7 @@ export function publicObservation(
     nodes: moment.observations.map((each) => publicNode(each, cluster)),
     summary: {
       ...publicSummary(derivation),
+      ...(derivation.consumerGroups !== undefined && publicConsumerGroups(consumerGroupsOf(moment, derivation))),
       ...(derivation.isReadOnly && { isReadOnly: true }),
       ...(dependency && { dependsOn: dependency }),
       ...(manager && { manager }),

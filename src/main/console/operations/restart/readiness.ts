@@ -68,8 +68,6 @@ export function costOfStopping(
   const { totals, groups, state, margin } = derivation
   // A view lists only the worst groups, but its totals cover all.
   if (totals && groups.some(({ isr }) => isr)) {
-    const controllers = groups.find(({ kind }) => kind === 'controllers' || kind === 'voters')
-    if (controllers?.state === 'no-quorum') return 'outage'
     if (margin.canLose === null || totals.conditions.unknown > 0) return 'unknown'
     if (!totals.members.find(({ nodeId }) => nodeId === memberId)?.neededBy) return 'none'
     return state === 'quorate' ? 'pause' : 'outage'

@@ -16,6 +16,7 @@ export default {
       label: 'Cluster pages',
       topology: 'Topology',
       groups: 'Groups',
+      consumers: 'Consumer groups',
       shards: 'Shards',
       transactions: 'Transactions',
       health: 'Health',

@@ -19,6 +19,7 @@ export default {
       label: '此集群的页面',
       topology: '拓扑',
       groups: '组',
+      consumers: '消费者组',
       shards: '分片',
       transactions: '事务',
       health: '健康',

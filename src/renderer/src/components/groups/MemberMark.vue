@@ -4,17 +4,17 @@
  * responding).
  */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
+import { useGroupTerm } from '../../composables/groups/useGroupTerm'
 import type { GroupOverview } from '../../../../core/observe'
 
-const props = defineProps<{ member: GroupOverview['members'][number] }>()
-const { t } = useI18n()
+const props = defineProps<{ member: GroupOverview['members'][number]; group?: GroupOverview }>()
+const term = useGroupTerm()
 const shape = computed(() => {
   const { role, agrees } = props.member
   if (role === 'leader' || role === 'primary') return agrees ? 'leads' : 'claims'
   return agrees ? 'follows' : typeof role === 'string' ? 'apart' : 'silent'
 })
-const text = computed(() => `${props.member.name}: ${t(`groups.marks.${shape.value}`)}`)
+const text = computed(() => `${props.member.name}: ${term(`marks.${shape.value}`, props.group)}`)
 </script>
 
 <template>

@@ -21,6 +21,7 @@ export default {
       operations: 'Open Operations',
       lab: 'Open the Lab',
       shards: 'Open Shards',
+      consumers: 'Open consumer groups',
       transactions: 'Open Transactions',
       hosts: 'Open Hosts',
       services: 'Open Services',

@@ -24,6 +24,7 @@ export default {
       operations: '查看操作',
       lab: '打开实验室',
       shards: '查看分片',
+      consumers: '查看消费者组',
       transactions: '查看事务',
       hosts: '查看主机',
       services: '查看服务',

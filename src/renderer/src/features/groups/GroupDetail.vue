@@ -54,15 +54,25 @@ const issue = computed(
       <h3>{{ t('groups.detail.said') }}</h3>
       <div v-for="{ member, word, silence } of members" :key="member.nodeId" class="member">
         <p class="who">
-          <MemberMark :member="member" /><b>{{ member.name }}</b>
+          <MemberMark :member="member" :group="brief" /><b>{{ member.name }}</b>
           <span class="faint">{{ !word ? silence : isUnknown(word.role) ? '' : t(`drawing.roles.${word.role}`) }}</span
           ><LeaderEpoch v-if="word && !isUnknown(word.fence)" :fence="word.fence" />
         </p>
         <dl v-if="word">
           <dt>{{ t('topology.said.leader') }}</dt>
           <dd>{{ leader(word.leaderId) }}</dd>
-          <template v-for="place of LOG_POSITIONS" :key="place"
-            ><dt>{{ t(`topology.said.${place}`) }}</dt>
+          <template v-if="word.isr">
+            <dt>{{ t('groups.columns.inSync') }}</dt>
+            <dd>{{ word.isr.ids.map(nameOf).join(', ') || '–' }}</dd>
+          </template>
+          <template v-for="place of LOG_POSITIONS.filter((each) => !word?.isr || each !== 'applied')" :key="place"
+            ><dt>
+              {{
+                t(word.isr ? `groups.${brief.kind}.${place}` : `topology.said.${place}`, {
+                  position: t('topology.said.entry'),
+                })
+              }}
+            </dt>
             <dd>{{ position(word.log[place]) }}</dd></template
           >
         </dl>

@@ -22,6 +22,7 @@ const props = defineProps<{
   clusterId: string
   kind: GroupKind
   isSharded: boolean
+  hasIsr: boolean
   filter: Filter
   members: readonly { readonly id: string; readonly name: string }[]
   chosen: string | null
@@ -68,7 +69,7 @@ const memberHeaders = computed(() => shortNames(columns.value?.map(({ name }) =>
 const columnPx = computed(() => Math.max(48, namesWidthPx(memberHeaders.value)))
 const template = computed(
   () =>
-    `minmax(140px, 2fr) ${columns.value ? `repeat(${columns.value.length}, minmax(${columnPx.value}px, 0.45fr))` : 'minmax(200px, 3fr)'} 72px 96px minmax(160px, 3fr)`,
+    `minmax(140px, 2fr) ${columns.value ? `repeat(${columns.value.length}, minmax(${columnPx.value}px, 0.45fr))` : 'minmax(200px, 3fr)'} ${props.hasIsr ? '84px' : ''} 72px 96px minmax(160px, 3fr)`,
 )
 
 function maxLagText({ lag }: GroupOverview): string {
@@ -125,7 +126,7 @@ defineExpose({ focus: () => scroller.value?.focus() })
         :style="{
           height: `${virtual.getTotalSize()}px`,
           '--columns': template,
-          minWidth: `${520 + columnPx * (columns?.length ?? 4)}px`,
+          minWidth: `${(hasIsr ? 612 : 520) + columnPx * (columns?.length ?? 4)}px`,
         }"
       >
         <div class="row head" role="row" aria-rowindex="1">
@@ -140,6 +141,7 @@ defineExpose({ focus: () => scroller.value?.focus() })
             >{{ memberHeaders[at] }}</span
           >
           <span v-if="!columns" role="columnheader">{{ t('groups.columns.members') }}</span>
+          <span v-if="hasIsr" role="columnheader">{{ t('groups.columns.inSync') }}</span>
           <span class="end" role="columnheader">{{ t('groups.columns.canLose') }}</span
           ><span class="end" role="columnheader">{{ t('groups.columns.behind') }}</span>
           <span role="columnheader">{{ t('groups.columns.wrong') }}</span>
@@ -168,13 +170,20 @@ defineExpose({ focus: () => scroller.value?.focus() })
                 v-for="member of row.members.filter(({ nodeId }) => nodeId === column.id)"
                 :key="member.nodeId"
                 :member="member"
+                :group="row"
               />
             </span>
             <span v-if="!columns" role="gridcell"
               ><span v-for="member of row.members" :key="member.nodeId" class="named"
-                ><MemberMark :member="member" /> {{ member.name }}</span
+                ><MemberMark :member="member" :group="row" /> {{ member.name }}</span
               ></span
             >
+            <span v-if="hasIsr" role="gridcell">
+              <template v-if="row.isr?.wanted">
+                {{ row.isr.ids.length }}/{{ row.isr.wanted }}
+                <small v-if="row.kind === 'partition'">{{ t('groups.minimum', { n: row.isr.minimum ?? '?' }) }}</small>
+              </template>
+            </span>
             <span
               class="end"
               :class="{ none: (row.margin.canLose ?? 1) <= 0 && row.state !== 'quorate' }"

@@ -8,7 +8,13 @@ import type { GroupTotals, TopologyNode } from '../../../../core/observe'
 import { useFormat } from '../../composables'
 import { StateMark } from '../../ui'
 
-const props = defineProps<{ nodes: readonly TopologyNode[]; totals: GroupTotals; kind: GroupKind }>()
+const props = defineProps<{
+  nodes: readonly TopologyNode[]
+  totals: GroupTotals
+  kind: GroupKind
+  hasIsr: boolean
+  isUnsure: boolean
+}>()
 const { t } = useI18n()
 const format = useFormat()
 const cards = computed(() =>
@@ -37,7 +43,9 @@ const cards = computed(() =>
           ? t('groups.cards.silent')
           : neededBy > 0
             ? needs
-            : t(leads > 0 && role !== 'watcher' ? 'groups.cards.leading' : 'groups.cards.free'),
+            : props.hasIsr
+              ? t(props.isUnsure ? 'groups.cards.unsure' : 'groups.cards.free')
+              : t(leads > 0 && role !== 'watcher' ? 'groups.cards.leading' : 'groups.cards.free'),
     }
   }),
 )

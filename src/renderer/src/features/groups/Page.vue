@@ -6,6 +6,7 @@ import { useRoute, useRouter } from 'vue-router'
 import { GROUP_CONDITIONS } from '../../../../core/observe'
 import { DRAWER_TARGET, useDerivation, useDrawerContent, useFormat, useKeys } from '../../composables'
 import { displayedGroupKind } from '../../composables/groups/group-kind'
+import { useGroupTerm } from '../../composables/groups/useGroupTerm'
 import { useStable } from '../../composables/moments/useStable'
 import { EmptyState, LoadingState, Segmented, TextInput } from '../../ui'
 import GroupDetail from './GroupDetail.vue'
@@ -19,6 +20,7 @@ const [route, router, format] = [useRoute(), useRouter(), useFormat()]
 const derivation = useDerivation(() => props.clusterId)
 const totals = computed(() => derivation.value?.totals)
 const kind = computed(() => (totals.value && !derivation.value?.shards ? displayedGroupKind(totals.value) : 'data'))
+const [term, withIsr] = [useGroupTerm(), computed(() => derivation.value?.groups.find(({ isr }) => isr))]
 const members = useStable(() => (derivation.value?.topology.nodes ?? []).map(({ id, name }) => ({ id, name })))
 const filter = shallowRef<Filter>({ text: '', only: null, order: 'worst' })
 const change = (part: Partial<Filter>): void => {
@@ -69,7 +71,13 @@ useKeys(
   <LoadingState v-if="!derivation" class="page" />
   <EmptyState v-else-if="!totals" :title="t('groups.single')" />
   <div v-else class="page">
-    <MemberCards :nodes="derivation.topology.nodes" :totals="totals" :kind="kind" />
+    <MemberCards
+      :nodes="derivation.topology.nodes"
+      :totals="totals"
+      :kind="kind"
+      :has-isr="withIsr !== undefined"
+      :is-unsure="derivation.margin.canLose === null || totals.conditions.unknown > 0"
+    />
     <div class="bar">
       <div class="chips" role="group" :aria-label="t('groups.chips.label')">
         <button
@@ -80,7 +88,7 @@ useKeys(
           :aria-pressed="filter.only === only"
           @click="change({ only })"
         >
-          {{ t(`groups.chips.${only ?? 'all'}`) }} <b>{{ format.number(count) }}</b>
+          {{ term(`chips.${only ?? 'all'}`, withIsr) }} <b>{{ format.number(count) }}</b>
         </button>
       </div>
       <Segmented
@@ -106,6 +114,7 @@ useKeys(
       :cluster-id="clusterId"
       :kind="kind"
       :is-sharded="derivation.shards !== undefined"
+      :has-isr="withIsr !== undefined"
       :filter="filter"
       :members="members"
       :chosen="chosen"

@@ -1,9 +1,17 @@
 export default {
   groups: {
-    tabs: { data: 'Groups', shard: 'Shards', queue: 'Queues', stream: 'Streams', consumer: 'Consumers' },
+    tabs: {
+      data: 'Groups',
+      shard: 'Shards',
+      partition: 'Partitions',
+      queue: 'Queues',
+      stream: 'Streams',
+      consumer: 'Consumers',
+    },
     nouns: {
       data: 'group | groups',
       shard: 'shard | shards',
+      partition: 'partition | partitions',
       queue: 'queue | queues',
       stream: 'stream | streams',
       consumer: 'consumer | consumers',
@@ -14,6 +22,7 @@ export default {
       memberOf: 'member of',
       leading: 'switch over first',
       free: 'safe to restart',
+      unsure: 'effect of a restart unknown',
       silent: 'not responding',
       needed: '{count} {nouns} needs it: do not restart | {count} {nouns} need it: do not restart',
     },
@@ -26,8 +35,21 @@ export default {
       lagging: 'Lagging',
       unknown: 'Unknown',
     },
+    partition: {
+      chips: { stopped: 'No writes', edge: 'At minimum ISR', reduced: 'Under-replicated' },
+      marks: { follows: 'in sync', apart: 'out of sync' },
+      last: 'Log end offset',
+      committed: 'High watermark',
+    },
+    shard: {
+      chips: { stopped: 'No writes', edge: 'One copy', reduced: 'Under-replicated' },
+      marks: { leads: 'primary', claims: 'claims to be primary', follows: 'in sync', apart: 'out of sync' },
+      last: 'Sequence number',
+      committed: 'Global checkpoint',
+    },
+    minimum: 'min {n}',
     orders: { label: 'Sort by', worst: 'Worst first', name: 'Name' },
-    columns: { members: 'Members', canLose: 'Tolerates', behind: 'Lag', wrong: 'Problem' },
+    columns: { members: 'Members', inSync: 'In sync', canLose: 'Tolerates', behind: 'Lag', wrong: 'Problem' },
     marks: {
       leads: 'leader',
       claims: 'claims leadership',

@@ -3,14 +3,22 @@ import type en from './messages.en'
 
 export default {
   groups: {
-    tabs: { data: '组', shard: '分片', queue: '队列', stream: '流', consumer: '消费者' },
-    nouns: { data: '个组', shard: '个分片', queue: '个队列', stream: '个流', consumer: '个消费者' },
+    tabs: { data: '组', shard: '分片', partition: '分区', queue: '队列', stream: '流', consumer: '消费者' },
+    nouns: {
+      data: '个组',
+      shard: '个分片',
+      partition: '个分区',
+      queue: '个队列',
+      stream: '个流',
+      consumer: '个消费者',
+    },
     cards: {
       label: '成员',
       leads: '领导',
       memberOf: '参与',
       leading: '请先切换',
       free: '可以重启',
+      unsure: '重启的影响未知',
       silent: '没有响应',
       needed: '{count} {nouns}依赖它：请勿重启',
     },
@@ -23,8 +31,21 @@ export default {
       lagging: '落后',
       unknown: '未知',
     },
+    partition: {
+      chips: { stopped: '无法写入', edge: '处于最小 ISR', reduced: '副本不足' },
+      marks: { follows: '已同步', apart: '未同步' },
+      last: '日志末端位移',
+      committed: '高水位',
+    },
+    shard: {
+      chips: { stopped: '无法写入', edge: '仅一个副本', reduced: '副本不足' },
+      marks: { leads: '主分片', claims: '自称主分片', follows: '已同步', apart: '未同步' },
+      last: '序列号',
+      committed: '全局检查点',
+    },
+    minimum: '最少 {n}',
     orders: { label: '排序', worst: '最差的在前', name: '名称' },
-    columns: { members: '成员', canLose: '可容忍故障', behind: '复制延迟', wrong: '问题' },
+    columns: { members: '成员', inSync: '同步副本', canLose: '可容忍故障', behind: '复制延迟', wrong: '问题' },
     marks: { leads: '领导者', claims: '自称领导者', follows: '跟随者', apart: '没有跟随', silent: '未报告' },
     detail: { said: '各成员报告的状态', saysNothing: '未报告此组', cause: '可能的原因', advice: '该怎么做' },
     scope: {

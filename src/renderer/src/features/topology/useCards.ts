@@ -1,6 +1,7 @@
 /** The texts of each member's card and arrow. A card keeps its identity until one of them changes. */
 import type { ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { controlsIsr, leaderOf } from '../../../../core/observe/groups'
 import { isUnknown, knownOr, positionLabel, type NodeObservation } from '../../../../core/observation'
 import {
   sharedRule,
@@ -121,7 +122,8 @@ export function useCards(
       now.topology.links.flatMap(({ from, to, state }) => (state === 'down' ? [`${from}>${to}`, `${to}>${from}`] : [])),
     )
     // Where each member is in many groups, data flows in every direction.
-    const isMeshed = now.totals?.members.some((each) => each.groups > 1) === true
+    const controllers = now.groups.find(({ kind }) => controlsIsr(kind))
+    const isMeshed = now.groups.some(({ isr }) => isr) || now.totals?.members.some((each) => each.groups > 1) === true
     return now.topology.nodes.map((node): Card => {
       const { id, name } = node
       const [report, condition] = [reports.get(id), memberConditionOf(node, now)]
@@ -146,6 +148,7 @@ export function useCards(
       const role = isOld || node.isDeposed ? own && knownOr(own.role, undefined) : roleKeyOf(node, new Map())
       const epoch = knownOr(isOld && !isMeshed ? (own?.fence ?? node.fence) : node.fence, null)
       const state = troubleText(node, condition, now) ?? t(`topology.card.${activity}`)
+      const isElected = controllers !== undefined && leaderOf(controllers) === id && !isOld
       const tally = isMeshed ? now.totals?.members.find(({ nodeId }) => nodeId === id) : undefined
       const sources = own?.sources?.map((each) => nodes.get(each)?.name ?? each) ?? []
       return {
@@ -156,8 +159,9 @@ export function useCards(
         isCut,
         sourceId: source?.id ?? null,
         frame: group?.kind === 'shard' ? group.groupId : (node.domain ?? ''),
-        role:
-          role === undefined || isMeshed
+        role: isElected
+          ? formatMessage({ key: `isr.leader.${controllers.kind}`, parameters: {} })
+          : role === undefined || isMeshed
             ? ''
             : isOld
               ? t('topology.card.was', { role: terms.role(role) })
@@ -168,7 +172,7 @@ export function useCards(
             : '',
         state,
         isStateLong: state.replace(/\p{Script=Han}/gu, '  ').length > STATE_CHARACTERS_MAX,
-        leads: leads(node) && !isOld && !isMeshed,
+        leads: isElected || (leads(node) && !isOld && !isMeshed),
         isWatcher: watcherIds.has(id),
         rows: [
           ...(sources.length > 0 ? [{ label: t('topology.card.sources'), value: sources.join(', ') }] : []),

@@ -1,0 +1,27 @@
+export default {
+  consumers: {
+    columns: {
+      name: 'Consumer group',
+      state: 'State',
+      members: 'Members',
+      partitions: 'Partitions',
+      lag: 'Lag (records)',
+      trend: 'Trend',
+      still: 'No commit for',
+      issue: 'Problem',
+    },
+    committed: 'Committed offset',
+    end: 'End offset',
+    consumer: 'Consumer',
+    perSecond: '{value}/s',
+    steady: 'steady',
+    noTrend: 'A trend needs three complete readings.',
+    noLag: 'No offset is committed, or the leader did not report its end.',
+    source: 'Reported by its coordinator {coordinator} at {when}. Protocol: {protocol}.',
+    none: 'No consumer group is visible',
+    noneHint: 'A group appears once it has a member or an offset, if the monitoring user may describe it.',
+    gone: 'This group is not listed at the selected time.',
+    more: '{n} more are not shown.',
+    silent: 'Groups of a coordinator that does not respond are missing: {names}.',
+  },
+}

@@ -1,0 +1,14 @@
+import type { FeaturePages } from '../../composables'
+
+export default {
+  clusterPages: [
+    {
+      name: 'consumers',
+      tab: 'replication',
+      order: 42,
+      component: () => import('./Page.vue'),
+      appliesTo: ({ lastObserved }) => lastObserved?.consumerGroups !== undefined,
+      badge: ({ derivation }) => ({ count: derivation?.consumerGroups ?? 0, tone: 'plain' }),
+    },
+  ],
+} satisfies FeaturePages
