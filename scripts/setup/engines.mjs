@@ -59,6 +59,7 @@ export const CURRENT_VERSIONS = {
   kafka: '4.4.0',
   consul: '1.7.3',
   nomad: '1.11.3',
+  opensearch: '3.5.0',
   vault: '2.0.1',
 }
 

@@ -10,6 +10,7 @@ export const OUTLOOK_KINDS = [
   'quota',
   'memory',
   'transaction-ids',
+  'watermark',
   'slot',
   'host-disk',
   'host-inodes',

@@ -1,6 +1,6 @@
 /** `--token-file` for engines whose credential is a token. The console holds a token as a password. */
 import { Option } from 'commander'
-import type { EngineDescription } from '../../contract/engines'
+import { TOKEN_USER, type EngineDescription } from '../../contract/engines'
 import { fail, ok, type Result } from '../../core/base'
 import { ENGINES } from '../console/engines'
 import { isRemote } from './running-console'
@@ -25,6 +25,11 @@ export function secretFileOf(
   flags: SecretFlags,
 ): Result<string | undefined, 'usage'> {
   const tokenFile = engineTokenFile(flags)
+  const takesEither = engine?.defaultUser === TOKEN_USER && engine.tokenVariable === undefined
+  if (takesEither && tokenFile !== undefined)
+    return (flags.user ?? flags.passwordFile) === undefined
+      ? ok(tokenFile)
+      : fail('usage', 'A token takes the place of the user and the password.', 'Give one of them.')
   if (engine?.tokenVariable === undefined)
     return tokenFile === undefined
       ? ok(flags.passwordFile)

@@ -4,6 +4,7 @@ import { consul, nomad, vault } from '../engines/hashicorp'
 import { mongodb } from '../engines/mongodb'
 import { galera, mariadb, mysql, mysqlGroup } from '../engines/mysql'
 import { nats } from '../engines/nats'
+import { opensearch } from '../engines/opensearch'
 import { patroni } from '../engines/patroni'
 import { postgres } from '../engines/postgres'
 import { rabbitmq } from '../engines/rabbitmq'
@@ -31,6 +32,7 @@ const SETUPS: Readonly<Record<string, readonly Setup[]>> = {
   zookeeper: [{ engine: zookeeper }],
   nats: [{ engine: nats }],
   rabbitmq: [{ engine: rabbitmq }],
+  opensearch: [{ engine: opensearch }],
   vault: [{ engine: vault }],
   consul: [{ engine: consul }],
   nomad: [{ engine: nomad }],

@@ -11,6 +11,7 @@ import { MONGODB } from './drivers/mongodb/description'
 import { MYSQL } from './drivers/mysql/description'
 import { NATS } from './drivers/nats/description'
 import { NOMAD } from './drivers/nomad/description'
+import { OPENSEARCH } from './drivers/opensearch/description'
 import { PATRONI } from './drivers/patroni/description'
 import { POSTGRES } from './drivers/postgres/description'
 import { RABBITMQ } from './drivers/rabbitmq/description'
@@ -29,6 +30,7 @@ export const ENGINES: readonly [Engine, ...Engine[]] = [
   { ...MARIADB, driver: () => import('./drivers/mariadb') },
   { ...MONGODB, driver: () => import('./drivers/mongodb') },
   { ...NATS, driver: () => import('./drivers/nats') },
+  { ...OPENSEARCH, driver: () => import('./drivers/opensearch') },
   { ...KAFKA, driver: () => import('./drivers/kafka') },
   { ...CONSUL, driver: () => import('./drivers/consul') },
   { ...NOMAD, driver: () => import('./drivers/nomad') },

@@ -12,7 +12,14 @@ export function untestedVersionWarnings(
   { info, moment }: Pick<ClusterSnapshot, 'info' | 'moment'>,
 ): Translations[] {
   const products = Object.entries(testedUpTo)
-  const [product, tested] = products.find(([name]) => info.engine.includes(name)) ?? products[0] ?? ['', '']
+  const [product, tested] = products.find(([name]) => info.engine.includes(name)) ?? products[0] ?? ['', '0']
+  if (tested === '')
+    return [
+      text(
+        `Quorate was not tested with a real ${product}. Try this operation on a test cluster first.`,
+        `Quorate 未在真实的 ${product} 上测试过。请先在测试集群上尝试此操作。`,
+      ),
+    ]
   const seriesOf = (version: string): string =>
     (version.match(/\d+/g) ?? []).slice(0, tested.split('.').length).join('.')
   const newer = moment.observations.flatMap(({ version }) =>

@@ -41,6 +41,8 @@ export const ROUTE_IN_DOUBT_KEY = 'route-in-doubt'
 /** The key of a copy's progress: bytes and their total, with a space between. */
 export const COPIED_KEY = 'copied'
 export const SAVED_WRITES_KEY = 'saved-writes'
+/** Is `yes` while the run has changed what must not wait for the user. The next console then recovers it unasked. */
+export const RECOVERS_KEY = 'recovers-unasked'
 const savedWritesSchema = v.pipe(v.string(), v.parseJson(), lostWritesSchema)
 
 export class Progress {

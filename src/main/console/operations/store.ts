@@ -6,7 +6,7 @@ import { toJson } from '../../../core/base'
 import { createTopic } from '../../../wire/topic'
 import { Journal, type JournalHeader, type PlanBasis } from './journal'
 import type { OperationsPorts } from './ports'
-import { Progress, type Change, type JournalRecord } from './progress'
+import { Progress, RECOVERS_KEY, type Change, type JournalRecord } from './progress'
 
 /** Older ones are deleted. The audit log retains their outcome. */
 const RETAINED = { runs: 1_000, plans: 100 }
@@ -175,7 +175,9 @@ export class OperationStore {
     const progress = Progress.of(plan, safePoints, records)
     const run = progress.toRun(true)
     if (!isInterrupted || run === null || !isRunning(run)) return progress
-    const recovery = run.recovery ?? (progress.hasPendingCommands ? 'watch' : undefined)
+    const way = progress.isPastPointOfNoReturn ? 'continue' : 'undo'
+    const unasked = progress.memory.get(RECOVERS_KEY) === 'yes' ? way : undefined
+    const recovery = run.recovery ?? unasked ?? (progress.hasPendingCommands ? 'watch' : undefined)
     const atMs = this.#ports.nowMs()
     progress.apply({ type: 'state', state: 'interrupted', failure: run.failure, atMs, ...(recovery && { recovery }) })
     return progress

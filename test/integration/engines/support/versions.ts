@@ -13,6 +13,7 @@ type Package =
   | 'rabbitmq-server'
   | 'consul'
   | 'nomad'
+  | 'opensearch'
   | 'vault'
 
 /** The folder of the programs of conda-forge's package; null if it is not installed. */

@@ -2,7 +2,14 @@
 import path from 'node:path'
 import * as v from 'valibot'
 import { targetOfDraft } from '../../../../contract/attaching'
-import { addressOf, loginSchema, targetSchema, usesKubeconfig, type Target } from '../../../../contract/engines'
+import {
+  addressOf,
+  TOKEN_USER,
+  loginSchema,
+  targetSchema,
+  usesKubeconfig,
+  type Target,
+} from '../../../../contract/engines'
 import { marked } from '../../../../contract/marks'
 import { PEM_BYTES_MAX } from '../../engines/limits'
 import type { ClusterAddress } from './address'
@@ -138,9 +145,11 @@ export function* connectionMistakes(entries: Readonly<Record<string, unknown>>):
   if (((cert ?? draft.certificate) === undefined) !== ((key ?? draft.key) === undefined))
     yield [cert ?? key ?? 'address', 'A client certificate and its key must be given together.']
   const [token, login] = [given('token'), given('user') ?? password]
-  if (token && !engine.tokenVariable)
+  if (token && engine.defaultUser !== TOKEN_USER)
     yield [token, `${engine.name} takes no token. Use user with passwordFile or passwordEnv.`]
   if (login && engine.tokenVariable) yield [login, `${engine.name} takes a token. Use tokenFile or tokenEnv.`]
+  else if (token && (login ?? draft.user) && engine.defaultUser === TOKEN_USER)
+    yield [token, 'A token takes the place of the user and the password.']
   if (user !== (draft.user ?? user)) yield ['user', 'The address names another user.']
   if (user !== undefined && !password && engine.needsPassword)
     yield [given('user') ?? 'address', 'The user needs passwordFile or passwordEnv.']

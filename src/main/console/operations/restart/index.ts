@@ -43,6 +43,8 @@ export interface RestartHook<Control> {
   inspect?(context: Context<Control>, cluster: ClusterSnapshot, memberId: string): Promise<unknown>
   /** Resolves to the pending settings for which the leader must restart first, and in place. */
   inPlace?(context: Context<Control>, cluster: ClusterSnapshot): Promise<readonly string[]>
+  /** Members restart in ascending order of it. Default: by what they lead. */
+  rank?(this: void, cluster: ClusterSnapshot, memberId: string): number
 }
 
 /** The switchover's facts, by the member that hands over, and those of the hook. */
@@ -54,12 +56,19 @@ const SETTLING = { timeoutMs: 20_000, intervalMs: 200 }
 const PAUSE_EXPECTED_MS = 10_000
 
 /** The members that lead nothing come first, unless the leader restarts in place. */
-const restartOrder = ({ moment }: ClusterSnapshot, { member }: VerbRequest, { inPlace }: Facts): string[] =>
+const restartOrder = (
+  cluster: ClusterSnapshot,
+  { member }: VerbRequest,
+  { inPlace }: Facts,
+  rank = rankByLeadership,
+): string[] =>
   member === undefined
-    ? moment.expected.map(({ id }) => id).sort((a, b) => (inPlace ? -1 : 1) * (rank(moment, a) - rank(moment, b)))
+    ? cluster.moment.expected
+        .map(({ id }) => id)
+        .sort((a, b) => (inPlace ? -1 : 1) * (rank(cluster, a) - rank(cluster, b)))
     : [member]
 
-const rank = (moment: ClusterSnapshot['moment'], id: string): number =>
+const rankByLeadership = ({ moment }: ClusterSnapshot, id: string): number =>
   handOverRequest({ moment }, id, { waive: [] }) === null ? groupsLedBy(moment, id).length : Number.MAX_SAFE_INTEGER
 
 export const lacksCommands = (names: string): Explanation => ({
@@ -255,7 +264,7 @@ export function restartVerb<Control>(
       return { ...Object.fromEntries((await Promise.all(entries)).flat()), ...(inPlace.length > 0 && { inPlace }) }
     },
     plan(cluster, request, facts) {
-      const order = restartOrder(cluster, request, facts)
+      const order = restartOrder(cluster, request, facts, hook?.rank)
       const namesOf = (ids: readonly string[]): string => ids.map((id) => memberName(cluster, id)).join(', ')
       const lacking = order.filter((id) => cluster.services[id] === undefined)
       if (lacking.length > 0) return { code: 'not-offered', ...lacksCommands(namesOf(lacking)) }

@@ -229,7 +229,7 @@ export class ClusterBackups {
     if (lifecycle.isStopping() || clusters.registry.get(clusterId) === null) return
     const error = reading?.error && oneLine(redactSecrets(reading.error)).slice(0, CHARACTERS_MAX.error)
     this.#checks.set(clusterId, { source, atMs: nowMs, reading: reading && { ...reading, ...(error && { error }) } })
-    if (repository && reading && !error) this.#record(clusterId, 'seen', reading.newest)
+    if (reading && !error) this.#record(clusterId, 'seen', reading.newest)
   }
 
   #repositoryOf({ host = '', ...source }: StoredSource): Repository {

@@ -25,7 +25,9 @@ export type Status = Omit<Backups, 'source' | 'tools' | 'checkedAtMs'>
 export function statusOf({ clusterName, source, records, reading, nowMs }: Evidence): Status {
   const hasTool = source !== null && source.tool !== 'job'
   const isRead = reading !== null && reading.error === undefined
-  const newest = (hasTool ? (isRead ? reading.newest : records.seen) : records.ok) ?? null
+  // Without a tool, the reading has the snapshots that the engine itself lists.
+  const known = [reading?.newest, isRead ? null : records.seen, hasTool ? null : records.ok]
+  const [newest = null] = known.flatMap((each) => each ?? []).sort((a, b) => b.atMs - a.atMs)
   const isOverdue = source !== null && nowMs - ((newest ?? records.expected)?.atMs ?? nowMs) > source.maxAgeMs
   const findings = [...(reading?.findings ?? [])]
   const add = (

@@ -1,0 +1,50 @@
+import { TOKEN_USER } from '../../../../../contract/engines'
+import type { EngineSpec } from '../../engine'
+import { METRICS } from './metrics'
+import { RULES } from './rules'
+
+export const OPENSEARCH: EngineSpec = {
+  id: 'opensearch',
+  name: 'OpenSearch',
+  otherSchemes: ['elasticsearch'],
+  tls: { scheme: 'opensearchs' },
+  defaultPort: 9200,
+  fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
+  defaultUser: TOKEN_USER,
+  forgetsMembers: true,
+  testedUpTo: { OpenSearch: '3.5', Elasticsearch: '' },
+  // The transport port matches too, so that the driver can name the mistake.
+  greeting: {
+    path: '/',
+    pattern:
+      /"lucene_version"|x-elastic-product|x-opensearch-version|security_exception|Open(Search| Distro) Security|es:ESHttp|not an? HTTP port/i,
+  },
+  intervalMsMin: 1_000,
+  rules: RULES,
+  sharedRules: [
+    'quorum-lost',
+    'no-leader',
+    'under-replicated',
+    'members-disagree',
+    'quorum-at-risk',
+    'low-availability',
+    'replication-lag',
+    'clock-offset',
+  ],
+  metrics: METRICS,
+  terms: {
+    roles: {
+      leader: { en: 'Cluster manager', 'zh-CN': '集群管理节点' },
+      primary: { en: 'Primary | Primaries', 'zh-CN': '主分片' },
+      replica: { en: 'Replica | Replicas', 'zh-CN': '副本' },
+    },
+    position: { en: 'Sequence number', 'zh-CN': '序列号' },
+    traffic: { metric: 'opensearch.indexing', unit: { en: 'docs/s', 'zh-CN': '文档/秒' } },
+  },
+  loadDiscovery: () => import('./discovery'),
+  loadLogs: () => import('./logs'),
+  loadCauses: () => import('./causes'),
+  loadBackups: () => import('./backups'),
+  loadReadiness: () => import('./readiness'),
+  loadOperations: () => import('./operations'),
+}

@@ -1,0 +1,80 @@
+/** The steps that keep replicas in place while a node restarts. */
+import * as v from 'valibot'
+import { RECOVERS_KEY } from '../../../../operations/progress'
+import { text, type ClusterSnapshot, type Condition, type Context, type Step } from '../../../../operations/verb'
+import type { Api } from '../api'
+import { ALLOCATION, ALLOCATION_SETTINGS, allocationLimit, request } from '../responses'
+import { currentNode, rethrow } from './current-node'
+
+const LIMITED = 'primaries'
+const UPDATE = request('/_cluster/settings?timeout=10s', 'acknowledged', v.unknown())
+
+/** The setting before the run. A transient value overrides a persistent one. */
+export interface Allocation {
+  readonly scope: 'persistent' | 'transient'
+  readonly value: string | null
+}
+export const UNSET: Allocation = { scope: 'persistent', value: null }
+
+const readSettings = async (context: Context<Api>, cluster: ClusterSnapshot) =>
+  (await currentNode(context, cluster)).api.get(ALLOCATION_SETTINGS).catch(rethrow)
+
+export async function readAllocation(context: Context<Api>, cluster: ClusterSnapshot): Promise<Allocation> {
+  const settings = await readSettings(context, cluster)
+  const scope = ALLOCATION in settings.transient ? 'transient' : 'persistent'
+  return { scope, value: settings[scope][ALLOCATION] ?? null }
+}
+
+export const allocationEnabled = (cluster: ClusterSnapshot): Condition<Api> => ({
+  code: 'allocation-enabled',
+  text: text('Shard allocation is enabled', '分片分配已启用'),
+  async check(context) {
+    const limit = allocationLimit((await readSettings(context, cluster)).effective)
+    if (limit === undefined) return null
+    return {
+      message: text(
+        `${ALLOCATION} is ${limit}, so replicas do not recover.`,
+        `${ALLOCATION} 为 ${limit}，副本不会恢复。`,
+      ),
+      advice: text('Set it to null with PUT /_cluster/settings.', '请通过 PUT /_cluster/settings 将其设为 null。'),
+    }
+  },
+})
+
+export function allocationSteps(cluster: ClusterSnapshot, { scope, value: before }: Allocation) {
+  const bodyOf = (value: string | null): object => ({ [scope]: { [ALLOCATION]: value } })
+  const commandOf = (value: string | null): string => `PUT /_cluster/settings ${JSON.stringify(bodyOf(value))}`
+  const put = async (context: Context<Api>, value: string | null): Promise<unknown> =>
+    (await currentNode(context, cluster)).api.send('PUT', UPDATE, bodyOf(value)).catch(rethrow)
+  const isLimited = async (context: Context<Api>): Promise<boolean> =>
+    (await readSettings(context, cluster))[scope][ALLOCATION] === LIMITED
+
+  /** Another value is somebody else's, and stays. */
+  async function putBack(context: Context<Api>): Promise<void> {
+    if (await isLimited(context)) await put(context, before)
+    if (await isLimited(context)) throw new Error('Shard allocation is still limited.')
+    context.remember(RECOVERS_KEY, '')
+  }
+
+  const limit: Step<Api> = {
+    id: 'limit-allocation',
+    memberId: null,
+    title: text('Allocate only primaries', '仅分配主分片'),
+    command: commandOf(LIMITED),
+    isDone: isLimited,
+    async send(context) {
+      context.remember(RECOVERS_KEY, 'yes')
+      await put(context, LIMITED)
+    },
+    undo: putBack,
+  }
+  const restore: Step<Api> = {
+    id: 'restore-allocation',
+    memberId: null,
+    title: text('Restore shard allocation', '恢复分片分配'),
+    command: commandOf(before),
+    isDone: async (context) => !(await isLimited(context)),
+    send: putBack,
+  }
+  return { limit, restore }
+}

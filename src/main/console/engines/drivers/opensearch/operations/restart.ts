@@ -1,0 +1,191 @@
+/** The documented rolling restart, and what `stop` and `start` share with it. */
+import * as v from 'valibot'
+import type { Explanation } from '../../../../../../contract/plans'
+import { restartVerb, type RestartHook } from '../../../../operations/restart'
+import { groupsLedBy, observationOf, responds } from '../../../../operations/restart/readiness'
+import {
+  memberName,
+  OperationError,
+  text,
+  type ClusterSnapshot,
+  type Condition,
+  type Context,
+  type Step,
+} from '../../../../operations/verb'
+import { listFirstNames } from '../../../polling/broker-metrics'
+import type { Api } from '../api'
+import { formerNodeOf, indicesOf, type Shard } from '../cluster-state'
+import { HEAD, request } from '../responses'
+import { allocationEnabled, allocationSteps, readAllocation, UNSET, type Allocation } from './allocation'
+import { currentNode, currentState } from './current-node'
+
+const FLUSH = request('/_flush', '_shards.failed', v.unknown())
+const TIMEOUT_MS = { check: 15_000, flush: 20_000, join: 180_000, recovery: 3_600_000 }
+
+const rolesOf = ({ moment }: ClusterSnapshot, id: string): string =>
+  String(observationOf(moment, id)?.extras['roles'] ?? 'data')
+
+/** Returns the shards whose writes need the member: those that never have a copy to spare, and those that lack one. */
+async function shardsNeeding(context: Context<Api>, cluster: ClusterSnapshot, memberId: string) {
+  const dataNodes = cluster.moment.expected.filter(({ id }) => rolesOf(cluster, id).includes('data')).length
+  const needing = (await currentState(context, cluster)).shards.filter(
+    ({ inSync, minimum }) => inSync.includes(memberId) && inSync.length <= minimum,
+  )
+  const isByDesign = ({ wanted, minimum }: Shard): boolean => Math.min(wanted, dataNodes) <= minimum
+  return { always: needing.filter(isByDesign), now: needing.filter((shard) => !isByDesign(shard)) }
+}
+
+const copiesInSync = (cluster: ClusterSnapshot, memberId: string): Condition<Api> => ({
+  code: 'copies-in-sync',
+  text: text('Each replicated shard has another copy in sync', '每个有副本的分片都有另一个同步的副本'),
+  timeoutMs: TIMEOUT_MS.check,
+  async check(context): Promise<Explanation | null> {
+    const { now } = await shardsNeeding(context, cluster, memberId)
+    if (now.length === 0) return null
+    const [name, shards] = [memberName(cluster, memberId), listFirstNames(now.map(({ groupId }) => groupId))]
+    return {
+      message: text(`Writes to ${shards} would stop without ${name}.`, `缺少 ${name} 时，对 ${shards} 的写入将中断。`),
+      advice: text('Wait until their replicas have recovered.', '请等待其副本恢复。'),
+    }
+  },
+})
+
+const spareReplicas = (cluster: ClusterSnapshot, memberId: string): Condition<Api> => ({
+  code: 'spare-replicas',
+  text: text('Each index has a replica to spare', '每个索引都有多余的副本'),
+  canWaive: true,
+  timeoutMs: TIMEOUT_MS.check,
+  async check(context) {
+    const indices = listFirstNames(indicesOf((await shardsNeeding(context, cluster, memberId)).always))
+    if (indices === '') return null
+    const name = memberName(cluster, memberId)
+    throw new OperationError({
+      message: text(
+        `Writes to ${indices} stop while ${name} is down.`,
+        `${name} 停机期间，对 ${indices} 的写入将中断。`,
+      ),
+      advice: text(
+        'Add replicas, or accept that: --waive spare-replicas',
+        '请添加副本，或接受此影响：--waive spare-replicas',
+      ),
+    })
+  },
+})
+
+/** It only shortens the recovery, so its failure stops nothing. */
+const flush = (cluster: ClusterSnapshot): Step<Api> => ({
+  id: 'flush',
+  memberId: null,
+  title: text('Flush all indices', '刷写所有索引'),
+  command: 'POST /_flush',
+  async send(context) {
+    const { api } = await currentNode(context, cluster)
+    await api.send('POST', FLUSH, undefined, TIMEOUT_MS.flush).catch(() => {
+      context.report(text('The flush has failed, so recovery may take longer.', '刷写失败，恢复可能需要更长时间。'))
+    })
+  },
+})
+
+function waits(cluster: ClusterSnapshot, memberId: string): Record<'join' | 'recover', Step<Api>> {
+  const name = memberName(cluster, memberId)
+  return {
+    join: {
+      id: 'join',
+      memberId,
+      title: text(`Wait until ${name} has joined`, `等待 ${name} 加入集群`),
+      command: '',
+      timeoutMs: TIMEOUT_MS.join,
+      advice: text('Check its log, and its transport port.', '请检查其日志和传输端口。'),
+      isDone: async (context) =>
+        (await context.control(memberId).get(HEAD)).managerId !== null &&
+        memberId in (await currentState(context, cluster)).nodes,
+    },
+    recover: {
+      id: 'recover',
+      memberId,
+      title: text(`Wait until the shards of ${name} have recovered`, `等待 ${name} 的分片恢复`),
+      command: '',
+      timeoutMs: TIMEOUT_MS.recovery,
+      advice: text(
+        'See why with GET /_cluster/allocation/explain.',
+        '请通过 GET /_cluster/allocation/explain 查看原因。',
+      ),
+      async isDone(context) {
+        const copies = (await currentState(context, cluster)).shards.flatMap(({ inactive }) => inactive)
+        if (!copies.some((copy) => copy.node === memberId || formerNodeOf(copy) === memberId)) return true
+        const obstacle = await allocationEnabled(cluster).check(context)
+        if (obstacle) throw new OperationError(obstacle)
+        return false
+      },
+    },
+  }
+}
+
+/** A stopped node may stay away, so allocation is left on, and its replicas are rebuilt elsewhere. */
+export const STOP_AND_START: RestartHook<Api> = (cluster, memberId) => {
+  if (responds(cluster.moment, memberId))
+    return { conditions: [copiesInSync(cluster, memberId)], beforeStop: [flush(cluster)] }
+  // Without a cluster manager, it may have to wait for the next node to be started.
+  const hasManager = cluster.moment.expected.some(({ id }) => isManager(cluster, id))
+  return { afterStart: hasManager ? Object.values(waits(cluster, memberId)) : [] }
+}
+
+const isManager = ({ moment }: ClusterSnapshot, id: string): boolean =>
+  groupsLedBy(moment, id).some(({ kind }) => kind === 'voters')
+
+const rolling: RestartHook<Api> = (cluster, memberId, isFollower, facts) => {
+  if (!responds(cluster.moment, memberId)) return STOP_AND_START(cluster, memberId, isFollower)
+  const { limit, restore } = allocationSteps(cluster, (facts as Allocation | undefined) ?? UNSET)
+  const { join, recover } = waits(cluster, memberId)
+  return {
+    conditions: [allocationEnabled(cluster), copiesInSync(cluster, memberId), spareReplicas(cluster, memberId)],
+    beforeStop: [limit, flush(cluster)],
+    afterStart: [join, restore, recover],
+  }
+}
+// The conditions report a failure.
+rolling.inspect = (context, cluster) => readAllocation(context, cluster).catch(() => UNSET)
+rolling.rank = (cluster, id) =>
+  Number(/master|cluster_manager/.test(rolesOf(cluster, id))) + Number(isManager(cluster, id))
+
+const GENERIC = restartVerb(undefined, rolling)
+
+/** A node that does not start ends the run, or its rollback. Its replicas must then be rebuilt elsewhere. */
+function restoringOnFailure(step: Step<Api>, index: number, steps: readonly Step<Api>[]): Step<Api> {
+  const restore = steps.slice(index).find(({ id }) => id.endsWith('.restore-allocation'))
+  const tryRestore = async (context: Context<Api>): Promise<void> => restore?.send?.(context).catch(() => undefined)
+  if (step.stopsMember) return { ...step, undo: (context) => tryRestore(context).then(() => step.undo?.(context)) }
+  if (!step.id.endsWith('.start')) return step
+  return {
+    ...step,
+    send: async (context) =>
+      step.send?.(context).catch((error: Error) => tryRestore(context).then(() => Promise.reject(error))),
+  }
+}
+
+export const RESTART: typeof GENERIC = {
+  ...GENERIC,
+  description: text(
+    'Restarts one node, or all in turn: the cluster manager last, and each with its shards recovered before the next.',
+    '重启一个节点，或依次重启全部节点：集群管理节点最后，每个节点的分片恢复后再重启下一个。',
+  ),
+  plan(cluster, request, facts) {
+    const procedure = GENERIC.plan(cluster, request, facts)
+    if ('code' in procedure) return procedure
+    return {
+      ...procedure,
+      undo: text(
+        'A rollback restores shard allocation, and starts the node that is stopped. After a crash, the next console does that by itself.',
+        '回滚会恢复分片分配并启动已停止的节点。控制台崩溃后，下一个控制台会自行完成。',
+      ),
+      steps: procedure.steps.map(restoringOnFailure),
+      async guard(context, step) {
+        const { id, memberId, stopsMember } = step
+        if (id.endsWith('.limit-allocation')) return allocationEnabled(cluster).check(context)
+        const reason = await procedure.guard?.(context, procedure.steps.find((each) => each.id === id) ?? step)
+        if (reason || !stopsMember || memberId === null || !responds(cluster.moment, memberId)) return reason ?? null
+        return copiesInSync(cluster, memberId).check(context)
+      },
+    }
+  },
+}

@@ -1,0 +1,166 @@
+/** Three OpenSearch nodes on loopback, with the index `orders`: three shards, each with one replica. */
+import path from 'node:path'
+import type { Target } from '../../../../src/contract/engines'
+import { freePorts } from '../../support/ports'
+import { until } from '../../support/until'
+import { PATIENCE_MS, Servers } from './servers'
+import { programsOf } from './versions'
+
+const PROGRAMS = programsOf('opensearch')
+const INSTALLED = path.join(PROGRAMS ?? '', '../libexec/opensearch')
+export const NODES = ['n1', 'n2', 'n3'] as const
+/** The server refuses root. */
+export const USER = 'daemon'
+const WRITE_TIMEOUT_MS = 3_000
+
+export function hasOpenSearch(): boolean {
+  if (PROGRAMS === null)
+    console.warn('SKIPPED: OpenSearch is missing. Install it with: npm run nightly -- verbs opensearch')
+  return PROGRAMS !== null
+}
+
+/** Returns the script that makes a node's home. With only one module, it starts in half the time. */
+export const homeScript = (home: string): string => `mkdir -p ${home} && cd ${home}
+  mkdir -p bin config lib logs modules plugins tmp
+  cp -r ${INSTALLED}/modules/transport-netty4 modules
+  cp ${INSTALLED}/config/log4j2.properties ${INSTALLED}/config/opensearch.yml config`
+
+/** The launcher would start three more JVMs. The bootstrap checks refuse the serial collector. */
+export const serverCommand = (home: string, name: string, settings: readonly string[]): [string, ...string[]] => [
+  `${PROGRAMS}/java`,
+  ...'-Xms384m -Xmx384m -XX:TieredStopAtLevel=1 -XX:+UseParallelGC -XX:-UsePerfData'.split(' '),
+  ...'--enable-native-access=ALL-UNNAMED -Dlog4j2.disable.jmx=true -Dlog4j.shutdownHookEnabled=false'.split(' '),
+  `-javaagent:${INSTALLED}/agent/opensearch-agent.jar`,
+  `-Djava.io.tmpdir=${home}/tmp`,
+  `-Dopensearch.path.home=${home}`,
+  `-Dopensearch.path.conf=${home}/config`,
+  '-Dopensearch.distribution.type=tar',
+  '-cp',
+  `${INSTALLED}/lib/*`,
+  'org.opensearch.bootstrap.OpenSearch',
+  ...[
+    'cluster.name=shop',
+    `node.name=${name}`,
+    `node.attr.zone=zone-${name}`,
+    `cluster.initial_cluster_manager_nodes=${NODES.join()}`,
+    'cluster.info.update.interval=10s',
+    'node.store.allow_mmap=false',
+    'bootstrap.system_call_filter=false',
+    ...settings,
+  ].map((setting) => `-E${setting}`),
+]
+
+export class OpenSearchCluster {
+  readonly servers = new Servers('opensearch', USER)
+  /** The HTTP ports, then those of the transport. */
+  #ports: readonly number[] = []
+  /** By index: its number of shards. */
+  readonly #indices = new Map<string, number>()
+
+  static async start(): Promise<OpenSearchCluster> {
+    const cluster = new OpenSearchCluster()
+    const { servers } = cluster
+    const ports = (cluster.#ports = await freePorts(2 * NODES.length))
+    for (const [at, name] of NODES.entries()) {
+      const home = servers.folder(name)
+      await servers.run(['sh', '-ec', homeScript(home)])
+      const settings = [
+        'network.host=127.0.0.1',
+        `http.port=${ports[at]}`,
+        `transport.port=${ports[at + NODES.length]}`,
+        `discovery.seed_hosts=${NODES.map((each) => cluster.endpointOf(each, 'transport')).join()}`,
+        `path.repo=${servers.folder('snapshots')}`,
+        // However full this machine's disk is.
+        ...['low', 'high', 'flood_stage'].map((each) => `cluster.routing.allocation.disk.watermark.${each}=1mb`),
+        // A frozen node stays in the cluster for as long as a test looks at it.
+        'cluster.fault_detection.follower_check.retry_count=30',
+      ]
+      servers.start(name, serverCommand(home, name, settings))
+    }
+    await cluster.untilGreen()
+    await cluster.createIndex('orders', 3)
+    await cluster.untilGreen()
+    return cluster
+  }
+
+  endpointOf(name: string, port: 'http' | 'transport' = 'http'): string {
+    return `127.0.0.1:${this.#ports[NODES.findIndex((each) => each === name) + (port === 'http' ? 0 : NODES.length)]}`
+  }
+
+  target(): Target {
+    return { engine: 'opensearch', endpoints: [this.endpointOf('n1')], tls: null, auth: null }
+  }
+
+  get running(): string[] {
+    return NODES.filter((name) => this.servers.pidOf(name) !== null)
+  }
+
+  /** `line` is the method and the path. */
+  async request(
+    line: string,
+    body?: object | string,
+    name = this.running[0] ?? '',
+    timeoutMs = 30_000,
+  ): Promise<string> {
+    const [method = '', url] = line.split(' ')
+    const response = await fetch(`http://${this.endpointOf(name)}${url}`, {
+      method,
+      headers: { 'content-type': 'application/json' },
+      body: typeof body === 'object' ? JSON.stringify(body) : (body ?? null),
+      signal: AbortSignal.timeout(timeoutMs),
+    })
+    const text = await response.text()
+    if (!response.ok) throw new Error(`${line}: ${text}`)
+    return text.trim()
+  }
+
+  set(persistent: object): Promise<string> {
+    return this.request('PUT /_cluster/settings', { persistent })
+  }
+
+  manager(): Promise<string> {
+    return this.request('GET /_cat/cluster_manager?h=node')
+  }
+
+  async createIndex(name: string, shards: number, settings: object = {}): Promise<void> {
+    await this.request(`PUT /${name}?wait_for_active_shards=0`, {
+      settings: { number_of_shards: shards, 'unassigned.node_left.delayed_timeout': '10m', ...settings },
+    })
+    this.#indices.set(name, shards)
+  }
+
+  async deleteIndex(name: string): Promise<void> {
+    await this.request(`DELETE /${name}`)
+    this.#indices.delete(name)
+  }
+
+  async untilGreen(): Promise<void> {
+    const health =
+      'GET /_cluster/health?wait_for_status=green&wait_for_nodes=3&wait_for_no_relocating_shards&timeout=2s'
+    await until('a green cluster', PATIENCE_MS, () => {
+      const ended = NODES.find((name) => !this.running.includes(name))
+      if (ended) throw new Error(this.servers.logOf(ended))
+      return this.request(health).catch(() => false)
+    })
+  }
+
+  /** Sends one bulk request to each shard through each node, since a shard that hangs holds up a whole request. */
+  async tryWrite(): Promise<'accepted' | 'partial' | 'refused'> {
+    const shards = [...this.#indices].flatMap(([index, count]) =>
+      Array.from({ length: count === 1 ? 1 : 4 * count }, (_, key) => `/${index}/_bulk?timeout=2s&routing=${key}`),
+    )
+    const write = async (url: string, name: string): Promise<boolean> => {
+      const response = await this.request(`POST ${url}`, '{"index":{}}\n{}\n', name, WRITE_TIMEOUT_MS)
+      if (JSON.parse(response).errors) throw new Error(response)
+      return true
+    }
+    const results = await Promise.all(
+      shards.map((url) => Promise.any(this.running.map((name) => write(url, name))).catch(() => false)),
+    )
+    return results.every(Boolean) ? 'accepted' : results.some(Boolean) ? 'partial' : 'refused'
+  }
+
+  close(): Promise<void> {
+    return this.servers.close()
+  }
+}
