@@ -155,6 +155,8 @@ export interface MemberOnHost {
   readonly hasAccess: boolean
   readonly isLeader: boolean
   readonly state: 'up' | 'down' | 'stopped' | 'unknown'
+  /** Its host's metrics, while they are current. */
+  readonly figures?: HostFigures
 }
 
 /** Leaves out the members whose host is unknown. */

@@ -1,9 +1,34 @@
 /** `quorate hosts --members`: the members of all clusters, by host. */
 import { isSameName } from '../../core/base'
+import { formatDuration } from '../../core/observe'
 import { publicHosts } from '../public-json/hosts'
 import { tableOutcome } from './alerts/history-access'
+import { formatColumns } from './columns'
 import { withConsole } from './managed-clusters'
 import { failed, type Outcome } from './outcome'
+
+const percent = (share: number | null): string => (share === null ? '-' : `${Math.round(100 * share)} %`)
+const millis = (ms: number | null): string => (ms === null ? '-' : `${Number(ms.toFixed(1))} ms`)
+
+/** One row for each volume. */
+function formatMetrics(hosts: ReturnType<typeof publicHosts>): string {
+  const rows = hosts.flatMap(
+    ({ name, metrics }) =>
+      metrics?.volumes.map(({ mount, usedShare, inodeShare, latencyMs }) => [
+        name,
+        percent(metrics.cpuShare),
+        percent(metrics.memoryShare),
+        millis(metrics.clockAheadMs),
+        metrics.uptimeMs === null ? '-' : formatDuration(metrics.uptimeMs),
+        mount,
+        percent(usedShare),
+        percent(inodeShare),
+        millis(latencyMs),
+      ]) ?? [],
+  )
+  const headings = ['HOST', 'CPU', 'MEMORY', 'CLOCK OFFSET', 'UPTIME', 'VOLUME', 'USED', 'INODES', 'I/O LATENCY']
+  return rows.length === 0 ? '' : `\n${formatColumns([headings, ...rows])}\n`
+}
 
 export const listHostMembers = (data: string, only: string | undefined): Promise<Outcome> =>
   withConsole(
@@ -28,12 +53,13 @@ export const listHostMembers = (data: string, only: string | undefined): Promise
           hasAccess ? 'yes' : 'no',
         ]),
       )
-      return tableOutcome(
+      const outcome = tableOutcome(
         ['HOST', 'ZONE', 'CLUSTER', 'MEMBER', 'STATE', 'HOST ACCESS'],
         rows,
         'No member has a known host.',
         { hosts },
       )
+      return { ...outcome, stdout: (outcome.stdout ?? '') + formatMetrics(hosts) }
     },
     { isReadOnly: true },
   )

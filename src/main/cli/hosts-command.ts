@@ -110,7 +110,7 @@ export function hostsCommand(dataDirectory: string, finish: Finish, environment:
     .addOption(jsonOption())
     .addOption(sshConfigOption())
     .addOption(kubeconfigOption())
-    .option('--members', 'list the members of all clusters by host instead, with their state')
+    .option('--members', "list the members of all clusters by host instead, and each host's metrics")
     .addOption(dataOption(dataDirectory))
     .option(
       '--what-runs',

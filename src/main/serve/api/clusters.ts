@@ -120,6 +120,17 @@ export const CLUSTER_ROUTES = [
         v.object({
           name: v.string(),
           zone: v.nullable(v.string()),
+          metrics: v.nullable(
+            v.object({
+              ...v.entriesFromList(['cpuShare', 'memoryShare', 'clockAheadMs', 'uptimeMs'], v.nullable(v.number())),
+              volumes: v.array(
+                v.object({
+                  mount: v.string(),
+                  ...v.entriesFromList(['usedShare', 'inodeShare', 'latencyMs'], v.nullable(v.number())),
+                }),
+              ),
+            }),
+          ),
           members: v.array(
             v.object({
               cluster: v.string(),

@@ -1,5 +1,10 @@
 /** Sets up host access for a cluster: suggests the hosts, and detects what runs on those that the user approved. */
-import { hostedMembersOf, type hostAccessContract, type ServiceProposal } from '../../../../contract/hosts'
+import {
+  HOST_UNREACHABLE_AFTER_MS,
+  hostedMembersOf,
+  type hostAccessContract,
+  type ServiceProposal,
+} from '../../../../contract/hosts'
 import { fail, ok, type Result } from '../../../../core/base'
 import type { ExpectedMember } from '../../../../core/observation'
 import { addressHostOf, createLocator, sshHostOf } from '../../../../core/observe'
@@ -41,6 +46,15 @@ export function hostAccessHandlers(modules: Modules): Handlers<typeof hostAccess
     'hosts.members': async () => {
       await clusters.polled()
       const locate = createLocator(allMembers().map(({ member }) => member))
+      const oldestMs = modules.platform.options.nowMs() - HOST_UNREACHABLE_AFTER_MS
+      const current = new Map(
+        hosts.used
+          .list()
+          .filter(({ heardAtMs }) => (heardAtMs ?? 0) >= oldestMs)
+          .flatMap(({ runs, figures }) =>
+            runs.flatMap(({ clusterId, members }) => members.map((id) => [[clusterId, id].join(), figures] as const)),
+          ),
+      )
       return ok(
         clusters.registry
           .list()
@@ -51,7 +65,11 @@ export function hostAccessHandlers(modules: Modules): Handlers<typeof hostAccess
               locate,
               (nodeId) => hosts.members.serviceOf(id, nodeId) !== null || engines.engineOf(id) === null,
             ),
-          ),
+          )
+          .map((member) => {
+            const figures = current.get([member.clusterId, member.nodeId].join())
+            return { ...member, ...(figures && { figures }) }
+          }),
       )
     },
 
