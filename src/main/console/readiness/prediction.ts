@@ -76,7 +76,11 @@ export const bearingOn = (findings: readonly Finding[], name: string): Finding[]
 
 function candidateOf(group: GroupProspect, member: MemberProspect, evidence: Evidence): Candidate {
   const { id, name, location, ineligible } = member
-  const findings = bearingOn(evidence.findings, name)
+  const leader = group.members.find((each) => each.id === group.leaderId)?.name ?? ''
+  // A fault that the leader shares is no effect of the promotion.
+  const findings = bearingOn(evidence.findings, name).filter(
+    ({ onPromotion, members }) => onPromotion !== 'differs' || !members.includes(leader),
+  )
   // The engine does not know that this member would reject writes.
   const isTrap = ineligible?.reason === 'unhealthy' && findings.some(({ onPromotion }) => onPromotion === 'fails')
   const [canSucceed, mayBeChosen] = [member.canSucceed || isTrap, member.mayBeChosen || isTrap]
@@ -88,9 +92,6 @@ function candidateOf(group: GroupProspect, member: MemberProspect, evidence: Evi
         each.onPromotion === 'destroys' ||
         (each.severity === 'critical' && !each.accepted),
     )
-  const leader = group.members.find((each) => each.id === group.leaderId)?.name ?? ''
-  const isSoAlready = ({ onPromotion, severity, members, area }: Finding): boolean =>
-    onPromotion === 'differs' && severity !== 'critical' && area !== 'failover' && members.includes(leader)
   return {
     nodeId: id,
     name,
@@ -101,7 +102,7 @@ function candidateOf(group: GroupProspect, member: MemberProspect, evidence: Evi
     loss: findings.some(({ onPromotion }) => onPromotion === 'destroys')
       ? text('Part of the stored data', '部分已存储的数据')
       : lossOf(group, id, evidence),
-    differences: findings.filter((each) => !isSoAlready(each)).map(({ code }) => code),
+    differences: canSucceed ? findings.map(({ code }) => code) : [],
   }
 }
 

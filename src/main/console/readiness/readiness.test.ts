@@ -10,6 +10,7 @@ import { judge } from './judge'
 import { membersOf } from './members'
 import { ParameterChanges } from './parameters/changes'
 import { parameterTable } from './parameters/table'
+import { predict } from './prediction'
 import { Schedule, TICK_MS } from './schedule'
 
 function cluster(settings: readonly Record<string, string>[], leaderId: string | null = 'n1') {
@@ -60,6 +61,17 @@ test.each([
   const [{ findings }, changed] = [judge(REDIS, members), changes.record(members, REDIS.expected, 1)]
   expect([findings, changed]).toMatchObject([[{ code: `differs.${name}` }], [{ nodeId: 'n2' }]])
   expect(JSON.stringify([findings, changed, parameterTable(REDIS, members, findings)])).not.toContain('sesame')
+})
+
+test.each([
+  ['on', { verdict: 'unsafe', differences: ['fsync-off'] }],
+  ['off', { verdict: 'works', differences: [] }],
+])('a successor without fsync, after a leader with fsync %s', (value, expected) => {
+  const { findings } = judge(POSTGRES, cluster(withValues('fsync', value, 'off')))
+  const members = ['n1', 'n2'].map((id) => ({ id, name: id, location: {}, canSucceed: true, mayBeChosen: true }))
+  const group = { leaderId: 'n1', effect: 'manual', members } as unknown as GroupProspect
+  const [failover] = predict([group], { findings, unread: [], durations: new Map(), lag: [], loss: undefined })
+  expect(failover?.candidates).toMatchObject([expected])
 })
 
 test('a change is noticed across an outage, and may precede an incident that began before that', () => {

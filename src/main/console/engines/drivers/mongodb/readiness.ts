@@ -63,7 +63,7 @@ const CHECKS: readonly Check[] = [
     harm: ['After a failover, writes with w: "majority" wait', '故障转移后，w: "majority" 的写入会一直等待'],
     fix: () => 'rs.add("<HOST>:27017") // then take the vote from the arbiter or the delayed member',
     source: '../../tutorial/mitigate-psa-performance-issues/',
-    onPromotion: 'differs',
+    onPromotion: 'any',
   },
   {
     code: 'majority-without-journal',
