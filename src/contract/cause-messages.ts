@@ -48,6 +48,23 @@ export const CAUSE_MESSAGES = {
   'diagnosis.promoted': '{names} took over.',
   'diagnosis.promoted.by': '{program} promoted {names}.',
   'diagnosis.recovery': '{names} began crash recovery.',
+  'diagnosis.remedy.out-of-memory':
+    'Free memory on the host, or lower the memory settings, or it will be killed again.',
+  'diagnosis.remedy.stopped': 'Find out who stopped it, and why, before you start it.',
+  'diagnosis.remedy.frozen':
+    'Find out what suspended the process. A leader that has been replaced may accept writes when it resumes.',
+  'diagnosis.remedy.bad-setting': 'Correct the setting that its log names: it cannot start until then.',
+  'diagnosis.remedy.port-in-use': 'Find the process that holds its port: it cannot start until that is free.',
+  'diagnosis.remedy.no-permission': 'Correct the owner and mode of the files that its log names.',
+  'diagnosis.remedy.disk-full':
+    'Free space on the volume, or enlarge it. Never delete the engine’s data or write-ahead log by hand.',
+  'diagnosis.remedy.disk-error': 'Check the disk and its file system before the member writes to it again.',
+  'diagnosis.remedy.corrupt':
+    'Copy its data aside, and rebuild it from a sound member or a backup: a restart repairs nothing.',
+  'diagnosis.remedy.log-removed':
+    'It cannot catch up by itself: restore that part from an archive, or rebuild the member.',
+  'diagnosis.remedy.login-refused': 'Correct the replication login, or the source’s access rules.',
+  'diagnosis.remedy.partition': 'Repair the network between these hosts: a restart does not help.',
   'diagnosis.saved.running': 'The process of {name} runs.',
   'diagnosis.saved.stopped': 'The process of {name} is suspended.',
   'diagnosis.saved.absent': '{name} has no process.',

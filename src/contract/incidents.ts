@@ -3,6 +3,7 @@ import * as v from 'valibot'
 import type { MetricAnomaly } from '../core/foresight'
 import type { ClusterDerivation, AttentionLevel, LocalizedMessage } from '../core/observe'
 import { call, stream, type Sees, visibleItem } from './define'
+import { CAUSE_MESSAGES } from './cause-messages'
 import { visibleDiagnosis, visibleEvidence, type Diagnosis, type Evidence } from './diagnosis'
 import { clusterId, timeMs } from './fields'
 import type { WritesOnHost } from './lost-writes'
@@ -192,6 +193,13 @@ function visibleMessages({ what, clusterId, dependents = [] }: Incident, sees: S
     if (isHostFailure(key)) return false
     return CLOSING_MESSAGES.includes(key) || sees(dependents[dependent]?.clusterId ?? clusterId)
   })
+}
+
+/** Returns the message keys of what to do. Removing the cause comes first, unless writes must be saved or fenced. */
+export function adviceKeysOf({ advice, diagnosis, cause, lostWrites, isRecovering, untilMs }: Incident): string[] {
+  const causes = isRecovering || untilMs !== null ? [] : (diagnosis?.chain.filter(({ isCause }) => isCause) ?? [])
+  const remedies = new Set(causes.map(({ kind }) => `diagnosis.remedy.${kind}`).filter((key) => key in CAUSE_MESSAGES))
+  return lostWrites || cause === 'two-primaries' ? [advice, ...remedies] : [...remedies, advice]
 }
 
 /**

@@ -3,6 +3,7 @@ import * as v from 'valibot'
 import { call, visibleEntries } from './define'
 import { clusterId } from './fields'
 import { marked } from './marks'
+import type { Run } from './plans'
 
 export const LOG_LIMITS = {
   entries: 2_000,
@@ -107,6 +108,23 @@ const OVERLAP_MS = 5_000
 /** To follow, read again from here and skip known ids. It waits for a host that is away, so that nothing is missed. */
 export const nextSinceMs = (sinceMs: number, { atMs, sources }: LogPage): number =>
   Math.max(sinceMs, atMs - (sources.some(({ problem }) => problem?.code === 'unreachable') ? 300_000 : OVERLAP_MS))
+
+/**
+ * Returns the request for the last lines of the member whose host command failed, or null. Viewers can read a run, so
+ * it holds no line itself.
+ */
+export function failedStepQuery({ plan, steps, failure, startedAtMs, endedAtMs }: Run) {
+  const step = plan.steps.find(({ host }, at) => host !== undefined && ['failed', 'sent'].includes(steps[at] ?? ''))
+  if (!step?.memberId || failure === null || endedAtMs === null) return null
+  // Some logs have whole seconds.
+  return {
+    clusterId: plan.clusterId,
+    member: step.memberId,
+    sinceMs: startedAtMs - 1_000,
+    untilMs: endedAtMs + 1_000,
+    limit: 10,
+  }
+}
 
 const time = v.pipe(v.number(), v.minValue(0), v.maxValue(8e15))
 

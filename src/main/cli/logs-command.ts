@@ -161,10 +161,10 @@ Examples:
 
 Exit codes:
   0  at least one member's log was read
-  2  usage error
+  2  usage error, or no such member
   3  none was read: unreachable
   ${EXIT.rejected}  none was read: no permission
-  6  there is no such cluster, member or log`,
+  6  there is no such cluster or log`,
     )
     .action(async (name: string, member: string | undefined, flags: Flags) =>
       finish(

@@ -4,7 +4,7 @@ import { entryText } from '../../contract/logs'
 import type { Translations } from '../../contract/engines'
 import { alertMembersOf, type AlertState } from '../../contract/health'
 import type { RecordedEvent } from '../../contract/history'
-import { titledMessagesOf, type Incident } from '../../contract/incidents'
+import { adviceKeysOf, titledMessagesOf, type Incident } from '../../contract/incidents'
 import type { Run } from '../../contract/plans'
 import { formatInEnglish } from '../console/platform/messages'
 
@@ -84,7 +84,9 @@ export const publicIncident = ({ impact, ...incident }: Incident, nameOf: NameOf
   cluster: nameOf(incident.clusterId),
   what: incident.what.map(formatInEnglish).join(' '),
   likelyCause: formatMessageKey(incident.likelyCause),
-  advice: formatMessageKey(incident.advice),
+  advice: adviceKeysOf(incident)
+    .map((key) => formatMessageKey(key))
+    .join(' '),
   parts: incident.parts.map((part) => ({ ...part, sentence: formatInEnglish(part.sentence) })),
   changedFirst: (incident.changedFirst ?? []).map((each) => ({ ...each, sentence: formatInEnglish(each.sentence) })),
   lostWrites: incident.lostWrites ?? [],

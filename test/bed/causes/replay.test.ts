@@ -2,15 +2,15 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import { brotliDecompressSync } from 'node:zlib'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { rootCauseOf, type Diagnosis } from '../../../src/contract/diagnosis'
-import type { Incident } from '../../../src/contract/incidents'
+import { adviceKeysOf, type Incident } from '../../../src/contract/incidents'
 import type { LogEntry } from '../../../src/contract/logs'
 import type { NodeObservation } from '../../../src/core/observation'
 import type { ClusterDerivation } from '../../../src/core/observe'
 import { Causes, tablesFor, type CausePorts } from '../../../src/main/console/diagnosis/causes'
 import type { Capture, CapturedMember } from '../../../src/main/console/diagnosis/causes/capture'
-import { diagnose } from '../../../src/main/console/diagnosis/causes/diagnose'
+import { diagnose, unrecognisedIds } from '../../../src/main/console/diagnosis/causes/diagnose'
 import { excerptOf, SAVED } from '../../../src/main/console/diagnosis/causes/lines'
 import { readMember, type Readers } from '../../../src/main/console/diagnosis/causes/read-member'
 import { CAUSES } from '../../../src/main/console/engines/drivers/postgres/causes'
@@ -194,6 +194,53 @@ test('an incident that reopens withdraws its cause, and names that of the new fa
   await expect.poll(() => published.length, { timeout: 10_000 }).toBeGreaterThan(1)
   expect(published.slice(0, 2).map((each) => rootCauseOf(each)?.kind)).toEqual([undefined, 'stopped'])
   expect(published[1]?.chain.map(({ kind }) => kind)).toEqual(['killed', 'stopped'])
+})
+
+test('a host that hangs is listed as unread until it responds', async ({ onTestFinished }) => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const state = Promise.withResolvers<{ ok: false }>()
+  let unread: string[] | undefined
+  const causes = new Causes({
+    log: console,
+    nowMs: () => at(1),
+    cluster: () => ({ engine: '', isCaptured: true, members: [{ id: 'n1', name: 'n1', endpoint: 'h:1' }] }),
+    hostOf: () => 'h',
+    hostState: () => state.promise,
+    onHost: async () => null,
+    sessions: async () => null,
+    logs: async () => ({ entries: [], sources: [] }),
+    codesOf: () => [],
+    previousEndMs: () => 0,
+    load: () => null,
+    save: () => undefined,
+    publish: (_id: string, diagnosis: Diagnosis) => (unread = diagnosis.unread.map(({ code }) => code)),
+  } as unknown as CausePorts)
+  causes.onIncident({ id: 'i', clusterId: 'c', sinceMs: at(0), nodeIds: [], cause: 'silent', untilMs: null } as never)
+  await vi.advanceTimersByTimeAsync(4_000)
+  expect(unread).toEqual(['pending'])
+  state.resolve({ ok: false })
+  await vi.advanceTimersByTimeAsync(1)
+  expect(unread).toEqual([])
+  causes.close()
+})
+
+const caused = (...kinds: string[]) => ({ chain: kinds.map((kind) => ({ kind, isCause: true })) }) as Diagnosis
+
+test('a failed statement is among the other errors, except of a lock queue', () => {
+  const members = [{ ...DEAD, lines: [line(0, 'division by zero', { severity: 'error' })] }]
+  const count = (...kinds: string[]) =>
+    unrecognisedIds({ sinceMs: at(0), members } as never, new Map(), caused(...kinds)).length
+  expect([count(), count('crashed'), count('lock')]).toEqual([1, 1, 0])
+})
+
+test.each([
+  [{}, ['diagnosis.remedy.bad-setting', 'own']],
+  [{ cause: 'two-primaries' }, ['own', 'diagnosis.remedy.bad-setting']],
+  [{ isRecovering: true }, ['own']],
+])('the advice after a failed start, with %j', (rest, keys) => {
+  const incident = { advice: 'own', untilMs: null, diagnosis: caused('killed', 'bad-setting'), ...rest }
+  expect(adviceKeysOf(incident as Incident)).toEqual(keys)
 })
 
 test('a flood of errors is bounded, and displaces no line that explains', () => {

@@ -1,5 +1,6 @@
 /** `quorate incidents`, `quorate alerts` and `quorate events`: recorded history, newest first. */
 import { Option, type Command } from 'commander'
+import { rootCauseOf } from '../../../contract/diagnosis'
 import type { RecordedEvent } from '../../../contract/history'
 import { awaitsAcknowledgement } from '../../../contract/health'
 import { INCIDENTS_LISTED_MAX, type Incident } from '../../../contract/incidents'
@@ -61,10 +62,11 @@ const readIncidents: ListReader = async ({ client, clusterId, nameOf }, fromMs) 
     nameOf(each.clusterId) ?? '',
     `${durationOf(each)}${isAwaiting(each) ? ', unacknowledged' : ''}`,
     each.id,
+    each.diagnosis ? (rootCauseOf(each.diagnosis)?.kind ?? 'unknown') : '-',
     incidentSummary(each),
   ])
   return ok({
-    headings: ['SINCE', 'CLUSTER', 'DURATION', 'ID', 'SUMMARY'],
+    headings: ['SINCE', 'CLUSTER', 'DURATION', 'ID', 'CAUSE', 'SUMMARY'],
     rows,
     entries,
     truncated: listed.value.length === INCIDENTS_LISTED_MAX,

@@ -2,6 +2,7 @@
 import { Option, type Command } from 'commander'
 import { rootCauseOf, type Evidence } from '../../../contract/diagnosis'
 import { REPORT_LANGUAGES, titledMessagesOf, type Incident, type ReportLanguage } from '../../../contract/incidents'
+import { commandLine } from '../../../contract/receivers'
 import { ok, oneLine, type Result } from '../../../core/base'
 import { formatDuration, formatTimeOfDay } from '../../../core/observe'
 import { formatInEnglish } from '../../console/platform/messages'
@@ -21,6 +22,28 @@ interface Flags {
 
 export const incidentSummary = (incident: Incident): string => titledMessagesOf(incident).map(formatInEnglish).join(' ')
 
+/** Returns a command for each session that an open incident blames. It pins the connection, since ids are reused. */
+const terminateCommands = (
+  { diagnosis, untilMs }: Incident,
+  nameOf: HistoryContext['nameOf'],
+  evidence?: Evidence,
+): string[] =>
+  (untilMs === null ? (diagnosis?.chain ?? []) : []).flatMap(({ clusterId, nodeIds, sentence }) => {
+    const member = evidence?.members.find((each) => each.clusterId === clusterId && nodeIds.includes(each.nodeId))
+    const root = member?.sessions?.blocking.find(({ id }) => id === sentence.parameters['session'])
+    return member && root && root.state !== 'waiting' && !root.whyNot.terminate
+      ? commandLine([
+          'quorate',
+          'plan',
+          nameOf(clusterId) ?? clusterId,
+          'terminate',
+          member.name,
+          '--session',
+          root.ref,
+        ])
+      : []
+  })
+
 export function formatIncident(incident: Incident, nameOf: HistoryContext['nameOf'], evidence?: Evidence): string {
   const root = rootCauseOf(incident.diagnosis)
   const { cluster, dependents, sinceMs, untilMs, likelyCause, advice, parts, changedFirst } = publicIncident(
@@ -38,6 +61,7 @@ export function formatIncident(incident: Incident, nameOf: HistoryContext['nameO
     ],
     root ? ['Cause', formatInEnglish(root.sentence)] : ['Likely cause', likelyCause],
     ['What to do', advice],
+    ...terminateCommands(incident, nameOf, evidence).map((command) => ['To end it', command]),
     ...changedFirst.map(({ atMs, sentence }, at) => [
       at === 0 ? 'Changed first' : 'Then',
       `${formatTimeOfDay(atMs)} ${sentence}`,

@@ -1,7 +1,8 @@
 /** Follows a run to its end, and maps runs and refusals to exit codes. */
+import { entryText, failedStepQuery } from '../../../contract/logs'
 import type { Refusal } from '../../../contract/operations'
 import { isRunning, type Run, type RunState } from '../../../contract/plans'
-import type { Failure } from '../../../core/base'
+import { oneLine, type Failure } from '../../../core/base'
 import type { ConsoleClient } from '../../../wire/client'
 import { EXIT, type ExitCode } from '../exit-codes'
 import { failed, printed, type Outcome } from '../outcome'
@@ -19,6 +20,9 @@ Exit codes:
   5  the members reject the login
   6  failed or rolled back; writes go on
   8  sent, and its effect is unknown`
+
+/** The outcome of a failed run waits this long for its member's log. */
+const LOG_TIMEOUT_MS = 3_000
 
 const REFUSAL_EXIT_CODES: Partial<Record<Refusal['code'], ExitCode>> = {
   'bad-argument': EXIT.usage,
@@ -91,9 +95,19 @@ export async function follow(client: ConsoleClient, first: Run, options: FollowO
   const last = isRunning(first) ? await untilEnded(client, id, show) : first
   for (const signal of options.cancelOn) process.off(signal, cancel)
   terminal.showStatus(null)
-  return last === null
-    ? contactLost(id)
-    : printed(formatOutcome(last), exitCodeOfRun(last, options.wanted), { run: publicRun(last) })
+  if (last === null) return contactLost(id)
+  const lines = [formatOutcome(last), ...(options.isQuiet ? [] : await logOfFailure(client, last))]
+  return printed(lines.join('\n'), exitCodeOfRun(last, options.wanted), { run: publicRun(last) })
+}
+
+async function logOfFailure(client: ConsoleClient, run: Run): Promise<string[]> {
+  const query = failedStepQuery(run)
+  const page = query && (await client.call('logs.read', query, { timeoutMs: LOG_TIMEOUT_MS }))
+  const entries = page?.ok ? page.value.entries : []
+  return entries.flatMap((entry, at) => [
+    ...(at === 0 ? ['', `The log of ${oneLine(entry.member)} ends with:`] : []),
+    `  ${oneLine(`${entry.program}: ${entryText(entry)} ${entry.detail}`.trim())}`,
+  ])
 }
 
 /** Resolves to null if the connection ends first. */

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import type { Run } from '../../../../contract/plans'
 import type { HealthIssue } from '../../../../core/observe'
 import { explainsIssues, isHandingOver, unexpectedIssues } from './planned-operation'
+import { SwitchoverTracker } from './switchover'
 
 const failed = (nodeId: string) => ({ key: nodeId, code: 'node-failed', nodeId }) as HealthIssue
 const restart = (state: Run['state'], host: object = { host: 'db1' }) =>
@@ -31,4 +32,18 @@ test('lost data, and alerts that already fire, are never expected', () => {
 test('a switchover accounts for the new leader until shortly after its end', () => {
   const run = { state: 'done', plan: { verb: 'switchover' } } as Run
   expect([1_000, 11_000].map((atMs) => isHandingOver({ run, changedAtMs: 0 }, atMs))).toEqual([true, false])
+})
+
+test.each([
+  ['n1', null],
+  ['n2', 'on-time'],
+])("an engine's switchover from n1, when %s turns out to be cut off, is %s", (nodeId, phase) => {
+  const tracker = new SwitchoverTracker()
+  const polls = [{}, { nodeId: 'n1', isSwitchingOver: true }, { nodeId, isSwitchingOver: false }, {}]
+  for (const [at, observation] of polls.entries()) {
+    const [state, leaderId] = at === 0 ? ['quorate', 'n1'] : ['no-leader', null]
+    const derivation = { atMs: 1_000 * at, state, leader: { value: leaderId }, topology: { nodes: [] } }
+    tracker.step({ observations: [observation] } as never, derivation as never)
+  }
+  expect(tracker.phase).toBe(phase)
 })

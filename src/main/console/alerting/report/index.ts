@@ -2,12 +2,13 @@
 import {
   diagnosisMessages,
   quotedLines,
+  quotedSessions,
   rootCauseOf,
   unreadMessage,
   type Evidence,
 } from '../../../../contract/diagnosis'
 import { entryText } from '../../../../contract/logs'
-import { titledMessagesOf, type Incident, type ReportLanguage } from '../../../../contract/incidents'
+import { adviceKeysOf, titledMessagesOf, type Incident, type ReportLanguage } from '../../../../contract/incidents'
 import { CHINESE } from '../../../../contract/zh-CN'
 import { formatDuration, formatTimeOfDay, type LocalizedMessage } from '../../../../core/observe'
 import { drawChart, drawLanes, drawLegend, MEMBERS_DRAWN_MAX, drawTopology, type Canvas } from './svg'
@@ -63,7 +64,7 @@ function sectionOf(cluster: RecordedCluster, { incident, language, formatMessage
 }
 
 function renderFacts({ incident, clusters, language, formatMessages }: ReportInput): Markup {
-  const { sinceMs, untilMs, cost, likelyCause, advice, dependents = [] } = incident
+  const { sinceMs, untilMs, cost, likelyCause, dependents = [] } = incident
   const words = REPORT_MESSAGES[language]
   const outages = [{ clusterId: incident.clusterId, ...cost }, ...dependents].filter(
     ({ leaderlessMs, leaderlessSinceMs }) => leaderlessMs > 0 && leaderlessSinceMs === null,
@@ -82,7 +83,7 @@ function renderFacts({ incident, clusters, language, formatMessages }: ReportInp
       outages.map(({ clusterId, leaderlessMs }) => nameOf(clusterId) + formatSpan(leaderlessMs, language)).join(', '),
     ],
     [words.cause, rootCauseOf(incident.diagnosis) ? '' : formatMessages([{ key: likelyCause, parameters: {} }])],
-    [words.advice, formatMessages([{ key: advice, parameters: {} }])],
+    [words.advice, formatMessages(adviceKeysOf(incident).map((key) => ({ key, parameters: {} })))],
   ]
   return html`<dl>${rows.map(([name, text]) => text !== '' && html`<dt>${name}</dt><dd>${text}</dd>`)}</dl>`
 }
@@ -112,11 +113,12 @@ function renderDiagnosis({ incident: { diagnosis }, evidence, language, formatMe
   const quote = (ids: readonly string[] = []): Markup[] =>
     quotedLines(evidence, ids).map(
       (line) =>
-        html`<p class="note">${formatTimeOfDay(line.atMs)} ${line.member} ${line.program} <code>${entryText(line)}</code></p>`,
+        html`<p class="note">${formatTimeOfDay(line.atMs)} ${line.member} ${line.program} <code>${entryText(line)}${line.detail && html`<br>${line.detail}`}</code></p>`,
     )
-  const links = diagnosis.chain.map(
-    ({ sentence, lineIds }) => html`<li>${formatMessages([sentence])}${quote(lineIds)}</li>`,
-  )
+  const links = diagnosis.chain.map((link) => {
+    const sessions = quotedSessions(evidence, link).map((each) => html`<p class="note"><code>${each}</code></p>`)
+    return html`<li>${formatMessages([link.sentence])}${quote(link.lineIds)}${sessions}</li>`
+  })
   const errors = quote(evidence?.unrecognisedIds)
   const unread = diagnosis.unread.map(
     (each) => html`<p>${formatMessages([unreadMessage(each)])} ${each.message} ${each.hint ?? ''}</p>`,

@@ -57,7 +57,7 @@ export const logHandlers = (modules: Modules, logs: Logs): Handlers<typeof logsC
       members.find(({ name, endpoint }) => isSameName(name, member ?? '') || endpoint === member)
     if (member !== undefined && named === undefined)
       return fail(
-        'not-found',
+        'invalid-input',
         'There is no such member.',
         `Name one of: ${members.map(({ name }) => name).join(', ')}.`,
       )

@@ -6,7 +6,7 @@ import { useRouter } from 'vue-router'
 import { BellOff, Check, ChevronRight, Clock3, FileDown } from 'lucide-vue-next'
 import { rootCauseOf } from '../../../../contract/diagnosis'
 import { awaitsAcknowledgement, type AlertState } from '../../../../contract/health'
-import type { Incident, IncidentPart } from '../../../../contract/incidents'
+import { adviceKeysOf, type Incident, type IncidentPart } from '../../../../contract/incidents'
 import { CONSOLE } from '../../../../core/observe'
 import { saveFile } from '../../bridge/desktop'
 import { Badge, Button, CopyButton, TextInput } from '../../ui'
@@ -218,7 +218,7 @@ async function acknowledge(): Promise<void> {
       <div class="response">
         <template v-if="needsResponse">
           <h3>{{ t('incidents.advice') }}</h3>
-          <p>{{ formatMessage({ key: incident.advice, parameters: {} }) }}</p>
+          <p v-for="key of adviceKeysOf(incident)" :key="key">{{ formatMessage({ key, parameters: {} }) }}</p>
         </template>
         <div class="tools">
           <AdviceActions

@@ -2,12 +2,14 @@
 /** A run: its state, write pause, results and steps. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { failedStepQuery } from '../../../../contract/logs'
 import { isRunning, needsDecision, type Run } from '../../../../contract/plans'
 import { formatBytes } from '../../../../core/observe'
 import { useConnection, useFormat, useTranslation } from '../../composables'
 import { RUN_TONES, stepsDone } from '../../composables/operations/runs'
 import { Badge, Notice, Progress } from '../../ui'
 import ExplanationNotice from './ExplanationNotice.vue'
+import FailureLog from './FailureLog.vue'
 import PlanConditions from './PlanConditions.vue'
 import PlanImpact from './PlanImpact.vue'
 import PlanSteps from './PlanSteps.vue'
@@ -21,6 +23,7 @@ const connection = useConnection()
 /** The run may have ended or been interrupted since its last update. */
 const isStale = computed(() => isRunning(props.run) && connection.state !== 'connected')
 const plan = computed(() => props.run.plan)
+const logQuery = computed(() => failedStepQuery(props.run))
 const copied = computed(() => {
   const { bytes = 0, totalBytes = 0 } = props.run.copied ?? {}
   return t('operate.run.copied', { done: formatBytes(bytes), all: formatBytes(totalBytes) })
@@ -56,6 +59,7 @@ const facts = computed(() => {
       :explanation="run.failure"
       :severity="needsDecision(run) ? 'critical' : 'warning'"
     />
+    <FailureLog v-if="logQuery" :key="logQuery.untilMs" :query="logQuery" />
     <Notice v-if="run.recovery && !isRunning(run)">{{
       t(`operate.recovery.${run.isWatched ? run.recovery : 'none'}`)
     }}</Notice>

@@ -1,5 +1,5 @@
 /** Formatters used to render an incident as a Markdown report. */
-import { titledMessagesOf, type Incident, type IncidentPart } from '../../../../contract/incidents'
+import { adviceKeysOf, titledMessagesOf, type Incident, type IncidentPart } from '../../../../contract/incidents'
 import type { LocalizedMessage } from '../../../../core/observe'
 import { omittedPartCount } from './model'
 
@@ -36,7 +36,12 @@ export function incidentReportOf(
       cost.leaderlessMs > 0 && cost.leaderlessSinceMs === null ? span(cost.leaderlessMs) : null,
     ],
     ['cause', formatMessage({ key: incident.likelyCause, parameters: {} })],
-    ['advice', formatMessage({ key: incident.advice, parameters: {} })],
+    [
+      'advice',
+      adviceKeysOf(incident)
+        .map((key) => formatMessage({ key, parameters: {} }))
+        .join(' '),
+    ],
   ] as const
   const omitted = omittedPartCount(incident)
   const section = (key: string, entries: readonly Pick<IncidentPart, 'atMs' | 'sentence'>[]): string[] => [

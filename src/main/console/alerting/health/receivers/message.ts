@@ -4,7 +4,7 @@ import * as v from 'valibot'
 import { diagnosisMessages, rootCauseOf } from '../../../../../contract/diagnosis'
 import { timeMs } from '../../../../../contract/fields'
 import { alertMembersOf, type AlertState } from '../../../../../contract/health'
-import { titledMessagesOf, type Incident, type ReportLanguage } from '../../../../../contract/incidents'
+import { adviceKeysOf, titledMessagesOf, type Incident, type ReportLanguage } from '../../../../../contract/incidents'
 import { SEVERITIES, type Severity } from '../../../../../contract/receivers'
 import type { LocalizedMessage } from '../../../../../core/observe'
 import { notificationText } from '../../../platform/messages'
@@ -91,7 +91,7 @@ export const diagnosisAnnotation = (
 export function incidentAnnotations(incident: Incident, wording: Wording): Letter['annotations'] {
   const guess = rootCauseOf(incident.diagnosis) ? [] : [incident.likelyCause]
   return {
-    ...annotationsOf(titledMessagesOf(incident), [...guess, incident.advice], wording),
+    ...annotationsOf(titledMessagesOf(incident), [...guess, ...adviceKeysOf(incident)], wording),
     ...diagnosisAnnotation(incident, wording.language),
   }
 }
