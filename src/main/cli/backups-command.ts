@@ -30,6 +30,13 @@ interface Flags extends Partial<Record<(typeof SOURCE_KEYS)[number] | 'note', st
 
 const setsSource = (flags: Flags): boolean => SOURCE_KEYS.some((key) => key in flags)
 
+/** Each line of a refusal begins with a key of the resource. */
+const withFlags = (message: string): string =>
+  message.replace(/^\w+(?=: )/gm, (key) => {
+    const flag = SOURCE_KEYS.find((each) => each === (key === 'config' ? 'toolConfig' : key))
+    return flag ? `--${flag.replace(/[A-Z]/, '-$&').toLowerCase()}` : key
+  })
+
 function format({ source, newest, recoverableUntil: until, lastRestore, findings, unchecked }: Backups): string {
   const event = (each: BackupEvent | null): string =>
     each === null ? 'none known' : [localTime(each.atMs), each.detail ?? []].flat().join(', ')
@@ -93,7 +100,7 @@ async function run(client: ConsoleClient, name: string, flags: Flags): Promise<O
   const found = listed.ok ? findCluster(listed.value, name) : listed
   if (!found.ok) return failed(found.error)
   const saved = setsSource(flags) ? await setSource(client, found.value, flags) : ok(null)
-  if (!saved.ok) return failed(saved.error)
+  if (!saved.ok) return failed({ ...saved.error, message: withFlags(saved.error.message) })
   const read = await client.call(
     'backups.get',
     { clusterId: found.value.id, isFresh: true },

@@ -1,5 +1,6 @@
 /** Readiness and parameters as text. */
 import type { Failover, Finding, Parameters, Readiness, Unchecked } from '../../../contract/readiness'
+import { commandLine } from '../../../contract/receivers'
 import { oneLine } from '../../../core/base'
 import { columnLines } from '../columns'
 
@@ -35,10 +36,12 @@ function failoverLines({ leader, headline, duration, candidates }: Failover): st
 function findingLines({ code, severity, title, consequence, values, fix, source, accepted }: Finding): string[] {
   const heading = oneLine(`${accepted ? 'ACCEPTED' : severity.toUpperCase()} ${code}: ${title.en}.`)
   if (accepted) return [heading, ...indented(labelled('Reason', accepted.reason))]
-  const listed = [...Map.groupBy(values, ({ name }) => name)].map(
-    ([name, all]) =>
-      `${name}: ${all.map(({ member, value }) => `${member && `${member} = `}${brief(value)}`).join(', ')}`,
-  )
+  const listed = [...Map.groupBy(values, ({ name }) => name)].map(([name, all]) => {
+    const groups = [...Map.groupBy(all, ({ value }) => value)].map(([value, same]) =>
+      [brief(value), same.map(({ member }) => member).join(', ')].filter(Boolean).join(' on '),
+    )
+    return `${name}: ${groups.join('; ')}`
+  })
   return [
     heading,
     ...indented([
@@ -50,9 +53,9 @@ function findingLines({ code, severity, title, consequence, values, fix, source,
   ]
 }
 
-const uncheckedLines = ({ title, members, reason, grant }: Unchecked): string[] => [
+const uncheckedLines = ({ title, members, reason, grant }: Unchecked, cluster: string): string[] => [
   oneLine(`NOT CHECKED ${title.en}${members.length > 0 ? ` on ${members.join(', ')}` : ''}: ${reason}`),
-  ...indented(labelled('Needs', grant)),
+  ...indented(labelled('Needs', grant && grant.replace(/(?<=^quorate .*)CLUSTER/, () => commandLine([cluster])))),
 ]
 
 export function formatReadiness(name: string, { failovers, findings, unchecked, passed }: Readiness): string {
@@ -62,7 +65,7 @@ export function formatReadiness(name: string, { failovers, findings, unchecked, 
     [`${name}: ${counts}`],
     ...failovers.map(failoverLines),
     ...findings.map(findingLines),
-    ...unchecked.map(uncheckedLines),
+    ...unchecked.map((each) => uncheckedLines(each, name)),
   ]
     .map((lines) => lines.join('\n'))
     .join('\n\n')

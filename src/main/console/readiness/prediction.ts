@@ -117,9 +117,12 @@ function failoverOf(group: GroupProspect, leader: MemberProspect, evidence: Evid
   const headlines = {
     fails: whyNoFailover(group),
     unknown: text('It is unknown whether a member would take over', '无法确定是否有成员会接管'),
-    manual: unsafe
-      ? text(`An operator must promote a member, and not ${unsafe}`, `需要人工提升成员，且不应提升 ${unsafe}`)
-      : text('An operator must promote a member', '需要人工提升一个成员'),
+    manual:
+      unsafe && chosen.every(({ verdict }) => verdict === 'unsafe')
+        ? text('An operator must promote a member, and none is safe', '需要人工提升成员，但没有安全的候选者')
+        : unsafe
+          ? text(`An operator must promote a member, and not ${unsafe}`, `需要人工提升成员，且不应提升 ${unsafe}`)
+          : text('An operator must promote a member', '需要人工提升一个成员'),
     unsafe: text(`Failover may make an unsafe choice: ${unsafe}`, `故障转移可能选中不安全的成员：${unsafe}`),
     works: chosen.some(({ verdict }) => verdict === 'unknown')
       ? text('A member would take over, but its settings are unchecked', '会有成员接管，但其设置未经检查')

@@ -22,6 +22,12 @@ export interface Evidence {
 
 export type Status = Omit<Backups, 'source' | 'tools' | 'checkedAtMs'>
 
+/** By finding. A report alone would clear it, and protect nothing. */
+const FIRST_STEPS: Readonly<Record<string, string>> = {
+  'backups-unreadable': 'once that error is corrected',
+  'no-restore-test': 'once a backup has been restored elsewhere, and checked',
+}
+
 export function statusOf({ clusterName, source, records, reading, nowMs }: Evidence): Status {
   const hasTool = source !== null && source.tool !== 'job'
   const isRead = reading !== null && reading.error === undefined
@@ -38,7 +44,8 @@ export function statusOf({ clusterName, source, records, reading, nowMs }: Evide
     flags: string,
     values = {},
   ): void => {
-    const fix = `${commandLine(['quorate', 'cluster', 'backups', clusterName])} ${flags}`.trim()
+    const command = `${commandLine(['quorate', 'cluster', 'backups', clusterName])} ${flags}`.trim()
+    const fix = `# ${FIRST_STEPS[code] ?? 'once a backup has succeeded'}\n${command}`
     findings.push(backupFinding({ code, severity, title, consequence, fix }, values))
   }
   const unprotected = text('Replication also copies a deletion or a corruption', '复制同样会传播误删和数据损坏')

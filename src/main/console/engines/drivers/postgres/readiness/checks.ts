@@ -299,7 +299,9 @@ const REPLICATION_CHECKS: readonly Check[] = [
     when: (it, value) => it.isLeader && value === '' && it.group.length > 1,
     title: ['Replication is asynchronous', '复制是异步的'],
     harm: HARMS.asynchronous,
-    fix: waitForOthers,
+    fix: (it) =>
+      (it.group.length > 2 ? '' : '-- add a second standby first, or the loss of this one stops writes\n') +
+      waitForOthers(it),
     source: 'warm-standby.html#SYNCHRONOUS-REPLICATION',
   },
   {
