@@ -38,6 +38,8 @@ const PAUSE_BUDGET_MS = 5_000
 const INSPECT_TIMEOUT_MS = 15_000
 /** A console that has just started needs a few polls before it knows the state. */
 const FIRST_POLLS = { timeoutMs: 3_000, intervalMs: 100 }
+/** A snapshot is stored with its plan, and a member may report thousands. */
+const LAST_GROUPS_MAX = 100
 
 export function snapshotOf(cluster: OperableCluster, ports: OperationsPorts, view = cluster.view()): ClusterSnapshot {
   const { services, operatorUser, replicationUser } = ports.settings(cluster.info.id)
@@ -51,10 +53,12 @@ export function snapshotOf(cluster: OperableCluster, ports: OperationsPorts, vie
     lacksOperator: operatorUser === null,
     replicationUser,
     promotedAtMs: cluster.promotedAtMs?.() ?? {},
-    lastResponses: (cluster.lastResponses?.() ?? []).filter(
-      (last) =>
-        !moment.observations.some(({ nodeId, reachability }) => nodeId === last.nodeId && reachability === 'ok'),
-    ),
+    lastResponses: (cluster.lastResponses?.() ?? [])
+      .filter(
+        (last) =>
+          !moment.observations.some(({ nodeId, reachability }) => nodeId === last.nodeId && reachability === 'ok'),
+      )
+      .map((last) => ({ ...last, groups: last.groups.slice(0, LAST_GROUPS_MAX) })),
   }
 }
 

@@ -67,6 +67,8 @@ interface Entry {
   publishedAtMs: number
   prior: DerivationState
   links?: LinkQuality
+  /** By member id. */
+  readonly responses: Map<string, NodeObservation>
   /** The view last published to subscribers, or null if there is none yet. */
   view: ClusterView | null
   /** That view as a new subscriber gets it. All share one, so that it is encoded once. */
@@ -80,6 +82,7 @@ const emptyEntry = (clusterId: string, atMs: number): Entry => ({
   changed: false,
   publishedAtMs: atMs,
   prior: INITIAL_DERIVATION_STATE,
+  responses: new Map(),
   view: null,
 })
 
@@ -175,6 +178,7 @@ function republishIfStable(entry: Entry, options: LiveOptions): boolean {
 function expectMembers(entry: Entry, expected: readonly ExpectedMember[]): void {
   const ids = new Set(expected.map((member) => member.id))
   const former = new Set(entry.moment.expected.map((member) => member.id))
+  for (const id of entry.responses.keys()) if (!ids.has(id)) entry.responses.delete(id)
   // A member that was removed, or is neither expected nor reachable, is dropped; it would otherwise be shown forever.
   entry.moment = {
     ...entry.moment,
@@ -226,6 +230,8 @@ function shiftBack(entry: Entry, backMs: number): void {
 function addObservation(entry: Entry, observation: NodeObservation): void {
   entry.moment = applyChange(entry.moment, observation)
   entry.pending.push(observation)
+  if (observation.reachability === 'ok') entry.responses.set(observation.nodeId, observation)
+  else if (observation.reachability === 'stopped') entry.responses.delete(observation.nodeId)
 }
 
 /** Returns a function that derives updates from past observations, given oldest first, as if they were live. */
@@ -317,9 +323,7 @@ export function createLive(options: LiveOptions) {
     /** Returns the last published view, including its observations, or null if there is none. */
     lastPublishedView: (clusterId: string): ClusterView | null => entries.get(clusterId)?.view ?? null,
     /** Returns each member's last successful observation, however old. */
-    lastResponses: (clusterId: string): NodeObservation[] => [
-      ...(entries.get(clusterId)?.prior.metricIssues.responses.values() ?? []),
-    ],
+    lastResponses: (clusterId: string): NodeObservation[] => [...(entries.get(clusterId)?.responses.values() ?? [])],
     /** Notes that the user is changing the cluster through Quorate, or has just done so. */
     markPlannedChange: (clusterId: string): void => {
       const entry = entries.get(clusterId)
