@@ -34,7 +34,7 @@ export default {
     partition: {
       chips: { stopped: '无法写入', edge: '处于最小 ISR', reduced: '副本不足' },
       marks: { follows: '已同步', apart: '未同步' },
-      last: '日志末端位移',
+      last: '日志末端偏移量',
       committed: '高水位',
     },
     shard: {

@@ -16,6 +16,7 @@ import { createRates } from '../../polling/rates'
 import { censusOf, emptyCensus } from './census'
 import { KafkaClient } from './client'
 import type { Cluster, Peer } from './cluster'
+import { Consumers } from './consumers'
 import { relayedControllers } from './controller'
 import type { Features } from './features'
 import type { Identity } from './identify'
@@ -56,6 +57,7 @@ export class BrokerPolls {
   readonly #peer: Peer
   readonly #quorumClient: KafkaClient
   readonly #watch: MetadataWatch
+  readonly #consumers: Consumers
   readonly #tasks: Readonly<Record<'quorum' | 'offsets' | 'logDirs', Task>>
   readonly #partitions = new IsrGroups('partition')
   readonly #rates = createRates<'records'>()
@@ -73,6 +75,7 @@ export class BrokerPolls {
     this.#peer = { logs, offset: null, isStale: false, hasHiddenTopics: false }
     this.#quorumClient = new KafkaClient(connection)
     this.#watch = new MetadataWatch(new KafkaClient(connection), cluster, this.#peer)
+    this.#consumers = new Consumers(new KafkaClient(connection), cluster)
     this.#tasks = {
       quorum: new Task(null, this.#quorumClient),
       offsets: new Task('ListOffsets', logs),
@@ -152,6 +155,7 @@ export class BrokerPolls {
     const { sampled, replicas } = censusOf(metadata.partitions).brokers.get(this.#id) ?? emptyCensus()
     const isDenied = this.#dirs?.isDenied === true || this.#peer.hasHiddenTopics
     await Promise.all([
+      this.#consumers.refresh(),
       this.#tasks.offsets.run(OFFSETS.minMs + OFFSETS.perReplicaMs * sampled.length, async () => {
         this.#offsets = await readOffsets(logs, this.#id, sampled, this.#cluster, this.#offsets).catch(
           (error: unknown) => {
@@ -183,6 +187,7 @@ export class BrokerPolls {
       offsets: offsets?.replicas,
       nameOf: brokerName,
     })
+    const consumers = this.#consumers.report
     const others = [
       ...quorumGroupsOf(cluster, id, members),
       ...this.#hidden.filter(({ groupId }) => !metadata.topics.has(splitPartitionId(groupId).topic)),
@@ -190,7 +195,9 @@ export class BrokerPolls {
     return {
       groups: others.length === 0 ? partitions : others.concat(partitions),
       peerStatus: peerStatusOf(cluster, members),
+      ...(consumers && { consumerGroups: consumers.list }),
       readings: [
+        ...(consumers?.readings ?? []),
         ...ownReadings(id, cluster, this.#watch.behindMs, dirs),
         ...clusterReadings(cluster, cluster.metadata ?? metadata, features, members, dirs),
       ],
@@ -204,6 +211,7 @@ export class BrokerPolls {
           offsets !== null && own.sampled.length === own.replicas
             ? this.#rates({ records: offsets.records }, offsets.atMs).records
             : undefined,
+        'kafka.consumer-lag': consumers?.lag ?? undefined,
         'kafka.leaders': own.leaders,
         'kafka.not-preferred': own.notPreferred,
         'kafka.under-replicated': own.underReplicated,

@@ -1,4 +1,5 @@
 import type { EngineSpec } from '../../engine'
+import { CONSUMER_LAG, CONSUMER_RULES } from './consumer-rules'
 import { IDENTITY, MECHANISM_OPTION } from './identity'
 import { METRICS } from './metrics'
 import { RULES } from './rules'
@@ -20,16 +21,17 @@ export const KAFKA: EngineSpec = {
   loadOperations: () => import('./operations'),
   loadReadiness: () => import('./readiness'),
   intervalMsMin: 1_000,
-  rules: RULES,
+  rules: [...RULES, ...CONSUMER_RULES],
   sharedRules: [
     'quorum-lost',
     'no-leader',
+    'under-replicated',
     'members-disagree',
     'quorum-at-risk',
     'low-availability',
     'replication-lag',
   ],
-  metrics: METRICS,
+  metrics: [...METRICS, CONSUMER_LAG],
   terms: {
     position: { en: 'Offset', 'zh-CN': '偏移量' },
     traffic: { metric: 'kafka.records-in', unit: { en: 'records/s', 'zh-CN': '记录/秒' } },

@@ -9,8 +9,8 @@ import { partitionId } from './identity'
 import type { Partition } from './metadata'
 
 /** A consumer is told the high watermark, and only by the leader. The debugging id gets any replica's log end. */
-const REPLICA_IDS = { 'high-watermark': -1, 'log-end': -2 } as const
-const LATEST = -1n
+const REPLICA_IDS = { 'high-watermark': -1, 'log-start': -1, 'log-end': -2 } as const
+const [LATEST, EARLIEST] = [-1n, -2n]
 const FOLLOWER_TIMEOUT_MS = 1_000
 /** Replication takes milliseconds, so a high watermark never rests behind the log end for this long. */
 const STUCK_AFTER_MS = 5_000
@@ -31,7 +31,11 @@ export async function listOffsets(
     isolationLevel: 0,
     topics: Array.from(byTopic, ([name, indexes]) => ({
       name,
-      partitions: indexes.map((partitionIndex) => ({ partitionIndex, currentLeaderEpoch: -1, timestamp: LATEST })),
+      partitions: indexes.map((partitionIndex) => ({
+        partitionIndex,
+        currentLeaderEpoch: -1,
+        timestamp: which === 'log-start' ? EARLIEST : LATEST,
+      })),
     })),
   })
   for (const topic of topics)
