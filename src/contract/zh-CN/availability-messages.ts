@@ -14,6 +14,7 @@ export default {
   'margin.standbys.ineligible': '{count} 个备库正在跟随，但没有成员能够接管。',
   'margin.ineligible': '{names} 无法接管：{reasonKey}（{setting}）。',
   'margin.dependency.none': '它依赖的 {name} 只要失去一个成员，写入就会停止。',
+  'margin.dependency.failovers': '它依赖的 {name} 只要失去一个成员，就无法再故障转移。',
   'margin.dependency.more': '可容忍 {canLose} 个节点故障，受它依赖的 {name} 限制。',
   'margin.dependency.failsafe':
     '可容忍 {canLose} 个节点故障：失去它依赖的 {name} 后，failsafe 模式能保住主节点，但无法故障转移。',

@@ -15,6 +15,7 @@ export const AVAILABILITY_MESSAGE_PARAMETERS = {
   'margin.standbys.ineligible': ['count'],
   'margin.ineligible': ['names', 'count', 'reasonKey', 'setting'],
   'margin.dependency.none': ['name'],
+  'margin.dependency.failovers': ['name'],
   'margin.dependency.more': ['name', 'canLose'],
   'margin.dependency.failsafe': ['name', 'canLose'],
   'margin.dependency.unknown': ['name'],
@@ -82,6 +83,7 @@ export const AVAILABILITY_MESSAGES_EN = {
     '{count} standby follows, and no member can take over. | {count} standbys follow, and no member can take over.',
   'margin.ineligible': '{names} cannot take over: {reasonKey} ({setting}).',
   'margin.dependency.none': 'Losing one member of {name}, which it depends on, stops writes.',
+  'margin.dependency.failovers': 'Losing one member of {name}, which it depends on, stops failovers.',
   'margin.dependency.more': 'Can lose {canLose}, limited by {name}, which it depends on.',
   'margin.dependency.failsafe':
     'Can lose {canLose}: without {name}, which it depends on, failsafe mode keeps the primary but allows no failover.',

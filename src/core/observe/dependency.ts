@@ -32,12 +32,13 @@ export function dependencyLimit(groupState: GroupState): MarginLimit | null {
   if (writes === 'refused') return { canLose: 0, messages: [] }
   if (dependency.canLose === null) return { canLose: null, messages: [message('margin.dependency.unknown', { name })] }
   const isFailsafe = hasFailsafe(groupState)
+  const none = groupState.isr ? 'failovers' : 'none'
   const canLose = Math.max(0, dependency.canLose) + Number(isFailsafe)
   return {
     canLose,
     isAtRisk: dependency.isAtRisk === true,
     messages: [
-      message(`margin.dependency.${isFailsafe ? 'failsafe' : canLose === 0 ? 'none' : 'more'}`, { name, canLose }),
+      message(`margin.dependency.${isFailsafe ? 'failsafe' : canLose === 0 ? none : 'more'}`, { name, canLose }),
     ],
   }
 }

@@ -147,12 +147,17 @@ function ownEffect(cluster: Cluster, gone: ReadonlySet<string>): Effect {
   return cluster.derivation.writes === 'unknown' ? 'state-unknown' : effect === 'none' ? 'continues' : effect
 }
 
-/** Without its DCS a primary stays only while failover is paused, or in failsafe mode if it reaches every member. */
+/**
+ * Without its DCS a primary stays only while failover is paused, or in failsafe mode if it reaches every member.
+ * In-sync sets work until one has to change.
+ */
 const outlastsDependency = ({ cohorts }: Cluster, gone: ReadonlySet<string>): boolean =>
   cohorts.every(({ groupState }) =>
-    failoverModeOf(groupState) === 'paused'
-      ? lostLeaderOf(groupState, gone) === undefined
-      : hasFailsafe(groupState) && !groupState.memberStates.some(({ id, answering }) => answering && gone.has(id)),
+    groupState.isr
+      ? gone.size === 0
+      : failoverModeOf(groupState) === 'paused'
+        ? lostLeaderOf(groupState, gone) === undefined
+        : hasFailsafe(groupState) && !groupState.memberStates.some(({ id, answering }) => answering && gone.has(id)),
   )
 
 /** Adds the effect on the cluster's dependency. `path` guards against a cycle. */

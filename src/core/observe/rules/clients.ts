@@ -143,7 +143,7 @@ export const CLIENT_RULES = [
         'issue.dependency-down.plain': '{name}, which this cluster depends on, accepts no writes.',
         'issue.dependency-down.failsafe':
           '{name}, which this cluster depends on, accepts no writes. Failsafe mode keeps the primary until one more member fails.',
-        'cause.dependency-down': 'Without its store, the leader cannot renew its lock and no member can take over.',
+        'cause.dependency-down': 'Without its store, no member can take over, and a leader lock cannot be renewed.',
         'advice.dependency-down': 'Restore that cluster first; this one then recovers automatically.',
       },
       'zh-CN': {

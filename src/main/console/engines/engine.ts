@@ -233,6 +233,8 @@ export interface Driver {
    * cluster's.
    */
   readonly storeKeys?: (engineClusterId: string) => { readonly key: string; readonly value: string } | null
+  /** The addresses of its coordination store, if a member reports them. */
+  readonly storeEndpoints?: (observation: NodeObservation) => readonly string[]
   /**
    * Reads a key, if the engine can be a coordination store. Returns null if the key is missing or unreadable. Never
    * throws.

@@ -11,6 +11,7 @@ import { PATIENCE_MS } from './servers'
 const OF_THE_MACHINE = [
   'high-latency',
   'slow-disk',
+  'kafka.disk-full',
   'zookeeper.latency',
   'zookeeper.fsync-time',
   'zookeeper.snapshot-time',

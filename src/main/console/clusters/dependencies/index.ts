@@ -11,6 +11,7 @@ import type { NodeObservation } from '../../../../core/observation'
 import type { ClusterDerivation } from '../../../../core/observe'
 import type { Handlers } from '../../../../wire/handlers'
 import type { AttachedCluster } from '../../engines'
+import { findMemberByAddress, knownMembersOf } from '../../engines/polling/membership'
 import { defineCollection, type Collection } from '../../platform/resources'
 
 const entrySchema = v.object({ clusterId: clusterIdSchema, on: clusterIdSchema })
@@ -111,10 +112,16 @@ export class Dependencies {
     return found?.length ? { ...own, readings: [...(own.readings ?? []), ...found] } : own
   }
 
-  /** Finds the cluster's coordination store by reading its identifying key in each attached cluster that can be one. */
+  /** Finds the cluster's coordination store among the attached clusters: by its addresses, or by a key in it. */
   async #findStore(clusterId: string): Promise<string | null> {
     const own = this.#ports.attached(clusterId)
-    const storeKey = (await own?.engine.driver())?.storeKeys?.(own?.observed.membership.engineClusterId ?? '')
+    const driver = await own?.engine.driver()
+    const addresses = own?.observed.moment().observations.flatMap((each) => driver?.storeEndpoints?.(each) ?? []) ?? []
+    for (const { id } of addresses.length === 0 ? [] : this.#ports.clusters.list()) {
+      const membership = id === clusterId ? undefined : this.#ports.attached(id)?.observed.membership
+      if (membership && addresses.some((each) => findMemberByAddress(knownMembersOf(membership), each))) return id
+    }
+    const storeKey = driver?.storeKeys?.(own?.observed.membership.engineClusterId ?? '')
     if (!storeKey) return null
     const found = await Promise.all(
       this.#ports.clusters.list().map(async ({ id }) => {

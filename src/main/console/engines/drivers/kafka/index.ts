@@ -1,3 +1,4 @@
+import { withPort } from '../../attach/address'
 import type { Driver } from '../../engine'
 import { findMemberByAddress } from '../../polling/membership'
 import { createSessionDriver } from '../../polling/session'
@@ -11,6 +12,15 @@ import { BrokerSession } from './session'
 const brokers = createSessionDriver(KAFKA, (connection) => new BrokerSession(connection))
 
 export const { testConnection } = brokers
+
+const ZOOKEEPER_PORT = 2181
+
+export const storeEndpoints: NonNullable<Driver['storeEndpoints']> = ({ extras }) =>
+  (
+    String(extras['zookeeper.connect'] ?? '')
+      .split('/')[0]
+      ?.match(/[^,\s]+/g) ?? []
+  ).map((host) => withPort(host, ZOOKEEPER_PORT))
 
 export const connect: Driver['connect'] = (endpoint, access) => {
   const [broker, controller] = [brokers.connect(endpoint, access), new ControllerPolls(endpoint, access)]
