@@ -50,7 +50,7 @@ const PARTS = {
   backups: { argv: vitest('--project=nightly', 'test/nightly/backups'), env: {} },
   maintenance: { argv: vitest('--project=nightly', 'test/nightly/maintenance'), env: {} },
   causes: {
-    engines: enginesIn('nemesis'),
+    engines: [...enginesIn('nemesis'), 'kafka'],
     of: (engine) => ({
       argv: vitest('--project=nightly', 'test/nightly/causes/causes'),
       env: { BED_DRIVERS: engine },
@@ -126,7 +126,7 @@ const PARTS = {
   pictures: { argv: [inRoot('scripts', 'e2e.mjs'), '--grep=@pictures'], env: {} },
   planted: { argv: [inRoot('scripts', 'sim.mjs'), '--planted'], env: {} },
   'previous-engines': {
-    engines: ['etcd', 'mysql'],
+    engines: ['etcd', 'kafka', 'mysql'],
     of: (engine) => ({
       argv: vitest('--project=nightly', ...['agreement', 'verbs', 'platforms'].map((folder) => `${folder}/${engine}`)),
       env: { ENGINE_VERSIONS: 'previous' },

@@ -21,6 +21,7 @@ const BAD_SETTINGS: Readonly<Record<string, readonly [file: string, text: string
   sentinel: ['redis-server.conf', '\nmaxmemory plenty'],
   mariadb: ['my.cnf', '\nplenty=1'],
   mysql: ['my.cnf', '\nplenty=1'],
+  kafka: ['../home/server.properties', '\nnum.io.threads=plenty'],
 }
 /** 150 MiB, to use up the files that engines preallocate. */
 const FILLING_WRITES = 600

@@ -31,6 +31,7 @@ import {
 import { FAULTS, type Fault } from '../../bed/causes/faults'
 import { CLUSTER } from '../../bed/console'
 import { MEMBERS, type Engine } from '../../bed/engine'
+import { kafka } from '../../bed/engines/kafka'
 import { SENTINEL_PORT } from '../../bed/engines/sentinel'
 import type { Site } from '../../bed/site'
 import { until } from '../../integration/support/until'
@@ -47,7 +48,7 @@ const LATE = ['postgres.partition', 'mysql.partition', 'mariadb.partition']
 const LATE_MS = 55_000
 const HEAL_MS = 45_000
 
-const ENGINES = [mysql, postgres, etcd, sentinel, patroni, mongodb, mariadb]
+const ENGINES = [mysql, postgres, etcd, sentinel, patroni, mongodb, mariadb, kafka]
 
 const isChosen = (variable: string, ...names: string[]): boolean =>
   process.env[variable]?.split(',').some((each) => names.includes(each)) ?? true

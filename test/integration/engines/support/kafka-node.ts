@@ -94,7 +94,7 @@ export function properties(node: NodeLayout, all: readonly NodeLayout[], logDir:
 /** The ACLs of the guide. */
 export async function grant(client: KafkaClient): Promise<void> {
   await client.allow('quorate', MONITOR_ACLS)
-  await client.allow('operator', [...MONITOR_ACLS, ['cluster', 'Alter']])
+  await client.allow('operator', [...MONITOR_ACLS.filter(([resource]) => resource === 'topic'), ['cluster', 'Alter']])
 }
 
 /** One partition for each broker to lead, with up to three replicas. */

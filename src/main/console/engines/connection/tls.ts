@@ -55,7 +55,9 @@ async function readPem(what: string, textOrPath: string): Promise<PemResult<stri
   return fail(
     'bad-certificate',
     `${name} contains no PEM data.`,
-    'Convert it with openssl; a PEM file begins with -----BEGIN.',
+    /\.jks$|(key|trust)store[^/]*$/i.test(textOrPath)
+      ? 'Convert a Java trust store with "keytool -list -rfc -keystore FILE > ca.pem", and a key store with "keytool -importkeystore" and "openssl pkcs12 -nodes".'
+      : 'Convert it with openssl; a PEM file begins with -----BEGIN.',
   )
 }
 

@@ -10,7 +10,9 @@ export interface Objection extends Explanation {
   readonly mayPass: boolean
 }
 
-const hasNoSpare = ({ isr }: GroupObservation): boolean => isr !== undefined && isr.wanted <= (isr.minimum ?? 1)
+/** A hidden group wants 0 replicas. */
+const hasNoSpare = ({ isr }: GroupObservation): boolean =>
+  isr !== undefined && isr.wanted > 0 && isr.wanted <= (isr.minimum ?? 1)
 
 /** The partitions and shards on these members that need every replica. They take a waiver instead of an objection. */
 export function groupsWithoutSpare({ observations }: ClusterMoment, own: readonly string[]): string[] {

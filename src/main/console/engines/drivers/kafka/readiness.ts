@@ -207,7 +207,7 @@ export const READINESS: EngineReadiness<Control> = {
   docs: 'https://kafka.apache.org/documentation/',
   comment: '#',
   isUniform: true,
-  expected: named('node.id broker.(id|rack) process.roles *listeners *log.dirs? *.location'),
+  expected: named('node.id broker.(id|rack) process.roles *listeners *log.dir log.dirs *.location'),
   harmless: named('*threads* *metric* num.replica.fetchers socket.*.buffer.bytes log.cleaner.*.size'),
   harms: [
     [named(`${MINIMUM} ${UNCLEAN} log.flush.*`), 'durability', HARMS.durability],

@@ -1,0 +1,117 @@
+/** The verbs of Kafka between separate hosts, with the ACLs of the manual, under a producer with `acks=all`. */
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { canRun, deploy, MEMBERS, PATIENCE_MS, type Site } from '../../bed'
+import { administer, kafka, PORTS } from '../../bed/engines/kafka'
+import { STARTED } from '../../integration/engines/support/kafka-node'
+import { blockersOf, outputOf, type Plan } from '../../integration/engines/support/operations'
+import type { Writer } from '../../integration/engines/support/operations-writer'
+import { until } from '../../integration/support/until'
+
+const LOAD = { clients: 3, writeMs: 20, retryMs: 100, reconnectMs: Infinity }
+
+describe.skipIf(!canRun(kafka))('Kafka', { timeout: 400_000 }, () => {
+  let site: Site
+  let writer: Writer
+  const counted = (line: string): number[] => site.db.hosts.map((host) => host.log('kafka').split(line).length - 1)
+  const stops = (): number[] => counted('Terminating process due to signal')
+  const partitions = () => administer(site.db, 'n1', (client) => client.partitions('written')).catch(() => [])
+  const leaders = async (): Promise<number[]> => (await partitions()).map(({ leaderId }) => leaderId)
+  const orderOf = ({ steps }: Plan): string[] =>
+    steps.flatMap(({ id, memberId }) => (id.endsWith('.stop') ? `n${memberId}` : []))
+  const othersThan = (member: string): string[] => MEMBERS.filter((each) => each !== member)
+
+  beforeAll(async () => {
+    const settings = (): string[] => ['auto.leader.rebalance.enable=false']
+    site = await deploy(kafka, { hasRoute: false, settings })
+    writer = await site.startWriter(undefined, LOAD)
+  }, 300_000)
+  afterAll(() => site?.close())
+  afterEach(async () => {
+    await site.bed.heal()
+    await Promise.all(site.db.hosts.map((host) => host.boot()))
+    await until('full ISRs', PATIENCE_MS, async () => (await partitions()).flatMap((it) => it.isrNodes).length === 9)
+    const report = await writer.finish()
+    console.log(report)
+    writer = await site.startWriter(undefined, LOAD)
+    expect(report.lost).toBe(0)
+  }, 200_000)
+
+  test('a rolling restart takes the active controller last, and returns the leaders', async () => {
+    const activeSince = (member: string): string =>
+      site.bed
+        .host(member)
+        .log('kafka')
+        .match(/.*Becoming the active controller/g)
+        ?.at(-1) ?? ''
+    const plan = await site.quorate.readyPlan('restart', '--all')
+    expect(activeSince(orderOf(plan)[2] ?? '')).toBe(MEMBERS.map(activeSince).sort().at(-1))
+    await site.quorate.succeed('apply', plan.id, '--yes')
+    expect(counted(STARTED)).toEqual([2, 2, 2])
+    expect(counted('NotEnoughReplicas')).toEqual([0, 0, 0])
+    await expect.poll(leaders).toEqual([1, 2, 3])
+  })
+
+  test('with a broker down no other stops; start and rebalance bring it back', async () => {
+    const { quorate, bed } = site
+    const plan = await quorate.readyPlan('restart', '--all')
+    const before = stops()
+    await bed.host('n3').kill('kafka')
+    // It is still in every ISR.
+    expect(blockersOf((await quorate.plan('stop', '2')).plan ?? (await quorate.plan('stop', '2')).plan)).toEqual([
+      'quorum-holds: not-met',
+      'member-can-be-spared: not-met',
+    ])
+    expect((await quorate.apply(plan)).code).toBe(1)
+    expect((await quorate.cli('maintenance', 'start', 'n1', '--yes')).code).toBe(1)
+    expect(stops()).toEqual(before)
+    await quorate.perform('start', '3')
+    expect(await leaders()).not.toContain(3)
+    await quorate.perform('rebalance')
+    await expect.poll(leaders).toEqual([1, 2, 3])
+    expect((await quorate.perform('rebalance')).steps).toEqual([])
+  })
+
+  test('a rolling restart ends when a later node is cut off', async () => {
+    const { quorate, bed } = site
+    const plan = await quorate.readyPlan('restart', '--all')
+    const [[first, , last = ''], before] = [orderOf(plan), stops()]
+    quorate.atStep({ phase: 'after', stepId: '1.elect' }, () => bed.drop(last, othersThan(last)))
+    const { run } = await quorate.apply(plan)
+    expect([run?.state, run?.failure?.message]).toEqual(['rolled-back', expect.stringContaining('controller')])
+    expect(stops()).toEqual(before.map((count, at) => count + Number(MEMBERS[at] === first)))
+    await writer.untilWriting()
+  })
+
+  test('a broker that reaches the controller but no leader is no spare', async () => {
+    const leader = await site.db.primary()
+    const [cut = '', other = ''] = othersThan(leader)
+    await site.bed.drop(cut, leader, { port: PORTS.APP })
+    expect(blockersOf((await site.quorate.plan('stop', other.slice(1))).plan)).toEqual([
+      'member-can-be-spared: not-met',
+    ])
+  })
+
+  test('a partition without a spare needs a waiver, also for maintenance', async () => {
+    const { quorate, db, bed } = site
+    await administer(db, 'n1', (client) => client.createTopic('lonely', [[2]]))
+    await quorate.readyPlan('restart', '1')
+    const refused = await quorate.plan('restart', '--all')
+    expect(blockersOf(refused.plan)).toEqual(['spare-replicas: unknown'])
+    expect(outputOf(refused)).toContain('lonely-0')
+    await quorate.readyPlan('restart', '--all', '--waive', 'spare-replicas')
+
+    const unwaived = await quorate.cli('maintenance', 'start', 'n2', '--yes')
+    expect([unwaived.code, outputOf(unwaived)]).toEqual([1, expect.stringContaining('lonely-0')])
+    await quorate.succeed('maintenance', 'start', 'n2', '--stop', '--yes', '--waive', 'spare-replicas')
+    expect(bed.host('n2').runs('kafka')).toBe(false)
+    expect((await quorate.cli('maintenance', 'start', 'n3', '--yes')).code).toBe(1)
+    await quorate.succeed('maintenance', 'end', 'n2')
+    expect((await partitions()).map(({ isrNodes }) => isrNodes.length)).toEqual([3, 3, 3])
+  })
+
+  test('a cluster that is down is started node by node', async () => {
+    await Promise.all(site.db.hosts.map((host) => host.kill('kafka')))
+    for (const id of ['1', '2', '3']) await site.quorate.perform('start', id)
+    expect(site.db.hosts.map((host) => host.runs('kafka'))).toEqual([true, true, true])
+  })
+})
