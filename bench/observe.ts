@@ -1,7 +1,8 @@
 /**
- * npm run bench -- observe [--only clusters,queues,members,redis,etcd,server] [--profile]: what observing costs.
+ * npm run bench -- observe [--only clusters,queues,partitions,members,redis,etcd,server]: what observing costs.
  * - clusters: `--rounds` of 5 s with `--clusters` (12 hold each page that is read rarely), then a member dies in
  *   `--deaths` of them within one round.
+ * - partitions: `quorate serve` with 30 generated brokers and 50,000 partitions, for `--minutes`.
  * - members: derives one cluster of `--members`.
  * - redis, etcd: `--real` real clusters beside Prometheus, for `--minutes`.
  * - server: `quorate serve` with viewers, for `--minutes` with the last of `--sizes` and for a minute with the others.
@@ -14,6 +15,7 @@ import { say } from './commit/clients'
 import { asJson, judged } from './fleet/stage'
 import { manyClusters } from './observe/clusters'
 import { largeCluster } from './observe/large-cluster'
+import { manyPartitions } from './observe/partitions'
 import { besidePrometheus } from './observe/prometheus'
 import { manyQueues } from './observe/queues'
 import { buildApp } from './observe/serve-process'
@@ -47,6 +49,7 @@ const PARTS = new Map<string, () => unknown>([
       ),
   ],
   ['queues', manyQueues],
+  ['partitions', () => judged(() => manyPartitions(Number(values.minutes), values.profile))],
   ['members', () => largeCluster(Number(values.members))],
   ['redis', () => judged(() => besidePrometheus('redis', Number(values.real), Number(values.minutes), values.profile))],
   ['etcd', () => judged(() => besidePrometheus('etcd', Number(values.real), Number(values.minutes), values.profile))],
@@ -61,7 +64,7 @@ if (!asked.every((name) => PARTS.has(name))) {
   say(`Parts: ${[...PARTS.keys()].join(', ')}`)
   process.exit(2)
 }
-if (!values.built && asked.some((name) => ['redis', 'etcd', 'server'].includes(name))) buildApp()
+if (!values.built && asked.some((name) => ['partitions', 'redis', 'etcd', 'server'].includes(name))) buildApp()
 const results: Record<string, unknown> = {}
 for (const [name, measure] of PARTS) if (asked.includes(name)) results[name] = await measure()
 console.log(asJson(results))

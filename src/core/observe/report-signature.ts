@@ -62,8 +62,10 @@ export const differsOnlyInPositions = (one: GroupObservation, other: GroupObserv
  * to each text.
  */
 export function createSignatureEncoder(shorten = (text: string): string => text): (report: GroupObservation) => string {
-  const recent: { readonly report: GroupObservation; readonly text: string }[] = []
+  const byIsr = new Map<GroupObservation['isr'], { readonly report: GroupObservation; readonly text: string }[]>()
   return (report) => {
+    const recent = byIsr.get(report.isr) ?? []
+    byIsr.set(report.isr, recent)
     const known = recent.find((each) => hasSameSignature(each.report, report))
     if (known !== undefined) return known.text
     const {
@@ -99,10 +101,10 @@ const NO_POSITIONS = {
 
 /** Returns a function that builds reports with the given signature. Their positions are unknown. */
 export function reportFactoryOfSignature(text: string): (groupId: string, epoch: bigint) => GroupObservation {
-  const report = { ...(fromJson(text) as GroupObservation), ...NO_POSITIONS }
-  return (groupId, value) => ({
-    ...report,
-    groupId,
-    fence: isUnknown(report.fence) ? report.fence : { ...report.fence, value },
-  })
+  const report = { ...(fromJson(text) as GroupObservation), ...NO_POSITIONS, groupId: '' }
+  let { fence } = report
+  return (groupId, value) => {
+    if (!isUnknown(fence) && fence.value !== value) fence = { ...fence, value }
+    return { ...report, groupId, fence }
+  }
 }

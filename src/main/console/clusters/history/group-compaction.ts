@@ -5,14 +5,24 @@
 import { FULLY_RECORDED_GROUPS_MAX } from '../../../../contract/history'
 import { isUnknown, type GroupObservation, type NodeObservation } from '../../../../core/observation'
 import {
+  controlsIsr,
   differsOnlyInPositions,
   createSignatureEncoder,
   reportFactoryOfSignature,
   type ClusterDerivation,
 } from '../../../../core/observe'
 
-/** Epoch values by outline, then by bucket, then by group key. A change copies one bucket, not all groups. */
-type CompactGroups = Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, string>>>>>>
+type Buckets = Readonly<Record<string, Readonly<Record<string, string>>>>
+/**
+ * Epoch values by outline, then by bucket, then by group key. A change copies one bucket, not all groups. Groups with
+ * in-sync replicas have thousands of outlines, so each of those has one JSON text with its keys and epochs instead.
+ */
+type CompactGroups = Readonly<Record<string, Buckets | string>>
+
+const entriesOf = (groups: Buckets | string): [key: string, epoch: string][] =>
+  typeof groups === 'string'
+    ? (JSON.parse(groups) as [string, string][])
+    : Object.values(groups).flatMap((bucket) => Object.entries(bucket))
 
 /**
  * An observation as stored. If `crowd` (the compacted groups) is present, `groups` holds only the groups whose metrics
@@ -34,19 +44,33 @@ const keyOf = (groupId: string): string => `:${groupId}`
 function compactGroups(reports: readonly GroupObservation[]): CompactGroups {
   const crowd: Record<string, Record<string, Record<string, string>>> = {}
   const signatureOf = createSignatureEncoder()
-  for (const report of reports)
-    ((crowd[signatureOf(report)] ??= {})[bucketOf(report.groupId)] ??= {})[keyOf(report.groupId)] = isUnknown(
-      report.fence,
-    )
-      ? '0'
-      : String(report.fence.value)
-  return crowd
+  const lists = new Map<string, [string, string][]>()
+  for (const report of reports) {
+    const [outline, key] = [signatureOf(report), keyOf(report.groupId)]
+    const epoch = isUnknown(report.fence) ? '0' : String(report.fence.value)
+    if (!report.isr) ((crowd[outline] ??= {})[bucketOf(report.groupId)] ??= {})[key] = epoch
+    else if (lists.get(outline)?.push([key, epoch]) === undefined) lists.set(outline, [[key, epoch]])
+  }
+  return { ...crowd, ...Object.fromEntries(Array.from(lists, ([outline, list]) => [outline, JSON.stringify(list)])) }
+}
+
+/** The offsets of partitions that are being consumed change with every poll. */
+function withoutMovingOffsets(observation: NodeObservation): NodeObservation {
+  const { consumerGroups } = observation
+  if (consumerGroups === undefined) return observation
+  const listed = consumerGroups.listed.map((group) => ({
+    ...group,
+    partitions: group.partitions.filter(({ stillForMs }) => stillForMs > 0),
+  }))
+  return { ...observation, consumerGroups: { ...consumerGroups, listed } }
 }
 
 /** Returns the groups whose metrics are retained: the first few, and the unhealthy ones among the worst. */
 export const groupsWithMetrics = ({ groups }: ClusterDerivation): ReadonlySet<string> =>
   new Set(
-    groups.flatMap(({ groupId, need }, at) => (at < FULLY_RECORDED_GROUPS_MAX || need !== 'well' ? [groupId] : [])),
+    groups.flatMap(({ groupId, need, kind }, at) =>
+      controlsIsr(kind) || at < FULLY_RECORDED_GROUPS_MAX || need !== 'well' ? [groupId] : [],
+    ),
   )
 
 /** Compacts the observations of one cluster's members. */
@@ -56,7 +80,8 @@ export class GroupCompactor {
     { readonly reports: readonly GroupObservation[]; readonly crowd: CompactGroups }
   >()
 
-  compact(observation: NodeObservation, withMetrics: ReadonlySet<string>): RecordedObservation {
+  compact(polled: NodeObservation, withMetrics: ReadonlySet<string>): RecordedObservation {
+    const observation = withoutMovingOffsets(polled)
     const { nodeId, groups: reports } = observation
     const before = this.last.get(nodeId)
     this.last.delete(nodeId)
@@ -85,16 +110,16 @@ export function expandAllGroups({ crowd, ...observation }: RecordedObservation):
   const detailed = new Map(observation.groups.map((report) => [keyOf(report.groupId), report]))
   const groups = Object.entries(crowd).flatMap(([outline, buckets]) => {
     const reportOf = reportFactoryOfSignature(outline)
-    return Object.values(buckets).flatMap((bucket) =>
-      Object.entries(bucket).map(([key, epoch]) => detailed.get(key) ?? reportOf(key.slice(1), BigInt(epoch))),
-    )
+    return entriesOf(buckets).map(([key, epoch]) => detailed.get(key) ?? reportOf(key.slice(1), BigInt(epoch)))
   })
   return { ...observation, groups }
 }
 
 function expandGroup(crowd: CompactGroups, groupId: string): GroupObservation[] {
+  const [key, quoted] = [keyOf(groupId), JSON.stringify(keyOf(groupId))]
   return Object.entries(crowd).flatMap(([outline, buckets]) => {
-    const epoch = buckets[bucketOf(groupId)]?.[keyOf(groupId)]
+    if (typeof buckets === 'string' && !buckets.includes(quoted)) return []
+    const epoch = typeof buckets === 'string' ? new Map(entriesOf(buckets)).get(key) : buckets[bucketOf(groupId)]?.[key]
     return epoch === undefined ? [] : [reportFactoryOfSignature(outline)(groupId, BigInt(epoch))]
   })
 }
@@ -105,7 +130,7 @@ function expandGroup(crowd: CompactGroups, groupId: string): GroupObservation[] 
  */
 export function narrowToGroup(recorded: RecordedObservation, groupId: string | undefined): NodeObservation {
   if (recorded.crowd === undefined && groupId === undefined) return recorded
-  const { crowd, ...observation } = recorded
+  const { crowd, consumerGroups: _consumerGroups, ...observation } = recorded
   if (groupId === undefined) return { ...observation, groups: [], hasMoreGroups: true }
   const detailed = observation.groups.filter((report) => report.groupId === groupId)
   return { ...observation, groups: detailed.length > 0 || crowd === undefined ? detailed : expandGroup(crowd, groupId) }

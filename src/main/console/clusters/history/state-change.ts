@@ -5,6 +5,7 @@ import type { Patch } from '../../../../core/base'
 const METRIC_FIELDS: ReadonlySet<string> = new Set([
   'bytesPerSecond',
   'committedEarlier',
+  'consumerGroups',
   'detail',
   'extras',
   'hasObstacle',
@@ -28,6 +29,7 @@ const STATE_FIELDS: ReadonlySet<string> = new Set([
   'canLoseMax',
   'crowd',
   'fence',
+  'isr',
   'keptAfter',
   'needed',
   'preparedCount',

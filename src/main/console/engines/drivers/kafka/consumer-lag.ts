@@ -29,6 +29,8 @@ export type LogBounds = Readonly<Record<'starts' | 'ends', ReadonlyMap<string, b
 
 /** A transaction's marker takes an offset that many clients never commit. */
 const MARKER_LAG = 1
+/** Clients commit every 5 s by default. */
+const STILL_MS_MIN = 10_000
 const TREND = { windowMs: 120_000, pointsMin: 3 } as const
 const NAME_CHARACTERS_MAX = 255
 /** Kafka's own tools leave such groups behind. */
@@ -67,7 +69,8 @@ export function judgeGroup(
         waiting.set(id, { committed, isOwned, sinceMs: was && !isTakenUp ? was.sinceMs : atMs })
       }
       const wait = waiting.get(id)
-      return { id, committed, end, lag, consumer, stillForMs: wait?.isOwned ? Math.round(atMs - wait.sinceMs) : 0 }
+      const forMs = wait?.isOwned ? Math.round(atMs - wait.sinceMs) : 0
+      return { id, committed, end, lag, consumer, stillForMs: forMs < STILL_MS_MIN ? 0 : forMs }
     },
   ).sort(worstFirst)
 

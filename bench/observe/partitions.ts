@@ -1,0 +1,124 @@
+/** `quorate serve` observes 30 brokers with 50,000 partitions. Then a browser opens its pages, and a broker stops. */
+import { setTimeout as pause } from 'node:timers/promises'
+import { chromium } from 'playwright'
+import { LOOPBACK } from '../../src/main/console/hosts/local/ports'
+import { until } from '../../test/integration/support/until'
+import { atEnd, millisecondsOf, percentile, TIMEOUT_MS, value, type Figure } from '../fleet/stage'
+import { ask } from './clusters'
+import { generatedKafka } from './generated-kafka'
+import { profileFlags, startServe, temporaryFolder, usageOf, type Serve } from './serve-process'
+
+const INTERVAL_MS = 15_000
+const IDLE_MS = 3_000
+const OPENINGS = 5
+/** Each page, with a text that shows that its data has arrived. */
+const PAGES = {
+  groups: 'min 2',
+  topology: 'rack-2',
+  consumers: 'Stable',
+  'groups?group=events.topic-999-49': 'High watermark',
+  health: 'Consumer lag',
+}
+
+/** Runs in the page. Returns the time until the frame after the text appears. */
+const OPEN = `async (hash, text) => {
+  const beganMs = performance.now()
+  location.hash = hash
+  do await new Promise(requestAnimationFrame)
+  while (!document.body.textContent.includes(text) && performance.now() - beganMs < 5000)
+  await new Promise((resolve) => setTimeout(resolve))
+  return performance.now() - beganMs
+}`
+
+async function openPages({ port, token }: Serve, clusterId: string): Promise<Figure[]> {
+  const executablePath = process.env['QUORATE_CHROMIUM'] ?? '/usr/bin/chromium'
+  const browser = await chromium.launch({ executablePath, args: ['--disable-gpu', '--disable-software-rasterizer'] })
+  atEnd(() => browser.close())
+  const page = await browser.newPage({ viewport: { width: 1_440, height: 900 }, locale: 'en-US' })
+  await page.goto(`http://${LOOPBACK}:${port}/#token=${token}`)
+  await page.getByText('kafka 0').first().waitFor()
+  const figures: Figure[] = []
+  for (const [path, text] of Object.entries(PAGES)) {
+    const times: number[] = []
+    while (times.length < OPENINGS) {
+      await page.evaluate(`location.hash = '#/clusters/${clusterId}/operations'`)
+      await page.waitForFunction(`!document.body.textContent.includes('${text}')`)
+      times.push(await page.evaluate<number>(`(${OPEN})('#/clusters/${clusterId}/${path}', '${text}')`))
+    }
+    figures.push({
+      what: `opening ${path}, ms`,
+      value: percentile(times, 0.5),
+      atMost: 200,
+      from: { firstMs: times[0] ?? NaN },
+    })
+  }
+  await browser.close()
+  return figures
+}
+
+export async function manyPartitions(minutes: number, isProfiled: boolean): Promise<Figure[]> {
+  const flags = ['--import=./bench/observe/pauses.mjs', ...profileFlags('partitions', isProfiled)]
+  const idle = await startServe(temporaryFolder(), [], INTERVAL_MS, flags)
+  await pause(IDLE_MS)
+  const idleMb = usageOf(idle.child.pid).residentMb
+  await idle.stop()
+
+  const kafka = await generatedKafka(30, 1_000, 50)
+  const serve = await startServe(temporaryFolder(), [kafka.address], INTERVAL_MS, flags)
+  const { client, child } = serve
+  const clusterId = await until(
+    'the cluster',
+    TIMEOUT_MS,
+    async () => value(await client.call('clusters.list', {}))[0]?.id,
+  )
+  const list = async (only: 'edge' | null, atMs: number | null = null): Promise<number> =>
+    value(
+      await client.call('groups.list', {
+        clusterId,
+        atMs,
+        only,
+        text: 'topic',
+        order: 'worst',
+        offset: 0,
+        limit: 1,
+        held: [],
+      }),
+    ).matching
+  client.open('clusters.views', {}, () => undefined)
+  await pause(2 * INTERVAL_MS)
+
+  await ask(child, 0)
+  const [before, beganMs, residentMb] = [usageOf(child.pid), performance.now(), [] as number[]]
+  while (performance.now() - beganMs < minutes * 60_000)
+    residentMb.push(await pause(1_000, usageOf(child.pid).residentMb))
+  const { cpuMs, peakMb } = usageOf(child.pid)
+  const figures: Figure[] = [
+    {
+      what: 'processor time, % of a core',
+      value: (100 * (cpuMs - before.cpuMs)) / (performance.now() - beganMs),
+      atMost: 10,
+      from: { startCpuMs: before.cpuMs },
+    },
+    {
+      what: 'most memory above idle, MB',
+      value: Math.max(...residentMb) - idleMb,
+      atMost: 200,
+      from: { idleMb, medianMb: percentile(residentMb, 0.5) - idleMb, withStartMb: peakMb - idleMb },
+    },
+    { what: 'longest pause in CPU time, ms', value: (await ask<{ cpuMs: number }>(child, 0)).cpuMs },
+    { what: 'clusters that are well', value: await serve.countWell(), atLeast: 1 },
+    { what: 'partitions', value: await list(null), atLeast: 50_000 },
+    ...(await openPages(serve, clusterId)),
+  ]
+  kafka.stop(29)
+  const shown = () =>
+    until('the smaller ISRs', TIMEOUT_MS, async () => (await pause(200), (await list('edge')) > 4_000))
+  return [
+    ...figures,
+    { what: 'a broker stops, until its partitions show it, ms', value: await millisecondsOf(shown) },
+    {
+      what: 'listing the partitions of a past moment, ms',
+      value: await millisecondsOf(() => list(null, Date.now() - 2 * INTERVAL_MS)),
+    },
+  ]
+}
