@@ -10,6 +10,7 @@ import { installed } from '../integration/engines/support/servers'
 import { expect, screenshotPath, test } from './support'
 import { command } from './support/command'
 import { AT_RISK, goTo, leaderOf, openCluster, QUORATE, sentence, startLoad, startLocalCluster } from './support/story'
+import { visit } from './support/visit'
 
 const PICTURES = { tag: '@pictures' }
 const PATIENT = { timeout: 60_000 }
@@ -76,13 +77,13 @@ test('the plan to add a fifth shard group', PICTURES, async ({ quorate: { page }
   await goTo(page, 'Shards')
   await page.getByRole('button', { name: 'Add a group…' }).click()
   await expect(page.getByRole('region', { name: 'Plan: add a group' })).toContainText('Group 5 starts on', PATIENT)
+  // The sidebar follows a recovery with a delay.
+  await expect(page.getByRole('link', { name: /shop.*Healthy/ })).toBeVisible(PATIENT)
   await pictureOf(page, 'shards')
 })
 
 test('the scenario of CAP', PICTURES, async ({ quorate: { page } }) => {
-  await page.evaluate(() => {
-    location.hash = '#/theory/cap?half=breaks'
-  })
+  await visit(page, '/theory/cap?half=breaks')
   await expect(page.getByRole('region', { name: 'Verdict' })).toHaveAttribute('aria-busy', 'false', PATIENT)
   await pictureOf(page, 'theory-cap')
 })
