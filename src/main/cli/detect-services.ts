@@ -46,7 +46,7 @@ async function unlessApproved(
     : { ...outcomeOf('Nothing was changed.'), exitCode: EXIT.refused }
 }
 
-/** Saves where the member logs. What operations act on, its commands and directories, needs the approval of --detect. */
+/** Saves where the member logs. Operations act on its commands and directories, so those need --detect. */
 export async function addLogSources(
   client: ConsoleClient,
   clusterId: string,
