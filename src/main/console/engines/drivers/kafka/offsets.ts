@@ -17,7 +17,7 @@ const STUCK_AFTER_MS = 5_000
 
 /** Returns the offsets by group id. A partition with an error is left out. */
 export async function listOffsets(
-  client: KafkaClient,
+  client: Pick<KafkaClient, 'send'>,
   which: keyof typeof REPLICA_IDS,
   partitions: readonly Pick<Partition, 'topic' | 'index'>[],
 ): Promise<Map<string, bigint>> {

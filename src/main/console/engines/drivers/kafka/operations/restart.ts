@@ -8,6 +8,7 @@ import { stopVerb } from '../../../../operations/repair/stop'
 import { lacksCommands, restartVerb } from '../../../../operations/restart'
 import { firstReason, mergeConditions } from '../../../../operations/restart/hand-over'
 import { catchUp, stopAndStart } from '../../../../operations/restart/member-steps'
+import { responds } from '../../../../operations/restart/readiness'
 import { memberName, OperationError, text } from '../../../../operations/verb'
 import type { ClusterSnapshot, Context, Procedure, Step, Verb, VerbRequest } from '../../../../operations/verb'
 import { retry } from '../../../../platform/time/wait'
@@ -23,7 +24,7 @@ const STOP_TIMEOUT_MS = 330_000
 const CATCH_UP_TIMEOUT_MS = 3_600_000
 const SETTLING = { timeoutMs: 12_000, intervalMs: 500 }
 /** A node that waits for a quorum shows no sign of life, and exits after a minute. The next must start before that. */
-const BLIND_START_MS = 10_000
+const BLIND_START_MS = 5_000
 /** The wait for a node ends once it has been gone for this long. */
 const GONE_MS = 60_000
 const OUTAGE = { expectedMs: 30_000 }
@@ -185,9 +186,8 @@ export const START: Verb<Control, { readonly isRunning: boolean; readonly hasCon
     '启动已停止的节点，并等待其完成同步。',
   ),
   async inspect(context, cluster, { member = '' }) {
-    const reader = new Reader(context, cluster)
-    const state = await reader.state().catch(() => null)
-    return { hasController: state !== null, isRunning: state?.running.has(member) ?? (await reader.isRunning(member)) }
+    const state = await new Reader(context, cluster).state().catch(() => null)
+    return { hasController: state !== null, isRunning: state?.running.has(member) ?? responds(cluster.moment, member) }
   },
   plan(cluster, { member: id = '' }, { isRunning, hasController }) {
     const [name, service, { canLose }] = [memberName(cluster, id), cluster.services[id], cluster.derivation.margin]
@@ -196,16 +196,18 @@ export const START: Verb<Control, { readonly isRunning: boolean; readonly hasCon
       `No active controller can be reached, so Quorate does not wait for ${name}. Start the other nodes at once: without a quorum, a broker exits after a minute.`,
       `无法连接活动控制器，因此 Quorate 不会等待 ${name}。请立即启动其他节点：没有法定人数时，broker 会在一分钟后退出。`,
     )
-    const hasWaited = (context: Context<Control>): Promise<boolean> =>
-      Promise.resolve(isRunning || Date.now() - Number(context.recall('started-at')) > BLIND_START_MS)
-    const [, start] = hostSteps(cluster, id, service, '', hasController ? undefined : hasWaited)
-    async function startBlindly(context: Context<Control>): Promise<void> {
-      context.remember('started-at', String(Date.now()))
-      await start.send?.(context)
-      context.report(unverified)
+    const [, start] = hostSteps(cluster, id, service, '')
+    const blindStart: Step<Control> = {
+      ...start,
+      isDone: (context) => Promise.resolve(isRunning || context.recall('started') !== undefined),
+      async send(context) {
+        const endMs = performance.now() + BLIND_START_MS
+        const [, timed] = hostSteps(cluster, id, service, '', () => Promise.resolve(performance.now() > endMs))
+        await timed.send?.(context)
+        context.remember('started', id)
+        context.report(unverified)
+      },
     }
-    const { isDone: _isDone, ...unobserved } = start
-    const blind = isRunning ? start : { ...unobserved, send: startBlindly }
     return {
       summary: isRunning
         ? text(`${name} runs already.`, `${name} 已在运行。`)
@@ -215,7 +217,7 @@ export const START: Verb<Control, { readonly isRunning: boolean; readonly hasCon
       warnings: hasController ? [] : [unverified],
       conditions: [ownCommandsCondition(cluster, id)],
       isPersistent: true,
-      steps: hasController ? [start, inSyncStep(cluster, id, '')] : [blind],
+      steps: hasController ? [start, inSyncStep(cluster, id, '')] : [blindStart],
     }
   },
 }

@@ -5,16 +5,18 @@
 import { joined, OperationError, text, type ClusterSnapshot, type Context } from '../../../../operations/verb'
 import { retry, waitUntil } from '../../../../platform/time/wait'
 import { API, KafkaError } from '../codec'
+import { featuresOf, type Features } from '../features'
 import { partitionId, QUORUM_GROUP } from '../identity'
 import { SOFTWARE } from '../login'
+import { listOffsets } from '../offsets'
 import { RESOURCE, type Control } from './control'
 import type { Partition, State } from './verdict'
 
 /** The default of `controller.quorum.fetch.timeout.ms`. A healthy node fetches every 500 ms. */
 const PROGRESS = { timeoutMs: 2_000, intervalMs: 250 }
+const ELECTION = { timeoutMs: 4_000, intervalMs: 500 }
 const MINIMUM = 'min.insync.replicas'
 const SET_ON_TOPIC = 1
-const REPLICA_ID = { highWatermark: -1, logEnd: -2 }
 
 /** It may pass by itself, so steps retry it. */
 export class Unreadable extends Error {
@@ -33,11 +35,10 @@ export function unlessDenied(error: unknown): null {
   return null
 }
 
-async function greet(control: Control): Promise<{ hasQuorum: boolean; metadataOffset: bigint } | null> {
-  const { versions, tags } = await control.send('API_VERSIONS', SOFTWARE)
-  const offers = (api: { apiKey: number }): boolean => versions.some(({ apiKey }) => apiKey === api.apiKey)
-  if (!offers(API.METADATA)) return null
-  return { hasQuorum: offers(API.DESCRIBE_QUORUM), metadataOffset: tags[1]?.readBigInt64BE() ?? -1n }
+/** Null at a controller's port. */
+async function greet(control: Control): Promise<Features | null> {
+  const response = await control.send('API_VERSIONS', SOFTWARE)
+  return response.versions.some(({ apiKey }) => apiKey === API.METADATA.apiKey) ? featuresOf(response) : null
 }
 
 async function describeQuorum(control: Control) {
@@ -71,8 +72,7 @@ async function watchQuorum(control: Control, source: string, awaited: readonly s
   }
   const nodes = await retry(read, (each) => ![...each.voters, ...awaited].every((id) => each.current.has(id)), PROGRESS)
   const hasMajority = 2 * nodes.voters.filter((id) => nodes.current.has(id)).length > nodes.voters.length
-  const hasApplied = async (): Promise<boolean> =>
-    ((await greet(control))?.metadataOffset ?? -1n) + 1n >= first.highWatermark
+  const hasApplied = async (): Promise<boolean> => ((await greet(control))?.offset ?? -1n) + 1n >= first.highWatermark
   if (!hasMajority || !(await waitUntil(hasApplied, PROGRESS))) throw new Unreadable()
   return nodes
 }
@@ -103,7 +103,12 @@ export class Reader {
   /** A broker follows the metadata before it opens its port, and after it has closed it. */
   async isRunning(id: string): Promise<boolean> {
     if (this.#brokers.includes(id) && (await this.#greet(id).catch(() => null))) return true
-    return (await this.#nodes().catch(() => null))?.running.has(id) ?? false
+    const nodes = await retry(
+      () => this.#nodes().catch(() => null),
+      (each) => each === null,
+      ELECTION,
+    )
+    return nodes?.running.has(id) ?? false
   }
 
   async state(): Promise<State & Nodes> {
@@ -170,28 +175,14 @@ export class Reader {
    */
   async uncommitted(partitions: readonly Partition[]): Promise<Partition[]> {
     const found = [...Map.groupBy(partitions, ({ leader }) => leader ?? '')].map(async ([leader, led]) => {
-      const ends = await this.#offsets(leader, led, REPLICA_ID.logEnd)
+      const ends = await listOffsets(this.#context.control(leader), 'log-end', led)
       const behind = async (): Promise<Partition[]> => {
-        const committed = await this.#offsets(leader, led, REPLICA_ID.highWatermark)
+        const committed = await listOffsets(this.#context.control(leader), 'high-watermark', led)
         return led.filter((each) => (committed.get(idOf(each)) ?? -1n) < (ends.get(idOf(each)) ?? 0n))
       }
       return retry(behind, ({ length }) => length > 0, PROGRESS)
     })
     return (await Promise.all(found)).flat()
-  }
-
-  async #offsets(leader: string, led: readonly Partition[], replicaId: number): Promise<Map<string, bigint>> {
-    const asked = byTopic(led).map(({ topic, partitions }) => ({
-      name: topic,
-      partitions: partitions.map((partitionIndex) => ({ partitionIndex, currentLeaderEpoch: -1, timestamp: -1n })),
-    }))
-    const request = { replicaId, isolationLevel: 0, topics: asked }
-    const { topics } = await this.#context.control(leader).send('LIST_OFFSETS', request)
-    return new Map(
-      topics.flatMap(({ name, partitions }) =>
-        partitions.flatMap((each) => (each.errorCode ? [] : [[partitionId(name, each.partitionIndex), each.offset]])),
-      ),
-    )
   }
 
   async #greet(id: string): ReturnType<typeof greet> {
@@ -201,15 +192,17 @@ export class Reader {
   async #nodes(): Promise<Nodes & { readonly responding: readonly string[] }> {
     const results = await Promise.allSettled(this.#brokers.map(async (id) => ({ id, ...(await this.#greet(id)) })))
     const brokers = results
-      .flatMap((each) => (each.status === 'fulfilled' && each.value.hasQuorum !== undefined ? each.value : []))
-      .sort((one, other) => Number(other.metadataOffset) - Number(one.metadataOffset))
+      .flatMap((each) => (each.status === 'fulfilled' && each.value.mode !== undefined ? each.value : []))
+      .sort((one, other) => Number(other.offset) - Number(one.offset))
     const responding = brokers.map(({ id }) => id)
     const errors = results.flatMap((each): unknown => (each.status === 'rejected' ? each.reason : []))
     // The second broker is for when the first has just been cut off.
-    for (const { id, hasQuorum } of brokers.slice(0, 2)) {
+    for (const { id, mode } of brokers.slice(0, 2)) {
       try {
         const control = this.#context.control(id)
-        const nodes = await (hasQuorum ? watchQuorum(control, id, this.#ids) : onZooKeeper(control, responding))
+        const nodes = await (mode === 'kraft'
+          ? watchQuorum(control, id, this.#ids)
+          : withoutQuorum(control, responding))
         return { ...nodes, responding, running: new Set([...nodes.running, ...responding]) }
       } catch (error) {
         errors.unshift(error)
@@ -219,7 +212,8 @@ export class Reader {
   }
 }
 
-async function onZooKeeper(control: Control, responding: readonly string[]): Promise<Nodes> {
+/** On ZooKeeper, or where the controllers are hidden. */
+async function withoutQuorum(control: Control, responding: readonly string[]): Promise<Nodes> {
   const controller = String((await control.send('METADATA', { topics: [] })).controllerId)
   if (!responding.includes(controller)) throw new Unreadable()
   return { source: controller, controller, voters: [], running: new Set(responding), current: new Set(responding) }
