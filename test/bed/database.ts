@@ -43,7 +43,7 @@ export class Database {
 
   /** What Quorate calls a member depends on its engine. */
   namesOf(member: string): string[] {
-    return [member, this.bed.host(member).address, this.endpoint(member)]
+    return [member, this.bed.host(member).address, this.endpoint(member), ...(this.engine.otherNames?.(member) ?? [])]
   }
 
   /** Of all members, with commas. */

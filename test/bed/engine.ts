@@ -37,6 +37,8 @@ export interface Engine {
     readonly replication?: string
   }
   isInstalled(): boolean
+  /** What Quorate calls a member, if neither its host nor its address. */
+  otherNames?(member: string): string[]
   /** As for `quorate cluster attach`. */
   address(db: Database): string
   /** Resolves once the other members follow the first. */

@@ -45,6 +45,7 @@ export const kafka: Engine = {
   connectionLimit: ['max.connections.per.ip=40'],
   isInstalled: () => node.hasKafka(),
   address: (db) => `kafka://${db.endpoints()}`,
+  otherNames: (member) => [`broker-${member.slice(1)}`],
   async start(db, settings) {
     const layouts = MEMBERS.map((member, at): node.NodeLayout => {
       const on = (port: number): string => db.endpoint(member, port)
