@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { chromium } from 'playwright'
 import { LOOPBACK } from '../../src/main/console/hosts/local/ports'
 import { until } from '../../test/integration/support/until'
+import { say } from '../commit/clients'
 import { atEnd, millisecondsOf, percentile, TIMEOUT_MS, value, type Figure } from '../fleet/stage'
 import { ask } from './clusters'
 import { generatedKafka } from './generated-kafka'
@@ -25,7 +26,7 @@ const OPEN = `async (hash, text) => {
   const beganMs = performance.now()
   location.hash = hash
   do await new Promise(requestAnimationFrame)
-  while (!document.body.textContent.includes(text) && performance.now() - beganMs < 5000)
+  while (!document.body.textContent.includes(text) && performance.now() - beganMs < 2000)
   await new Promise((resolve) => setTimeout(resolve))
   return performance.now() - beganMs
 }`
@@ -108,8 +109,9 @@ export async function manyPartitions(minutes: number, isProfiled: boolean): Prom
     { what: 'longest pause in CPU time, ms', value: (await ask<{ cpuMs: number }>(child, 0)).cpuMs },
     { what: 'clusters that are well', value: await serve.countWell(), atLeast: 1 },
     { what: 'partitions', value: await list(null), atLeast: 50_000 },
-    ...(await openPages(serve, clusterId)),
   ]
+  say(`Before the pages: ${JSON.stringify(figures)}`)
+  figures.push(...(await openPages(serve, clusterId)))
   kafka.stop(29)
   const shown = () =>
     until('the smaller ISRs', TIMEOUT_MS, async () => (await pause(200), (await list('edge')) > 4_000))

@@ -231,7 +231,7 @@ export type RebuildStep = 'others' | 'view' | 'checkpoint'
  * - 'byzantine': enough voters to tolerate a third being Byzantine.
  * - 'primary': the leader alone, which any other member can replace.
  * - 'all': all voters.
- * - 'isr': all in-sync replicas, of which there must be a minimum. Another group elects the leader, and changes the set.
+ * - 'isr': all in-sync replicas, of which there must be a minimum. Another group elects, and changes the set.
  * - `{ read, write }`: leaderless, with read and write quorums.
  * - 'last-view': leaderless. Every member of a view accepts writes, and the next view needs a majority of the last one.
  */
