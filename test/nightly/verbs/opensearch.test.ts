@@ -44,7 +44,7 @@ describe.runIf(canRun(opensearch))('opensearch', { timeout: 400_000 }, () => {
 
   test('after a crash, the next console restores allocation and starts the node', async () => {
     const { quorate } = site
-    const plan = await quorate.readyPlan('restart', '--member', 'n3')
+    const plan = await quorate.readyPlan('restart', 'n3')
     quorate.atStep({ phase: 'after', stepId: '1.stop' }, () => quorate.host.kill('quorate'))
     await quorate.apply(plan)
     expect(await settings()).toContain('primaries')
@@ -55,15 +55,15 @@ describe.runIf(canRun(opensearch))('opensearch', { timeout: 400_000 }, () => {
 
   test('a node that does not start leaves allocation enabled, and no second node is stopped', async () => {
     const [{ quorate }, host] = [site, site.bed.host('n3')]
-    const plan = await quorate.readyPlan('restart', '--member', 'n3')
+    const plan = await quorate.readyPlan('restart', 'n3')
     const script = host.read('/run/service')
     quorate.atStep({ phase: 'after', stepId: '1.stop' }, () => host.write('/run/service', '#!/bin/sh\nexit 1\n'))
     expect((await quorate.apply(plan)).code).not.toBe(0)
     expect(await settings()).toBe('{}')
     await quorate.succeed('operations', 'cancel', plan.id)
     host.write('/run/service', script)
-    expect(blockersOf((await quorate.plan('stop', '--member', 'n2')).plan)).toContain('member-can-be-spared')
-    await quorate.perform('start', '--member', 'n3')
+    expect(blockersOf((await quorate.plan('stop', 'n2')).plan)).toContain('member-can-be-spared')
+    await quorate.perform('start', 'n3')
     expect(await ask('GET /_cat/health?h=status')).toContain('green')
   })
 

@@ -1,4 +1,5 @@
 /** Three OpenSearch nodes on loopback, with the index `orders`: three shards, each with one replica. */
+import { globSync } from 'node:fs'
 import path from 'node:path'
 import type { Target } from '../../../../src/contract/engines'
 import { freePorts } from '../../support/ports'
@@ -19,18 +20,18 @@ export function hasOpenSearch(): boolean {
   return PROGRAMS !== null
 }
 
-/** Returns the script that makes a node's home. With only one module, it starts in half the time. */
+/** Returns the script that makes a node's home. Of the modules it needs only the transport. */
 export const homeScript = (home: string): string => `mkdir -p ${home} && cd ${home}
   mkdir -p bin config lib logs modules plugins tmp
   cp -r ${INSTALLED}/modules/transport-netty4 modules
   cp ${INSTALLED}/config/log4j2.properties ${INSTALLED}/config/opensearch.yml config`
 
-/** The launcher would start three more JVMs. The bootstrap checks refuse the serial collector. */
+/** Without the launcher's further JVMs and its Java agent, which double the time to start. */
 export const serverCommand = (home: string, name: string, settings: readonly string[]): [string, ...string[]] => [
   `${PROGRAMS}/java`,
-  ...'-Xms384m -Xmx384m -XX:TieredStopAtLevel=1 -XX:+UseParallelGC -XX:-UsePerfData'.split(' '),
+  ...'-Xms384m -Xmx384m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xverify:none'.split(' '),
   ...'--enable-native-access=ALL-UNNAMED -Dlog4j2.disable.jmx=true -Dlog4j.shutdownHookEnabled=false'.split(' '),
-  `-javaagent:${INSTALLED}/agent/opensearch-agent.jar`,
+  `-Xbootclasspath/a:${globSync(`${INSTALLED}/agent/*-bootstrap-*.jar`).join(':')}`,
   `-Djava.io.tmpdir=${home}/tmp`,
   `-Dopensearch.path.home=${home}`,
   `-Dopensearch.path.conf=${home}/config`,
