@@ -103,8 +103,8 @@ agreement('opensearch', {
       arrange: async (cluster) => cluster.servers.pause((await followersOf(cluster))[1] ?? ''),
       restore: revive,
       writes: 'partial',
-      needsHistoryBecause: 'a checkpoint does not tell how long a write has waited',
-      alerts: ['node-failed', 'quorum-at-risk', 'writes-stalled'],
+      unknownBecause: 'a primary that does not respond may still serve others',
+      alerts: ['node-failed', 'writes-stalled'],
       passing: DURING_A_FAILURE,
     },
     {
@@ -116,7 +116,7 @@ agreement('opensearch', {
       },
       restore: (cluster) => cluster.deleteIndex('extra').then(() => revive(cluster)),
       writes: 'partial',
-      alerts: ['no-leader', 'node-failed', 'opensearch.unassigned', 'quorum-at-risk'],
+      alerts: ['no-leader', 'node-failed', 'opensearch.unassigned'],
       passing: DURING_A_FAILURE,
     },
     {
@@ -125,7 +125,7 @@ agreement('opensearch', {
       restore: revive,
       writes: 'accepted',
       canLose: 0,
-      alerts: ['node-failed', 'quorum-at-risk'],
+      alerts: ['node-failed'],
       passing: DURING_A_FAILURE,
     },
     {
@@ -133,8 +133,28 @@ agreement('opensearch', {
       arrange: (cluster) => Promise.all(['n2', 'n3'].map((name) => cluster.servers.kill(name))),
       restore: revive,
       writes: 'refused',
+      needsHistoryBecause: 'a dead node has no HTTP address in the cluster state',
       alerts: ['node-failed', 'opensearch.no-manager', 'quorum-lost'],
       passing: DURING_A_FAILURE,
+    },
+    {
+      name: 'the only voter is killed, and one shard has no copy on it',
+      async arrange(cluster) {
+        await cluster.createIndex('extra', 1, { 'routing.allocation.exclude._name': 'n3' })
+        await cluster.request('POST /_cluster/voting_config_exclusions?node_names=n1,n2')
+        await cluster.untilGreen()
+        await cluster.tryWrite()
+        await cluster.servers.kill('n3')
+      },
+      async restore(cluster) {
+        await revive(cluster)
+        await cluster.deleteIndex('extra')
+        await cluster.request('DELETE /_cluster/voting_config_exclusions?wait_for_removal=false')
+      },
+      writes: 'partial',
+      needsHistoryBecause: 'a dead node has no HTTP address in the cluster state',
+      alerts: ['node-failed', 'opensearch.no-manager', 'opensearch.voters-excluded', 'quorum-lost'],
+      passing: [...DURING_A_FAILURE, ...DURING_CREATION],
     },
     {
       name: 'healthy',

@@ -109,6 +109,17 @@ function readNodeFile(text: string): readonly ParsedSetting[] | null {
   }).map(([name, value]) => [name, syntheticText(value)])
 }
 
+/** A variable may hold a JSON list, and a URL without a port has that of its scheme. */
+function expandSetting([name, value]: ParsedSetting): ParsedSetting[] {
+  if (name !== 'address') return [[name, value]]
+  const list = value.text.startsWith('["') ? joinSources(matchGroups(value, /"(.*?)"/).flat()) : value
+  const port = /^https:/.test(list.text) ? '443' : /^http:/.test(list.text) ? '80' : ''
+  return [
+    [name, list],
+    ['port', syntheticText(port)],
+  ]
+}
+
 export const DISCOVERY: EngineDiscovery = {
   traces: {
     programs: ['java'],
@@ -125,5 +136,6 @@ export const DISCOVERY: EngineDiscovery = {
     flags: {},
     variables: tableOf(VARIABLES, ['OPENSEARCH_', 'ELASTICSEARCH_', 'ELASTIC_', 'ES_']),
   },
+  expandSetting,
   readFile: (text) => readCurl(text) ?? readClientFile(text) ?? readNodeFile(text),
 }

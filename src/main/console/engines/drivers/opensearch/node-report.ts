@@ -45,7 +45,7 @@ const nameIn = ({ state, known }: Evidence, id: string): string =>
 /** A node that has not joined since its start knows no voters. One that is eligible but no voter is a spare. */
 function votersGroup(self: string, info: NodeInfo, evidence: Evidence): GroupObservation[] {
   const [{ managerId, version }, { coordination }] = [evidence.head, evidence.state]
-  const ids = coordination?.last_committed_config.toSorted() ?? []
+  const ids = coordination?.last_accepted_config.toSorted() ?? []
   if (ids.length > 0 ? !ids.includes(self) : !isEligible(info) || managerId !== null) return []
   const members = ids.map((id) => ({ id, name: nameIn(evidence, id), address: '', voter: true }))
   return [
@@ -145,7 +145,7 @@ function clusterReadings(self: string, { head, state, settings, explanations }: 
 function peerStatusOf(self: string, { head, state, known, alive }: Evidence): Record<string, 'up' | 'down'> {
   const ids = [
     ...known.flatMap(({ id, voter }) => (voter ? id : [])),
-    ...(state.coordination?.last_committed_config ?? []),
+    ...(state.coordination?.last_accepted_config ?? []),
   ]
   return Object.fromEntries([
     ...alive.flatMap((id) => (id === self ? [] : [[id, 'up'] as const])),
@@ -188,6 +188,7 @@ export class NodeReporter {
       rejected: (stats.thread_pool?.write?.rejected ?? NaN) + coordinating_rejections + primary_rejections,
     }
     const rates = fetched ? this.#rates(counters, fetched.requestedAtMs) : {}
+    const store = stats.indices?.store
     const [clientAddress] = addressesOf(info)
 
     const readings = clusterReadings(self, evidence)
@@ -215,6 +216,11 @@ export class NodeReporter {
         ...locationOf(self, evidence),
         peerStatus: peerStatusOf(self, evidence),
         readings,
+        storage: {
+          usedBytes: store ? BigInt(store.size_in_bytes) : NOT_REPORTED,
+          inUseBytes: NOT_REPORTED,
+          quotaBytes: NOT_REPORTED,
+        },
         metrics: {
           ...compactMetricValues({
             'opensearch.indexing': rates.indexed,

@@ -106,7 +106,8 @@ export const STATE = request(
     metadata: part({
       cluster_coordination: part({
         term: integer,
-        last_committed_config: listOf(line),
+        // An applied state is committed, but the manager's own copy keeps the earlier last_committed_config.
+        last_accepted_config: listOf(line),
         voting_config_exclusions: listOf(v.object({ node_id: line, node_name: line })),
       }),
       indices: byName(
@@ -119,12 +120,12 @@ export const STATE = request(
 
 const nodeStats = (nodes: string) =>
   request(
-    `/_nodes/${nodes}/stats/indices,fs,jvm,process,thread_pool,indexing_pressure/indexing,search?level=shards&timeout=10s`,
+    `/_nodes/${nodes}/stats/indices,fs,jvm,process,thread_pool,indexing_pressure/indexing,search,store?level=shards&timeout=10s`,
     under(
       'nodes.*',
       `timestamp indices.indexing.index_total indices.search.query_total indices.shards.*.*.seq_no
       fs.data.total_in_bytes fs.data.available_in_bytes jvm.mem.heap_used_percent process.open_file_descriptors
-      thread_pool.write indexing_pressure.memory.total`,
+      indices.store.size_in_bytes thread_pool.write indexing_pressure.memory.total`,
     ),
     v.object({
       nodes: byName(
@@ -132,6 +133,7 @@ const nodeStats = (nodes: string) =>
           timestamp: figure,
           indices: part({
             indexing: part({ index_total: figure }),
+            store: part({ size_in_bytes: integer }),
             search: part({ query_total: figure }),
             shards: byName(
               v.array(byName(v.object({ seq_no: v.object({ max_seq_no: integer, global_checkpoint: integer }) }))),

@@ -163,9 +163,14 @@ export class NodeSession implements Session {
 
   #members({ id: ownId, kind, info }: Identity, { state, peers }: Evidence): KnownMember[] {
     const { endpoint, port } = this.#connection
+    // A node that does not respond has only a transport address. Its ports are probably as far apart as this one's.
+    const offset = port - Number(state.nodes[ownId]?.transport_address?.split(':').at(-1))
     const nodes = Object.entries(state.nodes).map(([id, { name, transport_address }]): KnownMember => {
       const addresses = kind === 'relay' ? [] : addressesOf(id === ownId ? info : peers?.responding[id])
-      const likely = kind !== 'relay' && addresses.length === 0 && transport_address?.replace(/\d+$/, String(port))
+      const likely =
+        kind !== 'relay' &&
+        addresses.length === 0 &&
+        transport_address?.replace(/\d+$/, (own) => String(Number(own) + offset))
       return { id, name, addresses, voter: true, ...(likely && { notes: { [LIKELY_ADDRESS]: likely } }) }
     })
     return kind === 'relay' ? [...nodes, { id: ownId, name: endpoint, addresses: [endpoint], voter: false }] : nodes
