@@ -1,4 +1,5 @@
 import { hasOpenSearch, NODES, OpenSearchCluster } from '../../integration/engines/support/opensearch'
+import { value } from '../../integration/support/console'
 import { agreement, type Situation } from './table'
 
 type Row = Situation<OpenSearchCluster>
@@ -24,10 +25,26 @@ const withIndex = (settings: object): Pick<Row, 'arrange' | 'restore'> => ({
 })
 
 /** No disk has that much free space. */
-const beyond = (...watermarks: string[]) =>
+const beyond = (...exceeded: string[]) =>
   withSettings(
-    Object.fromEntries(watermarks.map((name) => [`cluster.routing.allocation.disk.watermark.${name}`, '1pb'])),
+    Object.fromEntries(
+      ['low', 'high', 'flood_stage'].map((name) => [
+        `cluster.routing.allocation.disk.watermark.${name}`,
+        exceeded.includes(name) ? '1pb' : '1mb',
+      ]),
+    ),
   )
+
+/** Some rules wait for minutes. */
+const withoutDelays = (rows: readonly Row[]): Row[] =>
+  rows.map((row) => ({
+    ...row,
+    async arrange(cluster, watched) {
+      for (const code of row.alerts)
+        value(await watched.client.call('health.setRule', { clusterId: watched.clusterId, code, pendingForMs: 0 }))
+      return row.arrange(cluster, watched)
+    },
+  }))
 
 const DURING_A_FAILURE = [
   'quorum-lost',
@@ -45,7 +62,7 @@ agreement('opensearch', {
   isInstalled: hasOpenSearch(),
   start: () => OpenSearchCluster.start(),
   tryWrite: (cluster) => cluster.tryWrite(),
-  situations: [
+  situations: withoutDelays([
     {
       name: 'allocation is left limited',
       ...withSettings({ 'cluster.routing.allocation.enable': 'primaries' }),
@@ -178,5 +195,5 @@ agreement('opensearch', {
       says: /flood stage watermark blocks writes to orders/,
       alerts: ['opensearch.creation-blocked', 'opensearch.flood-stage', 'opensearch.watermark'],
     },
-  ],
+  ]),
 })

@@ -222,8 +222,10 @@ export class ClusterBackups {
             ({ nodeId }) => responds(moment, nodeId) && groupsLedBy(moment, nodeId).length > 0,
           )
           if (leader === undefined) throw new Error('No leader responds.')
+          // A leader without an address is known through a member that relays.
+          const { nodeId } = [leader, ...moment.observations].find(({ source }) => source.endpoint !== '') ?? leader
           const signal = AbortSignal.timeout(TIMEOUT_MS.member)
-          return engines.inspect(clusterId, leader.nodeId, signal, (control) => read(control, leader.clientAddress))
+          return engines.inspect(clusterId, nodeId, signal, (control) => read(control, leader.clientAddress))
         },
       })) ?? unfit
     if (lifecycle.isStopping() || clusters.registry.get(clusterId) === null) return

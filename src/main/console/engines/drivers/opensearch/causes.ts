@@ -11,8 +11,15 @@ export const CAUSES: CauseTable = {
     ['disk-error', /health check of \[[^\]]*\] failed$/],
     ['slow-disk', /(health check of \[[^\]]*\] (failed, )?took|writing cluster state took)/],
     ['switchover', /abdicating to /],
-    ['peer-lost', /.{0,80}node-left.*reason:? \[?(followers check retry count exceeded|lagging)/, { isTimeout: true }],
-    ['peer-lost', /(.{0,80}node-left.*reason|(cluster-manager|master) node \[.* restarting discovery)/],
+    [
+      'peer-lost',
+      /(Tasks batched .{0,200})?node-left.*reason:? \[?(followers check retry count exceeded|lagging)/,
+      { isTimeout: true },
+    ],
+    [
+      'peer-lost',
+      /((Tasks batched .{0,200})?node-left.*reason|(cluster-manager|master) node \[.* restarting discovery)/,
+    ],
     ['quorum-lost', /(cluster-manager|master) not discovered/],
     ['starting', /version\[[^\]]*\], pid\[/],
     ['ready', /started( \{|$)/],

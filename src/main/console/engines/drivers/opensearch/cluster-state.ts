@@ -58,6 +58,7 @@ function refusalOf(blockIds: readonly string[], index: Index | undefined): Pick<
 }
 
 export function clusterStateOf({ state_uuid, nodes, metadata, routing_table, blocks }: Raw): ClusterState {
+  const isSingleNode = Object.keys(nodes).length === 1
   const shards = Object.entries(routing_table?.indices ?? {}).flatMap(([name, routing]) => {
     const index = metadata?.indices[name]
     if (index?.state === 'close') return []
@@ -67,6 +68,8 @@ export function clusterStateOf({ state_uuid, nodes, metadata, routing_table, blo
       const copies = all.filter(({ searchOnly }) => !searchOnly).sort((a, b) => Number(b.primary) - Number(a.primary))
       if (copies.length === 0 || copies.some(isBeingCreated)) return []
       const active = copies.filter(isActive)
+      // The default replica of a single node's index is no lost copy.
+      const isAlone = isSingleNode && copies.every((copy) => formerNodeOf(copy) === undefined)
       return [
         {
           groupId: shardId(name, number),
@@ -77,7 +80,7 @@ export function clusterStateOf({ state_uuid, nodes, metadata, routing_table, blo
           replicas: [...new Set(copies.flatMap((copy) => copy.node ?? formerNodeOf(copy) ?? []))],
           inSync: active.flatMap(({ node }) => node ?? []),
           minimum: awaited === 'all' ? copies.length : Number(awaited) || 1,
-          wanted: copies.length,
+          wanted: isAlone ? 1 : copies.length,
           inactive: copies.filter((copy) => !isActive(copy)),
           isAsync: index?.settings['index.translog.durability']?.toLowerCase() === 'async',
           ...refusal,

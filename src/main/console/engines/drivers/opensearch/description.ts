@@ -12,6 +12,8 @@ export const OPENSEARCH: EngineSpec = {
   fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
   defaultUser: TOKEN_USER,
   forgetsMembers: true,
+  // A publish address may refuse the console, while the node serves its shards over the transport.
+  isSidePort: true,
   testedUpTo: { OpenSearch: '3.5', Elasticsearch: '' },
   // The transport port matches too, so that the driver can name the mistake.
   greeting: {

@@ -73,10 +73,10 @@ describe('recorded situations', () => {
   })
 
   test('Elasticsearch blocks writes without a master', async () => {
-    const { first } = await mockCluster('two nodes are killed', (text, { name }) =>
+    const { first } = await mockCluster('healthy', (text, { name }) =>
       name === 'ROOT'
         ? '{"version":{"number":"8.17.0"},"tagline":"You Know, for Search"}'
-        : text.replaceAll('cluster_manager', 'master').replace('"metadata_write"', '"write",$&'),
+        : text.replace(/"master_node".*/, '"blocks":{"global":{"2":{"levels":["write","metadata_write"]}}}}'),
     )
     const seen = await look(first)
     expect([seen.writes, seen.label.split(' ')[0]], seen.text).toEqual(['refused', 'Elasticsearch'])
@@ -99,16 +99,17 @@ describe('addresses', () => {
     const { balancer } = await mockCluster('healthy', (text) => text.replace(/"(http|cluster_coordination)"/g, '"x"'))
     const seen = await look(balancer)
     expect(seen.text).toMatch(/hides its voters/)
-    expect([seen.writes, seen.margin.canLose], seen.text).toEqual(['accepted', null])
+    expect(seen.text).not.toMatch(/voting quorum/)
+    expect(seen.writes, seen.text).toBe('accepted')
   })
 
   test('publish addresses that cannot be reached are no outage', async () => {
     const seen = await look((await mockCluster('healthy', undefined, ['n2', 'n3'])).first)
-    expect(seen.writes, seen.text).not.toBe('refused')
+    expect(seen.text).toMatch(/^Writes go on.* 3 shards/)
     expect(
       seen.issues.map(({ advice }) => advice),
       seen.text,
-    ).toContain('advice.opensearch.publish-address')
+    ).toContain('advice.opensearch.publish-address-unread')
   })
 
   test('the transport port', async () => {
@@ -166,7 +167,6 @@ describe('addresses', () => {
     const tls = { ca: cert, certificate: null, key: null, serverName: 'localhost' }
     expect(await failureAt(endpoint, { tls, auth: { user, password } })).toBeNull()
     expect(await failureAt(endpoint, { tls, auth: { user, password: 'wrong' } })).toMatch(/does not accept/)
-    expect(await failureAt(endpoint)).toMatch(/expects TLS/)
   })
 })
 

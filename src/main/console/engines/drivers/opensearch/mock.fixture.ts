@@ -43,13 +43,12 @@ export async function mockCluster(situation: string, edit: Edit = (text) => text
       const body = name === 'ALL_STATS' ? allStats : recorded[node]?.[name]
       const edited = edit(JSON.stringify(body ?? {}), { node, name, request })
       const [status, text] = typeof edited === 'string' ? [200, edited] : edited
-      response
-        .writeHead(status, { 'X-OpenSearch-Version': 'OpenSearch/3.5.0' })
-        .end(
-          text
-            .replace(/<n(\d)>/g, (_, at: string) => endpoints[Number(at) - 1] ?? '')
-            .replace('"state_uuid":"', `$&${serial}`),
-        )
+      response.writeHead(status, { 'X-OpenSearch-Version': 'OpenSearch/3.5.0' }).end(
+        text
+          .replace(/<n(\d)>/g, (_, at: string) => endpoints[Number(at) - 1] ?? '')
+          .replace(/(?<="timestamp":)\d+/g, String(Date.now()))
+          .replace('"state_uuid":"', `$&${serial}`),
+      )
     }
   const servers = NODES.map((node) => createServer(serve(() => node)))
   const endpoints = await Promise.all(servers.map(listen))

@@ -30,6 +30,8 @@ export interface Evidence {
   readonly isStateOutdated: boolean
   readonly rttMs: number
   readonly known: readonly KnownMember[]
+  /** The nodes that the console observes. */
+  readonly polled: readonly string[]
   readonly peers: { readonly asked: readonly string[]; readonly responding: Record<string, NodeInfo> } | undefined
   /** The nodes that have just responded over the transport. */
   readonly alive: readonly string[]
@@ -143,13 +145,14 @@ function clusterReadings(self: string, { head, state, settings, explanations }: 
 
 /** Without a cluster manager, a node's list of the others is stale. */
 function peerStatusOf(self: string, { head, state, known, alive }: Evidence): Record<string, 'up' | 'down'> {
+  if (head.managerId === null) return {}
   const ids = [
     ...known.flatMap(({ id, voter }) => (voter ? id : [])),
     ...(state.coordination?.last_accepted_config ?? []),
   ]
   return Object.fromEntries([
     ...alive.flatMap((id) => (id === self ? [] : [[id, 'up'] as const])),
-    ...ids.flatMap((id) => (head.managerId === null || id in state.nodes ? [] : [[id, 'down'] as const])),
+    ...ids.flatMap((id) => (id in state.nodes ? [] : [[id, 'down'] as const])),
   ])
 }
 
@@ -178,7 +181,7 @@ export class NodeReporter {
     const own = state.shards.filter(({ inSync }) => inSync.includes(self))
     const { offsets, facts } = checkpointsOf(self, own, stats, MEASURED_COPIES_MAX / nodeIds.length)
     const nameOf = (id: string): string => nameIn(evidence, id)
-    const reporting = nodeIds.filter((id) => !silent.includes(id))
+    const reporting = nodeIds.filter((id) => evidence.polled.includes(id) && !silent.includes(id))
     const disk = diskOf(stats, holdsShards(info) ? evidence.settings : {})
     const heapShare = (stats.jvm?.mem?.heap_used_percent ?? NaN) / 100
     const { coordinating_rejections = 0, primary_rejections = 0 } = stats.indexing_pressure?.memory?.total ?? {}

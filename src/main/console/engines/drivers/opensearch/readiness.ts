@@ -14,6 +14,8 @@ const SHARD_LIMIT = 'cluster.max_shards_per_node'
 const SHARD_LIMIT_SHARE = 0.9
 const [CLUSTER, INDEX] = ['cluster-settings/', 'index-settings/']
 
+const copiesOf = ({ inSync, inactive }: Shard): number => inSync.length + inactive.length
+
 const put = (name: string, value: string | number | null): string =>
   `PUT /_cluster/settings\n${JSON.stringify({ persistent: { [name]: value }, transient: { [name]: null } })}`
 const putOnIndices =
@@ -147,7 +149,7 @@ export const READINESS: EngineReadiness<Api> = {
     const { shards, nodes, coordination } = await readClusterState(control, head.state_uuid)
     const note = (name: string, holds: (shard: Shard) => boolean): void =>
       sheet.note(name, listFirstNames(indicesOf(shards.filter(holds))))
-    note('indices without replicas', ({ wanted }) => wanted === 1)
+    note('indices without replicas', (shard) => copiesOf(shard) === 1)
     note('indices that wait for all copies', ({ wanted, minimum }) => wanted > 1 && minimum >= wanted)
     note('indices with an async translog', ({ isAsync }) => isAsync)
     const excluded = coordination?.voting_config_exclusions.map(({ node_name }) => node_name) ?? []
@@ -155,7 +157,7 @@ export const READINESS: EngineReadiness<Api> = {
     const holders = new Set(shards.flatMap(({ inSync }) => inSync))
     const zone = nodes[observation.nodeId]?.attributes['zone']
     if (zone !== undefined && holders.has(observation.nodeId)) sheet.note('zone', zone)
-    const copies = shards.reduce((sum, { wanted }) => sum + wanted, 0)
+    const copies = shards.reduce((sum, shard) => sum + copiesOf(shard), 0)
     if (holders.size > 0) sheet.note('shards per data node', Math.ceil(copies / holders.size))
   },
 }

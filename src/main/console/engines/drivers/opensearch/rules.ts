@@ -2,6 +2,32 @@ import type { EngineRule } from '../../../../../contract/engines'
 
 const OWN = { limit: null, source: 'Quorate' }
 
+const PUBLISH_ADDRESS: EngineRule = {
+  ...OWN,
+  code: 'opensearch.publish-address',
+  severity: 'info',
+  pendingForMs: 0,
+  isAdvice: true,
+  forCause: 'cause.route',
+  explains: ['not-observed'],
+  translations: {
+    en: {
+      title: 'Publish address unreachable',
+      message: 'The console cannot reach the publish address of a node.',
+      cause: 'Each node is polled at its http.publish_address.',
+      advice:
+        'If the console cannot reach the http.publish_address of a node, list an address for every node, attach through an SSH host, or set http.publish_host.',
+    },
+    'zh-CN': {
+      title: '发布地址不可达',
+      message: '控制台无法访问某个节点的发布地址。',
+      cause: '每个节点都通过其 http.publish_address 轮询。',
+      advice:
+        '若控制台无法访问节点的 http.publish_address，请列出每个节点的地址、通过 SSH 主机接入，或设置 http.publish_host。',
+    },
+  },
+}
+
 export const RULES: readonly EngineRule[] = [
   {
     ...OWN,
@@ -275,28 +301,6 @@ export const RULES: readonly EngineRule[] = [
       },
     },
   },
-  {
-    ...OWN,
-    code: 'opensearch.publish-address',
-    severity: 'info',
-    pendingForMs: 0,
-    isAdvice: true,
-    explains: ['not-observed'],
-    translations: {
-      en: {
-        title: 'Publish address unreachable',
-        message: 'The console cannot reach the publish address of a node.',
-        cause: 'Each node is polled at its http.publish_address.',
-        advice:
-          'If the console cannot reach the http.publish_address of a node, list an address for every node, attach through an SSH host, or set http.publish_host.',
-      },
-      'zh-CN': {
-        title: '发布地址不可达',
-        message: '控制台无法访问某个节点的发布地址。',
-        cause: '每个节点都通过其 http.publish_address 轮询。',
-        advice:
-          '若控制台无法访问节点的 http.publish_address，请列出每个节点的地址、通过 SSH 主机接入，或设置 http.publish_host。',
-      },
-    },
-  },
+  PUBLISH_ADDRESS,
+  { ...PUBLISH_ADDRESS, code: 'opensearch.publish-address-unread', forCause: 'cause.unread' },
 ]

@@ -24,6 +24,9 @@ const FIRST_LOOK_MS = 4_000
 const IDLE_MS = { peersPerNode: 150, stats: 400, explanations: 10_000 }
 const MAX_AGE_MS = { signOfLife: 5_000, peers: 45_000, stats: 90_000 }
 
+/** By cluster: the sessions that report a node's shards, with its id. They stand in for the other nodes. */
+const REPORTING = new WeakMap<object, Map<NodeSession, string>>()
+
 export class NodeSession implements Session {
   readonly #connection: MemberConnection
   readonly #api: Api
@@ -44,12 +47,16 @@ export class NodeSession implements Session {
   readonly #areSettingsDue = createRefreshSchedule('rarely')
   /** By node id. */
   readonly #reporters = new Map<string, NodeReporter>()
+  readonly #reporting: Map<NodeSession, string>
   #identity: Identity | undefined
   #stateUuid = ''
 
   constructor(connection: MemberConnection) {
     this.#connection = connection
     this.#api = new Api(connection)
+    const { scope = this } = connection.access
+    this.#reporting = REPORTING.get(scope) ?? new Map<NodeSession, string>()
+    REPORTING.set(scope, this.#reporting)
     this.#state.reportTo(connection.requests, '/_cluster/state')
     this.#peers.reportTo(connection.requests, '/_nodes')
     this.#stats.reportTo(connection.requests, '/_nodes/stats')
@@ -104,6 +111,10 @@ export class NodeSession implements Session {
     return new Api(fresh).get(SELF)
   }
 
+  close(): void {
+    this.#reporting.delete(this)
+  }
+
   get #nodeIds(): string[] {
     return Object.keys(this.#state.latest?.value.nodes ?? {})
   }
@@ -126,12 +137,14 @@ export class NodeSession implements Session {
     for (const { failure, latest } of [this.#peers, this.#stats])
       if (latest === null && failure instanceof DriverError && failure.connectionError.code === 'no-rights')
         throw failure
+    if (identity.kind === 'node') this.#reporting.set(this, identity.id)
     const signOfLifeMs = MAX_AGE_MS.signOfLife + IDLE_MS.peersPerNode * this.#nodeIds.length
     return {
       head,
       state,
       rttMs,
       known,
+      polled: identity.kind === 'relay' ? this.#nodeIds : [...this.#reporting.values()],
       isStateOutdated: state.uuid !== head.state_uuid && this.#state.failure !== null,
       peers: this.#peers.latestWithin(MAX_AGE_MS.peers)?.value,
       alive: Object.keys(this.#peers.latestWithin(signOfLifeMs)?.value.responding ?? {}),
