@@ -107,6 +107,7 @@ export default {
   'state.unknown.silent': '未知。已 {forMs} 无响应。',
   'state.unknown.last-seen': '未知。已 {forMs} 无响应；最后响应时{lastKey}。',
   'state.unknown.primary': '未知。有 {answering} 个备库响应，但无法轮询任何主节点。',
+  'state.unknown.no-groups': '未知。所有成员都有响应，但都没有报告被复制的数据。',
   'state.unknown.partly': '未知。{voters} 个投票成员中有 {answering} 个响应，不足以判断。',
   'state.behind.unseen': '本控制台数据滞后。显示的内容是 {forMs} 前的。',
   'state.behind.last-seen': '本控制台数据滞后。显示的内容是 {forMs} 前的；最后响应时集群{lastKey}。',

@@ -119,6 +119,7 @@ export const MESSAGE_PARAMETERS = {
   'state.unknown.last-seen': ['forMs', 'lastKey'],
   'state.unknown.primary': ['answering'],
   'state.unknown.leader': ['answering', 'voters'],
+  'state.unknown.no-groups': [],
   'state.unknown.partly': ['answering', 'voters'],
   'state.behind.unseen': ['forMs'],
   'state.behind.last-seen': ['forMs', 'lastKey'],

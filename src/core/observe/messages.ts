@@ -138,6 +138,7 @@ export const ENGLISH_MESSAGES = {
     'Unknown. {answering} standby responds, and no primary can be polled. | Unknown. {answering} standbys respond, and no primary can be polled.',
   'state.unknown.leader':
     'Unknown. {answering} of {voters} voters responds, but does not name its leader. | Unknown. {answering} of {voters} voters respond, but too few name their leader.',
+  'state.unknown.no-groups': 'Unknown. Every member responds, but none reports replicated data.',
   'state.unknown.partly':
     'Unknown. {answering} of {voters} voters responds, too few to determine the state. | Unknown. {answering} of {voters} voters respond, too few to determine the state.',
   'state.behind.unseen': 'This console is lagging. Its data is {forMs} old.',

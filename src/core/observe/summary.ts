@@ -421,6 +421,8 @@ function unknownStateMessage(groupState: GroupState, margin: QuorumMargin, prior
     groupState.voters.some(({ group }) => group !== null && isUnknown(group.leaderId))
   )
     return message('state.unknown.leader', { answering: margin.answering, voters: margin.voters })
+  if (margin.answering > 0 && groupState.memberStates.every(({ answering, group }) => answering && group === null))
+    return message('state.unknown.no-groups')
   if (margin.answering > 0)
     return message('state.unknown.partly', { answering: margin.answering, voters: margin.voters })
   if (groupState.memberStates.some(({ observation }) => observation?.lacksSecret))
@@ -466,6 +468,13 @@ export function summaryOf(input: SummaryInput): LocalizedMessage {
     return joinMessages(message('writes.unknown'), isrMessage(groupState, groupState.isr))
   if (state === 'unknown') {
     const why = unknownStateMessage(groupState, margin, prior)
+    if (why.key === 'state.unknown.no-groups')
+      return joinMessages(
+        why,
+        ...relevantIssues(input)
+          .slice(0, 2)
+          .map(({ sentence }) => sentence),
+      )
     return KEYS_NAMING_THE_CAUSE.includes(why.key) || groupState.unobserved.size === 0
       ? why
       : joinMessages(why, ...unobservedMessages(groupState))

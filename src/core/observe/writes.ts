@@ -70,7 +70,12 @@ export function isConfirmedSince(groupState: GroupState, sinceMs: number): boole
  */
 export function writesOf(groupState: GroupState, state: QuorumState, { faulty, voters, needed }: QuorumMargin): Writes {
   if (state === 'no-quorum' || state === 'stopped') return 'refused'
-  if (state === 'unknown' && groupState.rule === 'majority' && refusingRule(groupState) !== undefined) return 'refused'
+  if (
+    state === 'unknown' &&
+    (groupState.rule === 'majority' || groupState.isr) &&
+    refusingRule(groupState) !== undefined
+  )
+    return 'refused'
   if (state === 'unknown' || state === 'starting' || (faulty > 0 && faulty > voters - needed)) return 'unknown'
   const canary = canaryIn(groupState)
   if (refusingRule(groupState) !== undefined || canary?.outcome === 'refused' || canary?.outcome === 'blocked')

@@ -1,6 +1,7 @@
 /** Every engine that stores users' data. Where two share a server, one of them waits for its replicas. */
 import { etcd } from '../engines/etcd'
 import { consul, nomad, vault } from '../engines/hashicorp'
+import { kafka } from '../engines/kafka'
 import { mongodb } from '../engines/mongodb'
 import { galera, mariadb, mysql, mysqlGroup } from '../engines/mysql'
 import { nats } from '../engines/nats'
@@ -33,6 +34,7 @@ const SETUPS: Readonly<Record<string, readonly Setup[]>> = {
   nats: [{ engine: nats }],
   rabbitmq: [{ engine: rabbitmq }],
   opensearch: [{ engine: opensearch }],
+  kafka: [{ engine: kafka }],
   vault: [{ engine: vault }],
   consul: [{ engine: consul }],
   nomad: [{ engine: nomad }],

@@ -2,6 +2,7 @@
 import type { Target } from '../../../../src/contract/engines'
 import { EtcdTestCluster, etcdInstalled } from '../../support/etcd-cluster'
 import { GaleraCluster, hasGalera } from './galera'
+import { hasKafka, Kafka } from './kafka'
 import { hasMariadb, MariadbCluster } from './mariadb'
 import { hasNats, Nats } from './nats'
 import { PatroniCluster, patroniInstalled } from './patroni'
@@ -55,6 +56,7 @@ export const KINDS = [
   kind('rabbitmq', 3, hasRabbitMq, () => RabbitMq.start()),
   kind('zookeeper', 3, zooKeeperInstalled, () => ZooKeeperCluster.start()),
   kind('nats', 3, hasNats, () => Nats.start()),
+  kind('kafka', 3, hasKafka, () => Kafka.start()),
   kind('mariadb', 3, hasMariadb, () => MariadbCluster.start()),
   kind('galera', 3, hasGalera, () => GaleraCluster.start()),
 ]

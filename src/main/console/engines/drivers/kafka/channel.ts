@@ -39,7 +39,7 @@ interface Pending {
   reject(error: Error): void
 }
 
-export class Channel {
+export class RequestChannel {
   /** From the node's response to ApiVersions. */
   versions: readonly (typeof FIRST_REQUEST)[] = [FIRST_REQUEST]
   /** When its login has to be renewed, by `performance.now()`. */

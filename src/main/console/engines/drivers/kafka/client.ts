@@ -1,5 +1,5 @@
 import type { MemberConnection } from '../../connection/member-connection'
-import { Channel } from './channel'
+import { RequestChannel } from './channel'
 import { KafkaError, type ApiName, type RequestOf, type ResponseOf } from './codec'
 import { logIn } from './login'
 
@@ -9,8 +9,8 @@ import { logIn } from './login'
  */
 export class KafkaClient {
   readonly connection: MemberConnection
-  #channel: Channel | null = null
-  #ready: Promise<Channel> | null = null
+  #channel: RequestChannel | null = null
+  #ready: Promise<RequestChannel> | null = null
   #isConnecting = false
 
   constructor(connection: MemberConnection) {
@@ -45,12 +45,12 @@ export class KafkaClient {
     this.connection.close()
   }
 
-  #connect(): Promise<Channel> {
+  #connect(): Promise<RequestChannel> {
     if (this.#ready !== null && (this.#isConnecting || this.#channel?.isUsable)) return this.#ready
     this.#isConnecting = true
-    const open = (): Channel => {
+    const open = (): RequestChannel => {
       this.disconnect()
-      return (this.#channel = new Channel(this.connection))
+      return (this.#channel = new RequestChannel(this.connection))
     }
     return (this.#ready = logIn(this.connection, open)
       .catch((error: unknown) => {

@@ -48,6 +48,10 @@ export class Cluster {
     return [...this.peers.keys()].filter((id) => !this.failingSinceMs.has(id))
   }
 
+  responds(id: string): boolean {
+    return this.#reached.has(id) && !this.failingSinceMs.has(id)
+  }
+
   onResponse(id: string): void {
     this.#reached.add(id)
     this.failingSinceMs.delete(id)

@@ -3,7 +3,6 @@
  * clients, or secured differently, so that is only asked whether it runs, and gets no password.
  */
 import { unknown } from '../../../../../core/observation'
-import { withTimeoutOr } from '../../../platform/time/with-timeout'
 import type { ConnectionConfig, MemberClient, MemberResponse, PollResult } from '../../engine'
 import type { KnownMember } from '../../polling/membership'
 import { buildObservation, NOT_REPORTED, timed } from '../../polling/observation-builders'
@@ -65,7 +64,7 @@ export class ControllerPolls {
     const isVouchedFor = (): boolean => this.#isOpen !== true && quorum.state === 'described' && !quorum.isSilent(id)
     const [direct] = await Promise.all([
       isVouchedFor() && this.#isOpen === false ? null : this.#listener.poll(timeoutMs, known),
-      withTimeoutOr(quorum.answeredSince(performance.now() - WAIT_MS), WAIT_MS, undefined),
+      quorum.untilCurrent(WAIT_MS),
     ])
     if (direct?.ok) this.#isOpen = true
     else if (this.#isOpen === undefined || quorum.hasHeardFrom(id, cluster.failingSinceMs.get(id) ?? Infinity))

@@ -14,6 +14,7 @@ const RELEASES: Readonly<Record<number, string>> = {
   27: '4.1',
   29: '4.2',
   30: '4.3',
+  33: '4.4',
 }
 
 export interface Features {
@@ -24,7 +25,8 @@ export interface Features {
   readonly version: string | undefined
 }
 
-export function featuresOf({ versions, tags }: ResponseOf<'API_VERSIONS'>): Features {
+export function featuresOf({ versions, ...response }: ResponseOf<'API_VERSIONS'>): Features {
+  const tags: Readonly<Record<number, Buffer>> = response.tags
   const takes = (key: number): boolean => versions.some(({ apiKey }) => apiKey === key)
   const mode = takes(API.DESCRIBE_QUORUM.apiKey) ? 'kraft' : takes(LEADER_AND_ISR) ? 'zookeeper' : 'hidden'
   const offset = mode === 'kraft' && tags[1]?.length === 8 ? tags[1].readBigInt64BE() : -1n

@@ -5,6 +5,7 @@ import type { MemberConnection } from '../../connection/member-connection'
 import { canonicalEndpoint, findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { isDialable } from '../../polling/sanitize'
 import { KafkaClient } from './client'
+import type { Features } from './features'
 import { controllerPortError } from './login'
 import { readBrokers, type Broker, type BrokerList } from './metadata'
 
@@ -13,7 +14,7 @@ const SETTINGS = ['process.roles', 'controller.quorum.voters', 'zookeeper.connec
 const REACH_TIMEOUT_MS = 800
 const TRIED_MAX = 3
 
-export interface Identity extends BrokerList {
+export interface Identity extends BrokerList, Pick<Features, 'mode'> {
   /** Null for a bootstrap address, such as a load balancer's. The brokers are then polled at their own. */
   readonly id: string | null
   /** Empty if ACLs hide them. */
@@ -71,7 +72,7 @@ async function isServedAt(connection: MemberConnection, address: string, cluster
   return withTimeoutOr(isSame, REACH_TIMEOUT_MS, false).finally(() => client.close())
 }
 
-export async function identify(client: KafkaClient, known: readonly KnownMember[]): Promise<Identity> {
+export async function identify(client: KafkaClient, known: readonly KnownMember[]): Promise<Omit<Identity, 'mode'>> {
   const { connection } = client
   const { endpoint, access } = connection
   if ((await client.versionOf('METADATA')) === null) throw controllerPortError(endpoint)

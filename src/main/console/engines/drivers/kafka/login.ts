@@ -3,7 +3,7 @@ import type { Login } from '../../../../../contract/engines'
 import { authFailedError, connectionError, DriverError } from '../../connection/errors'
 import type { MemberConnection } from '../../connection/member-connection'
 import { runScram } from '../../connection/scram'
-import type { Channel } from './channel'
+import type { RequestChannel } from './channel'
 import { API_ERROR } from './codec'
 import { MECHANISM_OPTION } from './identity'
 
@@ -34,7 +34,7 @@ export const controllerPortError = (endpoint: string): DriverError =>
 
 class Rejected extends Error {}
 
-async function authenticate(channel: Channel, mechanism: Mechanism, login: Login): Promise<void> {
+async function authenticate(channel: RequestChannel, mechanism: Mechanism, login: Login): Promise<void> {
   const exchange = async (message: string): Promise<string> => {
     const response = await channel.send('SASL_AUTHENTICATE', { authBytes: Buffer.from(message) })
     if (response.errorCode !== 0) throw new Rejected()
@@ -45,7 +45,7 @@ async function authenticate(channel: Channel, mechanism: Mechanism, login: Login
   await (mechanism === 'PLAIN' ? exchange(`\0${login.user}\0${login.password}`) : runScram(mechanism, login, exchange))
 }
 
-async function negotiate(channel: Channel, endpoint: string): Promise<Channel> {
+async function negotiate(channel: RequestChannel, endpoint: string): Promise<RequestChannel> {
   const { errorCode, versions } = await channel.send('API_VERSIONS', SOFTWARE)
   if (errorCode === API_ERROR.UNSUPPORTED_VERSION)
     throw new DriverError(
@@ -62,7 +62,10 @@ async function negotiate(channel: Channel, endpoint: string): Promise<Channel> {
 }
 
 /** A failed attempt closes the socket, so each takes a new one from `open`. */
-export async function logIn({ endpoint, access }: MemberConnection, open: () => Channel): Promise<Channel> {
+export async function logIn(
+  { endpoint, access }: MemberConnection,
+  open: () => RequestChannel,
+): Promise<RequestChannel> {
   const { auth, options, tls } = access
   if (auth === null) return negotiate(open(), endpoint)
   const given = options?.[MECHANISM_OPTION]?.toUpperCase() || undefined
@@ -75,8 +78,9 @@ export async function logIn({ endpoint, access }: MemberConnection, open: () => 
   let wasRejected = false
   for (const mechanism of candidates) {
     if (offered?.includes(mechanism) === false) continue
-    // A password that was meant for SCRAM must not cross the network in the clear.
-    if (mechanism === 'PLAIN' && wasRejected && tls === null)
+    // A password that is meant for SCRAM is not revealed, whatever a node offers.
+    const isForScram = (accepted.get(auth) ?? 'PLAIN') !== 'PLAIN' || (wasRejected && tls === null)
+    if (mechanism === 'PLAIN' && given === undefined && isForScram)
       throw new DriverError({
         ...authFailedError(endpoint, auth),
         hint: 'Check both. If the user logs in with PLAIN, add ?sasl-mechanism=PLAIN to the address.',

@@ -15,7 +15,12 @@ export const hasRole = (member: KnownMember | undefined, role: 'broker' | 'contr
   member?.notes?.['roles']?.includes(role) === true
 
 /** Returns the voters' addresses by id. Without a quorum, only the settings and the console's memory name them. */
-function votersOf({ quorum }: Cluster, { settings }: Identity, known: readonly KnownMember[]): Map<string, string> {
+function votersOf(
+  { quorum, metadata }: Cluster,
+  { settings, mode }: Identity,
+  known: readonly KnownMember[],
+): Map<string, string> {
+  if (mode !== 'kraft') return new Map()
   const listed = settings['process.roles'] === undefined ? '' : (settings['controller.quorum.voters'] ?? '')
   const configured = new Map(
     Array.from(listed.matchAll(/(\d+)@([^,\s]+)/g), ([, id = '', address = '']) => [id, address]),
@@ -25,7 +30,8 @@ function votersOf({ quorum }: Cluster, { settings }: Identity, known: readonly K
   if (quorum.isDenied) return new Map()
   const remembered = known.filter((each) => hasRole(each, 'controller'))
   if (remembered.length > 0) return new Map(remembered.map(({ id, addresses }) => [id, addresses[0] ?? '']))
-  return quorum.state === 'unasked' ? new Map<string, string>() : configured
+  // Without the metadata, a dead broker among them would pass for a mere controller.
+  return metadata === null ? new Map<string, string>() : configured
 }
 
 export function membersOf(cluster: Cluster, identity: Identity, known: readonly KnownMember[]): KnownMember[] {

@@ -11,7 +11,7 @@ import type { Partition } from './metadata'
 /** A consumer is told the high watermark, and only by the leader. The debugging id gets any replica's log end. */
 const REPLICA_IDS = { 'high-watermark': -1, 'log-start': -1, 'log-end': -2 } as const
 const [LATEST, EARLIEST] = [-1n, -2n]
-const FOLLOWER_TIMEOUT_MS = 1_000
+const FOLLOWER_TIMEOUT_MS = 500
 /** Replication takes milliseconds, so a high watermark never rests behind the log end for this long. */
 const STUCK_AFTER_MS = 5_000
 

@@ -1,5 +1,6 @@
 /** The controller quorum, as the active controller describes it through any broker. */
 import type { GroupObservation, Measured, Position, ReportedMember } from '../../../../../core/observation'
+import { withTimeoutOr } from '../../../platform/time/with-timeout'
 import { joinHostPort } from '../../polling/membership'
 import { buildLag, buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
 import type { KafkaClient } from './client'
@@ -84,7 +85,7 @@ export class Quorum {
   isDenied = false
   readonly #reachesBrokers: () => boolean
   #unansweredSinceMs = Infinity
-  #onAnswer: (() => void)[] = []
+  readonly #waiting = new Set<() => void>()
 
   constructor(reachesBrokers: () => boolean) {
     this.#reachesBrokers = reachesBrokers
@@ -113,13 +114,15 @@ export class Quorum {
     this.isDenied = described === null
     this.answeredAtMs = Math.max(this.answeredAtMs, askedAtMs)
     this.#unansweredSinceMs = Infinity
-    for (const resolve of this.#onAnswer.splice(0)) resolve()
+    for (const resolve of this.#waiting) resolve()
   }
 
-  /** May never resolve. */
-  async answeredSince(atMs: number): Promise<void> {
-    if (this.answeredAtMs < atMs && this.state === 'described')
-      await new Promise<void>((resolve) => this.#onAnswer.push(resolve))
+  /** Waits for the answer of this round of polls, which arrives within `withinMs` before or after now, if at all. */
+  async untilCurrent(withinMs: number): Promise<void> {
+    if (performance.now() - this.answeredAtMs <= withinMs) return
+    let onAnswer = (): void => undefined
+    await withTimeoutOr(new Promise<void>((resolve) => this.#waiting.add((onAnswer = resolve))), withinMs, undefined)
+    this.#waiting.delete(onAnswer)
   }
 
   /** Call it when the first broker responds again. Questions that were lost with the brokers prove nothing. */

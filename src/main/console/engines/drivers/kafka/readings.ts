@@ -20,9 +20,9 @@ export function clusterReadings(
   members: readonly KnownMember[],
   dirs: LogDirs | null,
 ): Reading[] {
-  const [{ quorum, misaddressed, failingSinceMs }, census] = [cluster, censusOf(metadata.partitions)]
+  const [{ quorum, failingSinceMs }, census] = [cluster, censusOf(metadata.partitions)]
   // A voter that responds reports a lost quorum in its group.
-  const seesVoter = members.some((each) => hasRole(each, 'controller') && !failingSinceMs.has(each.id))
+  const seesVoter = members.some((each) => hasRole(each, 'controller') && cluster.responds(each.id))
   const lacking = [
     ...(dirs?.isDenied && mode !== 'hidden' ? ['Cluster Describe'] : []),
     ...(census.withoutMinimum.length > 0 ? [`Topic DescribeConfigs (${listFirstNames(census.withoutMinimum)})`] : []),
@@ -40,10 +40,6 @@ export function clusterReadings(
     ...when(mode === 'hidden' || quorum.isDenied, { rule: 'kafka.controllers-hidden', about: null }),
     ...listing('kafka.missing-acls', lacking),
     ...listing('kafka.topics-hidden', dirs?.hiddenTopics ?? []),
-    ...listing(
-      'kafka.unreachable-address',
-      metadata.brokers.filter(({ id }) => misaddressed.has(id)).map(({ address }) => address),
-    ),
     ...listing(
       'kafka.still-registered',
       dirs?.hiddenTopics.length === 0 && census.brokers.size > 0 ? unused.map(({ id }) => id) : [],

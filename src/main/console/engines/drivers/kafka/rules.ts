@@ -166,30 +166,6 @@ export const RULES: readonly EngineRule[] = [
     },
   },
   {
-    code: 'kafka.unreachable-address',
-    severity: 'warning',
-    limit: null,
-    pendingForMs: 5_000,
-    explains: ['not-observed'],
-    source: 'Quorate',
-    translations: {
-      en: {
-        title: 'Advertised address unreachable',
-        message: 'Running brokers advertise addresses at which Quorate cannot reach them: {detail}.',
-        cause:
-          'Their advertised.listeners are valid only in another network, or lead to a load balancer. Clients on this machine fail too.',
-        advice:
-          'Connect through an SSH host in their network, specify an address for each broker, or correct advertised.listeners.',
-      },
-      'zh-CN': {
-        title: '通告地址不可达',
-        message: '运行中的 broker 通告了 Quorate 无法连接的地址：{detail}。',
-        cause: '其 advertised.listeners 只在另一个网络中有效，或指向负载均衡器。本机上的客户端同样会失败。',
-        advice: '请经由其网络中的 SSH 主机连接、为每个 broker 指定地址，或更正 advertised.listeners。',
-      },
-    },
-  },
-  {
     code: 'kafka.topics-hidden',
     severity: 'warning',
     limit: null,

@@ -28,10 +28,11 @@ export class BrokerSession implements Session {
     const [client, startedAtMs] = [this.#client, performance.now()]
     // Another broker may respond on a new socket, so that takes a new session.
     if (this.#identity !== undefined && client.isBroken) throw new Error('the connection closed')
-    const identity = (this.#identity ??= await identify(client, known))
-    const { id, clusterId } = identity
+    const found = this.#identity ?? (await identify(client, known))
+    const { id, clusterId } = found
     const { value, rttMs } = await timed(() => client.send('API_VERSIONS', SOFTWARE))
     const [features, cluster] = [featuresOf(value), clusterOf(client.connection.access, clusterId ?? '')]
+    const identity = (this.#identity ??= { ...found, mode: features.mode })
     if (id === null)
       return {
         clusterId,
