@@ -66,8 +66,10 @@ export class BrokerPolls {
   #hidden: readonly GroupObservation[] = []
   #firstReads: Promise<void> | undefined
 
-  constructor(connection: MemberConnection, id: string, identity: Identity, cluster: Cluster) {
-    const logs = new KafkaClient(connection)
+  constructor(client: KafkaClient, id: string, identity: Identity, cluster: Cluster) {
+    const { connection } = client
+    // At an address that it does not advertise, a load balancer may give the next connection to another broker.
+    const logs = identity.isMisaddressed ? client : new KafkaClient(connection)
     this.#id = id
     this.#identity = identity
     this.#cluster = cluster
@@ -150,7 +152,7 @@ export class BrokerPolls {
 
   async #refreshPartitions({ offset }: Features): Promise<void> {
     await this.#watch.refresh(offset)
-    const [{ metadata }, { logs }] = [this.#cluster, this.#peer]
+    const [{ metadata }, { logs }] = [this.#watch, this.#peer]
     if (metadata === null) return
     const { sampled, replicas } = censusOf(metadata.partitions).brokers.get(this.#id) ?? emptyCensus()
     const isDenied = this.#dirs?.isDenied === true || this.#peer.hasHiddenTopics

@@ -14,6 +14,8 @@ const [LATEST, EARLIEST] = [-1n, -2n]
 const FOLLOWER_TIMEOUT_MS = 500
 /** Replication takes milliseconds, so a high watermark never rests behind the log end for this long. */
 const STUCK_AFTER_MS = 5_000
+/** Producers count as writing to a deposed leader for this long after its log has grown. */
+const WRITTEN_FOR_MS = 7_000
 
 /** Returns the offsets by group id. A partition with an error is left out. */
 export async function listOffsets(
@@ -51,13 +53,15 @@ export interface Offsets {
   readonly facts: ReadonlyMap<string, GroupFacts>
   /** A counter of the records that were committed to those. */
   readonly records: number
+  /** When its log last grew, for each partition that has another leader by now. */
+  readonly strayAtMs: ReadonlyMap<string, number>
 }
 
 export async function readOffsets(
   client: KafkaClient,
   self: string,
   partitions: readonly Partition[],
-  { peers, failingSinceMs }: Cluster,
+  { peers, failingSinceMs, metadata }: Cluster,
   before: Offsets | null,
 ): Promise<Offsets> {
   const led = partitions.filter(({ leaderId }) => leaderId === self)
@@ -70,18 +74,34 @@ export async function readOffsets(
   const replicas = new Map<string, ReplicaOffsets>(Array.from(ends, ([id, last]) => [id, { last }]))
   const facts = new Map<string, GroupFacts>()
   const trailing = new Map<string, (Partition & { readonly end: bigint; readonly behind: Map<string, bigint> })[]>()
+  const strayAtMs = new Map<string, number>()
   let records = before?.records ?? 0
   for (const partition of led) {
-    const { groupId, inSync } = partition
+    const { groupId, topic, index, inSync } = partition
     const [end, committed, earlier] = [
       ends.get(groupId),
       watermarks.get(groupId),
       before?.replicas.get(groupId)?.committed,
     ]
+    const isDeposed = metadata?.topics.get(topic)?.partitions[index]?.leaderId !== self
+    // It is named as the leader, but does not serve the partition.
+    if ((end ?? committed) === undefined && !isDeposed)
+      facts.set(groupId, { commits: 0n, waiting: [{ on: 'commit', isUncertain: true }] })
     if (end === undefined) continue
     const isCommitted = committed !== undefined && committed >= end
     const behind = new Map<string, bigint>()
     replicas.set(groupId, { last: isCommitted ? committed : end, committed, behind })
+    if (isDeposed) {
+      const grewAtMs =
+        end > (before?.replicas.get(groupId)?.last ?? end) ? atMs : (before?.strayAtMs.get(groupId) ?? -Infinity)
+      strayAtMs.set(groupId, grewAtMs)
+      if (committed !== undefined && !isCommitted && atMs - grewAtMs < WRITTEN_FOR_MS)
+        facts.set(groupId, {
+          stranded: Number(end - committed),
+          strandedReason: { rule: 'kafka.deposed-leader', subject: 'leader', detail: groupId },
+        })
+      continue
+    }
     if (committed !== undefined && earlier !== undefined && committed > earlier) records += Number(committed - earlier)
     for (const id of partition.replicas.filter((each) => each !== self)) {
       if (inSync.includes(id) && isCommitted) behind.set(id, 0n)
@@ -112,5 +132,5 @@ export async function readOffsets(
       }
     }),
   )
-  return { atMs, replicas, facts, records }
+  return { atMs, replicas, facts, records, strayAtMs }
 }

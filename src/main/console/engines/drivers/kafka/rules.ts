@@ -28,6 +28,29 @@ export const RULES: readonly EngineRule[] = [
     },
   },
   {
+    code: 'kafka.deposed-leader',
+    severity: 'critical',
+    limit: null,
+    pendingForMs: 0,
+    isEffect: true,
+    source: 'Quorate',
+    translations: {
+      en: {
+        title: 'Writes to a former leader',
+        message: 'Producers still write to {name}, which no longer leads {detail}.',
+        cause:
+          'It is cut off from the controllers, and has not learnt of the new leader. Writes with acks=all hang, and those with acks=1 will be lost.',
+        advice: 'Restore its network path to the controllers, or stop it, so that producers move to the new leader.',
+      },
+      'zh-CN': {
+        title: '写入原领导者',
+        message: '生产者仍在写入 {name}，但它已不再领导 {detail}。',
+        cause: '它与控制器失联，不知道已有新领导者。acks=all 的写入会挂起，acks=1 的写入将会丢失。',
+        advice: '请恢复它到控制器的网络，或将其停止，让生产者转向新领导者。',
+      },
+    },
+  },
+  {
     code: 'kafka.no-controller',
     severity: 'critical',
     limit: null,

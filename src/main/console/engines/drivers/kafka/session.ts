@@ -41,7 +41,7 @@ export class BrokerSession implements Session {
         report: buildObservation({ rttMs, groups: [], version: features.version ?? NOT_REPORTED }),
       }
     cluster.isOutside ||= identity.isMisaddressed
-    this.#polls ??= new BrokerPolls(client.connection, id, identity, cluster)
+    this.#polls ??= new BrokerPolls(client, id, identity, cluster)
     const waitMs = cluster.metadata === null ? WAIT_MS.first : WAIT_MS.later
     return this.#polls.poll(features, rttMs, known, Math.max(0, startedAtMs + waitMs - performance.now()))
   }
