@@ -119,6 +119,7 @@ describe.skipIf(!canRun(etcd, patroni, sentinel)).concurrent('maintenance', () =
     await using site = await deploy(etcd, { consoles: 2, hasRoute: false })
     const [first, second] = site.consoles as [BedConsole, BedConsole]
     await maintain(first, 'start nowhere --yes', 2)
+    await maintain(first, 'start n2 --confirm no-such-cluster', 2)
     expect(await maintain(second, 'start n2 --yes', 1)).toContain('standby')
     const replies = await Promise.all(['n2', 'n3'].map((host) => first.cli('maintenance', 'start', host, '--yes')))
     expect(replies.map(({ code }) => code).sort(), JSON.stringify(replies)).toEqual([0, 1])

@@ -8,12 +8,13 @@ import {
   type MaintenancePlan,
   type StartRequest,
 } from '../../../contract/maintenance'
-import { oneLine, parseDuration, type Failure } from '../../../core/base'
+import { confirmsName, oneLine, parseDuration, type Failure } from '../../../core/base'
 import type { ConsoleClient } from '../../../wire/client'
 import { inEnglish } from '../../public-json/records'
 import { processTerminal } from '../../terminal/prompts'
 import { localTime, tableOutcome } from '../alerts/history-access'
 import { EXIT } from '../exit-codes'
+import { findCluster } from '../find-cluster'
 import { failed, printed, type Finish, type Outcome } from '../outcome'
 import { command, withOperations } from './commands'
 import { callFailed, exitCodeOfRun, refused } from './follow'
@@ -150,6 +151,12 @@ async function askToStart(client: ConsoleClient, request: StartRequest, flags: F
 }
 
 async function start(client: ConsoleClient, request: StartRequest, flags: Flags): Promise<Outcome> {
+  // A name approves the plan, so it must be no slip. A loop over hosts may give those of other hosts too.
+  const clusters = await client.call('clusters.list', {})
+  if (!clusters.ok) return callFailed(clusters.error)
+  const unknown = flags.confirm?.find((each) => !clusters.value.some(({ name }) => confirmsName(each, name)))
+  const found = unknown === undefined ? null : findCluster(clusters.value, unknown)
+  if (found?.ok === false) return callFailed(found.error)
   const isApproved = !flags.dryRun && (flags.yes === true || flags.confirm !== undefined)
   const confirm = isApproved ? (flags.confirm ?? []) : await askToStart(client, request, flags)
   if (!Array.isArray(confirm)) return confirm
