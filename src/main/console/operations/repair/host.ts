@@ -4,7 +4,7 @@ import { dataDirectoryOf } from '../../../../contract/operation-settings'
 import { missingPermission } from '../../../ssh/shell'
 import { commandFailure } from '../command-failure'
 import { observationOf } from '../restart/readiness'
-import { OperationError, text, type Context } from '../verb'
+import { joined, OperationError, text, type Context } from '../verb'
 import type { Repair, Target } from './hook'
 import { asOwner, locked, login, makeHome, proven } from './shell'
 
@@ -15,7 +15,17 @@ export const PLAN_AGAIN = text(
   '请排除原因，用 quorate cluster service 检查该成员的主机和目录，然后重新生成计划。',
 )
 
-export function hostFailure({ member: { name }, service }: Repair, exitCode: number, output: string): OperationError {
+const TRY_AGAIN = text('Then continue the operation, or make a new plan.', '然后继续此操作，或重新生成计划。')
+
+export const isDiskFull = (output: string): boolean => /No space|quota exceeded|disk (is )?full/i.test(output)
+export const MAKE_ROOM = text('Enlarge the volume, or free space on it.', '请扩容该卷或释放其空间。')
+
+export function hostFailure(
+  { member: { name }, service }: Repair,
+  exitCode: number,
+  output: string,
+  advice = PLAN_AGAIN,
+): OperationError {
   const [{ host }, remedy] = [service, missingPermission(output)]
   if (remedy !== null)
     return new OperationError({
@@ -30,7 +40,10 @@ export function hostFailure({ member: { name }, service }: Repair, exitCode: num
     reason === undefined
       ? commandFailure({ name, service }, { exitCode, output }).message
       : text(`${name} on ${host}: ${reason}`, `${host} 上的 ${name}：${reason}`)
-  return new OperationError({ message, advice: PLAN_AGAIN })
+  return new OperationError({
+    message,
+    advice: isDiskFull(output) ? joined(MAKE_ROOM, advice === PLAN_AGAIN ? TRY_AGAIN : advice) : advice,
+  })
 }
 
 /** Runs lines as the SSH user, and returns their standard output. */

@@ -96,7 +96,7 @@ exec 9<"$home"; flock -w 5 9 || fail "Another repair still works on $dir."
       if (context.recall(failedKey) !== 'no') return false
       context.remember(failedKey, 'yes')
       const reason = code ? output.replace(/\nstate=ended[^]*/, '') : 'quorate: The job was lost, as by a reboot.'
-      throw hostFailure(target, Number(code), reason)
+      throw hostFailure(target, Number(code), reason, step.advice)
     },
     async send(context) {
       context.remember(failedKey, 'no')

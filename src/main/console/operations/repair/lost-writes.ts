@@ -12,7 +12,7 @@ import { repairOf } from './request'
 
 const POLL_MS = 1_000
 const COUNT_TIMEOUT_MS = 60_000
-/** Polls to skip after a count, and at most after failures. Any change of the member's state ends the wait. */
+/** Most polls to skip after a count, and after failures. Any change of the member's state ends the wait. */
 const REST = { running: 60, refused: 60, silent: 5 }
 /** Tries once its incident is over. */
 const LAST_TRIES = 3
@@ -73,7 +73,7 @@ export class LostWritesCounter {
 
   async #watch(subject: Subject): Promise<void> {
     const [{ clusterId, memberId }, { signal }] = [subject, this.#closed]
-    let [seen, rest, failures, lastTries] = ['', 0, 0, 0]
+    let [seen, rest, tries, lastTries] = ['', 0, 0, 0]
     for (
       ;
       !signal.aborted && this.#subjects.get(`${clusterId} ${memberId}`) === subject;
@@ -85,14 +85,16 @@ export class LostWritesCounter {
       const state = JSON.stringify([own?.reachability, own?.groups[0]?.role, own?.groups[0]?.leaderId])
       if (state === seen && !subject.isOver && rest-- > 0) continue
       try {
-        seen = state
+        // An engine erases them soon after it has started, which its state need not show.
+        ;[seen, tries] = [state, state === seen ? tries + 1 : 0]
         const writes = await this.#count(cluster, memberId)
         if (signal.aborted) return
         if (writes !== null) this.#note(subject, writes)
         if (writes !== null && (subject.isOver || writes.state === 'saved')) return
-        rest = writes === null ? 0 : own?.reachability === 'ok' ? REST.running : Infinity
+        if (writes === null) tries = 0
+        rest = writes === null ? 0 : own?.reachability === 'ok' ? Math.min(2 ** tries, REST.running) : Infinity
       } catch (error) {
-        rest = Math.min(2 ** failures++, error instanceof OperationError ? REST.refused : REST.silent)
+        rest = Math.min(2 ** tries, error instanceof OperationError ? REST.refused : REST.silent)
       }
     }
   }

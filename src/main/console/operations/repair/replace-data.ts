@@ -5,7 +5,7 @@ import { formatBytes } from '../../../../core/observe'
 import { shellQuote } from '../../../ssh/shell'
 import { joined, text, type Condition } from '../verb'
 import type { RepairStep, Target } from './hook'
-import { changeHost, fieldsOf, readHost, type Survey } from './host'
+import { changeHost, fieldsOf, MAKE_ROOM, readHost, type Survey } from './host'
 import { jobStep } from './job'
 import { HOST_TIMEOUT_MS, hostStep, type Script } from './steps'
 
@@ -80,6 +80,13 @@ export function setAsideStep<Control>(target: Target, own: Partial<Script<Contro
   return { ...step, conditions: [exclusiveCondition(target)] }
 }
 
+/** The lost writes have taken space since the plan, and a file that they link to frees none. */
+const makesRoom = (bytes: number): string => String.raw`rm -rf "$home/new-data" "$dir/.quorate-new"
+{ df -Pk "$dir" | awk 'END { print $4 }'
+  find "$dir" -xdev \( -name lost+found -o -name '.quorate-*' \) -prune -o \( -type d -o -links 1 \) -printf '%k\n'
+} | awk '{ room += $1 } END { exit room < ${Math.floor(bytes / 1_024)} }' ||
+  fail 'No space for ${formatBytes(bytes)}, even without the old data. Nothing was deleted.'`
+
 /** `script` fills the empty directory "$new" with about `bytes`. */
 export type Copy<Control> = Pick<Script<Control>, 'script' | 'secrets'> & { readonly bytes: number }
 
@@ -103,7 +110,7 @@ export function planCopy<Control>(
   const erase = jobStep<Control>(target, {
     id: 'delete-data',
     title: text(`Delete the data of ${name}`, `删除 ${name} 的数据`),
-    script: `unused; unchanged; ${exclusive(target)}\nmark; entries "$dir" -exec rm -rf --one-file-system {} +`,
+    script: `unused; unchanged; ${exclusive(target)}\n${makesRoom(bytes)}\nmark; entries "$dir" -exec rm -rf --one-file-system {} +`,
     isPointOfNoReturn: true,
     // The copy can still be cancelled.
     isSafePoint: true,
@@ -134,10 +141,7 @@ if [ -d "$new" ]; then unused; entries "$new" -exec mv -t "$dir" {} +; rm -rf "$
   const hasSpace: Condition<Control> = {
     code: 'copy-fits',
     text: text('The copy fits on the volume', '该卷容得下副本'),
-    check: () =>
-      fits
-        ? null
-        : { message: space, advice: text('Enlarge the volume, or free space on it.', '请扩容该卷或释放其空间。') },
+    check: () => (fits ? null : { message: space, advice: MAKE_ROOM }),
   }
   return {
     steps: [...(deletes ? [erase] : []), { ...fetch, conditions: [hasSpace] }, swap],

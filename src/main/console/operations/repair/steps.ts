@@ -9,7 +9,7 @@ import { stopAndStart } from '../restart/member-steps'
 import { responds } from '../restart/readiness'
 import { OperationError, text, type Condition, type Context, type Step } from '../verb'
 import type { Repair, Target } from './hook'
-import { changeHost, fieldsOf, PLAN_AGAIN, readHost, runOnHost } from './host'
+import { changeHost, fieldsOf, isDiskFull, PLAN_AGAIN, readHost, runOnHost } from './host'
 import { asOwner, proven } from './shell'
 
 export const HOST_TIMEOUT_MS = 20_000
@@ -103,6 +103,13 @@ export const hostStep = <Control>(target: Target, { script, secrets, ...step }: 
   ...step,
 })
 
+/** The warning of a plan whose checks and scripts log in at the leader. */
+export const sendsPassword = ({ service: { host } }: Repair, user: string): Translations =>
+  text(
+    `The password of ${user} is sent to ${host} over SSH, to log in at the leader from there. Checking this plan has sent it too.`,
+    `${user} 的密码会通过 SSH 发送到 ${host}，用于从那里登录领导者。检查此计划时也已发送过。`,
+  )
+
 /** "3 transactions". */
 export function amountOf({ count, unit, isLowerBound }: FoundWrites): Translations {
   if (count === null) return text('an unknown number of writes', '数量未知的写入')
@@ -146,7 +153,7 @@ chmod -R go= "$saved"; sync -f "$saved"
 [ -n "$(users)" ] || touch "$work/saved-at"
 printf '\\nsaved=%s\\n' "$saved"`
       const output = await changeHost(context, target, script).catch((error: unknown) => {
-        if (!(error instanceof OperationError) || !/No space|quota/i.test(error.message)) throw error
+        if (!(error instanceof OperationError) || !isDiskFull(error.message)) throw error
         const advice = text(
           'Its data is untouched. Free some space, or plan again with --save-to DIRECTORY on another volume.',
           '其数据未被改动。请释放空间，或用 --save-to 指定其他卷上的目录后重新生成计划。',

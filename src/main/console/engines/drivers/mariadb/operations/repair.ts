@@ -5,7 +5,14 @@ import type { Rejoin, RejoinPart, Repair, RepairHook } from '../../../../operati
 import { readHost, survey, type Survey } from '../../../../operations/repair/host'
 import { useRejoin } from '../../../../operations/repair/request'
 import { laterLeader, replacedRefusal, wasPrimary } from '../../../../operations/repair/start-role'
-import { amountOf, provenCondition, saveStep, startStep, stopStep } from '../../../../operations/repair/steps'
+import {
+  amountOf,
+  provenCondition,
+  saveStep,
+  sendsPassword,
+  startStep,
+  stopStep,
+} from '../../../../operations/repair/steps'
 import { joined, text } from '../../../../operations/verb'
 import { withTimeoutOr } from '../../../../platform/time/with-timeout'
 import { permitted } from './accounts'
@@ -207,6 +214,7 @@ function plan(
     ),
     ...(loss && { loss }),
     warnings: [
+      ...(cluster.operatorUser === null ? [] : [sendsPassword(repair, cluster.operatorUser)]),
       text(
         `Schema changes on ${leader.name} may wait for the copy, or make it fail. A replication delay of ${name} must be set again.`,
         `${leader.name} 上的表结构变更可能需等待复制完成，或导致复制失败。${name} 的复制延迟需重新设置。`,

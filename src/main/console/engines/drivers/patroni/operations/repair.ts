@@ -2,10 +2,10 @@
 import * as v from 'valibot'
 import type { Refusal } from '../../../../../../contract/operations'
 import { planCopy, reportCopied, setAsideStep } from '../../../../operations/repair/replace-data'
-import type { Rejoin, RejoinPart, RepairHook } from '../../../../operations/repair/hook'
+import type { Rejoin, RejoinPart, RepairHook, Target } from '../../../../operations/repair/hook'
 import { readHost, survey } from '../../../../operations/repair/host'
-import { provenCondition, startStep, stopStep } from '../../../../operations/repair/steps'
-import { joined, text, type Step } from '../../../../operations/verb'
+import { HOST_TIMEOUT_MS, provenCondition, startStep, stopStep } from '../../../../operations/repair/steps'
+import { joined, text, type Condition, type Step } from '../../../../operations/verb'
 import { targetOf } from '../../postgres/operations/repair/directory'
 import { aroundStop, findLostWal, saveWalStep } from '../../postgres/operations/repair/lost-wal'
 import {
@@ -81,6 +81,18 @@ async function oldestSegmentOf(context: PatroniContext, { cluster, leader }: Rej
     .catch(() => null)
 }
 
+/** pg_basebackup takes no directory with anything in it, so the data would be deleted in vain. */
+function canBeEmptied(target: Target): Condition<PatroniControl> {
+  const command = `[ ! -e "$dir/lost+found" ] || fail "Patroni cannot copy into $dir while it holds lost+found."`
+  return {
+    code: 'directory-empties',
+    text: text(`Patroni can copy into ${target.directory}`, `Patroni 可以向 ${target.directory} 复制`),
+    command,
+    timeoutMs: HOST_TIMEOUT_MS,
+    check: (context) => readHost(context, target, command).then(() => null),
+  }
+}
+
 function plan(repair: Rejoin, facts: Facts): RejoinPart<PatroniControl> | Refusal {
   const [{ member, leader, request }, { found, examined, history, topology }] = [repair, facts]
   const target = targetOf(repair, facts.identity)
@@ -136,6 +148,7 @@ function plan(repair: Rejoin, facts: Facts): RejoinPart<PatroniControl> | Refusa
     conditions: [
       provenCondition(target),
       leaderUnchanged(topology),
+      ...(why ? [canBeEmptied(target)] : []),
       ...(copy?.steps.flatMap(({ conditions = [] }) => conditions) ?? []),
     ],
     steps: [

@@ -20,8 +20,10 @@ const NONE: FoundWrites = { state: 'none', count: 0, unit: 'bytes' }
 
 const DESCRIBE = `echo "files=$(files | wc -l)"; echo "path=$dir"
 echo "head=$(od -An -v -tx1 -N512 "$dir/$dbfilename" | tr -d ' \\n')"`
-/** A rewrite of the AOF may remove a file meanwhile, which fails the step. */
-const SAVE = `cd "$dir"; files | while read -r file; do cp -p --parents --reflink=auto -- "$file" "$saved"; done`
+/** A rewrite of the AOF may remove a file meanwhile, which fails the step. A partial copy would fill the disk. */
+const SAVE = `cd "$dir"; files | while read -r file; do
+  cp -p --parents --reflink=auto -- "$file" "$saved" || { [ ! -e "$file" ] || rm -f "$saved/$file"; exit 1; }
+done`
 
 /** Returns an auxiliary field from the start of an RDB, unless it is compressed. */
 export function rdbField(head: Buffer, name: string): string | undefined {

@@ -1,10 +1,11 @@
 /** Plans the rejoin of a server. */
 import * as v from 'valibot'
+import type { Translations } from '../../../../../../../contract/engines'
 import type { Refusal } from '../../../../../../../contract/operations'
 import { planCopy, rateOf } from '../../../../../operations/repair/replace-data'
 import type { Rejoin, RejoinPart } from '../../../../../operations/repair/hook'
 import { fieldsOf, PLAN_AGAIN, readHost, survey } from '../../../../../operations/repair/host'
-import { provenCondition, stopStep } from '../../../../../operations/repair/steps'
+import { provenCondition, sendsPassword, stopStep } from '../../../../../operations/repair/steps'
 import { joined, text } from '../../../../../operations/verb'
 import { json } from '../../queries'
 import { timelineOf } from '../../wal-positions'
@@ -34,6 +35,8 @@ export interface Facts extends Evidence {
   readonly identity: Identity
   readonly source: Source
   readonly rewindLogin: LoginKind | null
+  /** The users whose passwords go to the member's host. */
+  readonly sentLogins: readonly string[]
   readonly bytes: number
   readonly needsCheckpoint: boolean
   /** Its slots for members that stream from elsewhere now. They would retain WAL for ever. */
@@ -53,24 +56,27 @@ export async function inspect(context: PgContext, repair: Rejoin): Promise<Facts
     readHost(context, target, LAYOUT).then(fieldsOf),
   ])
   const history = await readHistory(context, target, source, leader)
-  const [examined, rewindLogin, oldestSegment, checkpointed, storage] = await Promise.all([
+  const [examined, oldestSegment, checkpointed, storage] = await Promise.all([
     examine(context, target, history),
-    findRewindLogin(context, target, source),
     restores ? null : control.read(OLDEST_SEGMENT, v.string()),
     control.read(CHECKPOINT_TIMELINE, v.number()),
     control.read(STORAGE, v.object({ bytes: v.number(), hasTablespaces: v.boolean() })),
   ])
+  const evidence = { found, history, examined, oldestSegment, hasLinks: links !== undefined || storage.hasTablespaces }
+  const mayRewind = mustRewind(evidence) && whyCopy(repair, evidence, null) === null
+  const { rewindLogin = null, tried = [] } = mayRewind ? await findRewindLogin(context, target, source) : {}
+  const users = { replication: source.conninfo['user'], operator: repair.cluster.operatorUser }
+  const sentLogins = new Set<string>()
+  for (const kind of new Set(['replication', ...tried] as const))
+    if ((await exportPassword(context, target, source, kind)) !== '') sentLogins.add(users[kind] ?? kind)
   return {
+    ...evidence,
     leader,
     identity,
     source,
-    found,
-    history,
-    examined,
     rewindLogin,
-    oldestSegment,
+    sentLogins: [...sentLogins],
     bytes: storage.bytes,
-    hasLinks: links !== undefined || storage.hasTablespaces,
     needsCheckpoint: checkpointed !== history.timeline,
     staleSlots: source.otherSlots.filter((slot) => slots.split(' ').includes(slot)),
   }
@@ -94,6 +100,12 @@ const BY_HAND = text(
   '手动步骤：停止它，重命名其数据、WAL 和表空间目录，运行带 --waldir 的 pg_basebackup --write-recovery-conf，再恢复其配置文件。',
 )
 
+/** A rewind takes the member's own files out of its directory. */
+function byHand({ found, identity: { directory } }: Facts): Translations {
+  const kept = `${directory}.quorate/own/files`
+  return found.isIncomplete ? joined(BY_HAND, text(`Those are in ${kept}.`, `这些文件位于 ${kept}。`)) : BY_HAND
+}
+
 function whyRefuse({ member, request }: Rejoin, { leader, examined, history }: Facts): Refusal | null {
   const isLater = examined?.wasPrimary && examined.timeline >= history.timeline
   if (!isLater || leader.server.standbys.length > 0 || request.rebuild) return null
@@ -115,15 +127,17 @@ export function plan(repair: Rejoin, facts: Facts): RejoinPart<PostgresControl> 
   const { leader, source, found, examined, history, rewindLogin, staleSlots } = facts
   const [target, rate] = [targetOf(repair, facts.identity), rateOf(request)]
   const ending = { hasCaughtUp: (context: PgContext) => hasCaughtUp(context, member, leader, history.timeline) }
+  const warnings = facts.sentLogins.map((user) => sendsPassword(repair, user))
   if (upstreamOf(cluster, member.id) === leader.id && examined?.hasDiverged === false && !request.rebuild)
-    return { summary: summaryOf(repair, facts, null), steps: [], ...ending }
+    return { summary: summaryOf(repair, facts, null), warnings, steps: [], ...ending }
   const why = whyCopy(
     repair,
     facts,
     leader.server.settings.full_page_writes === 'off' ? NO_FULL_PAGES : rewindLogin ? null : NO_LOGIN,
   )
   const refusal =
-    whyRefuse(repair, facts) ?? (why && (facts.hasLinks || found.hasMounts) ? linksRefusal(repair, why, BY_HAND) : null)
+    whyRefuse(repair, facts) ??
+    (why && (facts.hasLinks || found.hasMounts) ? linksRefusal(repair, why, byHand(facts)) : null)
   if (refusal) return refusal
   const copy =
     why &&
@@ -145,6 +159,7 @@ touch "$new/standby.signal"`,
     summary: summaryOf(repair, facts, why && joined(why, copy?.space)),
     ...(copy?.loss && { loss: copy.loss }),
     warnings: [
+      ...warnings,
       ...(rate && rewind.length > 0 ? [text('pg_rewind has no rate limit.', 'pg_rewind 不支持限速。')] : []),
       ...(found.isEmpty && !found.isIncomplete
         ? [

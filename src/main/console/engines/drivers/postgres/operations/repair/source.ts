@@ -129,7 +129,12 @@ export const REWIND_FUNCTIONS = [
   'pg_read_binary_file(text, bigint, bigint, boolean)',
 ]
 
-export async function findRewindLogin(context: PgContext, target: Target, source: Source): Promise<LoginKind | null> {
+export async function findRewindLogin(
+  context: PgContext,
+  target: Target,
+  source: Source,
+): Promise<{ rewindLogin: LoginKind | null; tried: LoginKind[] }> {
+  const tried: LoginKind[] = []
   const held = REWIND_FUNCTIONS.map((each) => `has_function_privilege('${each}', 'EXECUTE')`).join(' and ')
   const query = shellQuote(`select not pg_is_in_recovery() and ${held}`)
   for (const kind of ['replication', 'operator'] as const) {
@@ -140,10 +145,11 @@ export async function findRewindLogin(context: PgContext, target: Target, source
       !(await control.readAsOperator(`select to_json(${held})::text`, v.boolean()).catch(() => false))
     )
       break
+    tried.push(kind)
     const script = `${await exportPassword(context, target, source, kind)}\npsql -XwAt -d ${sqlConnection(target, source, kind)} -c ${query} || :`
-    if ((await readHost(context, target, script)).trim() === 't') return kind
+    if ((await readHost(context, target, script)).trim() === 't') return { rewindLogin: kind, tried }
   }
-  return null
+  return { rewindLogin: null, tried }
 }
 
 /** Asks over a replication connection from the member's host, and so shows that it can stream. */

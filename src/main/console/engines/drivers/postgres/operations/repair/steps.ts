@@ -37,6 +37,10 @@ export const rewindStep = (target: Target, source: Source, login: LoginKind, for
     id: 'rewind',
     title: text(`Rewind ${target.member.name}`, `回退 ${target.member.name}`),
     isPointOfNoReturn: true,
+    advice: text(
+      'Its lost writes are saved. Do not start it: plan the rejoin again, which rebuilds a half-rewound member.',
+      '其丢失的写入已保存。请勿启动它：重新生成重新加入的计划，回退未完成的成员会被重建。',
+    ),
     secrets: (context) => exportPassword(context, target, source, login),
     script: `! is_marked || fail 'A rewind that has failed cannot be repeated. A new plan rebuilds the member.'
 unused; unchanged; [ -s "$saved/fork" ] || fail "$saved is gone."
