@@ -42,7 +42,7 @@ async function openPages({ port, token }: Serve, clusterId: string): Promise<Fig
   for (const [path, text] of Object.entries(PAGES)) {
     const times: number[] = []
     while (times.length < OPENINGS) {
-      await page.evaluate(`location.hash = '#/clusters/${clusterId}/operations'`)
+      await page.evaluate(`location.hash = '#/clusters/${clusterId}/events'`)
       await page.waitForFunction(`!document.body.textContent.includes('${text}')`)
       times.push(await page.evaluate<number>(`(${OPEN})('#/clusters/${clusterId}/${path}', '${text}')`))
     }
@@ -112,6 +112,7 @@ export async function manyPartitions(minutes: number, isProfiled: boolean): Prom
   ]
   say(`Before the pages: ${JSON.stringify(figures)}`)
   figures.push(...(await openPages(serve, clusterId)))
+  say(`Before the stop: ${JSON.stringify(figures.slice(5))}`)
   kafka.stop(29)
   const shown = () =>
     until('the smaller ISRs', TIMEOUT_MS, async () => (await pause(200), (await list('edge')) > 4_000))

@@ -41,7 +41,7 @@ export function advanceDerivationState(
       advanceGroupState(stateOfRow(prior, row, thresholds), groupMomentOf(moment, row), thresholds),
     ]),
   )
-  const lags = ranking.ranked.some(({ row }) => row.overLimit > 0)
+  const lags = [...ranking.cohorts.values()].some(([row]) => (row?.overLimit ?? 0) > 0)
   return {
     ...members,
     ranking,

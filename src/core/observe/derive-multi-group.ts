@@ -2,7 +2,7 @@
  * Derives a multi-group cluster: members and links once, the worst groups individually, and all other groups by shape.
  */
 import { present } from '../base'
-import { knownOr, unknown, type ClusterMoment } from '../observation'
+import { knownOr, unknown, type ClusterMoment, type InSyncSet } from '../observation'
 import { withNotes } from './summary'
 import { GROUP_CONDITION_TESTS, deriveRow, shownGroupsOf } from './group-ranking'
 import type { MarginLimit } from './dependency'
@@ -45,27 +45,38 @@ import { metricIssuesOf } from './metric-issues'
 import { withoutExplainedIssues } from './progress-issues'
 import { withRefusals, writesOfAll } from './writes'
 
-/** Caches what follows from the cohorts alone. They stay the same until a report or a member's status changes. */
-function perCohorts<Rest extends unknown[], Value>(
+/** Caches what follows from the cohorts alone, whatever the positions. */
+function perLayout<Rest extends unknown[], Value>(
   compute: (ranking: GroupRanking, ...rest: Rest) => Value,
 ): typeof compute {
-  const cache = new WeakMap<GroupRanking['cohorts'], Value>()
+  const cache = new WeakMap<object, Value>()
   return (ranking, ...rest) => {
-    const value = cache.get(ranking.cohorts) ?? compute(ranking, ...rest)
-    cache.set(ranking.cohorts, value)
+    const value = cache.get(ranking.layout) ?? compute(ranking, ...rest)
+    cache.set(ranking.layout, value)
     return value
   }
 }
 
-/** Returns, for each cohort, in how many of its groups each member is. */
-const membershipsOf = perCohorts(({ cohorts }) =>
+const latestRow = ({ table }: GroupRanking, cached: GroupRow): GroupRow => table.rows.get(cached.groupId) ?? cached
+
+/** Groups of one cohort on the same members. */
+interface ReplicaSet {
+  readonly first: GroupRow
+  readonly groupIds: string[]
+}
+
+/** Returns each cohort's replica sets, and in how many of its groups each member is. */
+const membershipsOf = perLayout(({ cohorts }) =>
   [...cohorts].map(([verdict, rows]) => {
-    const first = present(rows[0], 'a cohort has a group')
-    const differ = Array.isArray(first.newest?.members)
-    const counts = new Map(differ ? [] : first.ids.map((id) => [id, rows.length]))
-    for (const { newest } of differ ? rows : [])
-      for (const { id } of knownOr(newest?.members ?? [], [])) counts.set(id, (counts.get(id) ?? 0) + 1)
-    return { verdict, first, counts }
+    const sets = new Map<InSyncSet | undefined, ReplicaSet>()
+    for (const row of rows)
+      if (sets.get(row.newest?.isr)?.groupIds.push(row.groupId) === undefined)
+        sets.set(row.newest?.isr, { first: row, groupIds: [row.groupId] })
+    const counts = new Map<string, number>()
+    for (const { first, groupIds } of sets.values())
+      for (const id of knownOr(first.newest?.members, null)?.map((each) => each.id) ?? first.ids)
+        counts.set(id, (counts.get(id) ?? 0) + groupIds.length)
+    return { verdict, first: present(rows[0], 'a cohort has a group'), counts, sets: [...sets.values()] }
   }),
 )
 
@@ -176,7 +187,7 @@ function topologyOfAll(
     const row =
       controllers?.row ??
       firsts.find((each) => (tally?.groups === 1 || each.row.kind === 'meta') && each.row.ids.includes(node.id))?.row
-    const own = row && nodesOf(derivedOf(row).groupState).find(({ id }) => id === node.id)
+    const own = row && nodesOf(derivedOf(latestRow(ranking, row)).groupState).find(({ id }) => id === node.id)
     if (own !== undefined && typeof own.role === 'string')
       return { ...own, ...(node.domain && { domain: node.domain }) }
     return {
@@ -266,28 +277,41 @@ function controllersLimit({ cohorts }: GroupRanking): MarginLimit | null {
 }
 
 /** Divides the groups of one shape by how many in-sync replicas they lose. */
-function splitByLoss(rows: readonly GroupRow[], gone: ReadonlySet<string>): GroupRow[][] {
-  const parts: GroupRow[][] = []
-  for (const row of rows) {
-    let lost = 0
-    for (const id of row.newest?.isr.ids ?? []) if (gone.has(id)) lost += 1
-    ;(parts[lost] ??= []).push(row)
-  }
+function splitByLoss(sets: readonly ReplicaSet[], gone: ReadonlySet<string>): ReplicaSet[][] {
+  const parts: ReplicaSet[][] = []
+  for (const set of sets) (parts[set.first.newest?.isr.ids.filter((id) => gone.has(id)).length ?? 0] ??= []).push(set)
   return Object.values(parts)
 }
 
-export function cohortsOf({ cohorts }: GroupRanking, derivedOf: (row: GroupRow) => DerivedGroup): Cohort[] {
-  const of = (rows: readonly GroupRow[]): Cohort =>
-    cohortOf(
-      derivedOf(present(rows[0], 'a cohort has a group')),
-      rows.map(({ groupId }) => groupId),
+/** Returns a function that derives each group once. */
+export function createRowDeriver(
+  moment: ClusterMoment,
+  asOfMs: number,
+  thresholds: Thresholds,
+  prior: DerivationState,
+): (row: GroupRow) => DerivedGroup {
+  const derived = new Map<GroupRow, DerivedGroup>()
+  return (row) =>
+    present(
+      derived.get(row) ?? derived.set(row, deriveRow(row, moment, asOfMs, thresholds, prior)).get(row),
+      'it was just set',
     )
-  return [...cohorts.values()].map((rows) =>
-    rows[0]?.newest ? { ...of(rows), split: (gone) => splitByLoss(rows, gone).map(of) } : of(rows),
+}
+
+export function cohortsOf(ranking: GroupRanking, derivedOf: (row: GroupRow) => DerivedGroup): Cohort[] {
+  const of = (sets: readonly ReplicaSet[]): Cohort => {
+    const { first } = present(sets[0], 'a cohort has a group')
+    return cohortOf(
+      derivedOf(latestRow(ranking, first)),
+      new Array<string>().concat(...sets.map(({ groupIds }) => groupIds)),
+    )
+  }
+  return membershipsOf(ranking).map(({ first, sets }) =>
+    first.newest ? { ...of(sets), split: (gone) => splitByLoss(sets, gone).map(of) } : of(sets),
   )
 }
 
-const criticalDomainsOfAll = perCohorts((ranking, derivedOf: (row: GroupRow) => DerivedGroup, members: GroupState) => {
+const criticalDomainsOfAll = perLayout((ranking, derivedOf: (row: GroupRow) => DerivedGroup, members: GroupState) => {
   let cohorts: readonly Cohort[] | undefined
   return criticalDomainsOf(() => (cohorts ??= cohortsOf(ranking, derivedOf)), members.memberStates, 1)
 })
@@ -299,33 +323,31 @@ export function deriveMultiGroup(
   prior: DerivationState,
 ): ClusterDerivation {
   const { moment, ranked } = ranking
-  const derived = new Map<GroupRow, DerivedGroup>()
-  const derivedOf = (row: GroupRow): DerivedGroup =>
-    present(
-      derived.get(row) ?? derived.set(row, deriveRow(row, moment, asOfMs, thresholds, prior)).get(row),
-      'it was just set',
-    )
+  const derivedOf = createRowDeriver(moment, asOfMs, thresholds, prior)
   const groups = shownGroupsOf(ranking).map(({ row, verdict }) =>
     groupOverviewOf(row.groupId, derivedOf(row), verdict.need),
   )
-  const writing = ranked.filter(({ row }) => isWritableKind(row.kind))
-  const { row, verdict } = present(writing[0] ?? ranked[0], 'a census has a group')
+  const { row, verdict } = present(
+    ranked.find((each) => isWritableKind(each.row.kind)) ?? ranked[0],
+    'a census has a group',
+  )
   const [worst, totals, groupState] = [
     withMarginLimit(derivedOf(row), watchersLimit(ranking) ?? controllersLimit(ranking)),
     totalsOf(ranking),
     groupStateOf(membersOnlyMoment(ranking), asOfMs, thresholds),
   ]
+  const writers = totals.kinds.reduce((sum, { kind, total }) => sum + (isWritableKind(kind) ? total : 0), 0)
   const topology = topologyOfAll(ranking, groupState, totals, derivedOf)
   const found = withoutSupersededIssues(
     withoutExplainedIssues([
-      ...aggregatedIssues(ranking, derivedOf, writing.length),
+      ...aggregatedIssues(ranking, derivedOf, writers),
       ...issuesOf({ ...worst.group, groupState, links: topology.links }, 'members'),
       ...metricIssuesOf(groupState, prior.metricIssues),
     ]),
     thresholds,
   )
   const verdicts = [...ranking.cohorts].flatMap(([each, [first]]) =>
-    writing.length === 0 || (first !== undefined && isWritableKind(first.kind)) ? [each] : [],
+    writers === 0 || (first !== undefined && isWritableKind(first.kind)) ? [each] : [],
   )
   const issues = withRefusals(found, verdicts)
   const state = stateOfAll(ranking, groupState)

@@ -77,7 +77,7 @@ function draftsOfRow({ kind }: GroupRow, pair: GroupTransition): EventDraft[] {
  */
 function changesBetween(before: GroupRanking, after: GroupRanking): GroupRow[][] {
   const isSameContext = before.context === after.context
-  if (isSameContext && before.table.rows === after.table.rows) return []
+  if (isSameContext && before.table.layout === after.table.layout) return []
   const numbers = new Map([...before.verdicts.keys(), ...after.verdicts.keys()].map((shape, at) => [shape, at]))
   const changes = new Map<string, GroupRow[]>()
   for (const { row } of after.ranked) {

@@ -132,11 +132,14 @@ function buildRanking(moment: ClusterMoment, thresholds: Thresholds, before: Gro
   const context = contextKey(moment, thresholds)
   const known = before?.context === context ? before : null
   if (known?.table.rows === table.rows && known.named.length >= table.rows.size) return { ...known, moment, table }
-  const rows = rankableRows(table, moment.atMs)
+  const isSameLayout = known?.table.layout === table.layout && known.named.length === table.rows.size
+  const rows = isSameLayout ? [...table.rows.values()] : rankableRows(table, moment.atMs)
   if (rows.length < 2 && rows.every(({ kind }) => kind === 'data')) return null
-  const verdicts = new Map<string, GroupVerdict>()
+  const verdicts = new Map<string, GroupVerdict>(isSameLayout ? known.verdicts : [])
   const named = rows
-    .map((row): EvaluatedGroup => {
+    .map((row, at): EvaluatedGroup => {
+      const was = known?.named[at]
+      if (isSameLayout && was) return was.row === row ? was : { row, verdict: was.verdict }
       let verdict = verdicts.get(row.shape)
       if (verdict === undefined)
         verdicts.set(row.shape, (verdict = known?.verdicts.get(row.shape) ?? evaluateRow(row, moment, thresholds)))
@@ -148,7 +151,17 @@ function buildRanking(moment: ClusterMoment, thresholds: Thresholds, before: Gro
   )
   const cohorts = new Map<GroupVerdict, GroupRow[]>()
   for (const { row, verdict } of ranked) if (cohorts.get(verdict)?.push(row) === undefined) cohorts.set(verdict, [row])
-  return { moment, table, placement, context, verdicts, named, ranked, cohorts }
+  return {
+    moment,
+    table,
+    placement,
+    context,
+    layout: isSameLayout ? known.layout : {},
+    verdicts,
+    named,
+    ranked,
+    cohorts,
+  }
 }
 
 /** Returns the groups that a view includes: the worst, and the quorum that controls them. */
@@ -171,8 +184,10 @@ export function groupRankingOf(
   { ranking: before }: DerivationState,
 ): GroupRanking | null {
   if (before === null) return hasSeveralGroups(moment) ? buildRanking(moment, thresholds, null) : null
-  const cached = [before, nextRankingCache.get(before)].find((each) => each?.moment === moment)
-  const ranking = cached ?? buildRanking(moment, thresholds, before)
+  const next = nextRankingCache.get(before)
+  const cached = [before, next].find((each) => each?.moment === moment)
+  const ranking =
+    cached ?? buildRanking(moment, thresholds, next?.moment.observations === moment.observations ? next : before)
   if (cached === undefined && ranking !== null) nextRankingCache.set(before, ranking)
   return ranking
 }

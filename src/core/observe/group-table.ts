@@ -63,14 +63,22 @@ export interface GroupTable {
   /** The members that are unreachable, or whose last response is stale. */
   readonly silent: ReadonlySet<string>
   readonly lagEntries: number
+  /** A token that stays the same while only positions change. */
+  readonly layout: object
 }
 
-export const EMPTY_TABLE: GroupTable = { rows: new Map(), lists: new Map(), silent: new Set(), lagEntries: NaN }
+export const EMPTY_TABLE: GroupTable = {
+  rows: new Map(),
+  lists: new Map(),
+  silent: new Set(),
+  lagEntries: NaN,
+  layout: {},
+}
 
 export const blankRow = (groupId: string): GroupRow => ({
   groupId,
   kind: 'data',
-  order: groupId.replaceAll(/\d+/g, (digits) => digits.padStart(20, '0')),
+  order: groupId.replaceAll(/0*(\d+)/g, (_all, digits: string) => String(digits.length).padStart(3, '0') + digits),
   ids: [],
   reports: [],
   signatures: '',
@@ -242,13 +250,22 @@ function forEachChange(
 ): void {
   if (was === is) return
   let isInPlace = was.length <= is.length
-  for (const [at, report] of is.entries()) {
-    if (report !== was[at]) put(report.groupId, report)
+  is.forEach((report, at) => {
+    if (report === was[at]) return
+    put(report.groupId, report)
     isInPlace &&= at >= was.length || report.groupId === was[at]?.groupId
-  }
+  })
   if (isInPlace) return
   const reported = new Set(is.map(({ groupId }) => groupId))
   for (const { groupId } of was) if (!reported.has(groupId)) put(groupId, null)
+}
+
+/** Lets a new row share its texts and member list with an equal one in `shared`. */
+function withSharedValues(row: GroupRow, shared: Map<string, GroupRow>): GroupRow {
+  const key = [row.signatures, row.epochs, row.ids].join()
+  const equal = shared.get(key)
+  if (equal === undefined) shared.set(key, row)
+  return equal ? { ...row, ids: equal.ids, signatures: equal.signatures, epochs: equal.epochs } : row
 }
 
 /** Returns the table after `moment`. Its `rows` are the identical map if no report changed. */
@@ -291,25 +308,28 @@ export function tableAt(
       changed.set(
         groupId,
         at < 0
-          ? { ...row, shape, unevenSinceMs, ids: [...row.ids, nodeId], reports: [...row.reports, report] }
+          ? { ...row, shape, unevenSinceMs, ids: row.ids.concat(nodeId), reports: row.reports.concat(report) }
           : { ...row, shape, unevenSinceMs, reports: row.reports.with(at, report) },
       )
     })
   }
-  if (changed.size === 0) return { rows: before.rows, lists, silent, lagEntries }
+  if (changed.size === 0) return { ...before, lists, silent, lagEntries }
   const [rows, signatureOf] = [new Map(before.rows), createSignatureEncoder(digestOf)]
-  let hasGrown = false
+  const shared = new Map<string, GroupRow>()
+  let [hasGrown, isSameLayout] = [false, true]
   for (const [groupId, draft] of changed) {
     const row = draft.shape === '' ? withRefreshedMembers(draft, unreachable, silent, signatureOf) : draft
     hasGrown ||= !rows.has(groupId)
     if (row === null) rows.delete(groupId)
-    else rows.set(groupId, withPositionMarks(row, moment, lagEntries))
+    else rows.set(groupId, withPositionMarks(row === draft ? row : withSharedValues(row, shared), moment, lagEntries))
+    isSameLayout &&= rows.get(groupId)?.shape === draft.shape
   }
   return {
     rows: hasGrown ? new Map([...rows].sort(([, one], [, other]) => (one.order < other.order ? -1 : 1))) : rows,
     lists,
     silent,
     lagEntries,
+    layout: isSameLayout ? before.layout : {},
   }
 }
 
@@ -344,6 +364,8 @@ export interface GroupRanking {
   readonly placement: Placement | null
   /** A cache key of everything other than the shape on which a verdict depends. */
   readonly context: string
+  /** A token that stays the same while the cohorts have the same groups, members and verdicts. */
+  readonly layout: object
   readonly verdicts: ReadonlyMap<string, GroupVerdict>
   /** Sorted by name. */
   readonly named: readonly EvaluatedGroup[]

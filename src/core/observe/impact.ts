@@ -5,8 +5,8 @@ import { dependencyIn, hasFailsafe } from './dependency'
 import type { DerivationState } from './derivation-state'
 import { deriveOnlyGroup } from './derive'
 import { cohortOf } from './derive-group'
-import { cohortsOf } from './derive-multi-group'
-import { deriveRow, groupRankingOf } from './group-ranking'
+import { cohortsOf, createRowDeriver } from './derive-multi-group'
+import { groupRankingOf } from './group-ranking'
 import { isWritableKind } from './groups'
 import { addressHostOf, createLocator, domainsAt, NOWHERE, type FailureDomain } from './location'
 import {
@@ -102,7 +102,7 @@ export function cohortsAt({ moment, thresholds, prior }: ImpactSubject): Cohort[
   const ranking = groupRankingOf(moment, thresholds, prior)
   return ranking === null
     ? [cohortOf(deriveOnlyGroup(moment, moment.atMs, thresholds, prior), [''])]
-    : cohortsOf(ranking, (row) => deriveRow(row, moment, moment.atMs, thresholds, prior))
+    : cohortsOf(ranking, createRowDeriver(moment, moment.atMs, thresholds, prior))
 }
 
 function clustersOf(subjects: readonly ImpactSubject[]): Clusters {

@@ -3,11 +3,16 @@ import { isDown, knownOr, type ClusterMoment, type NodeObservation } from '../ob
 
 export type PeerStatus = 'up' | 'down'
 
+const mergedCache = new WeakMap<ClusterMoment['observations'], Readonly<Record<string, PeerStatus>>>()
+
 /** Merges the failure detector reports of all responding members, by member. One 'down' overrides all other reports. */
 export function peerStatusIn({ observations, peerStatus }: ClusterMoment): Readonly<Record<string, PeerStatus>> {
-  if (peerStatus !== undefined) return peerStatus
+  const known = peerStatus ?? mergedCache.get(observations)
+  if (known !== undefined) return known
   const reports = observations.flatMap((each) => Object.entries(each.peerStatus ?? {}))
-  return Object.fromEntries([...reports, ...reports.filter(([, status]) => status === 'down')])
+  const merged = Object.fromEntries([...reports, ...reports.filter(([, status]) => status === 'down')])
+  mergedCache.set(observations, merged)
+  return merged
 }
 
 /** True if the console reaches the member over a network, and does not supervise its process. */

@@ -88,13 +88,14 @@ export class ProgressTracker {
     const requests = entryOf(this.#requests, nodeId, () => new RequestsWatch())
     const ofMember = [...whole.findings, ...requests.judge(facts, sample, data.some(takesWrites))]
 
+    for (const [id, { watches }] of facts.groups ? this.#groups : [])
+      if (id !== WHOLE && watches.has(nodeId) && !facts.groups?.has(id)) watches.delete(nodeId)
     const findings = [...ofMember]
     let { committedAtMs, hasObstacle } = whole
     const marked = groups.map((group) => {
       const [{ groupId }, own] = [group, facts.groups?.get(group.groupId)]
       const shared = holdsData(group) ? ofMember : []
       if (own === undefined) {
-        if (facts.groups !== undefined) this.#groups.get(groupId)?.watches.delete(nodeId)
         return shared.length > 0 || whole.isInDoubt ? markGroup(group, nodeId, shared, whole.isInDoubt) : group
       }
       const verdict = this.#judgeGroup(groupId, [group], nodeId, own, sample, own.ageMs ?? facts.ageMs)

@@ -24,7 +24,8 @@ export function placementIn(
   observations: readonly NodeObservation[],
 ): (Placement & { readonly isOfLeader: boolean }) | null {
   const candidates = observations.flatMap(({ nodeId, atMs, groups }) => {
-    const report = groups.find(({ groupId }) => groupId === CONFIGURATION_GROUP_ID)
+    // A group with in-sync replicas ends the search: it is in no such cluster, and thousands may follow.
+    const report = groups.find(({ groupId, isr }) => groupId === CONFIGURATION_GROUP_ID || isr)
     return report?.placement === undefined
       ? []
       : [{ word: report, table: report.placement.table, by: nodeId, atMs, isOfLeader: report.role === 'leader' }]
@@ -96,6 +97,7 @@ export function shardTableAt(
     lists,
     silent: new Set(),
     lagEntries: NaN,
+    layout: {},
   }
 }
 

@@ -87,7 +87,7 @@ export class GroupCompactor {
     this.last.delete(nodeId)
     if (reports.length <= FULLY_RECORDED_GROUPS_MAX) return observation
     const isUnchanged = (report: GroupObservation, previous: GroupObservation | undefined): boolean =>
-      report.groupId === previous?.groupId && differsOnlyInPositions(previous, report)
+      report === previous || (report.groupId === previous?.groupId && differsOnlyInPositions(previous, report))
     const crowd =
       before?.reports.length === reports.length &&
       reports.every((report, at) => isUnchanged(report, before.reports[at]))

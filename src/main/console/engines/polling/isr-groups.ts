@@ -1,4 +1,5 @@
 /** Builds a member's reports on groups with in-sync replicas, which `core/observe/isr.ts` judges. */
+import { present } from '../../../../core/base'
 import {
   isUnknown,
   knownOr,
@@ -110,13 +111,57 @@ function withOffsets(
   }
 }
 
+function followerReportOn(group: IsrGroup, kind: keyof typeof TERMS, { nameOf }: IsrInputs): GroupObservation {
+  const { groupId, leaderId, epoch, minimum, wanted = group.replicas.length, writesRefused, writesInDoubt } = group
+  const [terms, replicas, ids] = [TERMS[kind], group.replicas.toSorted(), group.inSync.toSorted()]
+  const report: GroupObservation = {
+    groupId,
+    kind,
+    rule: 'isr',
+    role: terms.follower,
+    leaderId,
+    fence:
+      epoch === null ? NONE : sharedEpoch(terms.epoch + epoch, () => ({ kind: terms.epoch, value: BigInt(epoch) })),
+    members: sharedMembers([...replicas, ...replicas.map((id) => nameOf(id))].join('\n'), () =>
+      replicas.map((id) => ({ id, name: nameOf(id), address: '', voter: true })),
+    ),
+    isr: sharedIsr([minimum, wanted, ...ids].join('\n'), () => ({ ids, minimum, wanted })),
+    log: NO_LOG,
+    peers: NO_PEERS,
+  }
+  return (writesRefused ?? writesInDoubt)
+    ? { ...report, ...(writesRefused && { writesRefused }), ...(writesInDoubt && { writesInDoubt }) }
+    : report
+}
+
+/** What the members that have the same metadata share. */
+interface Index {
+  /** The places of each member's groups. */
+  readonly placesOf: ReadonlyMap<string, readonly number[]>
+  /** By place, once built. */
+  readonly followerReports: (GroupObservation | undefined)[]
+}
+
+const indexes = new WeakMap<IsrInputs['groups'], Index>()
+
+function indexOf(groups: IsrInputs['groups']): Index {
+  const known = indexes.get(groups)
+  if (known) return known
+  const placesOf = new Map<string, number[]>()
+  groups.forEach(({ replicas }, at) => {
+    for (const id of replicas) if (placesOf.get(id)?.push(at) === undefined) placesOf.set(id, [at])
+  })
+  const index = { placesOf, followerReports: new Array<undefined>(groups.length) }
+  indexes.set(groups, index)
+  return index
+}
+
 /** An unchanged group keeps its report object, which derivation and history then skip. */
 export class IsrGroups {
   readonly #kind: keyof typeof TERMS
-  /** Weak, so that a member that is down retains no old metadata. */
-  #source: WeakRef<IsrInputs['groups']> | undefined
-  #key = ''
-  /** Without offsets. */
+  #last: { readonly index: Index; readonly self: string; readonly key: string } | undefined
+  #groups: readonly IsrGroup[] = []
+  /** On `#groups`, without offsets. */
   #reports: readonly GroupObservation[] = []
 
   constructor(kind: keyof typeof TERMS) {
@@ -124,11 +169,20 @@ export class IsrGroups {
   }
 
   update(inputs: IsrInputs): readonly GroupObservation[] {
-    const { self, groups, reporting, offsets } = inputs
-    const key = [self, ...reporting].join('\n')
-    if (groups !== this.#source?.deref() || key !== this.#key) this.#reports = this.#rebuild(inputs)
-    this.#source = new WeakRef(groups)
-    this.#key = key
+    const { self, groups, offsets } = inputs
+    const [index, reporting] = [indexOf(groups), inputs.reporting.toSorted()]
+    const standsIn = reporting.indexOf(self) < STAND_INS
+    const key = standsIn ? [self, ...reporting].join('\n') : self
+    if (self !== this.#last?.self) this.#reports = []
+    if (index !== this.#last?.index || key !== this.#last.key) {
+      const covered = new Uint8Array(standsIn ? groups.length : 0)
+      for (const id of standsIn ? [self, ...reporting] : [])
+        for (const at of index.placesOf.get(id) ?? []) covered[at] = 1
+      const places = [...(index.placesOf.get(self) ?? [])]
+      for (let at = covered.indexOf(0); at >= 0; at = covered.indexOf(0, at + 1)) places.push(at)
+      this.#rebuild(places, index, inputs)
+    }
+    this.#last = { index, self, key }
     if (!offsets?.size) return this.#reports
     return this.#reports.map((report) => {
       const own = offsets.get(report.groupId)
@@ -136,40 +190,19 @@ export class IsrGroups {
     })
   }
 
-  #rebuild(inputs: IsrInputs): GroupObservation[] {
-    const { self, groups } = inputs
-    const reporting = new Set(inputs.reporting)
-    const standsIn = inputs.reporting.toSorted().indexOf(self) < STAND_INS
-    const isSameMember = this.#key.split('\n')[0] === self
-    const before = new Map(isSameMember ? this.#reports.map((report) => [report.groupId, report]) : [])
-    return groups
-      .filter(({ replicas }) => replicas.includes(self) || (standsIn && !replicas.some((id) => reporting.has(id))))
-      .map((group) => {
-        const known = before.get(group.groupId)
-        return known && isCurrent(known, group, inputs) ? known : this.#reportOn(group, inputs)
-      })
-  }
-
-  #reportOn(group: IsrGroup, { self, nameOf }: IsrInputs): GroupObservation {
-    const { groupId, leaderId, epoch, minimum, wanted = group.replicas.length, writesRefused, writesInDoubt } = group
-    const [terms, replicas, ids] = [TERMS[this.#kind], group.replicas.toSorted(), group.inSync.toSorted()]
-    const report: GroupObservation = {
-      groupId,
-      kind: this.#kind,
-      rule: 'isr',
-      role: leaderId === self ? terms.leader : replicas.includes(self) ? terms.follower : 'observer',
-      leaderId,
-      fence:
-        epoch === null ? NONE : sharedEpoch(terms.epoch + epoch, () => ({ kind: terms.epoch, value: BigInt(epoch) })),
-      members: sharedMembers([...replicas, ...replicas.map((id) => nameOf(id))].join('\n'), () =>
-        replicas.map((id) => ({ id, name: nameOf(id), address: '', voter: true })),
-      ),
-      isr: sharedIsr([minimum, wanted, ...ids].join('\n'), () => ({ ids, minimum, wanted })),
-      log: NO_LOG,
-      peers: NO_PEERS,
-    }
-    return (writesRefused ?? writesInDoubt)
-      ? { ...report, ...(writesRefused && { writesRefused }), ...(writesInDoubt && { writesInDoubt }) }
-      : report
+  #rebuild(places: readonly number[], { followerReports }: Index, inputs: IsrInputs): void {
+    const groups = places.map((place) => present(inputs.groups[place], 'the index is of these groups'))
+    let byId: ReadonlyMap<string, GroupObservation> | undefined
+    this.#reports = groups.map((group, at) => {
+      let known = this.#reports[at]
+      if (known && group === this.#groups[at]) return known
+      if (known?.groupId !== group.groupId)
+        known = (byId ??= new Map(this.#reports.map((each) => [each.groupId, each]))).get(group.groupId)
+      if (known && isCurrent(known, group, inputs)) return known
+      const report = (followerReports[places[at] ?? 0] ??= followerReportOn(group, this.#kind, inputs))
+      if (group.leaderId === inputs.self) return { ...report, role: TERMS[this.#kind].leader }
+      return group.replicas.includes(inputs.self) ? report : { ...report, role: 'observer' }
+    })
+    this.#groups = groups
   }
 }

@@ -44,7 +44,8 @@ export function changeBetween(before: NodeObservation, after: NodeObservation): 
   const replaced = before.groups.filter((group, at) => group !== after.groups[at])
   if (replaced.length === 0) return null
   const earlier = new Map(replaced.map((group) => [group.groupId, group]))
-  const hasChanged = (group: GroupObservation): boolean => {
+  const hasChanged = (group: GroupObservation, at: number): boolean => {
+    if (group === before.groups[at]) return false
     const was = earlier.get(group.groupId) ?? group
     return was !== group && diff(leadershipOf(was), leadershipOf(group)) !== undefined
   }

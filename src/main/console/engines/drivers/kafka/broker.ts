@@ -185,7 +185,11 @@ export class BrokerPolls {
     const partitions = this.#partitions.update({
       self: id,
       groups: metadata.partitions,
-      reporting: cluster.responding.filter((each) => cluster.peers.get(each)?.isStale === false),
+      // Also those that are about to be polled, or the first brokers would each stand in for all partitions.
+      reporting: members
+        .filter((each) => cluster.peers.has(each.id) || (each.addresses.length > 0 && cluster.isListed(each.id)))
+        .map((each) => each.id)
+        .filter((each) => !cluster.failingSinceMs.has(each) && !cluster.peers.get(each)?.isStale),
       offsets: offsets?.replicas,
       nameOf: brokerName,
     })

@@ -33,6 +33,11 @@ const FIRST_REQUEST = { apiKey: API.API_VERSIONS.apiKey, minVersion: 3, maxVersi
 const HEADER_BYTES = 8
 const TLS_ALERT = 0x1503
 
+export interface RawResponse<Name extends ApiName> {
+  readonly body: Buffer
+  readonly decode: () => Promise<ResponseOf<Name>>
+}
+
 interface Pending {
   readonly id: number
   resolve(body: Buffer): void
@@ -82,6 +87,10 @@ export class RequestChannel {
   }
 
   async send<Name extends ApiName>(name: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
+    return (await this.sendRaw(name, request)).decode()
+  }
+
+  async sendRaw<Name extends ApiName>(name: Name, request: RequestOf<Name>): Promise<RawResponse<Name>> {
     assertMaySend(this.#connection.access, READS.has(name), name)
     if (this.#failure !== null) throw this.#failure
     const codec = this.codecOf(name)
@@ -90,7 +99,7 @@ export class RequestChannel {
     const safe = name === 'METADATA' ? { ...(request as object), allowTopicAutoCreation: false } : request
     this.#socket.write(encodeRequest(codec, id, safe))
     const body = await new Promise<Buffer>((resolve, reject) => this.#pending.push({ id, resolve, reject }))
-    return (await decodeResponse(codec, body)) as ResponseOf<Name>
+    return { body, decode: async () => (await decodeResponse(codec, body)) as ResponseOf<Name> }
   }
 
   close(error: Error = Object.assign(new Error('the connection closed'), { code: 'ECONNRESET' })): void {

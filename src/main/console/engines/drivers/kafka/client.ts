@@ -1,5 +1,5 @@
 import type { MemberConnection } from '../../connection/member-connection'
-import { RequestChannel } from './channel'
+import { RequestChannel, type RawResponse } from './channel'
 import { KafkaError, type ApiName, type RequestOf, type ResponseOf } from './codec'
 import { logIn } from './login'
 
@@ -24,10 +24,19 @@ export class KafkaClient {
 
   /** Throws a `KafkaError` for the response's own error code. Those of its topics and partitions are the caller's. */
   async send<Name extends ApiName>(name: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
-    const response = await (await this.#connect()).send(name, request)
-    const { errorCode } = response as { errorCode?: number }
-    if (errorCode) throw new KafkaError(errorCode)
-    return response
+    return (await this.sendRaw(name, request)).decode()
+  }
+
+  /** For a large response that need not be decoded if it equals the last. */
+  async sendRaw<Name extends ApiName>(name: Name, request: RequestOf<Name>): Promise<RawResponse<Name>> {
+    const raw = await (await this.#connect()).sendRaw(name, request)
+    const decode = async (): Promise<ResponseOf<Name>> => {
+      const response = await raw.decode()
+      const { errorCode } = response as { errorCode?: number }
+      if (errorCode) throw new KafkaError(errorCode)
+      return response
+    }
+    return { body: raw.body, decode }
   }
 
   /** The version that `send` uses; null if the node lacks the request. */

@@ -1,4 +1,5 @@
 /** One broker's metadata. Whatever equals the previous metadata keeps its identity, so that later stages skip it. */
+import { createHash } from 'node:crypto'
 import type { IsrGroup } from '../../polling/isr-groups'
 import { joinHostPort } from '../../polling/membership'
 import type { KafkaClient } from './client'
@@ -39,6 +40,8 @@ export interface Topic {
 export interface Metadata extends BrokerList {
   /** It is at least as new as this offset of the metadata log. */
   readonly offset: bigint | null
+  /** Of the topics in the response, and their minimums. */
+  readonly digest: string
   readonly topics: ReadonlyMap<string, Topic>
   readonly partitions: readonly Partition[]
 }
@@ -74,7 +77,7 @@ export class Minimums {
     return this.#byTopic.get(topic)?.value ?? null
   }
 
-  async refresh(client: KafkaClient, topics: ResponseOf<'METADATA'>['topics']): Promise<void> {
+  async refresh(client: KafkaClient, topics: readonly Readonly<Record<'name' | 'topicId', string>>[]): Promise<void> {
     const [nowMs, { minMs, perTopicMs, maxMs }] = [performance.now(), MINIMUMS_REFRESH]
     const due = topics.filter(({ name, topicId }) => {
       const known = this.#byTopic.get(name)
@@ -167,13 +170,38 @@ export async function readMetadata(
   minimums: Minimums,
   previous: () => Metadata | null,
 ): Promise<Metadata> {
-  const [list, response] = await Promise.all([readBrokers(client), client.send('METADATA', { topics: null })])
+  const [list, { body, decode }] = await Promise.all([
+    readBrokers(client),
+    client.sendRaw('METADATA', { topics: null }),
+  ])
+  // The topics follow the cluster's id and the controller's, which is random.
+  const idAt = list.clusterId ? body.indexOf(list.clusterId) : -1
+  const hash = createHash('sha256')
+    .update(body.subarray(idAt < 0 ? 0 : idAt + Buffer.byteLength(list.clusterId ?? '') + 4))
+    .digest('hex')
+  const digestOf = (all: Metadata['topics']): string =>
+    hash + Array.from(all.keys(), (name) => minimums.of(name)).join()
+  const known = previous()
+  if (known?.digest.startsWith(hash)) {
+    await minimums.refresh(
+      client,
+      Array.from(known.topics, ([name, { id }]) => ({ name, topicId: id })),
+    )
+    if (known.digest === digestOf(known.topics)) return { ...known, ...list, offset }
+  }
+  const response = await decode()
   await minimums.refresh(client, response.topics)
   const before = previous()
   const topics = topicsOf(response.topics, minimums, before)
   return before !== null && areSame([...topics.values()], [...before.topics.values()])
-    ? { ...before, ...list, offset }
-    : { ...list, offset, topics, partitions: [...topics.values()].flatMap(({ partitions }) => partitions) }
+    ? { ...before, ...list, offset, digest: digestOf(topics) }
+    : {
+        ...list,
+        offset,
+        digest: digestOf(topics),
+        topics,
+        partitions: [...topics.values()].flatMap(({ partitions }) => partitions),
+      }
 }
 
 /** Without offsets, only leader epochs order two brokers' metadata. */
