@@ -1,6 +1,6 @@
 /** One cluster on the bed serves all tests, under one writer. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { canRun, deploy, MEMBERS, PATIENCE_MS, WRITER_PACE, type Site } from '../../bed'
+import { canRun, CLUSTER, deploy, MEMBERS, PATIENCE_MS, WRITER_PACE, type Site } from '../../bed'
 import { opensearch } from '../../bed/engines/opensearch'
 import { blockersOf, outputOf } from '../../integration/engines/support/operations'
 import type { Writer } from '../../integration/engines/support/operations-writer'
@@ -27,7 +27,10 @@ describe.runIf(canRun(opensearch))('opensearch', { timeout: 400_000 }, () => {
     await ask('PUT /_cluster/settings {"transient":{"cluster.routing.allocation.enable":null}}')
     const waived = await site.quorate.plan('restart', '--all', '--waive', 'spare-replicas')
     await ask('DELETE /lone')
-    expect(blockersOf(refused.plan), outputOf(refused)).toEqual(['allocation-enabled', 'spare-replicas'])
+    expect(blockersOf(refused.plan), outputOf(refused)).toEqual([
+      'allocation-enabled: not-met',
+      'spare-replicas: unknown',
+    ])
     expect(outputOf(refused)).toContain('Writes to lone stop')
     expect(blockersOf(waived.plan), outputOf(waived)).toEqual([])
   })
@@ -62,7 +65,7 @@ describe.runIf(canRun(opensearch))('opensearch', { timeout: 400_000 }, () => {
     expect(await settings()).toBe('{}')
     await quorate.succeed('operations', 'cancel', plan.id)
     host.write('/run/service', script)
-    expect(blockersOf((await quorate.plan('stop', 'n2')).plan)).toContain('member-can-be-spared')
+    expect(blockersOf((await quorate.plan('stop', 'n2')).plan)).toContain('member-can-be-spared: not-met')
     await quorate.perform('start', 'n3')
     expect(await ask('GET /_cat/health?h=status')).toContain('green')
   })
@@ -74,6 +77,13 @@ describe.runIf(canRun(opensearch))('opensearch', { timeout: 400_000 }, () => {
     expect((await quorate.cli('maintenance', 'start', 'n3', '--yes')).code).not.toBe(0)
     await quorate.succeed('maintenance', 'end', 'n2')
     expect(await ask('GET /_cat/health?h=status')).toContain('green')
+  })
+
+  test('the cluster is observed through SSH, and its logs are read', async () => {
+    const { quorate, db } = site
+    const observed = await quorate.cli('observe', opensearch.address(db), '--via', 'app')
+    expect.soft(observed.json, outputOf(observed)).toMatchObject({ summary: { writes: 'accepted' } })
+    expect((await quorate.succeed('logs', CLUSTER, '--since', '10m')).stdout).toContain('"stopping ..."')
   })
 
   test('every copy has every acknowledged write', async () => {

@@ -22,7 +22,8 @@ const readSettings = async (context: Context<Api>, cluster: ClusterSnapshot) =>
 export async function readAllocation(context: Context<Api>, cluster: ClusterSnapshot): Promise<Allocation> {
   const settings = await readSettings(context, cluster)
   const scope = ALLOCATION in settings.transient ? 'transient' : 'persistent'
-  return { scope, value: settings[scope][ALLOCATION] ?? null }
+  // A limit must be lifted before the plan is applied, so it is never put back.
+  return { scope, value: allocationLimit(settings[scope]) ? null : (settings[scope][ALLOCATION] ?? null) }
 }
 
 export const allocationEnabled = (cluster: ClusterSnapshot): Condition<Api> => ({

@@ -22,14 +22,21 @@ import { currentNode, currentState } from './current-node'
 const FLUSH = request('/_flush', '_shards.failed', v.unknown())
 const TIMEOUT_MS = { check: 15_000, flush: 20_000, join: 180_000, recovery: 3_600_000 }
 
+const NAMED_MAX = 20
+
+function listIndices(shards: readonly Shard[]): string {
+  const names = indicesOf(shards)
+  return names.slice(0, NAMED_MAX).join(', ') + (names.length > NAMED_MAX ? ` +${names.length - NAMED_MAX}` : '')
+}
+
 const rolesOf = ({ moment }: ClusterSnapshot, id: string): string =>
   String(observationOf(moment, id)?.extras['roles'] ?? 'data')
 
-/** Returns the shards whose writes need the member: those that never have a copy to spare, and those that lack one. */
-async function shardsNeeding(context: Context<Api>, cluster: ClusterSnapshot, memberId: string) {
+/** Returns the shards that need the member, or any: those that never have a copy to spare, and those that lack one. */
+async function shardsNeeding(context: Context<Api>, cluster: ClusterSnapshot, memberId: string | undefined) {
   const dataNodes = cluster.moment.expected.filter(({ id }) => rolesOf(cluster, id).includes('data')).length
   const needing = (await currentState(context, cluster)).shards.filter(
-    ({ inSync, minimum }) => inSync.includes(memberId) && inSync.length <= minimum,
+    ({ inSync, minimum }) => inSync.some((id) => id === (memberId ?? id)) && inSync.length <= minimum,
   )
   const isByDesign = ({ wanted, minimum }: Shard): boolean => Math.min(wanted, dataNodes) <= minimum
   return { always: needing.filter(isByDesign), now: needing.filter((shard) => !isByDesign(shard)) }
@@ -50,19 +57,18 @@ const copiesInSync = (cluster: ClusterSnapshot, memberId: string): Condition<Api
   },
 })
 
-const spareReplicas = (cluster: ClusterSnapshot, memberId: string): Condition<Api> => ({
+const spareReplicas = (cluster: ClusterSnapshot, memberId: string | undefined): Condition<Api> => ({
   code: 'spare-replicas',
   text: text('Each index has a replica to spare', '每个索引都有多余的副本'),
   canWaive: true,
   timeoutMs: TIMEOUT_MS.check,
   async check(context) {
-    const indices = listFirstNames(indicesOf((await shardsNeeding(context, cluster, memberId)).always))
+    const indices = listIndices((await shardsNeeding(context, cluster, memberId)).always)
     if (indices === '') return null
-    const name = memberName(cluster, memberId)
     throw new OperationError({
       message: text(
-        `Writes to ${indices} stop while ${name} is down.`,
-        `${name} 停机期间，对 ${indices} 的写入将中断。`,
+        `Writes to ${indices} stop while their node is down.`,
+        `所在节点停机期间，对 ${indices} 的写入将中断。`,
       ),
       advice: text(
         'Add replicas, or accept that: --waive spare-replicas',
@@ -138,7 +144,7 @@ const rolling: RestartHook<Api> = (cluster, memberId, isFollower, facts) => {
   const { limit, restore } = allocationSteps(cluster, (facts as Allocation | undefined) ?? UNSET)
   const { join, recover } = waits(cluster, memberId)
   return {
-    conditions: [allocationEnabled(cluster), copiesInSync(cluster, memberId), spareReplicas(cluster, memberId)],
+    conditions: [allocationEnabled(cluster), copiesInSync(cluster, memberId)],
     beforeStop: [limit, flush(cluster)],
     afterStart: [join, restore, recover],
   }
@@ -178,6 +184,7 @@ export const RESTART: typeof GENERIC = {
         'A rollback restores shard allocation, and starts the node that is stopped. After a crash, the next console does that by itself.',
         '回滚会恢复分片分配并启动已停止的节点。控制台崩溃后，下一个控制台会自行完成。',
       ),
+      conditions: [...procedure.conditions, spareReplicas(cluster, request.member)],
       steps: procedure.steps.map(restoringOnFailure),
       async guard(context, step) {
         const { id, memberId, stopsMember } = step
