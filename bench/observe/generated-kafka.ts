@@ -74,20 +74,22 @@ export async function generatedKafka(brokerCount: number, topicCount: number, pa
     ],
     METADATA: [
       12,
-      () =>
-        cached(`fenced ${fenced.size}`, () => {
-          const partition = (all: number[], index: number): Field[] => {
-            const [leader = -1] = running(all)
-            return [OK, index, leader, all.indexOf(leader), all, running(all), all.filter((id) => fenced.has(id))]
-          }
-          return [
-            0,
-            running(brokers).map(addressOf),
-            'generated',
-            0,
-            topics.map(({ name, replicas }, at) => [OK, name, uuid(at), false, replicas.map(partition), 0]),
-          ]
-        }),
+      (request) =>
+        request.readUVarInt() > 0
+          ? [0, running(brokers).map(addressOf), 'generated', 0, []]
+          : cached(`fenced ${fenced.size}`, () => {
+              const partition = (all: number[], index: number): Field[] => {
+                const [leader = -1] = running(all)
+                return [OK, index, leader, all.indexOf(leader), all, running(all), all.filter((id) => fenced.has(id))]
+              }
+              return [
+                0,
+                running(brokers).map(addressOf),
+                'generated',
+                0,
+                topics.map(({ name, replicas }, at) => [OK, name, uuid(at), false, replicas.map(partition), 0]),
+              ]
+            }),
     ],
     DESCRIBE_QUORUM: [
       2,

@@ -22,6 +22,8 @@ const OBSTACLES: Readonly<Partial<Record<GroupProspect['effect'], Translations>>
   ineligible: text('No member is eligible for an automatic promotion', '没有成员可被自动提升'),
   watchers: text('Too few watchers can agree on a failover', '能就故障转移达成一致的监视者不足'),
   quorum: text('The others cannot elect a leader', '其余成员无法选出领导者'),
+  'min-isr': text('Too few in-sync replicas would be left', '剩余的同步副本将不足'),
+  'isr-frozen': text('No quorum would be left to elect new leaders', '将没有法定人数来选举新的领导者'),
   'fixed-roles': text('The manager of the cluster promotes nobody', '集群的管理程序不会提升任何成员'),
   standbys: text('The successor would lack synchronous standbys', '继任者将缺少同步备库'),
   'elects-stalled': text('A stalled member would be elected', '已停滞的成员将会当选'),

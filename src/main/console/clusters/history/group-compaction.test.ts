@@ -3,6 +3,7 @@ import { present, toJson, type Result } from '../../../../core/base'
 import { derive, renderMessage } from '../../../../core/observe'
 import { expectedMembers } from '../../../../core/observe/cluster.fixture'
 import { broker, BROKERS, queueReport } from '../../../../core/observe/groups.fixture'
+import { expandAllGroups, GroupCompactor, narrowToGroup } from './group-compaction'
 import { createTempHistory, START } from './recorded.fixture'
 
 const place = createTempHistory()
@@ -50,4 +51,17 @@ test('2,000 busy queues that come and go take little room, and are all there aft
     ['leader'],
     ['leader'],
   ])
+})
+
+test('partitions keep their in-sync replicas and epochs', () => {
+  const sets = [BROKERS, BROKERS.slice(1)].map((ids) => ({ ids, minimum: 2, wanted: 3 }))
+  const reports = sets.flatMap((isr, half) =>
+    Array.from({ length: 50 }, (_, at) => ({ ...queueReport('mq1', 50 * half + at, { term: at }), isr })),
+  )
+  const recorded = new GroupCompactor().compact(broker('mq1', reports), new Set())
+  const stateOf = (groups: typeof recorded.groups) =>
+    new Map(groups.map(({ groupId, isr, fence, leaderId }) => [groupId, [isr, fence, leaderId]]))
+  expect(recorded.groups).toEqual([])
+  expect(stateOf(expandAllGroups(recorded).groups)).toEqual(stateOf(reports))
+  expect(stateOf(narrowToGroup(recorded, 'q7').groups)).toEqual(stateOf(reports.slice(7, 8)))
 })

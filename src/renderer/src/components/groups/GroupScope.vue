@@ -5,22 +5,26 @@
  */
 import { computed, provide } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { controlsIsr } from '../../../../core/observe'
 import { Button, FailureNotice, Select } from '../../ui'
 import { useFailureFormatter } from '../../composables/failure/useFailureFormatter'
 import { SHOWN_GROUP, useMoments } from '../../composables/moments/moments'
 import { useStable } from '../../composables/moments/useStable'
 import { useGroupView } from '../../composables/groups/useGroupView'
 
-/** Null selects the worst group. */
+/** Null selects the worst group or, on a page about elections, the quorum that holds them. */
 const chosen = defineModel<string | null>({ required: true })
 const props = defineProps<{ clusterId: string; isOfOneGroup: boolean; hasCharts: boolean }>()
 defineEmits<{ list: [] }>()
 const { t } = useI18n()
 const formatFailure = useFailureFormatter()
 const clusterDerivation = useMoments().derivationOf(props.clusterId)
+const quorumId = computed(() =>
+  props.hasCharts ? undefined : clusterDerivation.value?.groups.find(({ kind }) => controlsIsr(kind))?.groupId,
+)
 const groupId = computed(() =>
   props.isOfOneGroup && clusterDerivation.value?.totals
-    ? (chosen.value ?? clusterDerivation.value.groupId ?? null)
+    ? (chosen.value ?? quorumId.value ?? clusterDerivation.value.groupId ?? null)
     : null,
 )
 const { view, failure } = useGroupView(props.clusterId, () => groupId.value)
@@ -30,7 +34,9 @@ provide(
 )
 
 const options = useStable(() => [
-  { value: '', text: t('groups.scope.worst', { name: clusterDerivation.value?.groupId ?? '' }) },
+  ...(quorumId.value
+    ? []
+    : [{ value: '', text: t('groups.scope.worst', { name: clusterDerivation.value?.groupId ?? '' }) }]),
   ...[
     ...new Set([
       ...(chosen.value === null ? [] : [chosen.value]),
@@ -50,7 +56,7 @@ const chartsSeveral = computed(
       size="s"
       :label="t('groups.scope.label')"
       :options="options"
-      :model-value="chosen ?? ''"
+      :model-value="chosen ?? quorumId ?? ''"
       @update:model-value="chosen = $event || null"
     />
     <Button size="s" variant="quiet" @press="$emit('list')">{{ t('groups.scope.all') }}</Button>

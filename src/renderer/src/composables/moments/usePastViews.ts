@@ -5,7 +5,7 @@ import type { Failure } from '../../../../core/base'
 import { useConsole } from '../connection/console'
 import { useTime } from '../time/time'
 
-/** Delay between calls during playback or scrubbing, which leaves the console time for its own work. */
+/** The least delay between calls during playback or scrubbing, which leaves the console time for its own work. */
 const THROTTLE_MS = 250
 
 export function usePastViews(clusterIds: () => readonly string[]) {
@@ -19,14 +19,18 @@ export function usePastViews(clusterIds: () => readonly string[]) {
     const atMs = shownMs()
     if (atMs === null || inFlight.has(clusterId) || views.get(clusterId)?.moment.atMs === atMs) return
     inFlight.add(clusterId)
+    const askedAtMs = performance.now()
     const result = await client.call('groups.view', { clusterId, atMs, groupId: null })
     if (result.ok && !time.isLive) views.set(clusterId, result.value)
     if (result.ok) failures.delete(clusterId)
     else failures.set(clusterId, result.error)
-    setTimeout(() => {
-      inFlight.delete(clusterId)
-      if (shownMs() !== atMs) void fetchView(clusterId)
-    }, THROTTLE_MS)
+    setTimeout(
+      () => {
+        inFlight.delete(clusterId)
+        if (shownMs() !== atMs) void fetchView(clusterId)
+      },
+      Math.max(THROTTLE_MS, performance.now() - askedAtMs),
+    )
   }
   watch([shownMs, clusterIds], () => {
     if (time.isLive) return views.clear()
