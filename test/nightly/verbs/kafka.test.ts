@@ -1,10 +1,12 @@
 /** The verbs of Kafka between separate hosts, with the ACLs of the manual, under a producer with `acks=all`. */
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { canRun, deploy, MEMBERS, PATIENCE_MS, type Site } from '../../bed'
 import { administer, kafka, PORTS } from '../../bed/engines/kafka'
+import { hasKafka, Kafka, MONITOR } from '../../integration/engines/support/kafka'
 import { STARTED } from '../../integration/engines/support/kafka-node'
-import { blockersOf, outputOf, type Plan } from '../../integration/engines/support/operations'
-import type { Writer } from '../../integration/engines/support/operations-writer'
+import { blockersOf, CLUSTER, OperatedConsole, outputOf, type Plan } from '../../integration/engines/support/operations'
+import { restartAll, sameNames, setHostCommands } from '../../integration/engines/support/operations-restart'
+import { underWriter, type Writer } from '../../integration/engines/support/operations-writer'
 import { until } from '../../integration/support/until'
 
 const LOAD = { clients: 3, writeMs: 20, retryMs: 100, reconnectMs: Infinity }
@@ -56,11 +58,9 @@ describe.skipIf(!canRun(kafka))('Kafka', { timeout: 400_000 }, () => {
     const plan = await quorate.readyPlan('restart', '--all')
     const before = stops()
     await bed.host('n3').kill('kafka')
-    // It is still in every ISR.
-    expect(blockersOf((await quorate.plan('stop', '2')).plan ?? (await quorate.plan('stop', '2')).plan)).toEqual([
-      'quorum-holds: not-met',
-      'member-can-be-spared: not-met',
-    ])
+    // It is still in every ISR. If it was the active controller, there is no plan until the election has ended.
+    const refused = await until('a plan', PATIENCE_MS, async () => (await quorate.plan('stop', '2')).plan)
+    expect(blockersOf(refused)).toEqual(['quorum-holds: not-met', 'member-can-be-spared: not-met'])
     expect((await quorate.apply(plan)).code).toBe(1)
     expect((await quorate.cli('maintenance', 'start', 'n1', '--yes')).code).toBe(1)
     expect(stops()).toEqual(before)
@@ -79,7 +79,6 @@ describe.skipIf(!canRun(kafka))('Kafka', { timeout: 400_000 }, () => {
     const { run } = await quorate.apply(plan)
     expect([run?.state, run?.failure?.message]).toEqual(['rolled-back', expect.stringContaining('controller')])
     expect(stops()).toEqual(before.map((count, at) => count + Number(MEMBERS[at] === first)))
-    await writer.untilWriting()
   })
 
   test('a broker that reaches the controller but no leader is no spare', async () => {
@@ -114,4 +113,29 @@ describe.skipIf(!canRun(kafka))('Kafka', { timeout: 400_000 }, () => {
     for (const id of ['1', '2', '3']) await site.quorate.perform('start', id)
     expect(site.db.hosts.map((host) => host.runs('kafka'))).toEqual([true, true, true])
   })
+})
+
+test.runIf(hasKafka())('separate controllers, and logins that lack ACLs', { timeout: 400_000 }, async () => {
+  const cluster = await Kafka.start({ roles: ['broker', 'broker', 'broker,controller', 'controller', 'controller'] })
+  onTestFinished(() => cluster.close())
+  const [quorate, ids] = [await OperatedConsole.start({ target: cluster.target() }), [...'12345']]
+  await setHostCommands(quorate, cluster.servers, sameNames(ids))
+  const { steps, warnings } = await quorate.readyPlan('restart', '--all')
+  expect(steps.flatMap(({ id, memberId }) => (id.endsWith('.stop') ? memberId : [])).slice(3)).toEqual(['1', '2'])
+  expect.soft(warnings).toContainEqual(expect.stringContaining('lacks Alter'))
+  expect.soft(blockersOf((await quorate.plan('rebalance')).plan)).toEqual(['may-elect: not-met'])
+
+  const password = ['--password-file', quorate.file(MONITOR.password)]
+  await quorate.succeed('cluster', 'operator', CLUSTER, '--user', 'stranger', ...password)
+  expect.soft(outputOf(await quorate.plan('stop', '1'))).toContain('Alter on the cluster')
+  await cluster.on(1, (client) => client.allow('stranger', [['cluster', 'Describe']]))
+  expect.soft(blockersOf((await quorate.plan('stop', '1')).plan)).toEqual(['topics-visible: unknown'])
+
+  await quorate.succeed('cluster', 'operator', CLUSTER, '--user', 'operator', ...password)
+  const report = await underWriter(cluster.store(), () => restartAll(quorate, cluster.servers, ids))
+  console.log(report)
+  expect(report.lost).toBe(0)
+
+  await quorate.perform('stop', '5')
+  expect(blockersOf((await quorate.plan('restart', '4')).plan)).toEqual(['quorum-holds: not-met'])
 })

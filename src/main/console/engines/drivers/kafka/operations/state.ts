@@ -21,10 +21,11 @@ const SET_ON_TOPIC = 1
 /** It may pass by itself, so steps retry it. */
 export class Unreadable extends Error {
   readonly explanation = {
-    message: text('No broker reaches an active controller.', '没有 broker 能连接到活动控制器。'),
+    message: text('No active controller answers through the brokers.', '活动控制器未通过 broker 作出响应。'),
     advice: joined(
       text('Without one, no leader can move.', '没有活动控制器，领导者就无法迁移。'),
       text('Start the nodes that are down, or repair the network.', '请启动已停止的节点，或修复网络。'),
+      text('Brokers can take 30 s to find a new controller.', 'broker 找到新控制器可能需要 30 秒。'),
     ),
   }
   override readonly message = this.explanation.message.en
