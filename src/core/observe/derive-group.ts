@@ -162,7 +162,8 @@ export function deriveGroup(
           (groupState.rule === 'primary' || groupState.rule === 'last-view') && { rule: groupState.rule }),
       },
     },
-    isWritableKind(kind) ? dependencyLimit(groupState) : null,
+    // For in-sync sets, the dependency takes the place of the controllers, which limit the cluster as a whole.
+    isWritableKind(kind) && !groupState.isr ? dependencyLimit(groupState) : null,
   )
   return criticalDomains.length === 0 ? derived : withCriticalDomains(derived, criticalDomains)
 }

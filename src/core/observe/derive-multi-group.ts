@@ -5,7 +5,7 @@ import { present } from '../base'
 import { knownOr, unknown, type ClusterMoment, type InSyncSet } from '../observation'
 import { withNotes } from './summary'
 import { GROUP_CONDITION_TESTS, deriveRow, shownGroupsOf } from './group-ranking'
-import type { MarginLimit } from './dependency'
+import { dependencyLimit, type MarginLimit } from './dependency'
 import {
   cohortOf,
   groupOverviewOf,
@@ -271,9 +271,9 @@ function watchersLimit({ cohorts }: GroupRanking): MarginLimit | null {
 }
 
 /** Without a quorum of those that control them, in-sync sets cannot drop a failed member. */
-function controllersLimit({ cohorts }: GroupRanking): MarginLimit | null {
+function controllersLimit({ cohorts }: GroupRanking, worst: GroupState): MarginLimit | null {
   const spare = [...cohorts].find(([, [row]]) => controlsIsr(row?.kind))?.[0].margin.canLose ?? null
-  return spare === null ? null : { canLose: Math.max(0, spare), messages: [] }
+  return spare === null ? worst.isr && dependencyLimit(worst) : { canLose: Math.max(0, spare), messages: [] }
 }
 
 /** Divides the groups of one shape by how many in-sync replicas they lose. */
@@ -332,7 +332,7 @@ export function deriveMultiGroup(
     'a census has a group',
   )
   const [worst, totals, groupState] = [
-    withMarginLimit(derivedOf(row), watchersLimit(ranking) ?? controllersLimit(ranking)),
+    withMarginLimit(derivedOf(row), watchersLimit(ranking) ?? controllersLimit(ranking, derivedOf(row).groupState)),
     totalsOf(ranking),
     groupStateOf(membersOnlyMoment(ranking), asOfMs, thresholds),
   ]

@@ -186,6 +186,7 @@ export function multiGroupSummary(
     ...tallies.flatMap(conditionMessages),
     ...criticalDomainMessages(input),
     ...controlGroups,
+    ...(worst.groupState.isr ? (worst.limit?.messages ?? []) : []),
     ...failures,
     ...ineligible,
     ...issueMessages,
