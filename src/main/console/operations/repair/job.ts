@@ -37,12 +37,13 @@ if [ "$(cat "$job/exit")" = 0 ]; then echo state=done
 elif runs; then echo state=running; echo "copied=$(${progress?.script ?? ':'})"
 elif [ -d "$job" ]; then code=$(cat "$job/exit"); tail -c 2000 "$job/output"; printf '\\nstate=ended\\ncode=%s\\n' "$code"
 else echo state=none; fi`
-  // The output stays in memory until the clean-up has made room for it.
+  // The output stays in memory until there is room for it: a job may have filled the disk.
   const body = (secrets: string): string => `${header(target)}\n${common}
+head -c 16K /dev/urandom >"$job/room"
 output=$(exec 2>&1; set -e\n${secrets}\n${step.script}\n); code=$?
 [ $code = 0 ] || (${cleanUp})
 ${RENEW_MARK}
-printf '%s\\n' "$output" | tail -n 200 >"$job/output"; echo $code >"$job/exit"; sync -f "$job"`
+rm -f "$job/room"; printf '%s\\n' "$output" | tail -c 8K >"$job/output"; echo $code >"$job/exit"; sync -f "$job"`
   const launch = (secrets: string): string => `${common}
 [ "$(cat "$job/exit")" != 0 ] || exit 0
 rm -rf "$job"; mkdir "$job"; exec 8<"$job"; flock 8; export job
@@ -95,7 +96,9 @@ exec 9<"$home"; flock -w 5 9 || fail "Another repair still works on $dir."
       // A failure is reported once. After that, a continued run tries again.
       if (context.recall(failedKey) !== 'no') return false
       context.remember(failedKey, 'yes')
-      const reason = code ? output.replace(/\nstate=ended[^]*/, '') : 'quorate: The job was lost, as by a reboot.'
+      const reason = code
+        ? output.replace(/\nstate=ended[^]*/, '')
+        : 'quorate: The job was lost, as by a reboot or a full disk.'
       throw hostFailure(target, Number(code), reason, step.advice)
     },
     async send(context) {
