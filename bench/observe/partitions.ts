@@ -11,6 +11,8 @@ import { profileFlags, startServe, temporaryFolder, usageOf, type Serve } from '
 
 const INTERVAL_MS = 15_000
 const IDLE_MS = 3_000
+/** For the page before. */
+const SETTLE_MS = 400
 const OPENINGS = 5
 /** Each page, with a text that shows that its data has arrived. */
 const PAGES = {
@@ -44,6 +46,7 @@ async function openPages({ port, token }: Serve, clusterId: string): Promise<Fig
     while (times.length < OPENINGS) {
       await page.evaluate(`location.hash = '#/clusters/${clusterId}/events'`)
       await page.waitForFunction(`!document.body.textContent.includes('${text}')`)
+      await pause(SETTLE_MS)
       times.push(await page.evaluate<number>(`(${OPEN})('#/clusters/${clusterId}/${path}', '${text}')`))
     }
     figures.push({

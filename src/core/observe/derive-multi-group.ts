@@ -96,10 +96,12 @@ export function totalsOf(ranking: GroupRanking): GroupTotals {
         ? (isIsrFrozen || margin.critical.includes(leaderId ?? '')) && (at < 0 || first.newest.isr.ids.includes(nodeId))
         : margin.critical.includes(nodeId)
       const isNeeded = isCritical || (state !== 'quorate' && state !== 'at-risk' && first.reports[at] !== null)
+      // As in the engines' own tools, the quorum is no partition or shard.
+      const counted = controlsIsr(first.kind) ? 0 : groups
       members.set(nodeId, {
         nodeId,
-        groups: member.groups + groups,
-        leads: member.leads + (leaderId === nodeId ? groups : 0),
+        groups: member.groups + counted,
+        leads: member.leads + (leaderId === nodeId ? counted : 0),
         neededBy: member.neededBy + (isNeeded ? groups : 0),
       })
     }

@@ -133,7 +133,8 @@ export function deriveGroupById(
     return onlyGroupId(moment) === groupId
       ? { moment, derivation: { ...derive(moment, moment.atMs, thresholds, prior), groupId } }
       : null
-  const found = ranking.named.find(({ row }) => row.groupId === groupId)
+  const listed = ranking.table.rows.get(groupId)
+  const found = ranking.named.find(({ row }) => (listed ? row === listed : row.groupId === groupId))
   if (found === undefined) return null
   const derived = deriveRow(found.row, moment, moment.atMs, thresholds, prior)
   const [own, overview] = [asCluster(derived), groupOverviewOf(groupId, derived, found.verdict.need)]

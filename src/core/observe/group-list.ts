@@ -35,11 +35,14 @@ export function listGroups(
   const ranking = groupRankingOf(moment, thresholds, prior)
   const all = (order === 'worst' ? ranking?.ranked : ranking?.named) ?? []
   const needle = text.toLowerCase()
-  const matching = all.filter(
-    ({ row, verdict }) =>
-      (only === null || GROUP_CONDITION_TESTS[only](verdict)) &&
-      (needle === '' || row.groupId.toLowerCase().includes(needle)),
-  )
+  const matching =
+    only === null && needle === ''
+      ? all
+      : all.filter(
+          ({ row, verdict }) =>
+            (only === null || GROUP_CONDITION_TESTS[only](verdict)) &&
+            (needle === '' || row.groupId.toLowerCase().includes(needle)),
+        )
   const page = matching.slice(offset, offset + limit)
   const missing = new Set(held.filter((groupId) => !page.some(({ row }) => row.groupId === groupId)))
   const overviewOf = ({ row, verdict }: EvaluatedGroup): GroupOverview => {

@@ -9,9 +9,10 @@ const holdsData = ({ purpose }: GroupObservation): boolean => purpose === undefi
 
 /**
  * Returns a member's groups without the configuration group, which is derived together with the group that it serves.
+ * Groups with in-sync replicas have none, and are too many to search.
  */
 export const dataGroups = ({ groups }: NodeObservation): readonly GroupObservation[] =>
-  groups.every(holdsData) ? groups : groups.filter(holdsData)
+  groups.at(-1)?.isr || groups.every(holdsData) ? groups : groups.filter(holdsData)
 
 /** Returns the moment of the configuration group, as if it were its own cluster; null if no member reports one. */
 export function configurationGroupMoment(moment: ClusterMoment): ClusterMoment | null {

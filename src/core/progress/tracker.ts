@@ -3,6 +3,7 @@
  * observations, so that history replays them. It outlives connections, and so does its evidence.
  */
 import {
+  GroupFinder,
   isDown,
   type Finding,
   type GroupFacts,
@@ -52,6 +53,7 @@ export class ProgressTracker {
   readonly #groups = new Map<string, Group>()
   /** By member. */
   readonly #requests = new Map<string, RequestsWatch>()
+  readonly #finders = new Map<string, GroupFinder>()
   readonly #undecided = new Set<string>()
   readonly #unobserved = new UnobservedWatch()
   #sweptAtMs = -Infinity
@@ -92,7 +94,13 @@ export class ProgressTracker {
       if (id !== WHOLE && watches.has(nodeId) && !facts.groups?.has(id)) watches.delete(nodeId)
     const findings = [...ofMember]
     let { committedAtMs, hasObstacle } = whole
-    const marked = groups.map((group) => {
+    const withFacts = new Uint8Array(groups.length)
+    for (const [at] of facts.groups
+      ? entryOf(this.#finders, nodeId, () => new GroupFinder()).find(groups, facts.groups)
+      : [])
+      withFacts[at] = 1
+    const marked = groups.map((group, at) => {
+      if (!withFacts[at] && ofMember.length === 0 && !whole.isInDoubt) return group
       const [{ groupId }, own] = [group, facts.groups?.get(group.groupId)]
       const shared = holdsData(group) ? ofMember : []
       if (own === undefined) {
@@ -192,6 +200,7 @@ export class ProgressTracker {
 
   #forget(nodeId: string): void {
     this.#requests.delete(nodeId)
+    this.#finders.delete(nodeId)
     this.#unobserved.forget(nodeId)
     this.#undecided.delete(nodeId)
     for (const group of this.#groups.values()) {

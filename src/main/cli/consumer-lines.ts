@@ -27,7 +27,7 @@ export const consumerGroupLines = ({ rows, omitted, silent }: ConsumerGroups, li
           ]),
       ])),
   ...rest(omitted + Math.max(0, rows.length - limit)),
-  ...(silent.length > 0 ? [`Groups of a coordinator that does not respond are missing: ${silent.join(', ')}.`] : []),
+  ...(silent.length > 0 ? [`Any groups still coordinated by ${silent.join(', ')} are missing.`] : []),
 ]
 
 export const consumedPartitionLines = ({ partitions, partitionCount }: ConsumerGroupRow): string[] => [

@@ -130,10 +130,10 @@ function groupLines({ groups, totals }: ClusterDerivation, nameOf: (id: string) 
  */
 function memberTable(
   observations: readonly NodeObservation[],
-  { totals, topology }: ClusterDerivation,
+  { totals, topology, isr }: ClusterDerivation,
   nameOf: (id: string) => string,
 ): string[] {
-  if (totals?.members.some(({ groups }) => groups > 1) !== true)
+  if (!totals?.members.some(({ groups }) => groups > 1 || isr))
     return columnLines([
       headingsOf(observations),
       ...observations.map((each) =>

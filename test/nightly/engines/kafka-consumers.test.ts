@@ -44,6 +44,7 @@ test.runIf(hasKafka())(
     expect(watching.moment().observations.map(({ consumerGroups }) => consumerGroups?.total)).toEqual([0, 0])
     expect(await kafka.on(1, (client) => client.partitions('__consumer_offsets'))).toEqual([])
 
+    // With the two writes of the start, there are 17 records.
     for (let at = 0; at < 15; at += 1) expect(await kafka.produce('orders', at % 2)).toBe(true)
     for (const [at, groupId] of ['classic', 'consumer', 'left-over'].entries()) {
       const partitions = [0, 1].map((partitionIndex) => ({
@@ -101,9 +102,9 @@ test.runIf(hasKafka())(
     )
     expect(ours.sort(), output).toEqual(theirs.sort())
     expect(rows.map(({ protocol, state, members, lag }) => [protocol, state, members, lag])).toEqual([
-      ['classic', 'Stable', 1, 14],
-      ['consumer', 'Stable', 1, 12],
-      ['classic', 'Empty', 0, 10],
+      ['classic', 'Stable', 1, 16],
+      ['consumer', 'Stable', 1, 14],
+      ['classic', 'Empty', 0, 12],
     ])
   },
 )

@@ -3,7 +3,7 @@
  * group, but metrics for only a few: the metrics of thousands of groups change with every poll and would fill the disk.
  */
 import { FULLY_RECORDED_GROUPS_MAX } from '../../../../contract/history'
-import { isUnknown, type GroupObservation, type NodeObservation } from '../../../../core/observation'
+import { GroupFinder, isUnknown, type GroupObservation, type NodeObservation } from '../../../../core/observation'
 import {
   controlsIsr,
   differsOnlyInPositions,
@@ -77,7 +77,7 @@ export const groupsWithMetrics = ({ groups }: ClusterDerivation): ReadonlySet<st
 export class GroupCompactor {
   private readonly last = new Map<
     string,
-    { readonly reports: readonly GroupObservation[]; readonly crowd: CompactGroups }
+    { readonly reports: readonly GroupObservation[]; readonly crowd: CompactGroups; readonly finder: GroupFinder }
   >()
 
   compact(polled: NodeObservation, withMetrics: ReadonlySet<string>): RecordedObservation {
@@ -93,12 +93,16 @@ export class GroupCompactor {
       reports.every((report, at) => isUnchanged(report, before.reports[at]))
         ? before.crowd
         : compactGroups(reports)
-    this.last.set(nodeId, { reports, crowd })
+    const finder = before?.finder ?? new GroupFinder()
+    this.last.set(nodeId, { reports, crowd, finder })
     return {
       ...observation,
-      groups: reports.filter(
-        ({ groupId, shard, placement }) => withMetrics.has(groupId) || shard !== undefined || placement !== undefined,
-      ),
+      groups: reports.at(-1)?.isr
+        ? finder.find(reports, withMetrics).map(([, report]) => report)
+        : reports.filter(
+            ({ groupId, shard, placement }) =>
+              withMetrics.has(groupId) || shard !== undefined || placement !== undefined,
+          ),
       crowd,
     }
   }

@@ -7,6 +7,7 @@ import {
   applyChange,
   derive,
   eventsBetween,
+  GROUPS_SHOWN_MAX,
   INITIAL_DERIVATION_STATE,
   advanceDerivationState,
   withPlannedChange,
@@ -305,7 +306,15 @@ export function createLive(options: LiveOptions) {
       schedule(entry)
     },
     /** Derives the view from everything received so far. Subscribers get the same view when its batch is flushed. */
-    view: (clusterId: string): ClusterView => viewOf(currentFullMoment(clusterId), options.nowMs()),
+    view: (clusterId: string): ClusterView => {
+      const [entry, whole] = [entries.get(clusterId), currentFullMoment(clusterId)]
+      const last =
+        entry && (entry.view?.derivation.totals?.total ?? 0) > GROUPS_SHOWN_MAX && reusableView(entry, options)
+      if (!last) return viewOf(whole, options.nowMs())
+      // A hundred groups are not derived again if only their age can differ.
+      const { atMs } = whole.moment
+      return { ...last, moment: { ...last.moment, atMs }, derivation: { ...last.derivation, atMs } }
+    },
     /**
      * Like `view`, but its ages may be seconds old if nothing else can differ. For callers that visit every cluster.
      */

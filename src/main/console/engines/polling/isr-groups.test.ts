@@ -77,7 +77,7 @@ describe('groups with in-sync replicas', () => {
     const { summary, codes, derivation } = cluster(WHOLE)
     expect(summary).toBe('Writes go on. Each of 3 partitions can lose 1. The controller quorum can lose 1.')
     expect(codes).toEqual([])
-    expect(derivation.totals?.members.map(({ groups }) => groups).join('')).toBe('211122111')
+    expect(derivation.totals?.members.map(({ groups }) => groups).join('')).toBe('211122000')
   })
 
   it('tells offline partitions from those below, at and above their minimum', () => {

@@ -1,6 +1,7 @@
 /** Builds a member's reports on groups with in-sync replicas, which `core/observe/isr.ts` judges. */
 import { present } from '../../../../core/base'
 import {
+  GroupFinder,
   isUnknown,
   knownOr,
   unknown,
@@ -159,6 +160,7 @@ function indexOf(groups: IsrInputs['groups']): Index {
 /** An unchanged group keeps its report object, which derivation and history then skip. */
 export class IsrGroups {
   readonly #kind: keyof typeof TERMS
+  readonly #finder = new GroupFinder()
   #last: { readonly index: Index; readonly self: string; readonly key: string } | undefined
   #groups: readonly IsrGroup[] = []
   /** On `#groups`, without offsets. */
@@ -184,10 +186,10 @@ export class IsrGroups {
     }
     this.#last = { index, self, key }
     if (!offsets?.size) return this.#reports
-    return this.#reports.map((report) => {
-      const own = offsets.get(report.groupId)
-      return own ? withOffsets(report, own, self) : report
-    })
+    const reports = [...this.#reports]
+    for (const [at, report] of this.#finder.find(this.#reports, offsets))
+      reports[at] = withOffsets(report, offsets.get(report.groupId) ?? {}, self)
+    return reports
   }
 
   #rebuild(places: readonly number[], { followerReports }: Index, inputs: IsrInputs): void {

@@ -23,7 +23,7 @@ export function useClusterTabs(clusterId: () => string): ComputedRef<readonly Cl
   const observed = computed<{ id: string; derivation: ClusterContext['derivation'] }>((before) => {
     const id = clusterId()
     const derivation = moments.derivationOf(id).value
-    if (derivation && derivation.margin.answering > 0) return { id, derivation }
+    if (derivation && (derivation.margin.answering > 0 || derivation.isr)) return { id, derivation }
     return before?.id === id ? before : { id, derivation: null }
   })
 

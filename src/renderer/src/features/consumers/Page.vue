@@ -17,7 +17,7 @@ import { Badge, DataTable, EmptyState, LoadingState, TextInput, type Column } fr
 import ConsumerDetail from './ConsumerDetail.vue'
 
 /** The filter finds the others. */
-const ROWS_MAX = 100
+const ROWS_MAX = 50
 
 const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()

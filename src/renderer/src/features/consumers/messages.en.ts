@@ -22,6 +22,6 @@ export default {
     noneHint: 'A group appears once it has a member or an offset, if the monitoring user may describe it.',
     gone: 'This group is not listed at the selected time.',
     more: '{n} more are not shown.',
-    silent: 'Groups of a coordinator that does not respond are missing: {names}.',
+    silent: 'Any groups still coordinated by {names} are missing.',
   },
 }

@@ -25,6 +25,6 @@ export default {
     noneHint: '组有了成员或偏移量，且监控用户有权查看时，才会显示。',
     gone: '所选时间没有列出此组。',
     more: '另有 {n} 个未显示。',
-    silent: '由无响应的成员协调的组未列出：{names}。',
+    silent: '若仍有组由 {names} 协调，它们未被列出。',
   },
 } satisfies Translated<typeof en>

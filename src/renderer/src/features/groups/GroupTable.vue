@@ -210,7 +210,9 @@ defineExpose({ focus: () => scroller.value?.focus() })
     </div>
     <p class="foot">
       <span v-if="matching !== null">{{
-        matching === 0 ? t('groups.noneMatch') : `${format.number(matching)} ${t(`groups.nouns.${kind}`, matching)}`
+        matching === 0
+          ? t('groups.noneMatch')
+          : `${format.number(matching)} ${t(`groups.nouns.${hasIsr ? 'data' : kind}`, matching)}`
       }}</span>
       <span v-if="isOutOfOrder">{{ t('groups.held') }}</span>
     </p>

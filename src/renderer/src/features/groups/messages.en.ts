@@ -42,7 +42,7 @@ export default {
       committed: 'High watermark',
     },
     shard: {
-      chips: { stopped: 'No writes', edge: 'One copy', reduced: 'Under-replicated' },
+      chips: { stopped: 'No writes', edge: 'No spare', reduced: 'Under-replicated' },
       marks: { leads: 'primary', claims: 'claims to be primary', follows: 'in sync', apart: 'out of sync' },
       last: 'Sequence number',
       committed: 'Global checkpoint',

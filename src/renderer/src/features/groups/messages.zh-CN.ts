@@ -38,7 +38,7 @@ export default {
       committed: '高水位',
     },
     shard: {
-      chips: { stopped: '无法写入', edge: '仅一个副本', reduced: '副本不足' },
+      chips: { stopped: '无法写入', edge: '没有冗余', reduced: '副本不足' },
       marks: { leads: '主分片', claims: '自称主分片', follows: '已同步', apart: '未同步' },
       last: '序列号',
       committed: '全局检查点',

@@ -1,3 +1,4 @@
+import { controlsIsr } from '../../../../core/observe/groups'
 import type { FeaturePages } from '../../composables'
 import { displayedGroupKind } from '../../composables/groups/group-kind'
 
@@ -12,7 +13,12 @@ export default {
       label: ({ derivation }) =>
         derivation?.totals && !derivation.shards ? `groups.tabs.${displayedGroupKind(derivation.totals)}` : undefined,
       badge: ({ derivation }) =>
-        derivation?.totals && !derivation.shards ? { count: derivation.totals.total, tone: 'plain' } : undefined,
+        derivation?.totals && !derivation.shards
+          ? {
+              count: derivation.totals.total - derivation.totals.kinds.filter(({ kind }) => controlsIsr(kind)).length,
+              tone: 'plain',
+            }
+          : undefined,
     },
   ],
 } satisfies FeaturePages

@@ -6,7 +6,7 @@ import { useConsole } from '../../composables'
 import { useMomentQuery } from '../../composables/groups/useMomentQuery'
 
 /** Rows are requested in blocks of this size, with one extra block at each end. */
-const STEP_ROWS = 20
+const STEP_ROWS = 10
 
 export type Filter = Pick<GroupQuery, 'text' | 'only' | 'order'>
 

@@ -7,6 +7,7 @@ import { DEFAULT_THRESHOLDS, leaderOf } from '../../../../core/observe'
 import { useDerivation, useTime } from '../../composables'
 import { sharedCeiling } from '../../composables/charts/points'
 import { useMarks } from '../../composables/charts/useMarks'
+import { useMoments } from '../../composables/moments/moments'
 import { useStable } from '../../composables/moments/useStable'
 import { Button, EmptyState } from '../../ui'
 import { faultTextOf } from '../../composables/drawing/drawing'
@@ -20,12 +21,20 @@ const derivation = useDerivation(() => props.clusterId)
 const isView = computed(() => derivation.value?.rule === 'last-view')
 const unit = computed(() => props.charts.unit)
 const range = computed(() => props.charts.range)
-const series = computed(() => props.charts.series)
 
 const members = computed(() => derivation.value?.topology.nodes ?? [])
-const names = useStable(() => members.value.map(({ id, name }) => ({ id, name })))
+const ofCluster = useMoments().derivationOf(props.clusterId)
+const series = computed(() => props.charts.series)
+/** The charts also have reports by members of other groups. */
+const names = useStable(() =>
+  ((derivation.value?.isr && ofCluster.value?.topology.nodes) ?? members.value).map(({ id, name }) => ({ id, name })),
+)
 const nameOf = (id: string): string => names.value.find((node) => node.id === id)?.name ?? id
-const followers = computed(() => followersOf(members.value, derivation.value?.lag ?? [], series.value))
+const followers = computed(() =>
+  followersOf(members.value, derivation.value?.lag ?? [], series.value).filter(
+    ({ id }) => !derivation.value?.isr || members.value.some((each) => each.id === id),
+  ),
+)
 const leaderId = computed(() => (derivation.value ? leaderOf(derivation.value) : null))
 /** Returns the label and colour of a reporting member; the colour is the same in every panel. */
 const reporterOf = (id: string): { label: string; colour: number } => ({

@@ -32,7 +32,7 @@ import { DENIED_RETRY_MS, Task } from './task'
 
 const QUORUM_EVERY_MS = 200
 const OFFSETS = { minMs: 100, perReplicaMs: 2 } as const
-const LOG_DIRS = { minMs: 3_000, perReplicaMs: 20, maxMs: 60_000 } as const
+const LOG_DIRS = { minMs: 3_000, perReplicaMs: 22, maxMs: 118_000 } as const
 /** Long enough for a first look to find that the quorum is lost. */
 const FIRST_READS_MS = SILENT_AFTER_MS + 200
 

@@ -9,8 +9,8 @@ import type { Metadata, Partition } from './metadata'
 import { listOffsets } from './offsets'
 import { Task } from './task'
 
-/** By the committed offsets of the whole cluster: 50,000 are read once a minute. */
-const INTERVAL = { minMs: 4_000, perOffsetMs: 1, maxMs: 58_000 } as const
+/** By the committed offsets of the whole cluster: 50,000 are read every two minutes. */
+const INTERVAL = { minMs: 4_000, perOffsetMs: 2.3, maxMs: 118_000 } as const
 /** What the observations of all brokers list together. */
 const LISTED_MAX = { groups: 1_000, partitions: 1_000, alerts: 200 } as const
 const LEADER_TIMEOUT_MS = 3_000
