@@ -28,6 +28,8 @@ const byEngine = (folder, rest = {}) => ({
   engines: enginesIn(folder),
   of: (engine) => ({ argv: vitest('--project=nightly', `test/nightly/${folder}/${engine}.test.ts`), env: {}, ...rest }),
 })
+/** Several beds of these at once overload a small machine. */
+const ON_JVM = ['kafka', 'opensearch']
 const ensurePlatforms = () => ensureCurrentEngines().then(ensureContainerRuntimes)
 
 /** A new part is a line here: what Node runs, and the environment that makes it long. */
@@ -38,12 +40,17 @@ const PARTS = {
     engines: enginesIn('agreement').filter((engine) => !['docker', 'k8s'].includes(engine)),
     of: (engine) => ({
       argv: vitest('--project=nightly', 'test/nightly/agreement/generic/'),
-      env: { ...CURRENT, AGREEMENT_REPORT, BED_DRIVERS: engine },
+      env: {
+        ...CURRENT,
+        AGREEMENT_REPORT,
+        BED_DRIVERS: engine,
+        ...(ON_JVM.includes(engine) && { TEST_CONCURRENCY: '1' }),
+      },
       before: ensureCurrentEngines,
     }),
   },
   operations: byEngine('operations'),
-  verbs: byEngine('verbs'),
+  verbs: byEngine('verbs', { before: () => ensureCurrentEngines(ON_JVM) }),
   readiness: byEngine('readiness', { reporter: 'verbose' }),
   rejoin: byEngine('rejoin', { before: () => ensureCurrentEngines(['mysql-client']) }),
   nemesis: byEngine('nemesis', { env: { TEST_CONCURRENCY: '4' }, reporter: 'verbose' }),

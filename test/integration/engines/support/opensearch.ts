@@ -16,7 +16,7 @@ const WRITE_TIMEOUT_MS = 3_000
 
 export function hasOpenSearch(): boolean {
   if (PROGRAMS === null)
-    console.warn('SKIPPED: OpenSearch is missing. Install it with: npm run nightly -- verbs opensearch')
+    console.warn('SKIPPED: OpenSearch is missing. Install it with: npm run nightly -- agreement opensearch')
   return PROGRAMS !== null
 }
 

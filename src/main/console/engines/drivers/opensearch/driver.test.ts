@@ -11,7 +11,7 @@ import { ENGINES } from '../../driver-table'
 import { Api } from './api'
 import { BACKUPS } from './backups'
 import { LOGS } from './logs'
-import { ENGINE, listen, look, mockCluster, NODES } from './mock.fixture'
+import { ENGINE, listen, look, mockCluster, NODES, RECORDED } from './mock.fixture'
 import { ROOT } from './responses'
 import { diskOf } from './watermarks'
 
@@ -63,6 +63,15 @@ describe('recorded situations', () => {
   test('nodes that do not reach each other leave writes unknown, whatever their states say', async () => {
     const { endpoints } = await mockCluster('healthy', (text, { name }) => (name === 'PEERS' ? '{}' : text))
     expect((await look(endpoints)).writes).toBe('unknown')
+  })
+
+  test('a node that was removed and still takes requests stops some writes', async () => {
+    const { endpoints } = await mockCluster('healthy', (text, { node, name }) =>
+      node === 'n1' ? text : JSON.stringify(RECORDED['the cluster manager is killed']?.[node]?.[name]),
+    )
+    const seen = await look(endpoints)
+    expect(seen.text).toMatch(/n1 has left the cluster but still takes requests/)
+    expect(seen.writes, seen.text).toBe('partial')
   })
 
   test('the block of a rolled over index is by design', async () => {

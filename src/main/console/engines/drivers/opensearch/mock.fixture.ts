@@ -14,7 +14,7 @@ import { ALL_STATS, ALLOCATION_SETTINGS, EXPLAIN, HEAD, OWN_STATS, PEERS, ROOT, 
 
 const REQUESTS = Object.entries({ ALL_STATS, ALLOCATION_SETTINGS, EXPLAIN, HEAD, OWN_STATS, PEERS, ROOT, SELF, STATE })
 /** By situation, node and request. A node's HTTP address is `<n1>`. */
-const RECORDED = JSON.parse(
+export const RECORDED = JSON.parse(
   String(brotliDecompressSync(readFileSync(new URL('recorded.json.br', import.meta.url)))),
 ) as Record<string, Record<string, Record<string, { nodes?: object }>>>
 export const NODES = ['n1', 'n2', 'n3']

@@ -199,6 +199,9 @@ export class NodeReporter {
       readings.push({ rule: 'opensearch.watermark', value: Math.round(100 * disk.usedShare), detail: disk.exceeded })
     if (heapShare >= 0) readings.push({ rule: 'opensearch.heap', value: heapShare })
     for (const about of silent) readings.push({ rule: 'opensearch.peer-silent', about })
+    if (head.managerId !== null && head.state_uuid === state.uuid)
+      for (const about of evidence.polled)
+        if (!(about in state.nodes)) readings.push({ rule: 'opensearch.detached', about })
     return {
       progress: {
         groups: facts,

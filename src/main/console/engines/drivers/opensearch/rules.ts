@@ -135,6 +135,28 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     ...OWN,
+    code: 'opensearch.detached',
+    severity: 'critical',
+    pendingForMs: 10_000,
+    stopsSomeWrites: true,
+    explains: ['members-disagree'],
+    translations: {
+      en: {
+        title: 'Node outside the cluster',
+        message: '{name} has left the cluster but still takes requests, so writes through it hang or fail.',
+        cause: 'It is cut off from the cluster manager, or cannot write to its disk.',
+        advice: 'Take it out of clients and load balancers, or stop it. Then check its disk and its transport port.',
+      },
+      'zh-CN': {
+        title: '节点脱离集群',
+        message: '{name} 已离开集群但仍在接收请求，经由它的写入会挂起或失败。',
+        cause: '它与集群管理节点断开，或无法写入磁盘。',
+        advice: '请将它从客户端和负载均衡器中移除，或将其停止。然后检查其磁盘和传输端口。',
+      },
+    },
+  },
+  {
+    ...OWN,
     code: 'opensearch.peer-silent',
     severity: 'warning',
     pendingForMs: 10_000,
