@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import type { Failure } from '../core/base'
 import type { HostFigures } from '../core/host'
 import type { ExpectedMember, MemberLocation } from '../core/observation'
-import { addressHostOf, type ClusterDerivation } from '../core/observe'
+import { addressHostOf, isLeaderless, leads, type ClusterDerivation } from '../core/observe'
 import { ADMIN_VIEW, call, notForwarded, stream, visibleEntries, type Sees } from './define'
 import { clusterId, nodeId } from './fields'
 import { marked } from './marks'
@@ -161,11 +161,12 @@ export interface MemberOnHost {
 
 /** Leaves out the members whose host is unknown. */
 export function hostedMembersOf(
-  { clusterId, topology }: Pick<ClusterDerivation, 'clusterId' | 'topology'>,
+  derivation: ClusterDerivation,
   members: readonly ExpectedMember[],
   locate: (member: ExpectedMember) => MemberLocation,
   hasAccess: (nodeId: string) => boolean,
 ): MemberOnHost[] {
+  const [{ clusterId, topology }, hasLeaders] = [derivation, !isLeaderless(derivation)]
   const nodes = new Map(topology.nodes.map((node) => [node.id, node]))
   return members.flatMap((member) => {
     const [{ id, name, endpoint }, { host, zone = null }, node] = [member, locate(member), nodes.get(member.id)]
@@ -175,7 +176,7 @@ export function hostedMembersOf(
         : node.reachability
     const isUnknown = seen === 'unknown' || seen === 'tunnel-down' || seen === 'auth-failed'
     const state = isUnknown ? 'unknown' : seen === 'ok' ? 'up' : seen === 'stopped' ? seen : 'down'
-    const isLeader = state === 'up' && node?.role === 'leader' && !node.isDeposed
+    const isLeader = state === 'up' && hasLeaders && node !== undefined && leads(node)
     const address = addressHostOf(endpoint) ?? null
     return host
       ? { clusterId, nodeId: id, name: name || id, host, address, zone, hasAccess: hasAccess(id), isLeader, state }

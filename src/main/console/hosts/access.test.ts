@@ -1,9 +1,26 @@
 import { spawn } from 'node:child_process'
 import { Duplex } from 'node:stream'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { hostedMembersOf } from '../../../contract/hosts'
 import { ok } from '../../../core/base'
 import { MemberHosts } from './member-hosts'
 import { UsedHosts } from './used-hosts'
+
+it.each([
+  ['majority', 'leader', true],
+  ['primary', 'primary', true],
+  ['last-view', 'primary', false],
+])('under the rule %s, a %s is listed as a leader: %s', (rule, role, isLeader) => {
+  const derivation = { rule, topology: { nodes: [{ id: 'a', role, reachability: 'ok' }] } }
+  const members = [{ id: 'a', endpoint: 'h:1' }]
+  const [member] = hostedMembersOf(
+    derivation as never,
+    members as never,
+    () => ({ host: 'h' }),
+    () => true,
+  )
+  expect(member?.isLeader).toBe(isLeader)
+})
 
 it('gives up on a host that hangs', async () => {
   const hosts = new MemberHosts({ network: () => ({ connect: () => new Promise(() => undefined) }) } as never)
