@@ -38,7 +38,7 @@ function findingLines({ code, severity, title, consequence, values, fix, source,
   if (accepted) return [heading, ...indented(labelled('Reason', accepted.reason))]
   const listed = [...Map.groupBy(values, ({ name }) => name)].map(([name, all]) => {
     const groups = [...Map.groupBy(all, ({ value }) => value)].map(([value, same]) =>
-      [brief(value), same.map(({ member }) => member).join(', ')].filter(Boolean).join(' on '),
+      [same.map(({ member }) => member).join(', '), brief(value)].filter(Boolean).join(' = '),
     )
     return `${name}: ${groups.join('; ')}`
   })
