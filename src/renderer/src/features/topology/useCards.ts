@@ -147,8 +147,12 @@ export function useCards(
             : 'responding'
       const role = isOld || node.isDeposed ? own && knownOr(own.role, undefined) : roleKeyOf(node, new Map())
       const epoch = knownOr(isOld && !isMeshed ? (own?.fence ?? node.fence) : node.fence, null)
-      const state = troubleText(node, condition, now) ?? t(`topology.card.${activity}`)
       const isElected = controllers !== undefined && leaderOf(controllers) === id && !isOld
+      const state =
+        troubleText(node, condition, now) ??
+        (isElected
+          ? formatMessage({ key: `isr.leader.${controllers.kind}`, parameters: {} })
+          : t(`topology.card.${activity}`))
       const tally = isMeshed ? now.totals?.members.find(({ nodeId }) => nodeId === id) : undefined
       const sources = own?.sources?.map((each) => nodes.get(each)?.name ?? each) ?? []
       return {
@@ -159,9 +163,8 @@ export function useCards(
         isCut,
         sourceId: source?.id ?? null,
         frame: group?.kind === 'shard' ? group.groupId : (node.domain ?? ''),
-        role: isElected
-          ? formatMessage({ key: `isr.leader.${controllers.kind}`, parameters: {} })
-          : role === undefined || isMeshed
+        role:
+          role === undefined || isMeshed
             ? ''
             : isOld
               ? t('topology.card.was', { role: terms.role(role) })
