@@ -98,7 +98,10 @@ function impactOf(record: BaseIncidentRecord): LocalizedMessage | null {
 /** Saving lost writes comes before all but an outage. */
 function adviceOf(record: BaseIncidentRecord): string {
   const { losses, current, head, manager } = record
-  const loss = losses?.findLast(hasLostWrites)
+  // Its files may show writes that no poll has seen.
+  const loss = losses?.findLast(
+    (each) => hasLostWrites(each) || (each.onHost?.state === 'on-disk' && each.onHost.count),
+  )
   if (loss !== undefined && !isOutage(record) && head.cause !== 'two-primaries') return adviceOnLoss(loss)
   const { advice } = current ?? head
   return manager !== undefined && advice === 'advice.promote' ? 'advice.manager.unnamed' : withoutManagerName(advice)
