@@ -75,7 +75,9 @@ function stepsOf(operation: PlannedOperation, all: readonly Reconciler[]): Added
   return [
     ...(pausesWrites && held !== '' ? holding : []),
     ...(names === '' ? [] : restartedIds.flatMap(draining)),
-    ...((movesPrimary(operation) || operation.verb === 'confirm-primary') && held !== '' ? [verify] : []),
+    ...((movesPrimary(operation) || ['confirm-primary', 'bootstrap'].includes(operation.verb)) && held !== ''
+      ? [verify]
+      : []),
   ]
 }
 

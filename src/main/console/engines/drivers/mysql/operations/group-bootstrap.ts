@@ -83,8 +83,8 @@ export const BOOTSTRAP = bootstrapOf<Facts>({
   isGroup: wasGroup,
   inside: insideGroup,
   wayBack: text(
-    'Rejoin it with --rebuild. Its lost writes are then only in the old data, so do not let that be deleted.',
-    '请使用 --rebuild 让它重新加入。此后其丢失的写入仅存在于旧数据中，因此不要删除旧数据。',
+    'Rejoin it with --rebuild. Its lost writes may then be only in the old data, so do not let that be deleted.',
+    '请使用 --rebuild 让它重新加入。此后其丢失的写入可能仅存在于旧数据中，因此不要删除旧数据。',
   ),
   includes: (position, other) => subtract(parseGtidSet(other), parseGtidSet(position)).size === 0,
   async inspect(context, cluster, member) {
