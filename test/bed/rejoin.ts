@@ -5,6 +5,7 @@ import type { Writer } from '../integration/engines/support/operations-writer'
 import { until } from '../integration/support/until'
 import { PATIENCE_MS } from './database'
 import { MEMBERS } from './engine'
+import { DATA, type Host } from './host'
 import type { Layout, Site } from './site'
 
 export const REPAIR_LAYOUT: Layout = { sshUser: 'sudoer', hasRoute: false }
@@ -27,16 +28,19 @@ export async function loseWrites(site: Site, failOver?: () => Promise<unknown>):
   await bed.host('n1').kill(db.engine.service)
   // The server of Patroni is not among its descendants.
   await bed.host('n1').kill('postgres')
-  const written = writer.writes.map(({ key }) => key)
   await failOver?.()
   const primary = await db.primary()
   await heal()
   await writer.untilWriting()
   const held = new Set(await db.keysOn(primary))
-  const lost = written.filter((key) => !held.has(key))
+  const lost = writer.writes.flatMap(({ key, member }) => (member === 'n1' && !held.has(key) ? key : []))
   expect(lost.length).toBeGreaterThan(0)
   return { writer, primary, lost }
 }
+
+/** Shrinks the data volume to what it holds, and `freeKb` more. */
+export const leaveFree = (host: Host, freeKb: number): Promise<string> =>
+  host.run(`mount -o remount,size=$(($(df -k --output=used . | tail -1) + ${freeKb}))k ${DATA}`)
 
 /** Plans once, and applies. A failure shows every host's log. */
 export async function performOnce({ quorate, bed }: Site, ...argv: readonly string[]): Promise<Run> {
@@ -50,8 +54,12 @@ export async function performOnce({ quorate, bed }: Site, ...argv: readonly stri
 
 /** Fault tolerance is back, no further write is lost, and all members hold the same keys. */
 export async function expectWhole({ db, quorate }: Site, { writer, lost }: Omit<Loss, 'primary'>): Promise<void> {
-  await until('a healthy cluster', PATIENCE_MS, async () =>
-    (await quorate.call('clusters.status', {})).clusters.every(({ summary }) => summary.state === 'quorate'),
+  await until(
+    'a healthy cluster',
+    PATIENCE_MS,
+    async () =>
+      (await quorate.call('clusters.status', {})).clusters.every(({ summary }) => summary.state === 'quorate'),
+    async () => (await quorate.cli('status')).stdout,
   )
   expect(await writer.finish()).toMatchObject({ lost: lost.length })
   await until('equal data', PATIENCE_MS, async () => {

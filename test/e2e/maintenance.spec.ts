@@ -9,6 +9,7 @@ import { accessibilityOf, inBothThemes } from './support/story'
 
 test('a host goes out and comes back in five clicks @variant', async ({ quorate }) => {
   test.skip(!redisInstalled())
+  test.slow()
   const { page, dataDirectory } = quorate
   const redis = await RedisSentinel.start()
   try {

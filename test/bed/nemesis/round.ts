@@ -86,6 +86,9 @@ export class Round {
 
   async #disturb(direct: Writer) {
     const { outage, operation, at } = this.#draw
+    // A server would look for its group for minutes, which a round does not have.
+    for (const member of operation?.verb === 'bootstrap' ? MEMBERS : [])
+      await this.#site.db.query(member, 'SET PERSIST group_replication_start_on_boot = OFF')
     const endOutage = outage && (await inject(this.#site.bed, outage))
     // The servers come back, but not their group.
     if (operation?.verb === 'bootstrap') await endOutage?.()

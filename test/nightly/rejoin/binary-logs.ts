@@ -65,6 +65,21 @@ export function describeRejoin(engine: Engine): void {
       await expectWhole(site, { writer, lost: [] })
     }, 600_000)
 
+    test('on a mount point, the data is deleted once its lost writes are saved', async ({ expect }) => {
+      await using site = await deploy(engine, REPAIR_LAYOUT)
+      const [{ db, quorate }, host, n3] = [site, site.bed.host('n3'), site.db.endpoint('n3')]
+      const writer = await site.startWriter()
+      await db.query('n3', "SET GLOBAL read_only = 0; INSERT INTO shop.written VALUES ('errant')")
+      await host.kill(engine.service)
+      await host.run('mount --bind db db; mkdir db/lost+found')
+      const refused = await quorate.plan('rejoin', n3)
+      expect.soft(refused.plan ? blockersOf(refused.plan) : outputOf(refused)).toEqual(['loss-accepted: not-met'])
+      expect.soft(outputOf(refused)).toContain('password of quorate_operator is sent to n3')
+      const { savedWrites } = await performOnce(site, 'rejoin', n3, '--accept-loss')
+      expect(await host.run(`cat ${savedWrites?.path}/lost-writes.sql`)).toContain('errant')
+      await expectWhole(site, { writer, lost: [] })
+    })
+
     test('bad days: a wrong directory, an errant write, a cancelled copy, and a killed console', async ({ expect }) => {
       await using site = await deploy(engine, REPAIR_LAYOUT)
       const [{ db, quorate }, host, n3] = [site, site.bed.host('n3'), site.db.endpoint('n3')]

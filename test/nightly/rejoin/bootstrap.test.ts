@@ -68,4 +68,38 @@ describe.concurrent('bootstrap', () => {
     },
     900_000,
   )
+
+  test.runIf(canRun(galera))('a Galera node that was left out returns only with new data', async ({ expect }) => {
+    await using site = await deploy(galera, { ...REPAIR_LAYOUT, settings: () => ['read_only=0'] })
+    const [{ bed, db, quorate }, n3] = [site, site.db.endpoint('n3')]
+    await outage(site, (member) => bed.host(member).stop(galera.service))
+    for (const host of db.hosts) await host.run(`echo wsrep-cluster-address=gcomm://${db.endpoints(4567)} >>my.cnf`)
+    const heal = await bed.host('n3').kill('sshd')
+    expect.soft((await performOnce(site, 'bootstrap', '--accept-loss')).results.join()).toContain('lost: n3')
+    const writer = await site.startWriter()
+    await heal()
+    expect.soft(outputOf(await quorate.plan('start', n3))).toMatch(/grastate.dat.*--waive data-replaced/)
+    await bed.host('n3').run('rm db/grastate.dat')
+    await quorate.perform('start', n3, '--waive', 'data-replaced')
+    await writer.stop()
+    await expect.poll(async () => writer.report(new Set(await db.keysOn('n3'))).lost).toBe(0)
+    expect(await db.keysOn('n3')).not.toContain('last')
+  })
+
+  test.runIf(canRun(mysqlGroup))('a group member that was left out is rebuilt', async ({ expect }) => {
+    await using site = await deploy(mysqlGroup, REPAIR_LAYOUT)
+    const [{ db, quorate }, host, n3] = [site, site.bed.host('n3'), site.db.endpoint('n3')]
+    for (const member of ['n1', 'n2']) await db.query(member, 'STOP GROUP_REPLICATION')
+    await db.until('n3', "REPLACE INTO shop.written VALUES ('last'); SELECT 'done'", /done/)
+    await host.kill()
+    await performOnce(site, 'bootstrap', '--accept-loss')
+    const writer = await site.startWriter()
+    await host.start('sshd')
+    await expect.poll(async () => outputOf(await quorate.plan('rejoin', n3))).toContain('--waive data-replaced')
+    await performOnce(site, 'rejoin', n3, '--rebuild')
+    expect(await host.run('grep -l last db.quorate/*/old-data/log.0*')).not.toBe('')
+    await host.stop(mysqlGroup.service)
+    await performOnce(site, 'rejoin', n3)
+    await expectWhole(site, { writer, lost: [] })
+  })
 })

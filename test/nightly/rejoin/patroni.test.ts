@@ -34,13 +34,21 @@ describe.runIf(canRun(patroni)).concurrent('Patroni', () => {
     await expectSaved(site, loss, path, READ_WAL)
   })
 
-  it('says that they are gone without the wrapper', async () => {
+  it('says that they are gone without the wrapper, and copies onto a mount point', async () => {
     await using site = await deploy(engine, REPAIR_LAYOUT)
     const loss = await loseWrites(site)
     const { count } = await untilOnIncident(site, 'on-disk')
     await site.bed.host('n1').start('patroni')
     await expectWhole(site, loss)
     expect(await untilOnIncident(site, 'gone')).toMatchObject({ count })
+
+    const [host, writer] = [site.bed.host('n1'), await site.startWriter()]
+    await host.stop('patroni')
+    await host.run('mount --bind pg pg; mkdir -m 700 pg/lost+found')
+    expect((await site.quorate.plan('rejoin', 'n1', '--rebuild', '--accept-loss')).code).toBe(1)
+    await host.run('rmdir pg/lost+found')
+    await performOnce(site, 'rejoin', 'n1', '--rebuild', '--accept-loss')
+    await expectWhole(site, { writer, lost: [] })
   })
 
   it('saves them before start and reinitialize', async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { VerbInput } from '../../../src/contract/plans'
 import { canRun, CLUSTER, DATA, deploy, PATIENCE_MS, postgres, type Site } from '../../bed'
-import { expectSaved, expectWhole, loseWrites, performOnce, REPAIR_LAYOUT } from '../../bed/rejoin'
+import { expectSaved, expectWhole, leaveFree, loseWrites, performOnce, REPAIR_LAYOUT } from '../../bed/rejoin'
 import { serviceFlags } from '../../integration/engines/support/host-commands'
 import { until } from '../../integration/support/until'
 import { READ_WAL, untilOnIncident } from './support'
@@ -70,7 +70,7 @@ describe.runIf(canRun(postgres)).concurrent('PostgreSQL', () => {
     expect(await cancelled.ended()).toMatchObject({ state: 'rolled-back' })
     expect(await host.run('ls pg.quorate; ps -e')).not.toMatch(/new-data|pg_basebackup/)
     const full = await startCopy(site, 'n1', '2M')
-    await host.run(`mount -o remount,size=$(($(df -k --output=used . | tail -1) + 2048))k ${DATA}`)
+    await leaveFree(host, 2_048)
     expect((await full.ended())?.failure?.message.en).toMatch(/No space/)
     expect(await digest('pg')).toBe(before)
     await expectRefused(site, 'rejoin n1 --rebuild', /--accept-loss/)
@@ -86,6 +86,41 @@ describe.runIf(canRun(postgres)).concurrent('PostgreSQL', () => {
     expect(await digest('pg.quorate/*/old-data')).toBe(before)
     await expectSaved(site, loss, run?.savedWrites?.path, READ_WAL)
     expect(await site.db.query('n1', OWN)).toBe('n1\t7MB\tt')
+    await expectWhole(site, loss)
+  })
+
+  it('rebuilds after a failed rewind, and deletes for lack of space only if that makes room', async () => {
+    const users = { ...postgres.users, replication: 'quorate' }
+    await using site = await deploy({ ...postgres, users }, { ...REPAIR_LAYOUT, settings })
+    await site.db.query('n1', 'alter role quorate replication')
+    const [{ quorate, db }, host, loss] = [site, site.bed.host('n1'), await failOver(site)]
+    await db.query(loss.primary, `insert into bulk select repeat('x', 1000) from generate_series(1, 20000); checkpoint`)
+    const rewind = await quorate.readyPlan('rejoin', 'n1')
+    expect.soft(JSON.stringify(rewind.warnings)).toContain('password of quorate_operator is sent to n1')
+    quorate.atStep({ phase: 'before', stepId: 'rewind' }, () => leaveFree(host, 4_096))
+    const { run } = await quorate.apply(rewind)
+    expect.soft(JSON.stringify(run?.failure)).toMatch(/No space.*Do not start it/)
+    await expectRefused(site, 'start n1', /incomplete/)
+
+    await leaveFree(host, 30_000)
+    await expectRefused(site, 'rejoin n1', /--accept-loss/)
+    const deletion = await quorate.readyPlan('rejoin', 'n1', '--accept-loss')
+    expect.soft(JSON.stringify(deletion.warnings)).not.toContain('quorate_operator')
+    await host.run('cp -al pg/base linked')
+    expect((await quorate.apply(deletion)).run?.failure?.message).toContain('Nothing was deleted')
+    await host.run('rm -r linked; test -d pg/base')
+
+    quorate.atStep({ phase: 'sent', stepId: 'copy' }, async () => {
+      await until('the copy', PATIENCE_MS, async () => (await host.run('ls pg.quorate/new-data || :')) !== '')
+      await leaveFree(host, 4_096)
+    })
+    const full = await quorate.apply(await quorate.readyPlan('rejoin', 'n1', '--accept-loss', '--max-rate', '8M'))
+    expect.soft(JSON.stringify(full.run?.failure)).toMatch(/No space.*Enlarge/)
+    expect(await host.run('ls pg')).toBe('')
+    await leaveFree(host, 500_000)
+    await performOnce(site, 'rejoin', 'n1')
+    await expectSaved(site, loss, run?.savedWrites?.path, READ_WAL)
+    expect(await db.query('n1', OWN)).toBe('n1\t7MB\tt')
     await expectWhole(site, loss)
   })
 
