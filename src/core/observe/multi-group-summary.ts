@@ -156,9 +156,16 @@ export function multiGroupSummary(
     )
   const split = splitBrainMessage(input)
   if (split !== null) return joinMessages(split, ...describeUnreachable(unreachable))
+  // Without their controllers, partitions can lose no replica, however many they have.
+  const lostControl = controlGroups.filter(({ key }) => key === 'groups.controllers.lost')
   const refusal = input.issues.find(({ stopsWrites }) => stopsWrites)
   if (refusal !== undefined && worst.writes === 'refused')
-    return joinMessages(message('writes.stopped'), ...refusalMessages(input), ...describeUnreachable(unreachable))
+    return joinMessages(
+      message('writes.stopped'),
+      ...refusalMessages(input),
+      ...lostControl,
+      ...describeUnreachable(unreachable),
+    )
   const issue = refusal ?? input.issues.find(({ stopsSomeWrites }) => stopsSomeWrites) ?? worstIssue(input)
   const hasSymptom =
     unreachable.length === 0 &&
@@ -183,7 +190,7 @@ export function multiGroupSummary(
       : ineligibleMessages(worst.groupState).map((each) => messageForGroups(overview.kind, [overview.groupId], 1, each))
   return joinMessages(
     headline(tallies, input),
-    ...tallies.flatMap(conditionMessages),
+    ...tallies.flatMap(conditionMessages).filter(({ key }) => key !== 'groups.whole' || lostControl.length === 0),
     ...criticalDomainMessages(input),
     ...controlGroups,
     ...(worst.groupState.isr ? (worst.limit?.messages ?? []) : []),

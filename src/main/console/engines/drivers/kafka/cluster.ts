@@ -31,6 +31,8 @@ export class Cluster {
   readonly #reached = new Set<string>()
   /** By node: since when its polls fail. */
   readonly failingSinceMs = new Map<string, number>()
+  /** The nodes that refuse connections, and show no other sign of life. */
+  readonly down = new Set<string>()
   /** The brokers that run, but not at their advertised address as the console sees it. */
   readonly misaddressed = new Set<string>()
   /** By broker: since when the metadata has no trace of it. */
@@ -55,6 +57,7 @@ export class Cluster {
   onResponse(id: string): void {
     this.#reached.add(id)
     this.failingSinceMs.delete(id)
+    this.down.delete(id)
     this.misaddressed.delete(id)
   }
 
@@ -69,6 +72,8 @@ export class Cluster {
     const isOfAddress = !this.#reached.has(id) && error?.reachability !== 'auth-failed'
     if (isOfAddress && runs && this.isListed(id)) this.misaddressed.add(id)
     else this.misaddressed.delete(id)
+    if (error?.reachability === 'refused' && !runs) this.down.add(id)
+    else this.down.delete(id)
   }
 
   /** True if the broker is registered and not fenced. A dead one stays so until a controller notices. */

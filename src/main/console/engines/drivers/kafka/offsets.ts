@@ -61,7 +61,7 @@ export async function readOffsets(
   client: KafkaClient,
   self: string,
   partitions: readonly Partition[],
-  { peers, failingSinceMs, metadata }: Cluster,
+  { peers, failingSinceMs, down, metadata }: Cluster,
   before: Offsets | null,
 ): Promise<Offsets> {
   const led = partitions.filter(({ leaderId }) => leaderId === self)
@@ -108,7 +108,8 @@ export async function readOffsets(
       else if (!inSync.includes(id) || committed === earlier)
         trailing.set(id, [...(trailing.get(id) ?? []), { ...partition, end, behind }])
     }
-    if (committed === undefined || isBelowMinimum(partition)) continue
+    // Too few replicas, or a dead one, have an alert of their own.
+    if (committed === undefined || isBelowMinimum(partition) || inSync.some((id) => down.has(id))) continue
     const reason = {
       rule: 'kafka.commits-stuck',
       subject: 'acks=all',

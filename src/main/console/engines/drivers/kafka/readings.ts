@@ -62,7 +62,11 @@ export function ownReadings(id: string, cluster: Cluster, behindMs: number, dirs
   const { failed = [], fullest, isDenied = false } = dirs ?? {}
   return [
     ...when(!isListed, { rule: 'kafka.fenced' }),
-    ...when(isListed && behindMs > 0, { rule: 'kafka.stale-metadata', value: Math.round(behindMs) }),
+    // The last records before a quorum is lost may not reach every broker.
+    ...when(isListed && behindMs > 0 && cluster.quorum.state !== 'lost', {
+      rule: 'kafka.stale-metadata',
+      value: Math.round(behindMs),
+    }),
     ...when(failed.length > 0 || (isDenied && hasOfflineReplicas), {
       rule: 'kafka.log-dir-failed',
       detail: listFirstNames(failed),

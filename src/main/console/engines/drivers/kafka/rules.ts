@@ -12,7 +12,7 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Writes hang',
-        message: 'Writes with acks=all hang at {name} for {valueMs}, as on {detail}.',
+        message: 'Writes with acks=all hang at {name}, as on {detail}.',
         cause:
           'The high watermark stands behind the log end: an in-sync replica does not fetch, and has not been removed from the ISR.',
         advice:
@@ -20,7 +20,7 @@ export const RULES: readonly EngineRule[] = [
       },
       'zh-CN': {
         title: '写入挂起',
-        message: '{name} 上 acks=all 的写入已挂起 {valueMs}，例如 {detail}。',
+        message: '{name} 上 acks=all 的写入已挂起，例如 {detail}。',
         cause: '高水位停在日志末端之前：某个同步副本不再拉取，且尚未被移出 ISR。',
         advice:
           '请检查跟随者及其到该领导者的网络。领导者在 replica.lag.time.max.ms 之后移除跟随者，但这需要活动控制器。',
@@ -144,7 +144,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'kafka.fenced',
-    severity: 'warning',
+    severity: 'critical',
     limit: null,
     pendingForMs: 5_000,
     explains: ['members-disagree'],
