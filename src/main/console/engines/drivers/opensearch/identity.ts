@@ -13,7 +13,7 @@ import { PEERS, ROOT, SELF, type NodeInfo } from './responses'
 const ELASTICSEARCH_MIN = '7.10'
 /** A balancer may choose a node only once for each connection. */
 const SAMPLED_CONNECTIONS = 5
-const DIRECT_TIMEOUT_MS = 1_000
+const DIRECT_TIMEOUT_MS = 2_000
 
 export interface Identity {
   /** `entrance`: a balancer whose nodes can be polled at their own addresses. `relay`: one whose nodes cannot. */
