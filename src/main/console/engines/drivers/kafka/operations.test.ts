@@ -3,6 +3,7 @@ import { parsePastedInput, unmaskSecrets } from '../../attach/parse-input'
 import type { Engine } from '../../engine'
 import { KAFKA } from './description'
 import { DISCOVERY } from './discovery'
+import { LOGS } from './logs'
 import * as verdict from './operations/verdict'
 
 describe('which node may stop', () => {
@@ -103,4 +104,17 @@ describe('pasted client settings', () => {
     expect(failure?.message).toContain(advice)
     expect(masked).not.toContain('hunter')
   })
+})
+
+test('a log line loses its prefixes, and the options of a login module', () => {
+  const parse = (line: string) => LOGS.parsers.map((parser) => parser(line)).find(Boolean)
+  expect(parse('[2026-01-02 11:17:26,608] WARN [Server id=3] Renouncing (of it) (kafka.server.Server)')).toMatchObject({
+    message: 'Renouncing (of it)',
+    severity: 'warning',
+    fields: { context: '[Server id=3]', logger: 'kafka.server.Server' },
+  })
+  for (const prefix of ['', '2026-01-02 11:17:26 ERROR [main] '])
+    expect(parse(`${prefix}x.PlainLoginModule required user_app="hunter";`)?.message).toBe(
+      'x.PlainLoginModule required ?',
+    )
 })
