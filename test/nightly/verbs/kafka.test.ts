@@ -79,6 +79,7 @@ describe.skipIf(!canRun(kafka))('Kafka', { timeout: 400_000 }, () => {
     const { run } = await quorate.apply(plan)
     expect([run?.state, run?.failure?.message]).toEqual(['rolled-back', expect.stringContaining('controller')])
     expect(stops()).toEqual(before.map((count, at) => count + Number(MEMBERS[at] === first)))
+    await writer.untilWriting()
   })
 
   test('a broker that reaches the controller but no leader is no spare', async () => {
