@@ -3,7 +3,6 @@ import type { AlertState } from '../../../contract/health'
 import { createNotices } from '../platform/system'
 import { alertOnFaults } from './console-alerts'
 import { alert } from './health/receivers/receivers.fixture'
-import { Backlog } from '../engines/polling/backlog'
 import { watchPolling } from './watchdog'
 
 afterEach(() => void vi.useRealTimers())
@@ -87,20 +86,22 @@ test('polling that has stopped is a fault', async () => {
   expect(told).toEqual(['+polling-stalled', '-polling-stalled'])
 })
 
-test('polling that skips most rounds for a minute is one fault', async () => {
+test('polling that is late for a minute is one fault', async () => {
   const { notices, told } = consoleWith()
-  const backlog = new Backlog()
-  const isLate = () => backlog.slowdown > 1
-  watchPolling({ notices, nowMs: Date.now, pollIntervalMs: () => 5_000, hasPolledSince: () => true, isLate })
-  const pollAfter = async (skips, forMs) => {
-    for (let skip = 0; skip < skips; skip += 1) backlog.onSkip()
-    backlog.onPoll()
-    await wait(forMs)
-    return [backlog.slowdown, ...told]
-  }
-  expect(await pollAfter(2, 120_000)).toEqual([1])
-  expect(await pollAfter(14, 50_000)).toEqual([5])
-  expect(await pollAfter(3, 11_000)).toEqual([2, '+polling-late'])
-  expect(await pollAfter(0, 30_000)).toEqual([1, '+polling-late'])
-  expect(await pollAfter(0, 31_000)).toEqual([1, '+polling-late', '-polling-late'])
+  let isLate = true
+  watchPolling({
+    notices,
+    nowMs: Date.now,
+    pollIntervalMs: () => 5_000,
+    hasPolledSince: () => true,
+    isLate: () => isLate,
+  })
+  await wait(50_000)
+  expect(told).toEqual([])
+  await wait(11_000)
+  isLate = false
+  await wait(30_000)
+  expect(told).toEqual(['+polling-late'])
+  await wait(31_000)
+  expect(told).toEqual(['+polling-late', '-polling-late'])
 })

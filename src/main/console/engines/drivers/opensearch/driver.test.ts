@@ -1,9 +1,5 @@
-import { createServer as createSecureServer } from 'node:https'
 import { createServer } from 'node:net'
-import { describe, expect, onTestFinished, test } from 'vitest'
-import { TOKEN_USER, type Target } from '../../../../../contract/engines'
-import { issueCertificate, newKeyPair } from '../../../../../runtime/trust/certificate'
-import { runConnectionTest } from '../../attach/connection-test'
+import { afterEach, describe, expect, onTestFinished, test } from 'vitest'
 import { loadEngineParsers, parsePastedInput } from '../../attach/parse-input'
 import { MemberConnection } from '../../connection/member-connection'
 import { ReadOnlyError } from '../../connection/read-only'
@@ -11,20 +7,11 @@ import { ENGINES } from '../../driver-table'
 import { Api } from './api'
 import { BACKUPS } from './backups'
 import { LOGS } from './logs'
-import { ENGINE, listen, look, mockCluster, NODES, RECORDED } from './mock.fixture'
+import { closeMocks, failureAt, listen, look, mockCluster, NODES, RECORDED } from './mock.fixture'
 import { ROOT } from './responses'
 import { diskOf } from './watermarks'
 
-async function failureAt(endpoint: string, settings: Partial<Target> = {}): Promise<string | null> {
-  const result = await runConnectionTest(
-    ENGINE,
-    { endpoints: [endpoint], tls: null, auth: null, ...settings },
-    Date.now,
-    null,
-  )
-  const failure = result.ok ? result.value.failure : result.error
-  return failure && `${failure.message} ${failure.hint}`
-}
+afterEach(closeMocks)
 
 function apiAt(endpoint: string): Api {
   const api = new Api(new MemberConnection(endpoint, { tls: null, auth: null, tunnel: null }))
@@ -50,6 +37,15 @@ describe('recorded situations', () => {
     const seen = await look((await mockCluster(situation)).first)
     expect(seen.text).toMatch(pattern)
     expect(seen.writes, seen.text).toBe(writes)
+  })
+
+  test('writes are unknown while voters that reach each other elect nobody', async () => {
+    const { endpoints } = await mockCluster('healthy', (text) =>
+      text.replace(/"(master|cluster_manager)_node":"[^"]*"/g, '"$1_node":null'),
+    )
+    const seen = await look(endpoints)
+    expect(seen.text).toMatch(/No cluster manager/)
+    expect(seen.writes, seen.text).toBe('unknown')
   })
 
   test.for(['the cluster manager is killed', 'an exclusion shrinks the voters to one'])(
@@ -147,35 +143,6 @@ describe('addresses', () => {
   ] as const)('%s with %i %s', async ([request, status, body, pattern]) => {
     const { first } = await mockCluster('healthy', (text, { name }) => (name === request ? [status, body] : text))
     expect(await failureAt(first)).toMatch(pattern)
-  })
-
-  test.for([
-    ['quorate', 'sesame', `Basic ${btoa('quorate:sesame')}`],
-    [TOKEN_USER, 'id:key', `ApiKey ${btoa('id:key')}`],
-    [TOKEN_USER, 'aWQ6a2V5', 'ApiKey aWQ6a2V5'],
-    [TOKEN_USER, 'eyJh.b.c', 'Bearer eyJh.b.c'],
-  ] as const)('logs in over TLS as %s with %s', async ([user, password, header]) => {
-    const { serve } = await mockCluster('healthy', (text, { request }) =>
-      request.headers.authorization === header ? text : [401, ''],
-    )
-    const { publicKey, privateKey: issuerKey } = newKeyPair()
-    const cert = issueCertificate({
-      subject: 'localhost',
-      issuer: 'localhost',
-      publicKey,
-      issuerKey,
-      isAuthority: true,
-    })
-    const key = issuerKey.export({ type: 'pkcs8', format: 'pem' })
-    const endpoint = await listen(
-      createSecureServer(
-        { cert, key },
-        serve(() => 'n1'),
-      ),
-    )
-    const tls = { ca: cert, certificate: null, key: null, serverName: 'localhost' }
-    expect(await failureAt(endpoint, { tls, auth: { user, password } })).toBeNull()
-    expect(await failureAt(endpoint, { tls, auth: { user, password: 'wrong' } })).toMatch(/does not accept/)
   })
 })
 

@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs'
 import { createServer, type IncomingMessage, type RequestListener } from 'node:http'
 import type { AddressInfo, Server } from 'node:net'
 import { brotliDecompressSync } from 'node:zlib'
-import { onTestFinished } from 'vitest'
 import { messagesOfRules, type Target } from '../../../../../contract/engines'
 import { DEFAULT_THRESHOLDS, derive, renderMessage } from '../../../../../core/observe'
+import { runConnectionTest } from '../../attach/connection-test'
 import { ObservedCluster } from '../../polling/observed-cluster'
 import * as driver from '.'
 import { OPENSEARCH } from './description'
@@ -20,9 +20,15 @@ export const RECORDED = JSON.parse(
 export const NODES = ['n1', 'n2', 'n3']
 export const ENGINE = { ...OPENSEARCH, driver: () => Promise.resolve(driver) }
 
+const listening: Server[] = []
+
+export function closeMocks(): void {
+  for (const server of listening.splice(0)) server.close()
+}
+
 export async function listen(server: Server): Promise<string> {
   await once(server.listen(0, '127.0.0.1'), 'listening')
-  onTestFinished(() => void server.close())
+  listening.push(server)
   return `127.0.0.1:${(server.address() as AddressInfo).port}`
 }
 
@@ -57,6 +63,17 @@ export async function mockCluster(situation: string, edit: Edit = (text) => text
   const balancer = await listen(createServer(serve(() => running[turn++ % running.length] ?? '')))
   for (const [at, node] of NODES.entries()) if (!running.includes(node) || closed.includes(node)) servers[at]?.close()
   return { endpoints, first: endpoints[NODES.findIndex((node) => node in recorded)] ?? '', balancer, serve }
+}
+
+export async function failureAt(endpoint: string, settings: Partial<Target> = {}): Promise<string | null> {
+  const result = await runConnectionTest(
+    ENGINE,
+    { endpoints: [endpoint], tls: null, auth: null, ...settings },
+    Date.now,
+    null,
+  )
+  const failure = result.ok ? result.value.failure : result.error
+  return failure && `${failure.message} ${failure.hint}`
 }
 
 export async function look(endpoints: string | string[], auth: Target['auth'] = null) {

@@ -70,6 +70,13 @@ function shardsAt({ head, state, isStateOutdated }: Evidence, silent: readonly s
   const writesRefused = blocks.includes(BLOCK_IDS.noManager) ? 'opensearch.no-manager' : 'opensearch.cluster-blocked'
   if (blocks.length > 0) return state.shards.map((shard) => ({ ...shard, writesRefused }))
   if (isStateOutdated) return state.shards.map((shard) => ({ ...shard, writesInDoubt: 'request-failing' }))
+  // A majority that elects nobody is unhealthy itself, as without file descriptors or with a read-only disk.
+  const voters = state.coordination?.last_accepted_config ?? []
+  if (
+    head.managerId === null &&
+    voters.filter((id) => id in state.nodes && !silent.includes(id)).length > voters.length / 2
+  )
+    return state.shards.map((shard) => ({ ...shard, writesInDoubt: 'opensearch.no-manager' }))
   if (silent.length === 0) return state.shards
   return state.shards.map((shard) =>
     shard.inSync.some((id) => silent.includes(id)) ? { ...shard, writesInDoubt: 'opensearch.peer-silent' } : shard,
