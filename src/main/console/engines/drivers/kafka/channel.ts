@@ -96,7 +96,7 @@ export class RequestChannel {
     const codec = this.codecOf(name)
     if (codec === undefined) throw new Error(`it does not support ${name}`)
     const id = (this.#lastId = (this.#lastId + 1) | 0)
-    const safe = name === 'METADATA' ? { ...(request as object), allowTopicAutoCreation: false } : request
+    const safe = name === 'METADATA' ? { ...request, allowTopicAutoCreation: false } : request
     this.#socket.write(encodeRequest(codec, id, safe))
     const body = await new Promise<Buffer>((resolve, reject) => this.#pending.push({ id, resolve, reject }))
     return { body, decode: async () => (await decodeResponse(codec, body)) as ResponseOf<Name> }
