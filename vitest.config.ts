@@ -92,7 +92,7 @@ export default defineConfig({
           exclude: [...MOCKING, ...NEEDS_POSIX],
           isolate: false,
           unstubEnvs: true,
-          setupFiles: './test/patience.ts',
+          setupFiles: ['./test/patience.ts', './test/phases.ts'],
         },
       },
       {

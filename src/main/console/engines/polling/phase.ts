@@ -7,3 +7,8 @@ let schedules = 0
 
 /** Returns the share of its interval, from 0 to 1, by which a new schedule is shifted. */
 export const nextPhase = (): number => (Math.max(0, ++schedules - TOGETHER_MAX) * GOLDEN_RATIO) % 1
+
+/** For tests that share a process. */
+export function resetPhases(): void {
+  schedules = 0
+}
