@@ -136,9 +136,11 @@ const withHalfAFrame = (port: number): void => {
 }
 
 function throughLocalSockets(): void {
-  // What consoles of this very user have left is no secret to it.
-  const own = `quorate-${String(process.getuid?.())}`
-  for (const folder of fs.readdirSync(os.tmpdir()).filter((name) => name.startsWith('quorate-') && name !== own)) {
+  // What consoles and host commands of this very user have left is no secret to it.
+  const own = ['quorate', 'quorate-commands'].map((prefix) => `${prefix}-${String(process.getuid?.())}`)
+  for (const folder of fs
+    .readdirSync(os.tmpdir())
+    .filter((name) => name.startsWith('quorate-') && !own.includes(name))) {
     try {
       for (const name of fs.readdirSync(path.join(os.tmpdir(), folder)))
         if (/^[0-9a-f]{24}$/.test(name)) told.add('where a local socket is')
