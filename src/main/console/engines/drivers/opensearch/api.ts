@@ -14,7 +14,7 @@ import { parseBoundedJson, parseWithSchema } from '../../polling/bounded-json'
 import type { Request } from './responses'
 
 const TIMEOUT_MS = 15_000
-const RESPONSE_BYTES_MAX = 64 * 1024 * 1024
+const RESPONSE_BYTES_MAX = 32 * 1024 * 1024
 /** Not every GET is a read: `/_flush` takes one too. */
 const READS = /^(GET \/(\?|_nodes\/|_cluster\/(state|settings)|_snapshot)|POST \/_cluster\/allocation\/explain\?)/
 
