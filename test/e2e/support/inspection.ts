@@ -13,7 +13,7 @@ const HEIGHT = 900
 /** Names of languages, products and protocols. */
 const PROPER_NAMES =
   `English, 简体中文, Quorate, Patroni, etcd, Redis Cluster, Redis, Valkey, Sentinel, Galera, Consul, Nomad, Vault,
-  Docker Swarm, Kubernetes, Prometheus, Electron, Chromium, Raft, Paxos, Zab, Webhook`.split(/,\s+/)
+  Kafka, Docker Swarm, Kubernetes, Prometheus, Electron, Chromium, Raft, Paxos, Zab, Webhook`.split(/,\s+/)
 
 const routerOf = (page: Page) =>
   page
