@@ -10,7 +10,7 @@ import { startSshHost } from './support/ssh-host'
 import { accessibilityOf, goTo, inBothThemes, openCluster } from './support/story'
 
 test('a former primary is rejoined from its incident', { tag: '@variant' }, async ({ quorate }) => {
-  test.skip(!installed('postgresql', program('postgres')))
+  test.skip(!installed('postgresql', program('postgres')), 'PostgreSQL is not installed.')
   test.slow()
   const { page, dataDirectory } = quorate
   const db = await PostgresCluster.start({ isSynchronous: false, standbys: 1 })

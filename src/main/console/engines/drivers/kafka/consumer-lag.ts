@@ -64,7 +64,7 @@ export function judgeGroup(
       const was = known?.committed === committed ? known : undefined
       if (committed !== null && (lag === null ? was !== undefined : lag > MARKER_LAG)) {
         const isOwned = isAssigned ? consumer !== null : (was?.isOwned ?? true)
-        // A consumer that takes up an abandoned partition gets its full time.
+        // The stall timer restarts when an unassigned partition is assigned to a consumer.
         const isTakenUp = (isOwned && !was?.isOwned) || (members !== 0 && before?.wasEmpty)
         waiting.set(id, { committed, isOwned, sinceMs: was && !isTakenUp ? was.sinceMs : atMs })
       }

@@ -65,7 +65,7 @@ export class MetadataWatch {
     if (offset === null) await this.task.run(Math.max(RECHECK_MS, everyMs * cluster.peers.size), read)
   }
 
-  /** True if no broker has got as far, as after the cluster was formatted anew. */
+  /** True if no broker has reached its metadata offset, as after the storage was reformatted. */
   #isOrphaned(metadata: Metadata | null): boolean {
     return (metadata?.offset ?? -1n) > this.#cluster.newestOffset
   }

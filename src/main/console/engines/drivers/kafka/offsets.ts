@@ -8,7 +8,7 @@ import type { Cluster } from './cluster'
 import { partitionId } from './identity'
 import type { Partition } from './metadata'
 
-/** A consumer is told the high watermark, and only by the leader. The debugging id gets any replica's log end. */
+/** ListOffsets returns the leader's high watermark to a consumer, and any log end offset to the debugging id. */
 const REPLICA_IDS = { 'high-watermark': -1, 'log-start': -1, 'log-end': -2 } as const
 const [LATEST, EARLIEST] = [-1n, -2n]
 const FOLLOWER_TIMEOUT_MS = 500

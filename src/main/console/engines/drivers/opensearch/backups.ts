@@ -1,4 +1,4 @@
-/** Snapshots count as backups, whoever takes them. */
+/** Snapshots count as backups, whether manual or created by a policy. */
 import * as v from 'valibot'
 import { text } from '../../../operations/verb'
 import { backupFinding, type BackupsReading, type EngineBackups } from '../../backups'
