@@ -432,7 +432,7 @@ function incidentHandlers(fakeState: FakeState): PartialHandlers {
 
 function systemHandlers(fakeState: FakeState): PartialHandlers {
   const status: SystemStatus = {
-    version: '0.3.0',
+    version: '0.4.0',
     transport: 'loopback',
     dataDirectory: DIRECTORY,
     databaseBytes: 50_331_648,
