@@ -6,7 +6,7 @@ import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
 import type { Target } from '../../../src/contract/engines'
 import type { Writes } from '../../../src/core/observation'
 import { observe } from '../../../src/main/cli/observe'
-import { watch, type Watched } from '../../integration/engines/support/watched'
+import { expectOneIncident, watch, type Watched } from '../../integration/engines/support/watched'
 import { value } from '../../integration/support/console'
 import { temporaryFolder } from '../../integration/support/folders'
 import { until } from '../../integration/support/until'
@@ -48,6 +48,8 @@ export interface Table<Cluster> {
   start(): Promise<Cluster>
   /** Writes once to each group with the engine's own client, and gives up on a blocked write after a few seconds. */
   tryWrite(cluster: Cluster): Promise<Outcome>
+  /** All alerts of a row must belong to one incident. */
+  readonly hasOneIncident?: true
   readonly situations: readonly Situation<Cluster>[]
 }
 
@@ -74,7 +76,7 @@ async function lookOnce(target: Target) {
 
 async function compare<Cluster extends { target(): Target }>(
   cluster: Cluster,
-  { tryWrite }: Pick<Table<Cluster>, 'tryWrite'>,
+  { tryWrite, hasOneIncident }: Table<Cluster>,
   row: Situation<Cluster>,
 ): Promise<void> {
   const watched = await watch(cluster.target())
@@ -112,6 +114,7 @@ async function compare<Cluster extends { target(): Target }>(
     alerts: row.alerts.toSorted(),
   })
   expect([...row.alerts, ...(row.passing ?? [])]).toEqual(expect.arrayContaining(await watched.firedSince(sinceMs)))
+  if (hasOneIncident && row.alerts.length > 0) await expectOneIncident(watched, sinceMs)
 
   const { moment } = await watched.see()
   const look = await lookOnce({
