@@ -78,6 +78,7 @@ export interface GroupFacts {
   readonly waiting?: readonly WaitingWrites[]
   /** The uncommitted entries of a leader that has lost its majority, and still takes writes. */
   readonly stranded?: number
+  /** With `afterMs: 0`, the driver knows that clients still wait there, whatever the new leader commits. */
   readonly strandedReason?: ProgressReason
   /** Writes that failed through the server's fault, unlike a duplicate key or a missing grant. */
   readonly failedWrites?: FailureCount

@@ -86,7 +86,8 @@ export class WritesWatch {
   /** Stranded entries stay until the cut heals. A commit at the new leader shows that clients have moved on. */
   judgeStranded({ stranded, strandedReason }: GroupFacts, atMs: number): Finding | null {
     const sinceMs = (this.#strandedSinceMs = stranded ? (this.#strandedSinceMs ?? atMs) : undefined)
-    return sinceMs !== undefined && atMs - Math.max(sinceMs, this.#last.atMs) >= PATIENCE_MS.stranded
+    const patienceMs = strandedReason?.afterMs ?? PATIENCE_MS.stranded
+    return sinceMs !== undefined && Math.max(0, atMs - Math.max(sinceMs, this.#last.atMs)) >= patienceMs
       ? { ...findingOf('commit', sinceMs, strandedReason, stranded), stops: 'some' }
       : null
   }
