@@ -74,10 +74,14 @@ const cards = computed(() =>
   flex: none;
   grid-template-columns: repeat(auto-fit, minmax(min(100%, 260px), 1fr));
   gap: var(--space-2);
+  grid-auto-rows: max-content;
   max-height: 150px;
   overflow-y: auto;
 }
 li {
+  /* In a large cluster most cards are scrolled out of view, and need no layout. */
+  content-visibility: auto;
+  contain-intrinsic-height: auto 42px;
   padding: var(--space-2) var(--space-3);
   border: 1px solid var(--line);
   border-radius: var(--radius-l);
