@@ -43,8 +43,8 @@ export function oldestFirst(entries, ledger) {
 }
 
 /** Returns 0 if nothing is known, so that the entry is tried. */
-export const secondsNeeded = ({ name, expectedSeconds = 0 }, ledger) =>
-  Math.max(ledger[name]?.seconds ?? expectedSeconds, (ledger[name]?.interrupted?.seconds ?? 0) * RETRY_FACTOR)
+export const secondsNeeded = ({ name }, ledger) =>
+  Math.max(ledger[name]?.seconds ?? 0, (ledger[name]?.interrupted?.seconds ?? 0) * RETRY_FACTOR)
 
 export const formatSeconds = (seconds) => (seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`)
 

@@ -113,7 +113,13 @@ const PARTS = {
   'known-hosts': { argv: vitest('src/main/ssh/known-hosts/add-key.test.ts'), env: { KNOWN_HOSTS_KILLS: '200' } },
   rekey: { argv: vitest('src/main/ssh/transport/rekey.test.ts'), env: { REKEY_MEBIBYTES: '3200' } },
   keeper: { argv: vitest('src/main/console/hosts/remote/hostile.test.ts'), env: { KEEPER_FRAMES: '10000000' } },
-  simulator: { argv: [inRoot('scripts', 'sim.mjs'), '--nightly'], env: {}, expectedSeconds: 6 * 3600 },
+  simulator: {
+    engines: ['raft', 'paxos', 'pbft', 'primary-backup', 'chain', 'quorum', 'multi-primary'],
+    of: (protocol) => ({
+      argv: [inRoot('scripts', 'sim.mjs'), '--nightly', `--protocol=${protocol}`, '--seeds=200'],
+      env: {},
+    }),
+  },
   theory: {
     argv: vitest('test/simulation/theory', 'test/integration/theory'),
     env: { THEORY_SEEDS: process.env.THEORY_SEEDS ?? '100', THEORY_ROUNDS: process.env.THEORY_ROUNDS ?? '5' },
