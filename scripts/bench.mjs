@@ -5,6 +5,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { ensureDependencies } from './setup/dependencies.mjs'
+import { preferCurrentEngines } from './setup/engines.mjs'
 import { runStep } from './setup/failure.mjs'
 import { ensureNode } from './setup/node.mjs'
 
@@ -34,6 +35,7 @@ const run = (file) => {
 await runStep(async () => {
   await ensureDependencies()
   await ensureNode(import.meta.url)
+  preferCurrentEngines()
   // A benchmark that brings its own way of running is run that way.
   if (existsSync(path.join(folder, `${name}.mjs`))) run(path.join(folder, `${name}.mjs`))
   else {

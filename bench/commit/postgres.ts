@@ -5,6 +5,7 @@
 import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
 import path from 'node:path'
+import { currentPrograms } from '../../scripts/setup/engines.mjs'
 import type { Measured } from './task'
 
 const NOBODY = 65_534
@@ -21,9 +22,11 @@ export interface Postgres {
 
 /** Undefined where it is not installed. It refuses to run as root, so `folder` must be open to another user then. */
 export function postgresIn(folder: string) {
-  const bin = [...fs.globSync('/usr/lib/postgresql/*/bin'), ...(process.env['PATH'] ?? '').split(path.delimiter)].find(
-    (each) => fs.existsSync(path.join(each, 'initdb')),
-  )
+  const bin =
+    currentPrograms('postgresql') ??
+    [...fs.globSync('/usr/lib/postgresql/*/bin'), ...(process.env['PATH'] ?? '').split(path.delimiter)].find((each) =>
+      fs.existsSync(path.join(each, 'initdb')),
+    )
   if (bin === undefined) return undefined
   const user = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : undefined
   fs.mkdirSync(folder, { mode: 0o700 })
