@@ -25,11 +25,13 @@ export class BedConsole extends Commands<JsonReply> {
   readonly host: Host
   readonly dataDirectory: string
   readonly #bed: Bed
+  readonly #cliEntry: string
   readonly #steps: string
   readonly #watchers: FSWatcher[] = []
 
-  constructor(bed: Bed, name: string, config: object) {
+  constructor(bed: Bed, name: string, config: object, cliEntry = built.cliEntry) {
     super()
+    this.#cliEntry = cliEntry
     this.#bed = bed
     this.host = bed.host(name)
     this.dataDirectory = path.join(bed.directory, name)
@@ -41,7 +43,7 @@ export class BedConsole extends Commands<JsonReply> {
   /** Starts the service `quorate` unless it runs, and waits until it responds. */
   async start(): Promise<void> {
     const node = ['env', `QUORATE_TEST_STEPS=${this.#steps}`, process.execPath, `--import=${STEP_HOOK}`]
-    const serve = [built.cliEntry, 'serve', '--config', 'quorate.yaml', '--data', this.dataDirectory]
+    const serve = [this.#cliEntry, 'serve', '--config', 'quorate.yaml', '--data', this.dataDirectory]
     await (this.host.services.has('quorate')
       ? this.host.start('quorate')
       : this.host.serve('quorate', [...node, ...serve]))
@@ -63,7 +65,7 @@ export class BedConsole extends Commands<JsonReply> {
   async cli(...argv: readonly string[]): Promise<JsonReply> {
     const ended = await this.host.exec([
       process.execPath,
-      built.cliEntry,
+      this.#cliEntry,
       ...argv,
       '--json',
       '--data',

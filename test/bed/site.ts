@@ -26,6 +26,8 @@ export interface Layout extends BedOptions {
   /** Further sections of the configuration file. */
   readonly config?: object
   readonly settings?: Settings
+  /** The program on the consoles' hosts. Default: the build of today's sources. */
+  readonly cliEntry?: string
 }
 
 export interface Writers {
@@ -111,7 +113,7 @@ export class Site {
 
   async startConsoles(
     names: readonly string[],
-    { hasRoute = true, isDeclared = true, cluster, config }: Layout,
+    { hasRoute = true, isDeclared = true, cluster, config, cliEntry }: Layout,
   ): Promise<void> {
     const sections = {
       ...(isDeclared && { clusters: [{ ...this.#declaration(), ...cluster }] }),
@@ -119,7 +121,7 @@ export class Site {
       ...config,
     }
     for (const name of names) {
-      this.consoles.push(new BedConsole(this.bed, name, sections))
+      this.consoles.push(new BedConsole(this.bed, name, sections, cliEntry))
       await this.consoles.at(-1)?.start()
       await until(
         'an active server',
