@@ -1,4 +1,4 @@
-/** All scenarios. A new one is a file in `scenarios/`, a line here, and a link in docs/reference/theory.md. */
+/** All scenarios. A new one is a file in `scenarios/`, a line here, and a link in docs/internals/theory.md. */
 import type { Scenario } from './scenario'
 import adaptiveSystems from './scenarios/adaptive-systems'
 import anomalyDetection from './scenarios/anomaly-detection'

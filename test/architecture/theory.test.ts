@@ -1,5 +1,5 @@
 /**
- * docs/reference/theory.md is the way from the statements to the source: it must lead somewhere, and agree with the
+ * docs/internals/theory.md is the way from the statements to the source: it must lead somewhere, and agree with the
  * scenarios.
  */
 import { existsSync, readFileSync } from 'node:fs'
@@ -7,7 +7,7 @@ import path from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { SCENARIOS } from '../../src/theory'
 
-const DOCS = path.join(import.meta.dirname, '../../docs/reference')
+const DOCS = path.join(import.meta.dirname, '../../docs/internals')
 const text = readFileSync(path.join(DOCS, 'theory.md'), 'utf8')
 const rows = text
   .split('\n')
@@ -19,7 +19,7 @@ const rows = text
       .map((cell) => cell.trim()),
   )
 
-describe('docs/reference/theory.md', () => {
+describe('docs/internals/theory.md', () => {
   it('has the 37 statements in order', () => {
     expect(rows.map(([number]) => Number(number))).toEqual(Array.from({ length: 37 }, (_, i) => i + 1))
   })
