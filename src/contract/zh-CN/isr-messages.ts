@@ -20,6 +20,8 @@ export default {
   'groups.at-minimum': '{total} 个{nounsKey}中有 {count} 个处于最小 ISR，不能再失去副本。',
   'groups.last-copy': '{total} 个{nounsKey}中有 {count} 个只剩一个副本。',
   'groups.under-replicated': '{total} 个{nounsKey}中有 {count} 个副本不足，还可容忍 {canLose} 个节点故障。',
+  'groups.incomplete': '{total} 个{nounsKey}中有 {count} 个副本不足。',
+  'groups.in-sync': '{total} 个{nounsKey}均已同步。',
   'groups.controllers.spare': '控制器仲裁可容忍 {canLose} 个节点故障。',
   'groups.controllers.edge': '控制器仲裁没有多余的投票成员。',
   'groups.controllers.lost': '控制器仲裁已失效：无法选举领导者，ISR 也无法变更。',

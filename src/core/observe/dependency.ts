@@ -14,6 +14,9 @@ export interface MarginLimit {
   readonly isAtRisk?: boolean
 }
 
+/** The quorum that a failover needs is lost. */
+export const NO_FAILOVER: MarginLimit = { canLose: 0, messages: [] }
+
 export const dependencyIn = ({ memberStates }: GroupState): DependencyStatus | undefined =>
   memberStates.flatMap(({ observation }) => observation ?? []).toSorted((one, other) => other.atMs - one.atMs)[0]
     ?.dependency
@@ -29,7 +32,7 @@ export function dependencyLimit(groupState: GroupState): MarginLimit | null {
   const dependency = dependencyIn(groupState)
   if (dependency === undefined) return null
   const { name, writes } = dependency
-  if (writes === 'refused') return { canLose: 0, messages: [] }
+  if (writes === 'refused') return NO_FAILOVER
   if (dependency.canLose === null) return { canLose: null, messages: [message('margin.dependency.unknown', { name })] }
   const isFailsafe = hasFailsafe(groupState)
   const none = groupState.isr ? 'failovers' : 'none'

@@ -5,7 +5,7 @@ import { present } from '../base'
 import { knownOr, unknown, type ClusterMoment, type InSyncSet } from '../observation'
 import { withNotes } from './summary'
 import { GROUP_CONDITION_TESTS, deriveRow, shownGroupsOf } from './group-ranking'
-import { dependencyLimit, type MarginLimit } from './dependency'
+import { controlLimit, withControl } from './control-limit'
 import {
   cohortOf,
   groupOverviewOf,
@@ -25,7 +25,7 @@ import { groupMomentOf, type GroupRanking, type GroupRow, type Placement, type G
 import { controlsIsr, GROUP_KINDS, WRITABLE_GROUPS_SUFFIX, isWritableKind, withoutGroups } from './groups'
 import { issuesOf } from './issues'
 import { criticalDomainsOf, type Cohort } from './loss'
-import { GROUPS_NAMED_MAX, messageForGroups, message } from './message-builders'
+import { GROUPS_NAMED_MAX, messageForGroups } from './message-builders'
 import { overviewWithShardTerms, withShardTerms, shardedSummary } from './shards/summary'
 import { shardIssuesOf } from './shards/issues'
 import { deriveShards } from './shards/derive'
@@ -261,23 +261,6 @@ function withShards(
   }
 }
 
-/**
- * A failover needs a quorum of the watchers. So apart from the primary, only as many members may fail as the watchers
- * can lose.
- */
-function watchersLimit({ cohorts }: GroupRanking): MarginLimit | null {
-  const spare = [...cohorts].find(([, [row]]) => row?.kind === 'watchers')?.[0].margin.canLose ?? null
-  if (spare === null) return null
-  const canLose = Math.max(0, spare + 1)
-  return { canLose, messages: canLose === 0 ? [] : [message('margin.plain', { canLose })] }
-}
-
-/** Without a quorum of those that control them, in-sync sets cannot drop a failed member. */
-function controllersLimit({ cohorts }: GroupRanking, worst: GroupState): MarginLimit | null {
-  const spare = [...cohorts].find(([, [row]]) => controlsIsr(row?.kind))?.[0].margin.canLose ?? null
-  return spare === null ? worst.isr && dependencyLimit(worst) : { canLose: Math.max(0, spare), messages: [] }
-}
-
 /** Divides the groups of one shape by how many in-sync replicas they lose. */
 function splitByLoss(sets: readonly ReplicaSet[], gone: ReadonlySet<string>): ReplicaSet[][] {
   const parts: ReplicaSet[][] = []
@@ -327,14 +310,14 @@ export function deriveMultiGroup(
   const { moment, ranked } = ranking
   const derivedOf = createRowDeriver(moment, asOfMs, thresholds, prior)
   const groups = shownGroupsOf(ranking).map(({ row, verdict }) =>
-    groupOverviewOf(row.groupId, derivedOf(row), verdict.need),
+    groupOverviewOf(row.groupId, withControl(derivedOf(row), ranking), verdict.need),
   )
   const { row, verdict } = present(
     ranked.find((each) => isWritableKind(each.row.kind)) ?? ranked[0],
     'a census has a group',
   )
   const [worst, totals, groupState] = [
-    withMarginLimit(derivedOf(row), watchersLimit(ranking) ?? controllersLimit(ranking, derivedOf(row).groupState)),
+    withMarginLimit(derivedOf(row), controlLimit(ranking, derivedOf(row).groupState)),
     totalsOf(ranking),
     groupStateOf(membersOnlyMoment(ranking), asOfMs, thresholds),
   ]
@@ -368,9 +351,9 @@ export function deriveMultiGroup(
     return need === 'well' && state === 'at-risk' ? 'watch' : need
   }
   // The most urgent group may not be the one with the smallest margin.
-  const canLose =
-    whole.group.margin.canLose &&
-    Math.min(whole.group.margin.canLose, ...verdicts.map(({ margin }) => margin.canLose ?? Infinity))
+  const margins = [whole.group, ...verdicts].map(({ margin }) => margin.canLose)
+  const least = Math.min(...margins.filter((each) => each !== null))
+  const canLose = whole.group.margin.canLose && (least > 0 && margins.includes(null) ? null : least)
   const findings = summaryInputOf(whole, issues)
   const general = {
     clusterId: moment.clusterId,

@@ -2,6 +2,7 @@
 import type { ClusterMoment } from '../observation'
 import { withNotes } from './summary'
 import { groupRankingOf, deriveRow } from './group-ranking'
+import { withControl } from './control-limit'
 import { deriveMultiGroup } from './derive-multi-group'
 import {
   groupOverviewOf,
@@ -136,7 +137,7 @@ export function deriveGroupById(
   const listed = ranking.table.rows.get(groupId)
   const found = ranking.named.find(({ row }) => (listed ? row === listed : row.groupId === groupId))
   if (found === undefined) return null
-  const derived = deriveRow(found.row, moment, moment.atMs, thresholds, prior)
+  const derived = withControl(deriveRow(found.row, moment, moment.atMs, thresholds, prior), ranking)
   const [own, overview] = [asCluster(derived), groupOverviewOf(groupId, derived, found.verdict.need)]
   const shardMessages = found.row.isOfShards && {
     sentence: withShardTerms(own.sentence),

@@ -1,6 +1,7 @@
 /** Pages through the groups that a view does not include. */
 import type { ClusterMoment, GroupObservation } from '../observation'
 import { groupRankingOf, GROUP_CONDITION_TESTS, deriveRow } from './group-ranking'
+import { withControl } from './control-limit'
 import { groupOverviewOf } from './derive-group'
 import type { DerivationState } from './derivation-state'
 import type { EvaluatedGroup } from './group-table'
@@ -33,7 +34,8 @@ export function listGroups(
   prior: DerivationState,
 ): GroupPage {
   const ranking = groupRankingOf(moment, thresholds, prior)
-  const all = (order === 'worst' ? ranking?.ranked : ranking?.named) ?? []
+  if (ranking === null) return { matching: 0, rows: [], held: [] }
+  const all = order === 'worst' ? ranking.ranked : ranking.named
   const needle = text.toLowerCase()
   const matching =
     only === null && needle === ''
@@ -46,7 +48,8 @@ export function listGroups(
   const page = matching.slice(offset, offset + limit)
   const missing = new Set(held.filter((groupId) => !page.some(({ row }) => row.groupId === groupId)))
   const overviewOf = ({ row, verdict }: EvaluatedGroup): GroupOverview => {
-    const found = groupOverviewOf(row.groupId, deriveRow(row, moment, moment.atMs, thresholds, prior), verdict.need)
+    const derived = withControl(deriveRow(row, moment, moment.atMs, thresholds, prior), ranking)
+    const found = groupOverviewOf(row.groupId, derived, verdict.need)
     return row.isOfShards ? overviewWithShardTerms(found) : found
   }
   return {

@@ -21,6 +21,8 @@ export const ISR_MESSAGE_PARAMETERS = {
   'groups.at-minimum': ['count', 'total', 'nounsKey'],
   'groups.last-copy': ['count', 'total', 'nounsKey'],
   'groups.under-replicated': ['count', 'total', 'nounsKey', 'canLose'],
+  'groups.incomplete': ['count', 'total', 'nounsKey'],
+  'groups.in-sync': ['total', 'nounsKey'],
   'groups.controllers.spare': ['canLose'],
   'groups.controllers.edge': [],
   'groups.controllers.lost': [],
@@ -83,6 +85,9 @@ export const ISR_MESSAGES_EN = {
     '{count} of {total} {nounsKey} has only one copy left. | {count} of {total} {nounsKey} have only one copy left.',
   'groups.under-replicated':
     '{count} of {total} {nounsKey} is under-replicated, and can lose {canLose} more. | {count} of {total} {nounsKey} are under-replicated, and can lose {canLose} more.',
+  'groups.incomplete':
+    '{count} of {total} {nounsKey} is under-replicated. | {count} of {total} {nounsKey} are under-replicated.',
+  'groups.in-sync': 'All {total} {nounsKey} are in sync.',
   'groups.controllers.spare': 'The controller quorum can lose {canLose}.',
   'groups.controllers.edge': 'The controller quorum has no voter to spare.',
   'groups.controllers.lost': 'The controller quorum is lost: no leader is elected, and no ISR changes.',

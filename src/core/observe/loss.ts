@@ -1,6 +1,7 @@
 /** What happens to writes if given members fail together. The margin is the worst case of this over all members. */
 import { DOMAIN_LEVELS, type DomainLevel, type GroupKind } from '../observation'
 import { accusationsOf, faultyAtLeast } from './accusations'
+import { dependencyIn } from './dependency'
 import {
   isLeaderRole,
   primaryOf,
@@ -193,6 +194,10 @@ function effectOfControllers(controllers: Cohort, gone: Gone): (cohort: Cohort) 
   }
 }
 
+/** Controllers that are hidden may run on any member. */
+const effectOfHiddenControllers = ({ groupState }: Cohort): Effect =>
+  groupState.isr && dependencyIn(groupState) === undefined ? 'unobserved' : 'none'
+
 export interface CohortEffect {
   readonly cohort: Cohort
   readonly effect: Effect
@@ -209,11 +214,11 @@ export function effectsOn(cohorts: readonly Cohort[], gone: Gone): CohortEffect[
   const hasWatchers = !stopsWrites(ofWatchers) && watchers?.state !== 'no-quorum'
   const areWatchersUnknown = OUTCOME_OF_EFFECT[ofWatchers] === 'unknown' || watchers?.state === 'unknown'
   const controllers = cohorts.find(({ kind }) => controlsIsr(kind))
-  const inheritedBy = controllers && effectOfControllers(controllers, gone)
+  const inheritedBy = controllers ? effectOfControllers(controllers, gone) : effectOfHiddenControllers
   return (writable.length > 0 ? writable : cohorts)
     .flatMap((cohort) => cohort.split?.(gone) ?? cohort)
     .map((cohort): CohortEffect => {
-      const [own, inherited = 'none'] = [effectOnGroup(cohort, gone, hasWatchers), inheritedBy?.(cohort)]
+      const [own, inherited] = [effectOnGroup(cohort, gone, hasWatchers), inheritedBy(cohort)]
       const effect = severityOf(inherited) > severityOf(own) ? inherited : own
       return { cohort, effect: effect === 'election' && areWatchersUnknown ? 'unobserved' : effect }
     })

@@ -286,6 +286,11 @@ describe('groups that take no writes', () => {
     ])
   })
 
+  test('fault tolerance is unknown while the watchers are', () => {
+    const unseen = of(data('r1'), data('r2'), watcher('s1'))
+    expect(told(unseen)[2]).toContain('Fault tolerance is unknown. It is unknown whether a failover is possible.')
+  })
+
   test('a new primary is an event, and watchers alone do not say that writes go on', () => {
     const watchers = calm.observations.slice(2)
     expect(events(calm, of(unreachable('r1', 'refused'), data('r2', 'r2'), ...watchers))).toContain(

@@ -10,6 +10,8 @@ import {
   worstIssue,
   type SummaryInput,
 } from './summary'
+import { controlLimit, isUncontrolled } from './control-limit'
+import { NO_FAILOVER, type MarginLimit } from './dependency'
 import { GROUP_CONDITION_TESTS } from './group-ranking'
 import { WRITE_ISSUE_CODES } from './derive-group'
 import type { GroupRanking, GroupVerdict } from './group-table'
@@ -54,7 +56,7 @@ function tallyOf({ cohorts }: GroupRanking, kind: GroupKind) {
 
 type Tally = ReturnType<typeof tallyOf>
 
-function conditionMessages({ kind, among, going, noun }: Tally): LocalizedMessage[] {
+function conditionMessages({ kind, among, going, noun }: Tally, limit: MarginLimit | null): LocalizedMessage[] {
   const kindKey = noun.nounsKey.replace('nouns', 'noun')
   const describe = (key: string, holds: (verdict: GroupVerdict) => boolean): LocalizedMessage[] => {
     const { count, groups, canLose } = among(holds)
@@ -81,7 +83,7 @@ function conditionMessages({ kind, among, going, noun }: Tally): LocalizedMessag
             kind === 'shard' ? 'last-copy' : 'at-minimum',
             (each) => hasZeroMargin(each) && each.state === 'at-risk',
           ),
-          ...describe('under-replicated', isReduced),
+          ...describe(isUncontrolled(limit) ? 'incomplete' : 'under-replicated', isReduced),
           ...describe('small', (each) => hasZeroMargin(each) && each.state === 'quorate'),
           ...describe('unknown', GROUP_CONDITION_TESTS.unknown),
           ...describe('unobserved', (each) => acceptsWrites(each) && each.margin.canLose === null),
@@ -93,7 +95,8 @@ function conditionMessages({ kind, among, going, noun }: Tally): LocalizedMessag
           ...describe('unknown', GROUP_CONDITION_TESTS.unknown),
           ...describe('unobserved', (verdict) => acceptsWrites(verdict) && verdict.margin.canLose === null),
         ]
-  if (worse.length > 0) return worse
+  if (worse.length > 0 || limit === NO_FAILOVER) return worse
+  if (isUncontrolled(limit)) return [message('groups.in-sync', noun)]
   const { canLose } = among(acceptsWrites)
   return [
     going === 1
@@ -156,7 +159,7 @@ export function multiGroupSummary(
     )
   const split = splitBrainMessage(input)
   if (split !== null) return joinMessages(split, ...describeUnreachable(unreachable))
-  // Without their controllers, partitions can lose no replica, however many they have.
+  const limit = controlLimit(ranking, worst.groupState)
   const lostControl = controlGroups.filter(({ key }) => key === 'groups.controllers.lost')
   const refusal = input.issues.find(({ stopsWrites }) => stopsWrites)
   if (refusal !== undefined && worst.writes === 'refused')
@@ -190,7 +193,7 @@ export function multiGroupSummary(
       : ineligibleMessages(worst.groupState).map((each) => messageForGroups(overview.kind, [overview.groupId], 1, each))
   return joinMessages(
     headline(tallies, input),
-    ...tallies.flatMap(conditionMessages).filter(({ key }) => key !== 'groups.whole' || lostControl.length === 0),
+    ...tallies.flatMap((tally) => conditionMessages(tally, limit)),
     ...criticalDomainMessages(input),
     ...controlGroups,
     ...(worst.groupState.isr ? (worst.limit?.messages ?? []) : []),

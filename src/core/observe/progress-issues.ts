@@ -2,6 +2,7 @@
 import { FINDING_CODES, type Finding } from '../observation'
 import { isEngineRule } from './engine-issues'
 import { nameOf, type GroupState, type MemberState } from './group-state'
+import { WRITABLE_GROUPS_SUFFIX } from './groups'
 import { message } from './message-builders'
 import { PROGRESS_RULES } from './rules/progress'
 import type { HealthIssue, IssueCode } from './types'
@@ -75,13 +76,16 @@ export function progressIssues({ groupState }: { readonly groupState: GroupState
 const isOfProgress = ({ code }: HealthIssue): boolean => PROGRESS_RULES.some((each) => each.code === code)
 const isOutage = ({ code, key }: HealthIssue): boolean =>
   (code === 'quorum-lost' || code === 'no-leader') && !key.endsWith('@watchers')
+const isOfControlGroup = ({ key, groups }: HealthIssue): boolean =>
+  groups !== undefined && !key.endsWith(WRITABLE_GROUPS_SUFFIX)
 /** The issues of a member that has lost its leader. */
 const CUT_OFF: readonly IssueCode[] = ['standby-astray', 'members-disagree', 'link-failed', 'two-primaries']
 
 /** True if `other` is the reason for a shared issue of progress, or the same fault in more specific words. */
 function explains(other: HealthIssue, issue: HealthIssue): boolean {
   if (other.severity === 'info' || other.code === 'canary-refused' || issue.code === 'member-diverged') return false
-  if (isOutage(other)) return !issue.stopsWrites
+  // Writes can go on without the voters or the meta group, so their loss must not hide that some fail.
+  if (isOutage(other)) return !issue.stopsWrites && !(issue.stopsSomeWrites && isOfControlGroup(other))
   const isSameMember = [other.nodeId, other.peerId, ...(other.nodeIds ?? [])].includes(issue.nodeId)
   // A rule with a threshold, such as one on lag, is a symptom too.
   const isReason =

@@ -88,8 +88,7 @@ function isUnrecorded(groupState: GroupState): boolean {
 
 export function attentionLevelOf(input: SummaryInput): AttentionLevel {
   const { groupState, writes, margin, limit } = input
-  const state =
-    input.state === 'quorate' && (limit?.isAtRisk === true || limit?.canLose === null) ? 'at-risk' : input.state
+  const state = input.state === 'quorate' && (limit?.isAtRisk ?? limit?.canLose === null) ? 'at-risk' : input.state
   const issue =
     worstIssue(input) ?? (groupState.thresholds.isSingleLook === true ? relevantIssues(input)[0] : undefined)
   const isAsIntended = writes === 'accepted' || isReadOnly(groupState)

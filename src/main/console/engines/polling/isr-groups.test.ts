@@ -35,6 +35,7 @@ function cluster(
     down = '',
     silent = '',
     stale = '',
+    controllers = CONTROLLERS,
     views = {} as Record<string, IsrGroup[]>,
     prior = INITIAL_DERIVATION_STATE,
   } = {},
@@ -55,7 +56,7 @@ function cluster(
         : new IsrGroups('partition').update({ self, groups: views[self] ?? groups, reporting, nameOf: (id) => id }),
     }
   }
-  const ids = [...BROKERS, ...CONTROLLERS]
+  const ids = [...BROKERS, ...controllers]
   const moment = momentOf(
     ids.map(observe),
     expectedMembers(ids).map((each, at) => ({ ...each, rack: `r${at % 3}` })),
@@ -142,6 +143,17 @@ describe('groups with in-sync replicas', () => {
     expect(lost.derivation).toMatchObject({ writes: 'accepted', need: 'needs-you', margin: { canLose: 0 } })
     expect([lost.without('b'), costOfStopping(lost, 'b')]).toEqual(['stops-writes', 'outage'])
     expect(['z', 'yz'].map(cluster(WHOLE).without)).toEqual(['keeps-quorum', 'unknown'])
+  })
+
+  it.for([{ stale: 'xy' }, { controllers: [] }])('claims no tolerance if the quorum is unknown: %j', (fault) => {
+    for (const groups of [[partition('t-0', 'abcd')], WHOLE, [...WHOLE, partition('t-3', 'abcd', 'abc')]]) {
+      const { summary, derivation, without } = cluster(groups, fault)
+      expect(summary).toMatch(/^Writes go on\..* Fault tolerance is unknown\./)
+      expect(summary).not.toMatch(/can lose/i)
+      for (const { margin } of [derivation, ...derivation.groups]) expect(margin.canLose).toBeNull()
+      expect(without('b')).toBe('unknown')
+    }
+    expect(cluster(WHOLE, fault).derivation.need).toBe('stale' in fault ? 'watch' : 'well')
   })
 
   it('claims no tolerance if the minimum is hidden', () => {

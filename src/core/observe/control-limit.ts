@@ -1,0 +1,39 @@
+/** How the quorum that decides failovers bounds the fault tolerance of the groups that accept writes. */
+import { dependencyLimit, NO_FAILOVER, type MarginLimit } from './dependency'
+import { withMarginLimit, type DerivedGroup } from './derive-group'
+import type { GroupState } from './group-state'
+import type { GroupRanking, GroupVerdict } from './group-table'
+import { controlsIsr } from './groups'
+import { message } from './message-builders'
+
+/** A service that hides its quorum is not at risk for that. */
+const UNKNOWN: MarginLimit = { canLose: null, isAtRisk: false, messages: [message('margin.not-known')] }
+
+/** A failover needs a quorum of the watchers. So apart from the primary, only as many may fail as they can lose. */
+function watchersLimit({ state, margin }: GroupVerdict): MarginLimit {
+  if (state === 'unknown') return UNKNOWN
+  const canLose = (margin.canLose ?? 0) + 1
+  return canLose <= 0 ? NO_FAILOVER : { canLose, messages: [message('margin.plain', { canLose })] }
+}
+
+/** Without a quorum of those that control them, in-sync sets cannot drop a failed member. */
+const controllersLimit = ({ margin: { canLose } }: GroupVerdict): MarginLimit =>
+  canLose === null ? UNKNOWN : canLose < 0 ? NO_FAILOVER : { canLose, messages: [] }
+
+/** Null if the group fails over by itself. */
+export function controlLimit({ cohorts }: GroupRanking, group: GroupState): MarginLimit | null {
+  for (const [verdict, [row]] of cohorts) {
+    if (row?.kind === 'watchers') return watchersLimit(verdict)
+    if (controlsIsr(row?.kind)) return controllersLimit(verdict)
+  }
+  return group.isr && (dependencyLimit(group) ?? UNKNOWN)
+}
+
+/** True unless the quorum is known to hold. Spare replicas then promise nothing. */
+export const isUncontrolled = (limit: MarginLimit | null): boolean => limit === NO_FAILOVER || limit?.canLose === null
+
+/** For a partition or shard that is shown by itself. */
+export function withControl(derived: DerivedGroup, ranking: GroupRanking): DerivedGroup {
+  const limit = derived.groupState.isr && controlLimit(ranking, derived.groupState)
+  return isUncontrolled(limit) ? withMarginLimit(derived, limit) : derived
+}
