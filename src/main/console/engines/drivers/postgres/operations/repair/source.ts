@@ -158,9 +158,10 @@ export async function readHistory(
   target: Target,
   source: Source,
   { name, server }: Member,
+  { sendsPassword } = { sendsPassword: true },
 ): Promise<History> {
   const { timeline, systemId } = server
-  const script = `${await exportPassword(context, target, source)}
+  const script = `${sendsPassword ? await exportPassword(context, target, source) : ''}
 psql -XwAt -d ${connectionTo(source, { replication: 'true' })} -c IDENTIFY_SYSTEM ${timeline > 1 ? `-c 'TIMELINE_HISTORY ${timeline}'` : ''} 2>&1 | cut -f1,2`
   const output = await readHost(context, target, script)
   const switches = parseSwitches(output)
@@ -176,7 +177,10 @@ psql -XwAt -d ${connectionTo(source, { replication: 'true' })} -c IDENTIFY_SYSTE
   })
 }
 
-/** Without a replication login, the leader's own host still has the file. */
+/**
+ * Reads the file on the leader's host, or else asks from the member's host with the login that it has. It sends no
+ * password: the count of lost writes runs unattended, on a host that has just failed.
+ */
 export async function findHistory(
   context: PgContext,
   repair: Rejoin,
@@ -189,14 +193,11 @@ export async function findHistory(
     leader.server,
   ]
   if (timeline === 1) return { timeline, switches: [] }
-  try {
-    return await readHistory(context, target, await findSource(context, target, leader), leader)
-  } catch (error) {
-    if (!(error instanceof OperationError) || service === undefined || !settings.data_directory) throw error
-    const there = { ...target, member: leader, service, directory: settings.data_directory }
-    return {
-      timeline,
-      switches: parseSwitches(await readHost(context, there, `cut -f1,2 "$dir/pg_wal/${hex(timeline)}.history"`)),
-    }
+  if (service !== undefined && settings.data_directory) {
+    const there = targetOf({ ...repair, member: leader, service }, { ...identity, directory: settings.data_directory })
+    const script = `cut -f1,2 "$dir/pg_wal/${hex(timeline)}.history"`
+    const switches = await readHost(context, there, script).then(parseSwitches, () => [])
+    if (switches.length > 0) return { timeline, switches }
   }
+  return readHistory(context, target, await findSource(context, target, leader), leader, { sendsPassword: false })
 }

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { findHistory } from './source'
 import { forkOf, parseSwitches, segmentOf, type History } from './timelines'
 
 /** `1:10 2` is timeline 2, which left timeline 1 at 10. */
@@ -20,6 +21,32 @@ it.each([
 ])('finds the fork of %s', (_name, own, leader, wasPrimary, expected) => {
   const fork = forkOf(history(own), history(leader), wasPrimary)
   expect(fork && [fork.timeline, fork.at, fork.isTwin]).toEqual(expected)
+})
+
+it.each([
+  ['the host of the leader', { n2: { host: 'n2' } }, ['n2']],
+  ['the host of the member', {}, ['n1']],
+])('reads the history from %s, and sends no password', async (_name, services, hosts) => {
+  const [member, other] = ['n1', 'n2'].map((id) => ({ id, name: id, endpoint: `${id}:5432` }))
+  const leader = { ...other, server: { timeline: 2, systemId: '7', conninfo: {}, settings: { data_directory: '/pg' } } }
+  const cluster = {
+    info: { name: 'db' },
+    moment: { expected: [member, other], observations: [] },
+    services,
+    replicationUser: 'r',
+  }
+  const repair = { cluster, member, leader, service: { host: 'n1' }, request: {}, stamp: '' }
+  const scripts: Record<string, string> = {}
+  const context = {
+    control: () => ({ access: { replication: { password: 'hunter2' } } }),
+    async shell(id: string, script: string) {
+      scripts[id] += script
+      return { exitCode: 0, output: 'conninfo=host=n2\n7|2|\n1\t0/A\n' }
+    },
+  }
+  const identity = { directory: '/pg', systemId: '7', major: 16, isOwnPort: '', mayBeEmpty: false }
+  expect(await findHistory(context as never, repair as never, identity, leader as never)).toEqual(history('1:10 2'))
+  expect([Object.keys(scripts), JSON.stringify(scripts).includes('hunter2')]).toEqual([hosts, false])
 })
 
 it('names the segments of a history', () => {
