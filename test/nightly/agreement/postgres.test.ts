@@ -160,7 +160,7 @@ const SYNCHRONOUS: readonly Situation<Cluster>[] = [
     name: 'max_connections is reached',
     writes: 'partial',
     says: /refuses new clients.*app@127\.0\.0\.1: \d+/,
-    alerts: ['postgres.connections (pending)', 'postgres.connections-exhausted'],
+    alerts: ['postgres.connections-exhausted'],
     needsHistoryBecause: 'a new monitoring connection is refused too',
     restore: release,
     arrange: (cluster) => until('the last connection', PATIENCE_MS, async () => !(await hold(cluster))),

@@ -207,6 +207,11 @@ test('what a server says of itself is an issue beyond the limits', () => {
   ])
 })
 
+test('a primary without a free connection has one issue', () => {
+  const full = { ...P1, sessions: { ...P1.sessions, open: P1.sessions.allowed } }
+  expect(deriveFrom(onLoopback(full, P2, P3)).codes).toEqual(['postgres.connections-exhausted'])
+})
+
 test('an archiver is named, has no address to find, and lags by what it has flushed', () => {
   const {
     text,

@@ -70,8 +70,10 @@ function pauseReading({ capacities }: Status, upstream: KnownMember | undefined)
 
 function ownReadings({ status, isPooled = false }: PollResult, upstream: KnownMember | undefined): Reading[] {
   const { primary, standby, senders, sessions, notArchived, unread } = status
+  // A primary without a free connection has a rule of its own.
+  const reportsUsage = sessions && (primary === null || sessions.open < sessions.allowed)
   return [
-    ...(sessions ? [{ rule: 'postgres.connections', value: connectionUsage(sessions) } as const] : []),
+    ...(reportsUsage ? [{ rule: 'postgres.connections', value: connectionUsage(sessions) } as const] : []),
     ...when(unread.length > 0, {
       rule: 'postgres.unread',
       detail: [...new Set(unread.map(({ error }) => error))].join('; '),
