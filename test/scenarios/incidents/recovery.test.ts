@@ -40,6 +40,34 @@ describe('lost writes', () => {
     expect([losses(cluster.pass(10)), lossEvents(cluster).length]).toEqual([[], 1])
   })
 
+  test.each([
+    ['an open', 0],
+    ['a resolved', 120],
+  ])('that only files show raise one alert, on %s incident', (_name, seconds) => {
+    const cluster = failOver(new Standbys().pass(1, { written: bytes(1_000) }))
+    if (seconds > 0) cluster.pass(seconds, { down: {} })
+    expect(cluster.incidents().map(({ untilMs }) => untilMs !== null)).toEqual([seconds > 0])
+    const found = (state: 'on-disk' | 'saved', unit: 'bytes' | 'transactions') => {
+      cluster.evaluator.incidents.recordWrites(cluster.incidents()[0]?.id ?? '', 'n1', {
+        state,
+        count: 3,
+        unit,
+        host: 'db1',
+      })
+      cluster.pass(2).restart(1_000)
+      return losses(cluster.pass(2))
+    }
+    expect(found('on-disk', 'bytes')).toEqual([])
+    expect(found('on-disk', 'transactions')).toMatchObject([
+      { phase: 'firing', sentence: { parameters: { count: 3 } } },
+    ])
+    expect(found('saved', 'transactions')).toMatchObject([{ advice: 'advice.loss-saved' }])
+    expect([titles(cluster), lossEvents(cluster).length]).toEqual([
+      ['Failover from n1 to n3: writes lost, 11 s down.'],
+      1,
+    ])
+  })
+
   test('keep their count once erased, and their place once saved, across a restart', () => {
     const cluster = failOver(writing())
     const found = (state: 'none' | 'on-disk' | 'saved', count: number) => {

@@ -259,8 +259,13 @@ export function assessLostWrites(
   }
 }
 
-export const hasLostWrites = ({ finding, isIdle }: Pick<RecordedLoss, 'finding' | 'isIdle'>): boolean =>
+export const wasLossPolled = ({ finding, isIdle }: Pick<RecordedLoss, 'finding' | 'isIdle'>): boolean =>
   finding.verdict === 'lost' && isIdle !== true
+
+/** Bytes prove nothing here, since they may be heartbeats. */
+const lostInFiles = ({ onHost }: RecordedLoss): number => (onHost?.unit === 'transactions' ? (onHost.count ?? 0) : 0)
+
+export const hasLostWrites = (loss: RecordedLoss): boolean => wasLossPolled(loss) || lostInFiles(loss) > 0
 
 export const adviceOnLoss = ({ formerPrimary, onHost }: RecordedLoss): string =>
   onHost?.state === 'saved'
@@ -278,7 +283,9 @@ export const issueOfLoss = (clusterId: string, loss: RecordedLoss): HealthIssue 
   severity: 'critical',
   clusterId,
   by: [loss.finding.newPrimaryId],
-  sentence: loss.sentence,
+  sentence: wasLossPolled(loss)
+    ? loss.sentence
+    : incidentMessage('incident.found.transactions', { count: lostInFiles(loss) }),
   cause: 'cause.failover-loss',
   advice: adviceOnLoss(loss),
 })

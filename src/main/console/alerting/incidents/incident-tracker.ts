@@ -29,7 +29,7 @@ import {
 } from './incident-record'
 import { refreshDiagnosis } from './diagnosis'
 import { findRecoveryFor, RecoveryTracker } from './recovery'
-import { FailoverTracker, assessLostWrites, hasLostWrites, issueOfLoss, noteRejoin, type Failover } from './failovers'
+import { FailoverTracker, assessLostWrites, wasLossPolled, issueOfLoss, noteRejoin, type Failover } from './failovers'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { describeOutcome, LeaderTermTracker, countWritableGroups } from './leader-terms'
 import { endOutage, endLeaderlessPeriod, recordUnobservedTime, recordWriteRefusal } from './outages'
@@ -338,7 +338,7 @@ export class IncidentTracker {
     const known = record.losses?.find(isSameFailover)
     if (known === undefined) record.losses = [...(record.losses ?? []), { atMs, ...loss }].slice(0, LIMITS.lossesMax)
     else if (
-      (hasLostWrites(loss) && !hasLostWrites(known)) ||
+      (wasLossPolled(loss) && !wasLossPolled(known)) ||
       (loss.finding.atLeast ?? -1) > (known.finding.atLeast ?? -1) * (from?.failedAtMs === null ? 2 : 1)
     )
       Object.assign(known, loss)
@@ -355,7 +355,7 @@ export class IncidentTracker {
       isGuarded ||
       isRecorded ||
       !from?.showsCommits ||
-      !hasLostWrites(loss) ||
+      !wasLossPolled(loss) ||
       atMs - loss.atMs < LIMITS.forkExpectedMs
     )
       return undefined

@@ -223,7 +223,7 @@ export class Incidents {
     const merged = mergeWrites(loss.onHost, found)
     if (JSON.stringify(merged) === JSON.stringify(loss.onHost)) return
     loss.onHost = merged
-    if (loss.alertId) this.ports.losses?.amend(loss.alertId, issueOfLoss(record.clusterId, loss))
+    this.reportLosses(record)
     const parent = this.recordOf(record.partOf)
     for (const { kept } of parent?.dependents ?? []) if (kept.id === id) kept.losses = record.losses
     for (const each of parent ? [record, parent] : [record]) this.ports.store?.save(each)
@@ -292,7 +292,7 @@ export class Incidents {
     this.ended = this.ended.filter((record) => record.clusterId !== clusterId)
   }
 
-  private reportLosses(record: IncidentRecord, atMs: number): void {
+  private reportLosses(record: IncidentRecord, atMs?: number): void {
     for (const loss of record.losses?.filter(hasLostWrites) ?? []) {
       const issue = issueOfLoss(record.clusterId, loss)
       if (loss.alertId) this.ports.losses?.amend(loss.alertId, issue)
@@ -302,7 +302,7 @@ export class Incidents {
       record.needsYou = true
       if (!alert) continue
       addUnique(record.alertIds, alert.id)
-      addPart(record, { atMs, kind: 'alert', sentence: alert.sentence, alertId: alert.id })
+      addPart(record, { atMs: atMs ?? alert.sinceMs, kind: 'alert', sentence: alert.sentence, alertId: alert.id })
       if (isFiringUnsilenced(alert) && this.ports.notifies(record.clusterId, alert.code))
         this.ports.notify({ ...toIncidentCard(record), untilMs: null }, [
           alert.sentence,
