@@ -38,8 +38,10 @@ test('a stalled member is the last choice, and needs a waiver', async () => {
 test('a plan warns once of a stalled bystander', () => {
   const view = viewOf({ ineligible: [stall('unhealthy'), stall('replay-stopped')] })
   const warnings = (memberId: string) =>
-    stallWarnings({ candidate: { memberId, why: null } }, view, { waive: [] }).map(({ en }) => en)
+    stallWarnings({ candidate: { memberId, why: null }, steps: [] }, view, { waive: [] }).map(({ en }) => en)
   expect(['n3', 'n1'].map(warnings)).toEqual([['n1 cannot take over: no new writes are applied.'], []])
+  const stop = { steps: [{ stopsMember: true }] as never }
+  expect(['n3', 'n1'].map((member) => stallWarnings(stop, view, { member, waive: [] }).length)).toEqual([1, 0])
 })
 
 test('a diverged member is refused', async () => {

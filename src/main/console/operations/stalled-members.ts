@@ -41,15 +41,15 @@ function describeStall(view: Pick<ClusterSnapshot, 'moment' | 'derivation'>, sta
   return text(renderMessage(why), renderMessage(why, CHINESE.sentences))
 }
 
-/** Names the stalled members beside the candidate: they cannot replace it if it fails. */
+/** Names the stalled bystanders of a plan that promotes or stops a member: they cannot stand in for it. */
 export function stallWarnings(
-  { candidate }: Pick<Procedure<unknown>, 'candidate'>,
+  { candidate, steps }: Pick<Procedure<unknown>, 'candidate' | 'steps'>,
   view: Pick<ClusterSnapshot, 'moment' | 'derivation'>,
-  { group }: VerbRequest,
+  { group, member }: VerbRequest,
 ): Translations[] {
-  if (candidate === undefined) return []
+  if (candidate === undefined && !steps.some(({ stopsMember }) => stopsMember)) return []
   const byMember = new Map(stallsIn(view.moment, group).map((each) => [each.memberId, each]))
-  byMember.delete(candidate.memberId)
+  for (const id of [candidate?.memberId, member]) byMember.delete(id ?? '')
   return [...byMember.values()].map((each) => describeStall(view, each))
 }
 
