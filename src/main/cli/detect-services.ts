@@ -2,9 +2,9 @@
 import { stringify } from 'yaml'
 import type { ClusterInfo } from '../../contract/clusters'
 import { DETECT_TIMEOUT_MS, type HostSuggestion, type ServiceProposal } from '../../contract/hosts'
-import { serviceArguments, type OperationSettings, type Service } from '../../contract/operation-settings'
+import { serviceArguments } from '../../contract/operation-settings'
 import { commandLine } from '../../contract/receivers'
-import { fail, ok, type Result } from '../../core/base'
+import { ok } from '../../core/base'
 import type { ConsoleClient } from '../../wire/client'
 import { processTerminal } from '../terminal/prompts'
 import { clusterOutcome } from './attached-clusters'
@@ -44,23 +44,6 @@ async function unlessApproved(
   return /^y(es)?$/i.test(answer?.trim() ?? '')
     ? null
     : { ...outcomeOf('Nothing was changed.'), exitCode: EXIT.refused }
-}
-
-/** Saves where the member logs. Operations act on its commands and directories, so those need --detect. */
-export async function addLogSources(
-  client: ConsoleClient,
-  clusterId: string,
-  nodeId: string,
-  host: Pick<Service, 'host' | 'sshConfig'>,
-): Promise<Result<OperationSettings>> {
-  const members = [{ nodeId, ...host }]
-  const detected = await client.call('hosts.detect', { clusterId, members }, { timeoutMs: DETECT_TIMEOUT_MS })
-  if (!detected.ok) return detected
-  const { unit, container, logFiles } = detected.value[0]?.service ?? {}
-  const service = { ...host, ...(unit && { unit }), ...(container && { container }), ...(logFiles && { logFiles }) }
-  if (unit ?? container ?? logFiles) return client.call('operations.setService', { clusterId, nodeId, service })
-  const error = detected.value[0]?.problems.find(({ code }) => code !== 'no-commands')
-  return error ? { ok: false, error } : fail('not-found', 'Add its unit, container or log file to its host access.')
 }
 
 /** Without `memberId`, it detects all members. */

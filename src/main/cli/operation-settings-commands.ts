@@ -21,7 +21,7 @@ import { fail, filterByName, ok, type Result } from '../../core/base'
 import type { ConsoleClient } from '../../wire/client'
 import { engineOf } from '../console/engines'
 import { clusterOutcome } from './attached-clusters'
-import { addLogSources, detectServices, type DetectFlags } from './detect-services'
+import { detectServices, type DetectFlags } from './detect-services'
 import { findCluster } from './find-cluster'
 import { dataOption, jsonOption } from './flags'
 import { withConsole } from './managed-clusters'
@@ -293,10 +293,11 @@ async function runService(name: string, memberName: string | undefined, flags: S
     const warning = await connectionWarning(service, flags)
     const isHostAlone = Object.keys(service).every((key) => key === 'host' || key === 'sshConfig')
     if (warning.stderr || !isHostAlone) return { ...outcome, ...warning }
-    const completed = await addLogSources(client, clusterId, member.value.id, service)
-    if (completed.ok) return servicesOutcome(cluster, [member.value], completed.value)
-    const { message, hint = '' } = completed.error
-    return { ...outcome, stderr: `Warning: the host is saved, but no log was found. ${message} ${hint}\n` }
+    const detect = commandLine(['quorate', 'cluster', 'service', cluster.name, member.value.name, '--detect'])
+    return {
+      ...outcome,
+      stderr: `Only the host is saved. To find its logs and commands, and approve them: ${detect}\n`,
+    }
   })
 }
 
