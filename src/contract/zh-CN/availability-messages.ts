@@ -45,7 +45,7 @@ export default {
   'state.unknown.unread': '未知。{reason}',
   'reachability.reported-down': '无法连接它的主机，其他成员也与它失去了联系',
   'advice.save-former-primary': '在原主节点重新启动之前先复制它的数据：重新加入会丢弃只有它才有的写入。',
-  'waits.refuses': '{leader} 需要 {count} 个备库才接受写入，而能确认的只有 {present} 个（{setting}）。',
+  'waits.refuses': '{leader} 需要 {count} 个副本才接受写入，而能确认的只有 {present} 个（{setting}）。',
   'route.named': '其代理直接询问引擎，引擎指定的是 {name}。',
   'route.kept': '引擎未向其代理指定主节点，代理继续使用 {name}。',
   'route.failover.watchers': '其代理跟随多数哨兵，没有控制台时也是如此。',

@@ -42,7 +42,7 @@ export default {
   'waits.view': '响应的成员都未获得上一视图的多数。',
   'waits.standbys': '{leader} 的每次提交都要等待 {count} 个备库，而能确认的有 {present} 个。',
   'waits.primary.manual': '没有主节点，Quorate 也未发现自动故障转移。',
-  'waits.primary.automatic': '没有主节点，备库尚未接管。',
+  'waits.primary.automatic': '没有主节点，尚无成员接管。',
   'waits.primary.unattached':
     '已接入的成员中没有主节点。{name} 收不到其复制源 {source} 的数据，而该复制源尚未接入：请添加 Quorate 能访问到它的地址。',
   'waits.nobody': '没有成员响应。',

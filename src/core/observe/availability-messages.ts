@@ -115,7 +115,7 @@ export const AVAILABILITY_MESSAGES_EN = {
   'advice.save-former-primary':
     'Copy the data of the former primary before it starts again: rejoining discards the writes that only it holds.',
   'waits.refuses':
-    '{leader} accepts writes only with {count} standby, and {present} can confirm ({setting}). | {leader} accepts writes only with {count} standbys, and {present} can confirm ({setting}).',
+    '{leader} accepts writes only with {count} replica, and {present} can confirm ({setting}). | {leader} accepts writes only with {count} replicas, and {present} can confirm ({setting}).',
   'route.named': 'Its proxy asks the engine itself, which names {name}.',
   'route.kept': 'The engine names no primary to its proxy, which keeps {name}.',
   'route.failover.watchers': 'Its proxy follows a majority of the sentinels, also without a console.',

@@ -56,7 +56,7 @@ export const ENGLISH_MESSAGES = {
   'waits.standbys':
     'Every commit of {leader} waits for {count} standby, and {present} can confirm. | Every commit of {leader} waits for {count} standbys, and {present} can confirm.',
   'waits.primary.manual': 'No member is primary, and Quorate sees no automatic failover.',
-  'waits.primary.automatic': 'No member is primary, and no standby has taken over yet.',
+  'waits.primary.automatic': 'No member is primary, and none has taken over yet.',
   'waits.primary.unattached':
     'No attached member is primary. {name} receives nothing from its source {source}, which is not attached: add the address at which Quorate can reach it.',
   'waits.nobody': 'No member is responding.',

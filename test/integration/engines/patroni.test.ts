@@ -68,7 +68,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     await cluster.servers.kill(leader)
     await watched.untilSaid(
       new RegExp(
-        `^Writes have stopped.*\\. No member is primary, and no standby has taken over yet\\. ${leader} refuses connections`,
+        `^Writes have stopped.*\\. No member is primary, and none has taken over yet\\. ${leader} refuses connections`,
       ),
     )
     await watched.untilFiring('no-leader')

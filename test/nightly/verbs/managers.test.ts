@@ -52,7 +52,7 @@ test.skipIf(!postgresInstalled())('nothing is promoted behind the back of CloudN
   await quorate.restart()
   await expect.poll(() => said('alerts', CLUSTER), PATIENT).toContain('kubectl cnpg promote')
   await expect.poll(() => said('incidents'), PATIENT).toContain('CloudNativePG')
-  expect(await said('incidents')).not.toMatch(/promote the standby|\{manager\}/)
+  expect(await said('incidents')).not.toMatch(/promote the member|\{manager\}/)
   const failover = ['failover', '--accept-loss', '--waive', 'old-primary-fenced', '--to', 'p2']
   const refused = await quorate.plan(...failover)
   expect([blockersOf(refused.plan), outputOf(refused)]).toEqual([

@@ -17,9 +17,9 @@ export const AVAILABILITY_RULES = [
         description: 'Writes have stopped.',
         'advice.restore-attached':
           'Bring members back until a majority responds. Only if they are lost permanently, copy the data of the others, and follow the engine’s procedure for a lost quorum: it can lose acknowledged writes.',
-        'cause.standbys-unlisted': 'All known standbys follow, but the primary counts too few of them as synchronous.',
+        'cause.standbys-unlisted': 'All known members follow, but the primary counts too few of them as synchronous.',
         'advice.compare-standbys':
-          'Compare the names and number of synchronous standbys in the settings of the primary with those that are connected, and check that they have caught up.',
+          'Compare the names and number of synchronous members in the settings of the primary with those that are connected, and check that they have caught up.',
         'issue.quorum-lost':
           'Quorum lost. {answering} of {voters} voters responds; {needed} are needed. Writes have stopped. | Quorum lost. {answering} of {voters} voters respond; {needed} are needed. Writes have stopped.',
         'issue.quorum-lost-one':
@@ -28,28 +28,28 @@ export const AVAILABILITY_RULES = [
           'Quorum lost. The only member is not responding. Writes have stopped. | Quorum lost. None of {voters} members responds. Writes have stopped.',
         'cause.majority-down': 'A majority of the voters is down or cannot be reached.',
         'cause.standbys-missing':
-          'Replication is synchronous, and the standbys that must confirm are down or disconnected.',
+          'Replication is synchronous, and the members that must confirm are down or disconnected.',
         'advice.restore-majority':
           'Bring members back until a majority responds. Only if they are lost permanently, force a recovery without them: quorate cluster recover shows what that loses.',
         'advice.restore-standbys':
-          'Bring a standby back. Lower the number of synchronous standbys only if you accept the risk of loss.',
+          'Bring one of them back. Lower the number that must confirm only if you accept the risk of loss.',
       },
       'zh-CN': {
         title: '失去法定人数',
         description: '写入已停止。',
         'advice.restore-attached':
           '恢复成员，直到多数成员响应。仅当它们永久丢失时，才先复制其余成员的数据，再按引擎的法定人数丢失恢复流程操作：这可能丢失已确认的写入。',
-        'cause.standbys-unlisted': '所有已知的备库都在跟随，但主节点认可的同步备库不足。',
-        'advice.compare-standbys': '将主节点设置中同步备库的名称和数量与已连接的节点对比，并确认它们已追上。',
+        'cause.standbys-unlisted': '所有已知的成员都在跟随，但主节点认可的同步成员不足。',
+        'advice.compare-standbys': '将主节点设置中同步成员的名称和数量与已连接的节点对比，并确认它们已追上。',
         'issue.quorum-lost': '失去法定人数。{voters} 个投票成员中有 {answering} 个响应，需要 {needed} 个。写入已停止。',
         'issue.quorum-lost-one':
           '失去法定人数。{voters} 个投票成员中有 {answering} 个响应，需要 {needed} 个。写入已停止。',
         'issue.quorum-lost-all': '失去法定人数。{voters} 个成员均无响应。写入已停止。',
         'cause.majority-down': '多数投票成员停机或无法访问。',
-        'cause.standbys-missing': '复制是同步的，而必须确认的备库已宕机或断开连接。',
+        'cause.standbys-missing': '复制是同步的，而必须确认的成员已宕机或断开连接。',
         'advice.restore-majority':
           '恢复成员，直到多数成员响应。仅当它们永久丢失时，才在没有它们的情况下强制恢复：quorate cluster recover 会显示这将丢失什么。',
-        'advice.restore-standbys': '恢复一个备库。只有在接受数据丢失风险时，才减少同步备库的数量。',
+        'advice.restore-standbys': '恢复其中一个。只有在接受数据丢失风险时，才减少必须确认的成员数。',
       },
     },
   },
@@ -70,19 +70,20 @@ export const AVAILABILITY_RULES = [
         'cause.no-majority-side': 'The members report a partition in which no side has elected a leader.',
         'cause.no-election': 'The members respond, but none reports taking part in an election.',
         'advice.no-election': 'Read their logs for why they have not joined the group.',
-        'cause.all-standbys': 'Every known member responds as a standby: the primary was demoted, or is not attached.',
+        'cause.all-standbys':
+          'Every known member responds, but none as primary: the primary was demoted, or is not attached.',
         'advice.choose-primary':
           'Nothing shows which of them is the old one. Find out which one clients should use, and stop writes to the others. Copy the data of all before you rebuild any.',
         'issue.no-leader':
           'No leader. {answering} of {voters} voters respond, and fewer than {needed} agree on a leader. Writes have stopped.',
         'cause.election-not-won':
           'An election is under way or cannot be won, for example because members cannot reach each other.',
-        'cause.primary-gone': 'The primary is down, hangs, or has become a standby.',
+        'cause.primary-gone': 'The primary is down, hangs, or was demoted.',
         'advice.check-links': 'Check the links between the members, and their clocks and disks.',
         'advice.promote':
-          'Start the primary again. If it is lost, make sure that it stays down and that no other program fails over, then promote the standby that is furthest ahead.',
+          'Start the primary again. If it is lost, make sure that it stays down and that no other program fails over, then promote the member that is furthest ahead.',
         'advice.watch-failover':
-          'Wait for the failover. If none comes, check the failover manager, and whether a standby is eligible for promotion.',
+          'Wait for the failover. If none comes, check the failover manager, and whether a member is eligible for promotion.',
       },
       'zh-CN': {
         title: '没有领导者',
@@ -90,17 +91,17 @@ export const AVAILABILITY_RULES = [
         'cause.no-majority-side': '成员报告了网络分区，且没有任何一侧选出领导者。',
         'cause.no-election': '成员有响应，但没有成员报告正在参与选举。',
         'advice.no-election': '查看它们的日志，了解其未加入组的原因。',
-        'cause.all-standbys': '所有已知成员都以备库身份响应：主节点已被降级，或尚未接入。',
+        'cause.all-standbys': '所有已知成员都有响应，但都不是主节点：主节点已被降级，或尚未接入。',
         'advice.choose-primary':
           '无法判断哪一个是旧主节点。请确认客户端应使用哪一个，并停止向其余节点写入。重建任何节点之前，先复制所有节点的数据。',
         'issue.no-leader':
           '没有领导者。{voters} 个投票成员中有 {answering} 个响应，认同同一个领导者的不足 {needed} 个。写入已停止。',
         'cause.election-not-won': '选举正在进行或无法获胜，例如成员之间互相收不到消息。',
-        'cause.primary-gone': '主节点已宕机、卡住，或已变为备库。',
+        'cause.primary-gone': '主节点已宕机、卡住，或已被降级。',
         'advice.check-links': '检查成员之间的链路，以及它们的时钟和磁盘。',
         'advice.promote':
-          '重新启动主节点。若已无法恢复，先确保它不再启动、且没有其他程序在执行故障转移，再提升进度最靠前的备库。',
-        'advice.watch-failover': '等待故障转移。若迟迟没有发生，请检查负责切换的组件，以及是否有备库适合接管。',
+          '重新启动主节点。若已无法恢复，先确保它不再启动、且没有其他程序在执行故障转移，再提升进度最靠前的成员。',
+        'advice.watch-failover': '等待故障转移。若迟迟没有发生，请检查负责切换的组件，以及是否有成员适合接管。',
       },
     },
   },
@@ -161,10 +162,10 @@ export const AVAILABILITY_RULES = [
         'issue.two-primaries.views': '{names} accept writes in separate views. Their data is diverging.',
         'issue.two-primaries.one-old':
           '{names} each accept writes as primary. {name} is still in {fenceKey} {fence}, which {fenceKey} {later} has replaced.',
-        'cause.old-primary': 'A standby was promoted, and the old primary was not stopped or has started again.',
+        'cause.old-primary': 'Another member was promoted, and the old primary was not stopped or has started again.',
         'cause.two-views': 'A part of the cluster was started as a cluster of its own while the rest kept running.',
         'advice.stop-old-primary':
-          'Stop writes to the old primary immediately. Keep a copy of its data, then rewind or rebuild it as a standby of the new one.',
+          'Stop writes to the old primary immediately. Keep a copy of its data, then rewind or rebuild it to follow the new one.',
         'advice.keep-one-view':
           'Stop writes to one part immediately. Keep a copy of its data, then let its members join the other part with empty data directories.',
       },
@@ -175,9 +176,9 @@ export const AVAILABILITY_RULES = [
         'issue.two-primaries.views': '{names} 在彼此分离的视图中接受写入，数据正在分叉。',
         'issue.two-primaries.one-old':
           '{names} 都在作为主节点接受写入。{name} 仍处于已被{fenceKey} {later} 取代的{fenceKey} {fence}。',
-        'cause.old-primary': '备库已被提升，而旧主节点未被停止或已重新启动。',
+        'cause.old-primary': '另一成员已被提升，而旧主节点未被停止或已重新启动。',
         'cause.two-views': '集群的一部分被单独引导启动，而其余部分仍在运行。',
-        'advice.stop-old-primary': '立即停止向旧主节点写入。保留其数据副本，再通过回退或重建将它改为新主节点的备库。',
+        'advice.stop-old-primary': '立即停止向旧主节点写入。保留其数据副本，再通过回退或重建让它跟随新主节点。',
         'advice.keep-one-view': '立即停止向其中一部分写入。保留其数据副本，再让其成员以空数据目录加入另一部分。',
       },
     },
@@ -252,8 +253,8 @@ export const AVAILABILITY_RULES = [
     isAttachedOnly: true,
     translations: {
       en: {
-        title: 'Standby not replicating',
-        description: 'A standby is responding but receives nothing from the primary.',
+        title: 'Member not replicating',
+        description: 'A member is responding but receives nothing from the primary.',
         'issue.standby-astray.left-behind':
           '{name} is left behind in {fenceKey} {fence}; {leader} writes in {fenceKey} {later}.',
         'issue.standby-astray.detached': '{name} receives nothing from the primary {leader}.',
@@ -266,8 +267,8 @@ export const AVAILABILITY_RULES = [
         'advice.standby.detached': 'Read its log, and check which primary it is set to follow.',
       },
       'zh-CN': {
-        title: '备库未复制',
-        description: '备库有响应，但没有从主节点收到数据。',
+        title: '成员未复制',
+        description: '成员有响应，但没有从主节点收到数据。',
         'issue.standby-astray.left-behind': '{name} 停留在{fenceKey} {fence}；{leader} 在{fenceKey} {later} 中写入。',
         'issue.standby-astray.detached': '{name} 没有从主节点 {leader} 收到任何数据。',
         'cause.standby.left-behind': '故障转移后它仍跟随旧主节点，或持有新主节点没有的写入。',
@@ -300,7 +301,7 @@ export const AVAILABILITY_RULES = [
         'cause.not-told': 'The cause is unknown.',
         'advice.check-node': 'Check the process and its log on its host; start it again if it has exited.',
         'advice.check-old-primary':
-          'Check the process and its log on its host. If it was the primary and another has taken over, start it only as a standby of that one.',
+          'Check the process and its log on its host. If it was the primary and another has taken over, start it only once it is set to follow that one.',
       },
       'zh-CN': {
         title: '节点故障',
@@ -315,7 +316,7 @@ export const AVAILABILITY_RULES = [
         'cause.not-told': '原因未知。',
         'advice.check-node': '查看其主机上的进程和日志；若进程已退出，请重新启动。',
         'advice.check-old-primary':
-          '查看其主机上的进程和日志。若它原是主库且已有其他成员接管，只能将它作为新主库的备库启动。',
+          '查看其主机上的进程和日志。若它原是主库且已有其他成员接管，须先将它设为跟随新主库，才能启动。',
       },
     },
   },

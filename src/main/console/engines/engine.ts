@@ -46,6 +46,11 @@ export interface MemberResponse {
    */
   readonly hints?: readonly string[]
   /**
+   * The `hints` at which a further member certainly runs. One that rejects the login raises the engine's rule
+   * `login-rejected`.
+   */
+  readonly certainHints?: readonly string[]
+  /**
    * For engines with `hasUntrustedMembers`: the endpoints among `members` and `hints` that an ordinary
    * client cannot have forged.
    */

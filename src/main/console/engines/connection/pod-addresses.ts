@@ -30,7 +30,7 @@ function withStableNames(tunnels: Tunnels, endpoint: string, response: MemberRes
   const stable = (each: string): string => stableEndpointOf(tunnels, each)
   const both = (all: readonly string[]): string[] => [...new Set([...all.map(stable), ...all])]
   const own = stable(endpoint) === endpoint ? [] : [stable(endpoint)]
-  const { memberId, members, hints, allowedEndpoints } = response
+  const { memberId, members, hints, certainHints, allowedEndpoints } = response
   return {
     ...response,
     members:
@@ -39,6 +39,7 @@ function withStableNames(tunnels: Tunnels, endpoint: string, response: MemberRes
         addresses: both([...each.addresses, ...(each.id === memberId ? own : [])]),
       })) ?? null,
     ...(hints && { hints: hints.map(stable) }),
+    ...(certainHints && { certainHints: certainHints.map(stable) }),
     ...(allowedEndpoints && { allowedEndpoints: both([...allowedEndpoints, ...own]) }),
   }
 }

@@ -8,6 +8,7 @@ import {
   type ExpectedMember,
   type NodeObservation,
   type ProgressFacts,
+  type Reading,
 } from '../../../../core/observation'
 import { ProgressTracker } from '../../../../core/progress'
 import { withPodManager } from '../managers/pod-marks'
@@ -242,7 +243,7 @@ export class ObservedCluster {
   async #findMembers(): Promise<void> {
     const isFirstLook = this.#membership.members.length === 0
     for (let round = 0; round < DISCOVERY_ROUNDS_MAX && !this.#closed; round += 1) {
-      const before = this.#membership
+      const [before, refusedBefore] = [this.#membership, this.#refusedHints.size]
       await (isFirstLook ? this.#observeFirst() : this.observeAll())
       const awaited = [...this.#responseMetadata.values()]
         .flatMap(({ pendingUpdate }) => pendingUpdate ?? [])
@@ -251,7 +252,9 @@ export class ObservedCluster {
       await Promise.all(awaited)
       // Without an agreed member list, a member's report about its peers depends on which members are known.
       const hasChanged =
-        awaited.length > 0 || (this.#options.engine.forgetsMembers === true && this.#membership !== before)
+        awaited.length > 0 ||
+        this.#refusedHints.size > refusedBefore ||
+        (this.#options.engine.forgetsMembers === true && this.#membership !== before)
       if (
         !hasChanged &&
         this.#dueHints().length === 0 &&
@@ -537,13 +540,23 @@ export class ObservedCluster {
     const name = this.#membership.members.find((member) => member.id === memberId)?.name ?? ''
     if (dataPosition !== undefined) this.#regressions.record(memberId, dataPosition, about.atMs)
     const regression = this.#regressions.readingAt(about.atMs)
+    const added = [...(regression ? [regression] : []), ...this.#rejectedLogins(outcome.response)]
     return {
       ...report,
       ...about,
       nodeId: memberId,
       name: name === '' ? memberId : name,
-      ...(regression && { readings: [...(report.readings ?? []), regression] }),
+      ...(added.length > 0 && { readings: [...(report.readings ?? []), ...added] }),
     }
+  }
+
+  #rejectedLogins({ certainHints = [] }: MemberResponse): Reading[] {
+    return certainHints.flatMap((subject): Reading[] => {
+      const detail = this.#refusedHints.get(subject)?.reason
+      return detail === undefined
+        ? []
+        : [{ rule: `${this.#options.engine.id}.login-rejected`, about: null, subject, detail }]
+    })
   }
 
   #rejectsClients(nodeId: string, { rejectsClients }: ConnectionError): boolean {

@@ -122,7 +122,7 @@ test('a store that is not seen is told while writes go on; then the primary step
   ])
   const demoted = member(standby({ ...unseen, replication: [sender('p1'), sender('p3')] }), beside)
   expect((await look({ ...all(unseen, beside), 'p2:8008': demoted })).text).toBe(
-    'Writes have stopped. No member is primary, and no standby has taken over yet.',
+    'Writes have stopped. No member is primary, and none has taken over yet.',
   )
 })
 

@@ -673,6 +673,27 @@ export const RULES: readonly EngineRule[] = [
     },
   },
   {
+    code: 'redis.login-rejected',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 30_000,
+    source: QUORATE_SOURCE,
+    translations: {
+      en: {
+        title: 'A replica is not monitored',
+        message: 'Quorate cannot log in to {subject}, a replica of {name}. {detail}',
+        cause: 'Users, passwords and certificates are not replicated, so they may differ on a replica.',
+        advice: 'Correct what the error names. Quorate then adds the replica by itself.',
+      },
+      'zh-CN': {
+        title: '有副本未被监控',
+        message: 'Quorate 无法登录 {name} 的副本 {subject}。{detail}',
+        cause: '用户、密码和证书不会被复制，因此副本上的可能不同。',
+        advice: '请按错误信息修正，之后 Quorate 会自动添加该副本。',
+      },
+    },
+  },
+  {
     code: 'redis.right-missing',
     isMissingGrant: true,
     severity: 'info',

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { present } from '../../../../../core/base'
+import { authFailedError, DriverError } from '../../connection/errors'
 import { NOT_REPORTED } from '../../polling/observation-builders'
 import {
   at,
@@ -23,6 +24,24 @@ import {
 import { selectPrimary, parseHello } from './sentinel'
 
 describe('plain replication', () => {
+  const rejects: MockMember = () => {
+    throw new DriverError(authFailedError(at(27_003), null))
+  }
+
+  test('a replica that rejects the login is an issue from the first look on, until it accepts it', async () => {
+    const mocks = replication().set(at(27_003), rejects)
+    mocks.delete(at(27_002))
+    const look = attached(at(27_001), mocks)
+    expect((await look()).codes).toEqual(['redis.login-rejected'])
+    for (const [endpoint, mock] of replication()) mocks.set(endpoint, mock)
+    expect((await look(60_000)).codes).toEqual([])
+  })
+
+  test('a replica that is polled at another address may reject the login at the announced one', async () => {
+    const mocks = replication().set(at(27_003), rejects).set('replica:27003', server(OTHER_REPLICA))
+    expect((await attached('replica:27003', mocks)()).codes).toEqual([])
+  })
+
   test('one replica leads to all members, and nothing promotes it', async () => {
     expect(await attached(at(27_002), replication())()).toMatchObject({
       label: 'Redis 7.0.15',
@@ -116,7 +135,7 @@ describe('plain replication', () => {
       )()
     expect((await needing(1)).derivation.margin.canLose).toBe(0)
     expect((await needing(2)).text).toMatch(
-      /^Writes have stopped\. .* only with 2 standbys, and 1 can confirm \(min-replicas-to-write\)/,
+      /^Writes have stopped\. .* only with 2 replicas, and 1 can confirm \(min-replicas-to-write\)/,
     )
   })
 

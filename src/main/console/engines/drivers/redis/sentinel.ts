@@ -12,7 +12,7 @@ import { MEMBERS_MAX } from '../../limits'
 import { canonicalEndpoint, endpointId, findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
 import { connectionError, DriverError } from '../../connection/errors'
-import { replicaNotes } from './announced'
+import { aliasesOf, replicaNotes } from './announced'
 import {
   addressOf,
   parseAmount,
@@ -153,8 +153,9 @@ export function buildServerResponse(
     numericField(info, 'master_link_down_since_seconds') >= 0 &&
     info.get('master_sync_in_progress') !== '1'
   const clusterName = master ?? all.find(isSentinel)?.notes?.['master']
+  const [replicas, aliases] = [replicasOf(info).map(({ address }) => address), aliasesOf(info, self.id, all)]
   // Anyone who may publish can send a hello. Being listed here requires the permission to replicate.
-  const allowedAddresses = [...(source === null ? [] : [source]), ...replicasOf(info).map(({ address }) => address)]
+  const allowedAddresses = [...(source === null ? [] : [source]), ...replicas]
   return {
     clusterId: clusterIdOf(master),
     memberId: self.id,
@@ -165,6 +166,7 @@ export function buildServerResponse(
     progress,
     allowedEndpoints: allowedAddresses,
     hints: [...allowedAddresses, ...hellos.map(({ primary }) => primary)],
+    certainHints: replicas.filter((each) => !aliases.has(each) && findMemberByAddress(all, each) === undefined),
     report: buildServerObservation(context, {
       ...replication,
       ...(hasLostSource && !isUnknown(sourceId) && { peerStatus: { ...replication.peerStatus, [sourceId]: 'down' } }),
