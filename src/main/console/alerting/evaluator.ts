@@ -202,6 +202,8 @@ export class Evaluator {
     if (completed !== null && !isOperating) this.ports.recorder.event(switchoverEvent(completed, derivation))
     // While the console lags behind it has no new information, so no alert fires or resolves.
     if (derivation.state === 'behind') return
+    const isConnecting = lab !== null && this.waking.isConnecting(clusterId, lab.nodes, performance.now())
+    if (isConnecting && derivation.issues.some(({ code }) => code === 'not-observed')) return
     const writes = this.ports.cluster(clusterId)?.paused ? 'excluded' : writeStateOf(derivation)
     const gapMs = Math.max(GAP_MS_MIN, this.ports.thresholds(clusterId).staleAfterMs)
     this.ports.recorder.history?.writes.observe(clusterId, moment.atMs, writes, gapMs)

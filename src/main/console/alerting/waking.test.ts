@@ -14,3 +14,13 @@ it.each<[string, number, Reachability[], number]>([
   const seenAt = (atMs: number) => members.map((reachability) => ({ atMs, reachability }))
   expect(times.filter((atMs) => waking.isReconnecting('c', seenAt(atMs), atMs))).toHaveLength(expected)
 })
+
+it.each([
+  [{ state: 'unknown' }, 30],
+  [{ state: 'unknown', reason: 'db1 refuses connections.' }, 0],
+  [{ state: 'killed' }, 0],
+] as const)('after a start, with a member %j, alerts wait for %d s', (node, expected) => {
+  const waking = new Waking()
+  const times = Array.from({ length: 100 }, (_, second) => second * 1_000)
+  expect(times.filter((atMs) => waking.isConnecting('c', [{ state: 'running' }, node], atMs))).toHaveLength(expected)
+})

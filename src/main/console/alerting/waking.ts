@@ -1,4 +1,8 @@
-/** After sleep, the network and the VPN return later than the console. Until then, silence says nothing of a member. */
+/**
+ * After sleep, the network and the VPN return later than the console. After a start, it has yet to connect to the hosts
+ * of managed clusters. Until then, silence says nothing of a member.
+ */
+import type { ManagedNode } from '../../../contract/managed'
 import type { NodeObservation } from '../../../core/observation'
 
 export const WAKING_LIMITS = {
@@ -8,6 +12,8 @@ export const WAKING_LIMITS = {
   networkMs: 60_000,
   /** For the other members, once one has responded. */
   reconnectMs: 15_000,
+  /** For the first connection to a host. After an upgrade, it includes the upload of the new programs. */
+  connectMs: 30_000,
 } as const
 
 const SILENT: readonly NodeObservation['reachability'][] = ['timeout', 'tunnel-down', 'unknown']
@@ -16,6 +22,16 @@ export class Waking {
   #wokeAtMs = -Infinity
   /** The end of the grace period, for the clusters that have responded. */
   readonly #untilMs = new Map<string, number>()
+  /** By cluster, from `performance.now()`. */
+  readonly #connectingSinceMs = new Map<string, number>()
+
+  /** True while the first attempt to reach a member's host has neither succeeded nor failed. */
+  isConnecting(clusterId: string, nodes: readonly Pick<ManagedNode, 'state' | 'reason'>[], nowMs: number): boolean {
+    if (!nodes.some(({ state, reason }) => state === 'unknown' && reason === undefined)) return false
+    const sinceMs = this.#connectingSinceMs.get(clusterId) ?? nowMs
+    this.#connectingSinceMs.set(clusterId, sinceMs)
+    return nowMs - sinceMs < WAKING_LIMITS.connectMs
+  }
 
   onWake(fromMs: number, toMs: number): void {
     if (toMs - fromMs < WAKING_LIMITS.sleptMsMin) return

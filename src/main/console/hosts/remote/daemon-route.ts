@@ -44,7 +44,10 @@ export class DaemonRoute implements Route {
     return (
       this.client?.failure ?? {
         code: 'not-reached',
-        message: `Quorate's host daemon on ${this.host} is not responding.`,
+        message:
+          this.connectedAtMs === -Infinity
+            ? 'The console is connecting to its host.'
+            : `Quorate's host daemon on ${this.host} is not responding.`,
       }
     )
   }
