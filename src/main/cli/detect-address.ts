@@ -7,7 +7,7 @@ import { detectEngineAtHost, engineOf, type Tunnels } from '../console/engines'
 import { isRemote } from './running-console'
 import { sshOptions } from './ssh-options'
 import { kubeconfigOf, useTunnels } from './tunnels'
-import { EXAMPLE_ADDRESS, type TargetFlags } from './target'
+import { EXAMPLE_ADDRESS, isClientSetting, type TargetFlags } from './target'
 
 const LIST_TIMEOUT_MS = 2_000
 
@@ -56,6 +56,7 @@ export async function withDetectedEngine(
   const isEndpoint = (each: string): boolean => v.is(endpointSchema, each)
   if (
     isRemote() ||
+    isClientSetting(text) ||
     endpoints.length === 0 ||
     !endpoints.every(isEndpoint) ||
     (await isClusterName(text, dataDirectory))

@@ -1,4 +1,5 @@
 /** The target of `observe` and `cluster attach`, and the options that go with an address. */
+import { existsSync } from 'node:fs'
 import type { Command } from 'commander'
 import * as v from 'valibot'
 import { targetOfDraft, type TargetDraft } from '../../contract/attaching'
@@ -60,6 +61,7 @@ export interface TargetOptions {
 const usageError = (message: string, hint: string) => fail('usage', message, hint)
 export const EXAMPLE_ADDRESS = exampleAddress(ENGINES[0])
 const EXAMPLE = `For example: quorate observe ${EXAMPLE_ADDRESS}`
+const DETECTION_HINT = 'Give only HOST:PORT, and Quorate detects the engine.'
 const CREDENTIALS_IN_TARGET_ERROR = usageError(
   'Passwords and tokens do not belong in the target, where other users can read them.',
   'Use --user with --password-file or QUORATE_PASSWORD, or --token-file.',
@@ -72,16 +74,18 @@ function unknownScheme({ scheme, hosts }: Address): Result<never, 'usage'> {
     ? ENGINES.filter(({ greeting, addressOption }) => 'path' in greeting && !addressOption)
     : []
   const usual = overHttp.filter(({ defaultPort }) => hosts[0]?.endsWith(`:${String(defaultPort)}`))
-  const suggestedAddresses = (usual.length > 0 ? usual : overHttp).map((engine) =>
-    addressOf(engine, hosts.join(','), scheme === 'https'),
-  )
+  const suggestedAddresses = usual.map((engine) => addressOf(engine, hosts.join(','), scheme === 'https'))
   return usageError(
     `Quorate does not support ${scheme}:// addresses.`,
     suggestedAddresses.length > 0
       ? `Write ${suggestedAddresses.join(' or ')}`
-      : `It supports ${ENGINES.map(({ id }) => `${id}://`).join(', ')}.`,
+      : `${DETECTION_HINT} It supports ${ENGINES.map(({ id }) => `${id}://`).join(', ')}.`,
   )
 }
+
+/** True for a client's setting, command or file, of which only the window reads the address. */
+export const isClientSetting = (text: string): boolean =>
+  /=\S*:\d|^\w+:\/\/|^curl /.test(text) || (/\.(properties|ya?ml|co?nf|env)$/.test(text) && existsSync(text))
 
 /** Parses an engine address or a cluster name. */
 export function parseTarget(
@@ -94,6 +98,8 @@ export function parseTarget(
     if (text.trim() === '') return usageError('The target is empty.', EXAMPLE)
     // As a name, it would be repeated in the error.
     if (/(password|token)=|:\/\/[^/]*:[^/]*@/i.test(text)) return CREDENTIALS_IN_TARGET_ERROR
+    if (isClientSetting(text))
+      return usageError('The target is not an address.', `${DETECTION_HINT} Or paste client settings in the window.`)
     const given = Object.keys(options)[0]
       ?.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
       .replace('password', 'password-file')
