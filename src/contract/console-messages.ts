@@ -140,6 +140,7 @@ export const CONSOLE_MESSAGES = {
   'incident.repeats': 'It happened {count} times.',
   'incident.outage': 'Writes stopped.',
   'incident.outage.groups': 'Writes stopped in {groups}.',
+  'incident.outage.groups.over': 'Writes stopped in {groups}, and resumed.',
   'incident.found-leaderless': 'The cluster was found without a leader.',
   'incident.found-leaderless.primary': 'The cluster was found without a primary.',
   'incident.left-out':

@@ -128,6 +128,7 @@ export default {
   'incident.repeats': '共发生 {count} 次。',
   'incident.outage': '写入曾经中断。',
   'incident.outage.groups': '{groups} 的写入中断。',
+  'incident.outage.groups.over': '{groups} 的写入曾中断，之后已恢复。',
   'incident.found-leaderless': '发现集群没有领导者。',
   'incident.found-leaderless.primary': '发现集群没有主节点。',
   'incident.left-out': '{names} 似乎被隔离：仍有响应，但收不到领导者的消息。',

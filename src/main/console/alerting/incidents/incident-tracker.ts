@@ -502,9 +502,11 @@ function recordStoppedGroups({ record, symptoms }: TrackedIncident, { derivation
     symptoms.filter(({ key, isConfirmed }) => isConfirmed && key.endsWith(WRITABLE_GROUPS_SUFFIX)),
   )
   const groups = derivation.issues.find(({ key }) => key === outage?.key)?.groups
-  if (groups === undefined || groups.count <= (record.stoppedGroups ?? 0)) return
-  record.stoppedGroups = groups.count
-  record.outcome = incidentMessage('incident.outage.groups', { groups: formatGroupNames(groups.worst, groups.count) })
+  if (groups !== undefined && groups.count > (record.stoppedGroups ?? 0)) {
+    record.stoppedGroups = groups.count
+    record.outcome = incidentMessage('incident.outage.groups', { groups: formatGroupNames(groups.worst, groups.count) })
+  } else if (record.outcome?.key.startsWith('incident.outage.groups') && (groups || derivation.writes === 'accepted'))
+    record.outcome = { ...record.outcome, key: groups ? 'incident.outage.groups' : 'incident.outage.groups.over' }
 }
 
 /** Missing data is not a recovery: an unreachable member or a partition hides whether the cause has ended. */

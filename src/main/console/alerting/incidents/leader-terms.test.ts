@@ -126,6 +126,7 @@ test('a card names the groups whose writes a failed member has stopped', () => {
   expect(cardsOf(all, [unreachable('mq1', 'refused'), ...all.slice(1)])[0]?.[0]).toBe(
     'mq1 began to refuse connections. Writes stopped in q0.',
   )
+  expect(cardsOf(all, [unreachable('mq1', 'refused'), ...all.slice(1)], all).at(-1)?.[0]).toContain('q0, and resumed.')
 })
 
 test('a primary of one group among several that learns its epoch late has taken over once', () => {
