@@ -104,7 +104,7 @@ export interface EngineTerms {
   /** The product that it manages, whose version members report as the extra `databaseVersion`. */
   readonly database?: string
   /** What the overview sums over the members. Default: their requests. */
-  readonly traffic?: { readonly metric?: EngineMetricName; readonly unit: Translations }
+  readonly traffic?: { readonly metric?: EngineMetricName; readonly unit: Translations; readonly excludesPolls?: true }
   /** The charts below the topology: traffic, lag, connections and space. Default: the first of `metrics`. */
   readonly keyMetrics?: readonly (EngineMetricName | MemberMetricName | 'storage-bytes')[]
 }

@@ -73,7 +73,7 @@ function countOf(
 function leaderFields(members: readonly TopologyNode[], now: ClusterDerivation, words: Words): Field[] {
   const { t, format } = words
   const leader = members.find(({ id }) => id === leaderOf(now))
-  const hasPrimary = now.rule === 'primary'
+  const hasPrimary = now.rule === 'primary' || (now.isr !== undefined && now.groups[0]?.kind === 'shard')
   const { sinceAtMs: since, forMs } = now.sentence.rest?.find(({ key }) => key.startsWith('leads.'))?.parameters ?? {}
   const epoch = 'value' in now.fence && isOrderedEpoch(now.fence.value) ? now.fence.value : null
   const others = members.filter((each) => each !== leader)

@@ -4,7 +4,7 @@ import type { LocalizedMessage } from './types'
 const SHOWN_AS_FIELD = [
   /^leads\.(since|for|now|unfenced|nobody|star|alone|view)$/,
   /^margin\.(whole|small|single|plain|agree|follow|at-least|not-known|store\..+|standbys\.(whole|needed|none))$/,
-  /^groups\.(whole|only|(watchers|meta|controllers|voters)\.spare)$/,
+  /^groups\.(whole|in-sync|only|(watchers|meta|controllers|voters)\.spare)$/,
   /^(writes\.confirmed|layout\.dependency)$/,
 ]
 /** The same statements without their count. */

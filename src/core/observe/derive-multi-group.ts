@@ -84,7 +84,7 @@ export function totalsOf(ranking: GroupRanking): GroupTotals {
   const { cohorts, ranked } = ranking
   const count = (holds: (verdict: GroupVerdict, first: GroupRow | undefined) => boolean): number =>
     [...cohorts].reduce((sum, [verdict, rows]) => sum + (holds(verdict, rows[0]) ? rows.length : 0), 0)
-  const members = new Map<string, { nodeId: string; groups: number; leads: number; neededBy: number }>()
+  const members = new Map<string, GroupTotals['members'][number]>()
   const isIsrFrozen = count(({ state }, first) => controlsIsr(first?.kind) && state === 'no-quorum') > 0
   for (const { verdict, first, counts } of membershipsOf(ranking)) {
     const { leaderId, state, margin } = verdict
@@ -99,7 +99,8 @@ export function totalsOf(ranking: GroupRanking): GroupTotals {
       // As in the engines' own tools, the quorum is no partition or shard.
       const counted = controlsIsr(first.kind) ? 0 : groups
       members.set(nodeId, {
-        nodeId,
+        ...member,
+        ...(isNeeded && controlsIsr(first.kind) && { isNeededByQuorum: true }),
         groups: member.groups + counted,
         leads: member.leads + (leaderId === nodeId ? counted : 0),
         neededBy: member.neededBy + (isNeeded ? groups : 0),

@@ -373,6 +373,8 @@ export interface GroupTotals {
     readonly groups: number
     readonly leads: number
     readonly neededBy: number
+    /** One of those is the quorum that controls the partitions or shards. */
+    readonly isNeededByQuorum?: true
   }[]
 }
 

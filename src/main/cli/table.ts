@@ -147,13 +147,15 @@ function memberTable(
   return columnLines([
     ['NODE', 'ENDPOINT', 'STATUS', 'RTT', 'GROUPS', 'LEADS', 'NEEDED BY', 'STORAGE', 'VERSION'],
     ...observations.map(({ nodeId, name, source, reachability, rttMs, storage, version }) => {
-      const { groups = 0, leads = 0, neededBy = 0 } = totals.members.find((each) => each.nodeId === nodeId) ?? {}
+      const tally = totals.members.find((each) => each.nodeId === nodeId)
+      const { groups = 0, leads = 0, neededBy = 0 } = tally ?? {}
       return [
         name,
         source.endpoint,
         reachability,
         formatMeasured(rttMs, (ms) => `${ms.toFixed(1)} ms`),
-        ...[groups, leads, neededBy].map(formatCount),
+        ...[groups, leads].map(formatCount),
+        tally?.isNeededByQuorum ? `${formatCount(neededBy - 1)} + quorum` : formatCount(neededBy),
         formatSize(storage.usedBytes),
         formatMeasured(version, String),
       ]

@@ -31,7 +31,7 @@ describe.runIf(canRun(opensearch))('opensearch', { timeout: 400_000 }, () => {
       'allocation-enabled: not-met',
       'spare-replicas: unknown',
     ])
-    expect(outputOf(refused)).toContain('Writes to lone stop')
+    expect(outputOf(refused)).toContain('No spare replica: lone[0].')
     expect(blockersOf(waived.plan), outputOf(waived)).toEqual([])
   })
 

@@ -1,11 +1,9 @@
 /** The waiver for partitions and shards that need every replica, so that no wait would let a member stop. */
 import type { Explanation } from '../../../contract/plans'
+import { listFirstNames } from '../../../core/base'
 import { text } from './verb'
 
-const NAMES_MAX = 10
-
-export const listSome = (names: readonly string[]): string =>
-  names.slice(0, NAMES_MAX).join(', ') + (names.length > NAMES_MAX ? ` +${names.length - NAMES_MAX}` : '')
+const NAMES_MAX = 20
 
 export const SPARE_REPLICAS = {
   code: 'spare-replicas',
@@ -18,7 +16,10 @@ export function noSpareReason(groupIds: readonly string[]): Explanation | null {
   // One of each topic or index comes first, so that a large one hides no other.
   const sorted = groupIds.toSorted()
   const families = Map.groupBy(sorted, (id) => id.replace(/\d+\]?$/, ''))
-  const names = listSome([...new Set([...[...families.values()].flatMap((ids) => ids.slice(0, 1)), ...sorted])])
+  const names = listFirstNames(
+    [...new Set([...[...families.values()].flatMap((ids) => ids.slice(0, 1)), ...sorted])],
+    NAMES_MAX,
+  )
   return {
     message: text(
       `No spare replica: ${names}. Writes there stop while one replica is down.`,

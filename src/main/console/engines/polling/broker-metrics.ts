@@ -2,12 +2,6 @@
 import type { EngineMetric } from '../../../../contract/engines'
 import type { EngineMetricName } from '../../../../core/observation'
 
-const LISTED_NAMES_MAX = 3
-
-/** Lists the first few of possibly thousands of queues or streams, as the detail of one reading. */
-export const listFirstNames = (names: readonly string[]): string =>
-  [...names.slice(0, LISTED_NAMES_MAX), ...(names.length > LISTED_NAMES_MAX ? ['…'] : [])].join(', ')
-
 /** Returns the client with the most connections as `38 × billing 10.0.0.5`; undefined if there is none. */
 export function mostFrequent(clients: readonly string[]): string | undefined {
   const counts = new Map<string, number>()

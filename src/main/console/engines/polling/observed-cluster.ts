@@ -473,11 +473,14 @@ export class ObservedCluster {
       source: { endpoint: target.endpoint, path: pathOf(this.#options.target) },
     }
     if (!outcome.ok) {
-      const { message, hint, lacksSecret, isUnpolled, unreachedHost } = outcome.connectionError
-      const reachability =
+      const { message, lacksSecret, isUnpolled, unreachedHost } = outcome.connectionError
+      const { reachability, hint } =
         outcome.connectionError.reachability === 'refused' && this.#runsBehindClosedPort(target.nodeId)
-          ? 'unknown'
-          : outcome.connectionError.reachability
+          ? {
+              reachability: 'unknown' as const,
+              hint: 'The other members report it as running. Open that port, specify its address, or connect through an SSH host.',
+            }
+          : outcome.connectionError
       const clientAddress = this.#latest.get(target.nodeId)?.clientAddress
       return {
         ...unreachableObservation(about, reachability, `${message} ${hint}`),

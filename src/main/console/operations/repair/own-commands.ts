@@ -1,6 +1,7 @@
 /** Finds host commands that would stop or start another member. */
 import { dataDirectoryOf } from '../../../../contract/operation-settings'
 import { shellQuote } from '../../../ssh/shell'
+import { mergeConditions } from '../restart/hand-over'
 import { memberName, text, type ClusterSnapshot, type Condition } from '../verb'
 import { HAS_ADDRESS } from './shell'
 import { HOST_TIMEOUT_MS } from './steps'
@@ -79,3 +80,10 @@ export function ownCommandsCondition<Control>(cluster: ClusterSnapshot, memberId
     },
   }
 }
+
+/** The same for several members, as one condition. */
+export const allOwnCommands = <Control>(cluster: ClusterSnapshot, ids: readonly string[]): Condition<Control>[] =>
+  mergeConditions(ids.map((id) => ownCommandsCondition<Control>(cluster, id))).map((each) => ({
+    ...each,
+    text: text('The host commands point at no other member', '主机命令未指向其他成员'),
+  }))

@@ -43,8 +43,8 @@ export const stopVerb = <Control>(
   id: 'stop',
   title: text('Stop', '停止'),
   description: text(
-    'Stops a member if the quorum holds without it. A leader hands over first.',
-    '在不影响法定人数的前提下停止成员。领导者会先交接。',
+    `Stops a member if the quorum holds without it.${switchover ? ' A leader hands over first.' : ''}`,
+    `在不影响法定人数的前提下停止成员。${switchover ? '领导者会先交接。' : ''}`,
   ),
   risk: 'pauses-writes',
   inputs: { member: 'required', maxPauseMs: 'optional' },

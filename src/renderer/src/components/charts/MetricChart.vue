@@ -38,7 +38,11 @@ const current = useStable(() => {
     figure: formatValue(whole),
     note:
       row.whole === 'sum'
-        ? t(row.metric === traffic.value ? 'health.withMonitoring' : 'health.together')
+        ? t(
+            row.metric === traffic.value && !own.value.traffic?.excludesPolls
+              ? 'health.withMonitoring'
+              : 'health.together',
+          )
         : whole === 0
           ? ''
           : t(`health.${row.whole}`, { name }),

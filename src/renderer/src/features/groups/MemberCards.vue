@@ -19,7 +19,8 @@ const { t } = useI18n()
 const format = useFormat()
 const cards = computed(() =>
   props.nodes.map(({ id, name, role, reachability, stale, isUnobserved }) => {
-    const { groups = 0, leads = 0, neededBy = 0 } = props.totals.members.find(({ nodeId }) => nodeId === id) ?? {}
+    const tally = props.totals.members.find(({ nodeId }) => nodeId === id)
+    const { groups = 0, leads = 0, neededBy = 0 } = tally ?? {}
     const state =
       stale || isUnobserved
         ? ('unknown' as const)
@@ -27,7 +28,7 @@ const cards = computed(() =>
           ? ('quorate' as const)
           : ('no-quorum' as const)
     const needs = t(
-      'groups.cards.needed',
+      tally?.isNeededByQuorum ? 'groups.cards.neededByQuorum' : 'groups.cards.needed',
       { count: format.value.number(neededBy), nouns: t(`groups.nouns.${props.kind}`, neededBy) },
       neededBy,
     )

@@ -24,6 +24,7 @@ export default {
       free: 'safe to restart',
       unsure: 'effect of a restart unknown',
       silent: 'not responding',
+      neededByQuorum: 'the quorum needs it: do not restart',
       needed: '{count} {nouns} needs it: do not restart | {count} {nouns} need it: do not restart',
     },
     chips: {

@@ -20,6 +20,7 @@ export default {
       free: '可以重启',
       unsure: '重启的影响未知',
       silent: '没有响应',
+      neededByQuorum: '仲裁依赖它：请勿重启',
       needed: '{count} {nouns}依赖它：请勿重启',
     },
     chips: {

@@ -34,7 +34,7 @@ export const KAFKA: EngineSpec = {
   metrics: [...METRICS, CONSUMER_LAG],
   terms: {
     position: { en: 'Offset', 'zh-CN': '偏移量' },
-    traffic: { metric: 'kafka.records-in', unit: { en: 'records/s', 'zh-CN': '记录/秒' } },
+    traffic: { metric: 'kafka.records-in', unit: { en: 'records/s', 'zh-CN': '记录/秒' }, excludesPolls: true },
     keyMetrics: ['kafka.records-in', 'kafka.under-replicated', 'kafka.leaders', 'kafka.disk'],
   },
 }

@@ -1,5 +1,5 @@
 /** The readiness checks of Kafka. Each broker gives its own settings, and one of them those of the topics. */
-import { listSome } from '../../../operations/spare-replicas'
+import { listFirstNames } from '../../../../../core/base'
 import type { EngineReadiness } from '../../engine'
 import { ALL_SETTINGS, HARMS, isSet, named, type Check, type Member, type Sheet } from '../../readiness'
 import { RESOURCE, type Control } from './operations/control'
@@ -197,7 +197,7 @@ async function readTopics(control: Control, sheet: Sheet, stored: readonly strin
   const hidden = new Set([...names, ...stored].filter((name) => !configs.has(name))).size
   for (const { fact, finds } of TOPIC_CHECKS) {
     const found = judged.flatMap((topic) => (finds(topic) ? topic.name : []))
-    if (found.length > 0 || hidden === 0) sheet.note(fact, listSome(found.sort()))
+    if (found.length > 0 || hidden === 0) sheet.note(fact, listFirstNames(found.sort(), 10))
   }
   if (hidden > 0) throw new Error('ACLs hide some topics, or their settings.')
 }

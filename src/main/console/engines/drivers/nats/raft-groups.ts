@@ -3,6 +3,7 @@
  * state.
  */
 import { createHash } from 'node:crypto'
+import { listFirstNames } from '../../../../../core/base'
 import type {
   GroupKind,
   GroupObservation,
@@ -15,7 +16,6 @@ import type {
 import type { GroupDraft, GroupCache } from '../../polling/group-cache'
 import { MEMBERS_MAX } from '../../limits'
 import { memberIdFromName, type KnownMember } from '../../polling/membership'
-import { listFirstNames } from '../../polling/broker-metrics'
 import { buildLag, buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
 import { healthKey, type Health } from './health'
 import {

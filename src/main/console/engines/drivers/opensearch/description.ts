@@ -41,7 +41,7 @@ export const OPENSEARCH: EngineSpec = {
       replica: { en: 'Replica | Replicas', 'zh-CN': '副本' },
     },
     position: { en: 'Sequence number', 'zh-CN': '序列号' },
-    traffic: { metric: 'opensearch.indexing', unit: { en: 'docs/s', 'zh-CN': '文档/秒' } },
+    traffic: { metric: 'opensearch.indexing', unit: { en: 'docs/s', 'zh-CN': '文档/秒' }, excludesPolls: true },
   },
   loadDiscovery: () => import('./discovery'),
   loadLogs: () => import('./logs'),

@@ -129,6 +129,8 @@ export const DISCOVERY: EngineDiscovery = {
     layout: {
       units: /(opensearch|elasticsearch)(?![-_](dashboards|exporter|performance))/,
       dataFile: /^(.+?)(?:\/nodes\/\d+)?\/node\.lock$/,
+      // The JSON log repeats the plain one, and the slow logs quote documents.
+      mainLogs: /(?<!_deprecation|_slowlog|_detailslog|_querylog)\.log$/,
     },
   },
   tool: {

@@ -110,7 +110,7 @@ describe('addresses', () => {
 
   test('publish addresses that cannot be reached are no outage', async () => {
     const seen = await look((await mockCluster('healthy', undefined, ['n2', 'n3'])).first)
-    expect(seen.text).toMatch(/^Writes go on.* 3 shards/)
+    expect(seen.text).toMatch(/^Writes go on.* 3 shards.*specify its address/)
     expect(
       seen.issues.map(({ advice }) => advice),
       seen.text,

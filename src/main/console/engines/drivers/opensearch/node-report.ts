@@ -1,8 +1,9 @@
 /** Builds one node's observation and progress facts from what was read. */
+import { listFirstNames } from '../../../../../core/base'
 import { unknown, type GroupFacts, type GroupObservation, type Reading } from '../../../../../core/observation'
 import type { MemberResponse } from '../../engine'
 import type { Fetched } from '../../polling/background-fetch'
-import { compactMetricValues, listFirstNames } from '../../polling/broker-metrics'
+import { compactMetricValues } from '../../polling/broker-metrics'
 import { IsrGroups, type ReplicaOffsets } from '../../polling/isr-groups'
 import type { KnownMember } from '../../polling/membership'
 import {

@@ -1,6 +1,6 @@
 /** The readiness checks of a node's settings, and of the cluster's indices. */
+import { listFirstNames } from '../../../../../core/base'
 import type { EngineReadiness } from '../../engine'
-import { listFirstNames } from '../../polling/broker-metrics'
 import { HARMS, isSet, named, type Check } from '../../readiness'
 import type { Api } from './api'
 import { indicesOf, type Shard } from './cluster-state'

@@ -3,6 +3,7 @@
  * leader, and the node's gauges each term. They are sampled at different times, and pairing a leader with the wrong
  * term would show two leaders in one term. The value that lags behind the other is therefore reported as unknown.
  */
+import { listFirstNames } from '../../../../../core/base'
 import {
   unknown,
   type GroupFacts,
@@ -15,7 +16,6 @@ import {
 import { GroupCache, type GroupDraft } from '../../polling/group-cache'
 import { memberIdFromName } from '../../polling/membership'
 import type { Fetched } from '../../polling/background-fetch'
-import { listFirstNames } from '../../polling/broker-metrics'
 import { buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
 import { queueKey, KHEPRI, type Node, type Queue, type QueueList, type QueueStatistics } from './responses'
 import type { MemberChecks, StoppedVhosts } from './health-checks'

@@ -2,6 +2,7 @@
  * The session with one node. A cheap request that it serves locally is the liveness check. Everything else is read in
  * the background, because one hung node stalls those requests on all nodes.
  */
+import { listFirstNames } from '../../../../../core/base'
 import { unknown, type ProgressFacts, type Reading } from '../../../../../core/observation'
 import { withTimeoutOr } from '../../../platform/time/with-timeout'
 import type { MemberResponse } from '../../engine'
@@ -10,7 +11,6 @@ import { MEMBERS_MAX } from '../../limits'
 import type { MemberConnection } from '../../connection/member-connection'
 import { memberIdFromName, findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { BackgroundFetch } from '../../polling/background-fetch'
-import { listFirstNames } from '../../polling/broker-metrics'
 import { clockOffsetMs, NOT_REPORTED, buildObservation, timed } from '../../polling/observation-builders'
 import type { Session } from '../../polling/session'
 import { isVersionAtLeast } from '../../versions'

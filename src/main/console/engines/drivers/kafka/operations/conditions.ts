@@ -1,7 +1,8 @@
 /** What must hold before a node stops. They are asked for the plan, and again before each stop. */
 import type { Explanation } from '../../../../../../contract/plans'
+import { listFirstNames } from '../../../../../../core/base'
 import { mergeConditions } from '../../../../operations/restart/hand-over'
-import { listSome, noSpareReason, SPARE_REPLICAS } from '../../../../operations/spare-replicas'
+import { noSpareReason, SPARE_REPLICAS } from '../../../../operations/spare-replicas'
 import { joined, memberName, OperationError, text } from '../../../../operations/verb'
 import type { ClusterSnapshot, Condition, Context } from '../../../../operations/verb'
 import { GRANT_ADVICE, type Control } from './control'
@@ -20,7 +21,8 @@ interface Rule extends Pick<Condition<Control>, 'code' | 'text' | 'canWaive'> {
 
 /** `named` are the topics without a spare that the plan has named. A waiver covers no others. */
 function rulesFor(cluster: ClusterSnapshot, ids: readonly string[], named?: readonly string[]): Rule[] {
-  const namesOf = (some: readonly string[]): string => listSome([...new Set(some)].map((id) => memberName(cluster, id)))
+  const namesOf = (some: readonly string[]): string =>
+    listFirstNames([...new Set(some)].map((id) => memberName(cluster, id)))
   /** The restart of a node that is not ready may be what lets the others stop. */
   const judged = (state: State): readonly string[] => (isReady(state, ids[0] ?? '') ? ids : ids.slice(0, 1))
   const missing = (some: readonly string[]) =>
@@ -57,7 +59,7 @@ function rulesFor(cluster: ClusterSnapshot, ids: readonly string[], named?: read
         for (const id of stopping) {
           const needing = partitionsNeeding(state, id)
           if (needing.length === 0) continue
-          const [name, list] = [namesOf([id]), listSome(needing.map(idOf))]
+          const [name, list] = [namesOf([id]), listFirstNames(needing.map(idOf))]
           const others = needing.flatMap(({ replicas, inSync }) =>
             replicas.filter((each) => !inSync.includes(each) || !state.serving.has(each)),
           )
@@ -67,7 +69,7 @@ function rulesFor(cluster: ClusterSnapshot, ids: readonly string[], named?: read
           )
           return { message: joined(effect, missing(others)), advice: BRING_BACK }
         }
-        const added = listSome(
+        const added = listFirstNames(
           withoutSpare(state, ids).flatMap((each) => (named?.includes(each.topic) === false ? idOf(each) : [])),
         )
         if (added !== '')
@@ -81,7 +83,7 @@ function rulesFor(cluster: ClusterSnapshot, ids: readonly string[], named?: read
         const held = state.partitions.filter(
           ({ leader, inSync }) => state.serving.has(leader ?? '') && inSync.some((id) => stopping.includes(id)),
         )
-        const stuck = listSome((await reader.uncommitted(held)).map(idOf))
+        const stuck = listFirstNames((await reader.uncommitted(held)).map(idOf))
         if (stuck === '') return null
         return {
           message: text(

@@ -1,6 +1,6 @@
 /** The verb `rebalance`: preferred leader elections, for one broker at a time. */
+import { listFirstNames } from '../../../../../../core/base'
 import { observationOf } from '../../../../operations/restart/readiness'
-import { listSome } from '../../../../operations/spare-replicas'
 import { memberName, OperationError, text } from '../../../../operations/verb'
 import type { ClusterSnapshot, Context, Step, Verb } from '../../../../operations/verb'
 import { API_ERROR, errorName } from '../codec'
@@ -50,7 +50,7 @@ export function electStep(cluster: ClusterSnapshot, id: string, prefix: string):
         const code = failed && errorName(failed.errorCode)
         if (code) throw new OperationError({ message: text(`An election failed: ${code}.`, `选举失败：${code}。`) })
       }
-      const list = listSome(partitions.map(idOf))
+      const list = listFirstNames(partitions.map(idOf))
       if (list) context.report(text(`${name} leads ${list} again.`, `${name} 重新领导 ${list}。`))
     },
   }
@@ -81,7 +81,7 @@ export const REBALANCE: Verb<Control, Facts> = {
     return {
       source: state.source,
       moves: ids.map((id) => ({ id, count: electable(state, id).length })).filter(({ count }) => count > 0),
-      staying: listSome(staying.map(idOf)),
+      staying: listFirstNames(staying.map(idOf)),
     }
   },
   plan(cluster, _request, { source, moves, staying }) {

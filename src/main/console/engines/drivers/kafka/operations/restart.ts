@@ -2,11 +2,11 @@
 import type { ControlledService } from '../../../../../../contract/operation-settings'
 import type { Refusal } from '../../../../../../contract/operations'
 import type { Explanation } from '../../../../../../contract/plans'
-import { ownCommandsCondition } from '../../../../operations/repair/own-commands'
+import { allOwnCommands, ownCommandsCondition } from '../../../../operations/repair/own-commands'
 import { startVerb } from '../../../../operations/repair/start'
 import { stopVerb } from '../../../../operations/repair/stop'
 import { lacksCommands, restartVerb } from '../../../../operations/restart'
-import { firstReason, mergeConditions } from '../../../../operations/restart/hand-over'
+import { firstReason } from '../../../../operations/restart/hand-over'
 import { catchUp, stopAndStart } from '../../../../operations/restart/member-steps'
 import { responds } from '../../../../operations/restart/readiness'
 import { memberName, OperationError, text } from '../../../../operations/verb'
@@ -95,10 +95,7 @@ function planStops(
   const lacking = order.flatMap((id) => (cluster.services[id] ? [] : memberName(cluster, id)))
   if (lacking.length > 0) return { code: 'not-offered', ...lacksCommands(lacking.join(', ')) }
   const { canLose } = cluster.derivation.margin
-  const onHosts = mergeConditions(order.map((id) => ownCommandsCondition<Control>(cluster, id))).map((each) => ({
-    ...each,
-    text: text('The host commands point at no other member', '主机命令未指向其他成员'),
-  }))
+  const onHosts = allOwnCommands<Control>(cluster, order)
   return {
     ...(running.length > 0 ? { pause: topicsWithoutSpare.length > 0 ? OUTAGE : LEADER_MOVE } : { risk: 'none' }),
     tolerates: { during: canLose && canLose - Math.sign(running.length), after: canLose },

@@ -1,5 +1,6 @@
 /** The verb `switchover`: the leader of the meta group, a stream or a consumer steps down, and NATS elects another. */
 import type { Refusal } from '../../../../../../contract/operations'
+import { listFirstNames } from '../../../../../../core/base'
 import { knownOr } from '../../../../../../core/observation'
 import {
   memberName,
@@ -10,7 +11,6 @@ import {
   type Step,
   type Verb,
 } from '../../../../operations/verb'
-import { listFirstNames } from '../../../polling/broker-metrics'
 import { memberIdFromName } from '../../../polling/membership'
 import { isVersionAtLeast } from '../../../versions'
 import { META } from '../raft-groups'

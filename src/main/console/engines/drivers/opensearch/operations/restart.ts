@@ -1,8 +1,11 @@
 /** The documented rolling restart, and what `stop` and `start` share with it. */
 import * as v from 'valibot'
 import type { Explanation } from '../../../../../../contract/plans'
+import { listFirstNames } from '../../../../../../core/base'
+import { allOwnCommands } from '../../../../operations/repair/own-commands'
 import { restartVerb, type RestartHook } from '../../../../operations/restart'
 import { groupsLedBy, observationOf, responds } from '../../../../operations/restart/readiness'
+import { noSpareReason, SPARE_REPLICAS } from '../../../../operations/spare-replicas'
 import {
   memberName,
   OperationError,
@@ -12,22 +15,14 @@ import {
   type Context,
   type Step,
 } from '../../../../operations/verb'
-import { listFirstNames } from '../../../polling/broker-metrics'
 import type { Api } from '../api'
-import { formerNodeOf, indicesOf, type Shard } from '../cluster-state'
+import { formerNodeOf, type Shard } from '../cluster-state'
 import { HEAD, request } from '../responses'
 import { allocationEnabled, allocationSteps, readAllocation, UNSET, type Allocation } from './allocation'
 import { currentNode, currentState } from './current-node'
 
 const FLUSH = request('/_flush', '_shards.failed', v.unknown())
 const TIMEOUT_MS = { check: 15_000, flush: 20_000, join: 180_000, recovery: 3_600_000 }
-
-const NAMED_MAX = 20
-
-function listIndices(shards: readonly Shard[]): string {
-  const names = indicesOf(shards)
-  return names.slice(0, NAMED_MAX).join(', ') + (names.length > NAMED_MAX ? ` +${names.length - NAMED_MAX}` : '')
-}
 
 const rolesOf = ({ moment }: ClusterSnapshot, id: string): string =>
   String(observationOf(moment, id)?.extras['roles'] ?? 'data')
@@ -58,23 +53,12 @@ const copiesInSync = (cluster: ClusterSnapshot, memberId: string): Condition<Api
 })
 
 const spareReplicas = (cluster: ClusterSnapshot, memberId: string | undefined): Condition<Api> => ({
-  code: 'spare-replicas',
-  text: text('Each index has a replica to spare', '每个索引都有多余的副本'),
-  canWaive: true,
+  ...SPARE_REPLICAS,
   timeoutMs: TIMEOUT_MS.check,
   async check(context) {
-    const indices = listIndices((await shardsNeeding(context, cluster, memberId)).always)
-    if (indices === '') return null
-    throw new OperationError({
-      message: text(
-        `Writes to ${indices} stop while their node is down.`,
-        `所在节点停机期间，对 ${indices} 的写入将中断。`,
-      ),
-      advice: text(
-        'Add replicas, or accept that: --waive spare-replicas',
-        '请添加副本，或接受此影响：--waive spare-replicas',
-      ),
-    })
+    const reason = noSpareReason((await shardsNeeding(context, cluster, memberId)).always.map(({ groupId }) => groupId))
+    if (reason) throw new OperationError(reason)
+    return null
   },
 })
 
@@ -178,13 +162,18 @@ export const RESTART: typeof GENERIC = {
   plan(cluster, request, facts) {
     const procedure = GENERIC.plan(cluster, request, facts)
     if ('code' in procedure) return procedure
+    const ids = request.member === undefined ? cluster.moment.expected.map(({ id }) => id) : [request.member]
     return {
       ...procedure,
       undo: text(
         'A rollback restores shard allocation, and starts the node that is stopped. After a crash, the next console does that by itself.',
         '回滚会恢复分片分配并启动已停止的节点。控制台崩溃后，下一个控制台会自行完成。',
       ),
-      conditions: [...procedure.conditions, spareReplicas(cluster, request.member)],
+      conditions: [
+        ...procedure.conditions,
+        ...allOwnCommands<Api>(cluster, ids),
+        spareReplicas(cluster, request.member),
+      ],
       steps: procedure.steps.map(restoringOnFailure),
       async guard(context, step) {
         const { id, memberId, stopsMember } = step
