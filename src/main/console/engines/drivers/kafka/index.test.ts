@@ -40,6 +40,9 @@ async function watch(recording: Recording) {
   return { first, after, sent, edit, advance, kill: (id: string) => delete recording.responses[endpointOf(id)] }
 }
 
+const withLongerLogs = (response: string, request: string): string =>
+  request.includes('fffffffe') ? response.replaceAll(/(f{16}0{13})0/g, '$1a') : response
+
 describe('recorded clusters of one controller and two brokers', () => {
   beforeEach(() => void vi.useFakeTimers())
   afterEach(() => void vi.useRealTimers())
@@ -111,14 +114,18 @@ describe('recorded clusters of one controller and two brokers', () => {
     expect((await after(1, () => advance('2', '3'))).codes).toEqual([])
   })
 
-  test('a fenced broker that still runs is shown with its own view', async () => {
+  test('a fenced broker that still runs is shown with its own view, and with the writes that hang there', async () => {
     const [before, later] = [recorded('4-healthy'), recorded('4-dead-broker')]
     // Only the first broker was asked for the partitions.
     for (const [endpoint, own] of Object.entries(before.responses))
       later.responses[endpoint] ??= { ...before.responses[before.endpoints[0] ?? ''], ...own }
-    const { codes, writes, disagreements } = (await watch(later)).first
+    const { first, after, edit } = await watch(later)
+    const { codes, writes, disagreements } = first
     expect([writes, codes]).toEqual(['partial', expect.arrayContaining(['kafka.fenced'])])
     expect(disagreements.map(({ about }) => about)).toContain('members')
+    edit('3', 'LIST_OFFSETS', withLongerLogs)
+    for (const seconds of [1, 29]) expect((await after(seconds)).codes).toContain('kafka.deposed-leader')
+    expect((await after(5)).codes).not.toContain('kafka.deposed-leader')
   })
 
   test('the quorum is lost only if the metadata stands still too, and a dead broker then stops writes', async () => {
@@ -138,9 +145,7 @@ describe('recorded clusters of one controller and two brokers', () => {
 
   test('a high watermark that rests behind the log end stops writes', async () => {
     const { after, edit } = await watch(recorded('4-healthy'))
-    edit('2', 'LIST_OFFSETS', (response, request) =>
-      request.includes('fffffffe') ? response.replaceAll(/(f{16}0{13})0/g, '$1a') : response,
-    )
+    edit('2', 'LIST_OFFSETS', withLongerLogs)
     expect((await after(3)).writes).toBe('accepted')
     expect(await after(4)).toMatchObject({
       writes: 'partial',

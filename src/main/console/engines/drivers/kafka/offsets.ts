@@ -14,8 +14,8 @@ const [LATEST, EARLIEST] = [-1n, -2n]
 const FOLLOWER_TIMEOUT_MS = 500
 /** Replication takes milliseconds, so a high watermark never rests behind the log end for this long. */
 const STUCK_AFTER_MS = 5_000
-/** Producers count as writing to a deposed leader for this long after its log has grown. */
-const WRITTEN_FOR_MS = 7_000
+/** A producer waits for `request.timeout.ms`, by default 30 s, before it writes again or looks for another leader. */
+const WRITTEN_FOR_MS = 33_000
 
 /** Returns the offsets by group id. A partition with an error is left out. */
 export async function listOffsets(
@@ -53,8 +53,8 @@ export interface Offsets {
   readonly facts: ReadonlyMap<string, GroupFacts>
   /** A counter of the records that were committed to those. */
   readonly records: number
-  /** When its log last grew, for each partition that has another leader by now. */
-  readonly strayAtMs: ReadonlyMap<string, number>
+  /** When its log last grew, for each partition with uncommitted records that it claims to lead. */
+  readonly grewAtMs: ReadonlyMap<string, number>
 }
 
 export async function readOffsets(
@@ -74,7 +74,7 @@ export async function readOffsets(
   const replicas = new Map<string, ReplicaOffsets>(Array.from(ends, ([id, last]) => [id, { last }]))
   const facts = new Map<string, GroupFacts>()
   const trailing = new Map<string, (Partition & { readonly end: bigint; readonly behind: Map<string, bigint> })[]>()
-  const strayAtMs = new Map<string, number>()
+  const grewAtMs = new Map<string, number>()
   let records = before?.records ?? 0
   for (const partition of led) {
     const { groupId, topic, index, inSync } = partition
@@ -91,14 +91,13 @@ export async function readOffsets(
     const isCommitted = committed !== undefined && committed >= end
     const behind = new Map<string, bigint>()
     replicas.set(groupId, { last: isCommitted ? committed : end, committed, behind })
+    const hasGrown = end > (before?.replicas.get(groupId)?.last ?? end)
+    if (!isCommitted) grewAtMs.set(groupId, hasGrown ? atMs : (before?.grewAtMs.get(groupId) ?? -Infinity))
     if (isDeposed) {
-      const grewAtMs =
-        end > (before?.replicas.get(groupId)?.last ?? end) ? atMs : (before?.strayAtMs.get(groupId) ?? -Infinity)
-      strayAtMs.set(groupId, grewAtMs)
-      if (committed !== undefined && !isCommitted && atMs - grewAtMs < WRITTEN_FOR_MS)
+      if (committed !== undefined && atMs - (grewAtMs.get(groupId) ?? -Infinity) < WRITTEN_FOR_MS)
         facts.set(groupId, {
           stranded: Number(end - committed),
-          strandedReason: { rule: 'kafka.deposed-leader', subject: 'leader', detail: groupId },
+          strandedReason: { rule: 'kafka.deposed-leader', subject: 'leader', detail: groupId, afterMs: 0 },
         })
       continue
     }
@@ -133,5 +132,5 @@ export async function readOffsets(
       }
     }),
   )
-  return { atMs, replicas, facts, records, strayAtMs }
+  return { atMs, replicas, facts, records, grewAtMs }
 }

@@ -102,6 +102,7 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     appendsDetail: true,
+    explains: ['under-replicated'],
     source: 'Quorate',
     translations: {
       en: {
@@ -147,6 +148,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     limit: null,
     pendingForMs: 5_000,
+    isEffect: true,
     explains: ['members-disagree'],
     source: 'Quorate',
     translations: {
@@ -170,6 +172,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: { value: 3_000, unit: 'ms' },
     pendingForMs: 10_000,
+    isEffect: true,
     explains: ['members-disagree'],
     source: 'Quorate',
     translations: {
@@ -202,14 +205,14 @@ export const RULES: readonly EngineRule[] = [
           'ACLs hide topics, such as {detail}. Their state is unknown until the user has Describe on all topics.',
         cause: 'Kafka leaves out the topics that a user may not describe, without an error.',
         advice:
-          'Run kafka-acls.sh --add --allow-principal User:NAME --operation Describe --operation DescribeConfigs --topic "*". That gives no access to records.',
+          'Run kafka-acls.sh --bootstrap-server BROKER --add --allow-principal User:NAME --operation Describe --operation DescribeConfigs --topic "*". That gives no access to records.',
       },
       'zh-CN': {
         title: '主题被隐藏',
         message: 'ACL 隐藏了部分主题，例如 {detail}。在该用户获得所有主题的 Describe 权限之前，其状态未知。',
         cause: 'Kafka 会略去用户无权查看的主题，且不报错。',
         advice:
-          '请运行 kafka-acls.sh --add --allow-principal User:NAME --operation Describe --operation DescribeConfigs --topic "*"。这不会授予读取记录的权限。',
+          '请运行 kafka-acls.sh --bootstrap-server BROKER --add --allow-principal User:NAME --operation Describe --operation DescribeConfigs --topic "*"。这不会授予读取记录的权限。',
       },
     },
   },
@@ -227,14 +230,14 @@ export const RULES: readonly EngineRule[] = [
         cause:
           'The controllers and log directories need Describe on the cluster, and min.insync.replicas needs DescribeConfigs on its topic.',
         advice:
-          'Run kafka-acls.sh --add --allow-principal User:NAME --operation Describe --operation DescribeConfigs --cluster --topic "*". If a hosted service does not allow that, turn this rule off.',
+          'Run kafka-acls.sh --bootstrap-server BROKER --add --allow-principal User:NAME --operation Describe --operation DescribeConfigs --cluster --topic "*". If a hosted service does not allow that, turn this rule off.',
       },
       'zh-CN': {
         title: '缺少 ACL',
         message: '请为监控用户授予以下 ACL，否则相关数值未知：{detail}。',
         cause: '控制器和日志目录需要集群的 Describe 权限，min.insync.replicas 需要主题的 DescribeConfigs 权限。',
         advice:
-          '请运行 kafka-acls.sh --add --allow-principal User:NAME --operation Describe --operation DescribeConfigs --cluster --topic "*"。若托管服务不允许，请关闭此规则。',
+          '请运行 kafka-acls.sh --bootstrap-server BROKER --add --allow-principal User:NAME --operation Describe --operation DescribeConfigs --cluster --topic "*"。若托管服务不允许，请关闭此规则。',
       },
     },
   },
