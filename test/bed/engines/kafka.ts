@@ -4,7 +4,7 @@
  */
 import { API } from 'kafka-ts'
 import { shellQuote } from '../../../src/main/ssh/shell'
-import { KafkaClient } from '../../integration/engines/support/kafka-client'
+import { KafkaClient, type PartitionState } from '../../integration/engines/support/kafka-client'
 import * as node from '../../integration/engines/support/kafka-node'
 import { until } from '../../integration/support/until'
 import { PATIENCE_MS, type Database } from '../database'
@@ -84,4 +84,19 @@ export const kafka: Engine = {
   write: (query, key) => query(`produce written ${key}`),
   writeBulk: (query) => query(`produce bulk ${BULK}`),
   keys: async (query) => JSON.parse(await query('read written')),
+}
+
+/**
+ * An isolated leader names itself for as long as it is cut off, and the producer of `kafka` stays with it. This one
+ * asks every broker, and follows the highest leader epoch.
+ */
+export const kafkaByEpoch: Engine = {
+  ...kafka,
+  async lookUp(db, _member, from) {
+    const views = MEMBERS.map((member) =>
+      db.inSession(member, { from, as: 'app' }, (query) => query('partitions written')).catch(() => '[]'),
+    )
+    const states = (await Promise.all(views)).flatMap((view): PartitionState[] => JSON.parse(view).slice(0, 1))
+    return `n${states.sort((one, other) => other.leaderEpoch - one.leaderEpoch)[0]?.leaderId}`
+  },
 }

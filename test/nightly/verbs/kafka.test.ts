@@ -1,7 +1,7 @@
 /** The verbs of Kafka between separate hosts, with the ACLs of the manual, under a producer with `acks=all`. */
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { canRun, deploy, MEMBERS, PATIENCE_MS, type Site } from '../../bed'
-import { administer, kafka, PORTS } from '../../bed/engines/kafka'
+import { administer, kafkaByEpoch, PORTS } from '../../bed/engines/kafka'
 import { hasKafka, Kafka, MONITOR } from '../../integration/engines/support/kafka'
 import { STARTED } from '../../integration/engines/support/kafka-node'
 import { blockersOf, CLUSTER, OperatedConsole, outputOf, type Plan } from '../../integration/engines/support/operations'
@@ -11,7 +11,7 @@ import { until } from '../../integration/support/until'
 
 const LOAD = { clients: 3, writeMs: 20, retryMs: 100, reconnectMs: Infinity }
 
-describe.skipIf(!canRun(kafka))('Kafka', { timeout: 400_000 }, () => {
+describe.skipIf(!canRun(kafkaByEpoch))('Kafka', { timeout: 400_000 }, () => {
   let site: Site
   let writer: Writer
   const counted = (line: string): number[] => site.db.hosts.map((host) => host.log('kafka').split(line).length - 1)
@@ -24,7 +24,7 @@ describe.skipIf(!canRun(kafka))('Kafka', { timeout: 400_000 }, () => {
 
   beforeAll(async () => {
     const settings = (): string[] => ['auto.leader.rebalance.enable=false']
-    site = await deploy(kafka, { hasRoute: false, settings })
+    site = await deploy(kafkaByEpoch, { hasRoute: false, settings })
     writer = await site.startWriter(undefined, LOAD)
   }, 300_000)
   afterAll(() => site?.close())
@@ -82,6 +82,15 @@ describe.skipIf(!canRun(kafka))('Kafka', { timeout: 400_000 }, () => {
     await writer.untilWriting()
   })
 
+  test('an isolated leader still claims its partition, and cannot be counted on', async () => {
+    const { quorate, bed, db } = site
+    const leader = await db.primary()
+    await bed.drop(leader, othersThan(leader))
+    await writer.untilWriting()
+    expect(await db.claimants()).toEqual([leader, await db.primary()].sort())
+    expect((await quorate.plan('stop', (await db.primary()).slice(1))).code).toBe(1)
+  })
+
   test('a broker that reaches the controller but no leader is no spare', async () => {
     const leader = await site.db.primary()
     const [cut = '', other = ''] = othersThan(leader)
@@ -89,6 +98,20 @@ describe.skipIf(!canRun(kafka))('Kafka', { timeout: 400_000 }, () => {
     expect(blockersOf((await site.quorate.plan('stop', other.slice(1))).plan)).toEqual([
       'member-can-be-spared: not-met',
     ])
+  })
+
+  test('the maintenance of a host is silent', async () => {
+    const { quorate } = site
+    const incidents = (fromMs: number) =>
+      quorate.call('incidents.list', { clusterId: null, fromMs, toMs: null, limit: 20 })
+    await until('calm', PATIENCE_MS, async () => (await incidents(0)).every(({ untilMs }) => untilMs !== null))
+    const fromMs = Date.now()
+    const ofBroker = async () => (await incidents(fromMs)).filter(({ cause }) => cause !== 'high-latency')
+    await quorate.succeed('maintenance', 'start', 'n3', '--stop', '--yes')
+    await expect.poll(ofBroker, { timeout: PATIENCE_MS }).toMatchObject([{ isSilenced: true }])
+    await quorate.succeed('maintenance', 'end', 'n3')
+    await until('its end', PATIENCE_MS, async () => (await ofBroker()).every(({ untilMs }) => untilMs !== null))
+    expect(await ofBroker()).toMatchObject([{ isSilenced: true }])
   })
 
   test('a partition without a spare needs a waiver, also for maintenance', async () => {
