@@ -28,7 +28,7 @@ export const asAlertRule = ({
   enabled: true,
   pendingForMs,
   resolveAfterMs: ENGINE_RESOLVE_AFTER_MS,
-  notify: severity !== 'info' && (isEffect !== true || stopsWrites === true),
+  notify: severity === 'critical' || (severity !== 'info' && (isEffect !== true || stopsWrites === true)),
   limit: limit && { value: limit.value, unit: limit.unit },
   source,
 })
