@@ -7,9 +7,12 @@ import { KAFKA } from '../../../src/main/console/engines/drivers/kafka/descripti
 import { ObservedCluster } from '../../../src/main/console/engines/polling/observed-cluster'
 import { hasKafka, Kafka } from '../../integration/engines/support/kafka'
 import { java } from '../../integration/engines/support/kafka-node'
+import { watch } from '../../integration/engines/support/watched'
+import { value } from '../../integration/support/console'
 import { until } from '../../integration/support/until'
 
 const WAIT_MS = 60_000
+const PROTOCOLS = ['classic', 'consumer']
 const SETTINGS = [
   'offsets.topic.num.partitions=4',
   'offsets.topic.replication.factor=1',
@@ -18,7 +21,7 @@ const SETTINGS = [
 ]
 
 test.runIf(hasKafka())(
-  'lag equals that of kafka-consumer-groups, and a stall is found',
+  'lag equals that of kafka-consumer-groups, and a stall raises an alert until it ends',
   { timeout: 300_000 },
   async () => {
     const kafka = await Kafka.start({ roles: ['broker,controller', 'broker'], settings: () => SETTINGS })
@@ -67,21 +70,26 @@ test.runIf(hasKafka())(
         })
       await until('a commit', WAIT_MS, () => Promise.any(kafka.brokers.map(commit)).catch(() => undefined))
     }
-    for (const protocol of ['classic', 'consumer'])
+    const consume = (protocol: string, commits: boolean): void =>
       kafka.servers.start(protocol, [
         ...java('OFF'),
         'org.apache.kafka.tools.consumer.ConsoleConsumer',
         `--bootstrap-server=${kafka.endpointOf(1, 'APP')}`,
         '--topic=orders',
         `--group=${protocol}`,
-        ...[`group.protocol=${protocol}`, 'enable.auto.commit=false'].flatMap((each) => ['--consumer-property', each]),
+        ...[`group.protocol=${protocol}`, `enable.auto.commit=${commits}`].flatMap((each) => [
+          '--consumer-property',
+          each,
+        ]),
       ])
+    for (const protocol of PROTOCOLS) consume(protocol, false)
+    const { client, clusterId, see } = await watch(kafka.target())
+    value(await client.call('health.setRule', { clusterId, code: 'kafka.consumer-stalled', limit: 15_000 }))
     const found = async () => {
-      await watching.observeAll()
-      const readings = watching.moment().observations.flatMap((each) => each.readings ?? [])
-      return readings
-        .filter(({ rule }) => rule.includes('consumer-'))
-        .map(({ rule, subject }) => `${rule} ${subject}`)
+      const alerts = value(await client.call('health.list', { clusterId, resolvedSinceMs: 0, limit: 100 }))
+      return alerts
+        .filter(({ code, phase }) => code.includes('consumer-') && phase === 'firing')
+        .map(({ code, sentence }) => `${code} ${sentence.parameters['subject']}`)
         .sort()
     }
     await expect
@@ -106,5 +114,14 @@ test.runIf(hasKafka())(
       ['consumer', 'Stable', 1, 14],
       ['classic', 'Empty', 0, 12],
     ])
+
+    for (const protocol of PROTOCOLS) {
+      process.kill(kafka.servers.pidOf(protocol) ?? NaN, 'SIGTERM')
+      await until('the consumer to leave', WAIT_MS, () => kafka.servers.pidOf(protocol) === null)
+      consume(protocol, true)
+    }
+    const lags = async () => consumerGroupsOf((await see()).moment, { issues: [] }).rows.map(({ lag }) => lag)
+    await expect.poll(lags, { timeout: WAIT_MS, interval: 1_000 }).toEqual([12, 0, 0])
+    await expect.poll(found, { timeout: WAIT_MS }).toEqual([])
   },
 )

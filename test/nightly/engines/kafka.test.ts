@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { PREVIOUS_VERSIONS } from '../../../scripts/setup/engines.mjs'
@@ -6,9 +7,12 @@ import { present } from '../../../src/core/base'
 import { runConnectionTest } from '../../../src/main/console/engines/attach/connection-test'
 import { engineOf } from '../../../src/main/console/engines/driver-table'
 import { record } from '../../../src/main/console/engines/drivers/kafka/recorded.fixture'
+import { shellQuote } from '../../../src/main/ssh/shell'
+import { grantsOf, grantsOfReference } from '../../integration/engines/support/grants'
 import { hasKafka, Kafka, MONITOR, TOPIC } from '../../integration/engines/support/kafka'
 import { KafkaClient } from '../../integration/engines/support/kafka-client'
 import { java } from '../../integration/engines/support/kafka-node'
+import { OperatedConsole, blockersOf } from '../../integration/engines/support/operations'
 import { Relays } from '../../integration/engines/support/relays'
 import { PATIENCE_MS } from '../../integration/engines/support/servers'
 import { watch } from '../../integration/engines/support/watched'
@@ -19,6 +23,7 @@ import { freePorts } from '../../integration/support/ports'
 import { until } from '../../integration/support/until'
 
 const STRANGER = { ...MONITOR, user: 'stranger' }
+const CONNECTIONS_MAX = 20
 const at = (endpoint: string, more: Partial<Target> = {}): Target => ({
   engine: 'kafka',
   endpoints: [endpoint],
@@ -59,7 +64,9 @@ describe.skipIf(!hasKafka() || !hasKafka(PREVIOUS_VERSIONS.kafka)).for([
           'listener.name.both.sasl.enabled.mechanisms=SCRAM-SHA-256',
           'listener.name.both.scram-sha-256.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;',
           'listener.name.tls.ssl.client.auth=required',
+          `listener.name.both.max.connections=${CONNECTIONS_MAX}`,
           'connections.max.reauth.ms=4000',
+          'listener.name.both.scram-sha-256.connections.max.reauth.ms=0',
           'ssl.keystore.type=PEM',
           `ssl.keystore.location=${kafka.servers.file('keystore.pem', key + cert)}`,
           'ssl.truststore.type=PEM',
@@ -104,6 +111,32 @@ describe.skipIf(!hasKafka() || !hasKafka(PREVIOUS_VERSIONS.kafka)).for([
       [at(on(2, 'SHARED')), /Several brokers advertise/],
     ]
     for (const [target, outcome] of cases) expect.soft(await tryOut(target)).toMatch(outcome)
+  })
+
+  test("the manual's commands convert Java's stores", async () => {
+    const { servers } = cluster
+    const page = readFileSync(new URL('../../../docs/reference/engines/kafka.md', import.meta.url), 'utf8')
+    const script = [
+      'keytool -importcert -noprompt -file truststore.pem -keystore truststore.jks -storetype JKS -storepass sesame',
+      'openssl pkcs12 -export -in keystore.pem -out first.p12 -passout pass:sesame',
+      'keytool -importkeystore -srckeystore first.p12 -srcstorepass sesame -destkeystore keystore.jks -deststoretype JKS -deststorepass sesame',
+      // Without a terminal, they read the passwords from standard input.
+      ...(page.match(/^(keytool|openssl) .*/gm) ?? []).map((line) => `yes sesame | setsid --wait ${line}`),
+    ]
+    await servers.run(['sh', '-ec', script.join('\n')])
+    const [ca, both] = [`${servers.directory}/ca.pem`, `${servers.directory}/client.pem`]
+    const tls = { ca, certificate: both, key: both, serverName: 'localhost' }
+    expect(await tryOut(at(on(2, 'TLS'), { tls }))).toBe('ok')
+  })
+
+  test('a listener at max.connections is found', async () => {
+    const tls = { ca: cert, certificate: null, key: null, serverName: 'localhost' }
+    const watched = await watch(at(on(2, 'BOTH'), { tls, auth: MONITOR }))
+    await watched.untilWell()
+    const port = Number(on(2, 'BOTH').split(':')[1])
+    const held = Array.from({ length: CONNECTIONS_MAX }, () => connect(port, '127.0.0.1').on('error', () => undefined))
+    onTestFinished(() => held.forEach((each) => each.destroy()))
+    expect((await watched.untilFiring('connections-rejected')).derivation.writes).toBe('partial')
   })
 
   test("shows what Kafka's tools show, and creates no topic", async () => {
@@ -161,6 +194,25 @@ describe.skipIf(!hasKafka() || !hasKafka(PREVIOUS_VERSIONS.kafka)).for([
       writes: 'unknown',
       codes: expect.arrayContaining(['kafka.topics-hidden', 'kafka.missing-acls']),
     })
+  })
+
+  test("the manual's commands grant what polls and elections need", async () => {
+    const tool = [...java('OFF', version), `${version ? 'kafka.admin' : 'org.apache.kafka.tools'}.AclCommand`]
+    const grant = (lines: readonly string[]): Promise<string> => {
+      const script = lines
+        .join('\n')
+        .replaceAll('BROKER', cluster.endpointOf(2, 'APP'))
+        .replaceAll(/User:\w+/g, 'User:stranger')
+        .replaceAll('kafka-acls.sh', tool.map(shellQuote).join(' '))
+      return cluster.servers.run(['sh', '-ec', script])
+    }
+    const target = at(cluster.endpointOf(2), { auth: STRANGER })
+    await grant(grantsOf('Kafka', /^kafka-acls/, ''))
+    expect(await look('granted', target)).toMatchObject({ writes: 'accepted', codes: (await look('usual')).codes })
+    const quorate = await OperatedConsole.start({ target })
+    expect(blockersOf((await quorate.plan('rebalance')).plan)).toEqual(['may-elect: not-met'])
+    await grant(grantsOfReference('operations/kafka', ''))
+    await quorate.readyPlan('rebalance')
   })
 
   test('a first look finds a dead broker, and then a dead controller', async () => {

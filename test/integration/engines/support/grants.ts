@@ -18,6 +18,6 @@ export function grantsOf(engine: string, pattern: RegExp, password: string): str
 export const grantsOfReference = (page: string, password: string): string[] =>
   (
     readFileSync(path.join(import.meta.dirname, `../../../../docs/reference/${page}.md`), 'utf8').match(
-      /^(ACL |CREATE |GRANT |db\.).*/gm,
+      /^(ACL |CREATE |GRANT |db\.|kafka-acls).*/gm,
     ) ?? []
   ).map((line) => line.replace(/(?<=['>])PASSWORD/, password))
