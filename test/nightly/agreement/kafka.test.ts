@@ -238,6 +238,7 @@ agreement<Kafka>('Kafka with separate controllers', {
       writes: 'refused',
       alerts: ['node-failed', 'quorum-lost'],
       passing: FAILOVER,
+      hasSeveralFaults: true,
       arrange: (cluster) => kill(cluster, 2, 4, 5),
     },
   ],

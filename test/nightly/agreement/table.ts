@@ -41,6 +41,8 @@ export interface Situation<Cluster> {
   readonly alerts: readonly string[]
   /** Alerts that may fire and resolve on the way there. */
   readonly passing?: readonly string[]
+  /** They are independent, so each may have its own incident. */
+  readonly hasSeveralFaults?: true
 }
 
 export interface Table<Cluster> {
@@ -114,7 +116,7 @@ async function compare<Cluster extends { target(): Target }>(
     alerts: row.alerts.toSorted(),
   })
   expect([...row.alerts, ...(row.passing ?? [])]).toEqual(expect.arrayContaining(await watched.firedSince(sinceMs)))
-  if (hasOneIncident && row.alerts.length > 0) await expectOneIncident(watched, sinceMs)
+  if (hasOneIncident && !row.hasSeveralFaults && row.alerts.length > 0) await expectOneIncident(watched, sinceMs)
 
   const { moment } = await watched.see()
   const look = await lookOnce({
