@@ -40,3 +40,14 @@ it('translates a reason within a Chinese text', () =>
   expect(windowText('步骤失败：The connection to db1 failed: read ECONNRESET.', 'zh-CN')).toBe(
     '步骤失败：连接 db1 失败：连接被重置。',
   ))
+
+it.each([
+  [
+    'blocked by pid 8, which waits for pid 7 (psql, user app, idle in transaction, transaction 31 s old)',
+    '阻塞者：pid 8，它在等待 pid 7 (psql, 用户 app, idle in transaction, 事务已持续 31 秒)',
+  ],
+  ['shop.orders is held by session 7 (app@db1, Sleep, 31 s)', 'shop.orders 的持有者：会话 7 (app@db1, Sleep, 31 s)'],
+  ['opid 7 (app, 31 s) holds an exclusive lock', 'opid 7 (app, 31 s) 持有排他锁'],
+])('translates the blocker in %s', (text, shown) =>
+  expect(['zh-CN', 'en'].map((language) => windowText(text, language))).toEqual([shown, text]),
+)

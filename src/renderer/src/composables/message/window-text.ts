@@ -107,6 +107,21 @@ const CHINESE: readonly Rewrite[] = [
   [/ ?--max-pause ?/g, '“写入暂停上限”'],
 ]
 
+/** Drivers describe a blocking session in phrases, between the engine's own names and states. */
+const BLOCKER = /(?:pid|session) [\d?]+ \(|the prepared transaction '|oldest open transaction \(/
+const CHINESE_BLOCKER: readonly Rewrite[] = [
+  [/blocked by /g, '阻塞者：'],
+  [/, which waits for /g, '，它在等待 '],
+  [/the prepared transaction '/g, "预备事务 '"],
+  [/oldest (?:open )?transaction:? /g, '最早的事务：'],
+  [/ is held by (?=session)/g, ' 的持有者：'],
+  [/\bsession (?=\d+ \()/g, '会话 '],
+  [/(?<=\(|, )user /g, '用户 '],
+  [/transaction (\d+) s old/g, '事务已持续 $1 秒'],
+  [/waits for an exclusive lock/g, '在等待排他锁'],
+  [/holds an exclusive lock/g, '持有排他锁'],
+]
+
 const ERRNO_WORDS: Readonly<Record<string, readonly [en: string, zh: string]>> = {
   ECONNRESET: ['connection reset', '连接被重置'],
   ECONNREFUSED: ['connection refused', '连接被拒绝'],
@@ -160,9 +175,10 @@ export function withErrnoWords(text: string, language: string): string {
 
 export function windowText(text: string, language: string): string {
   const isChinese = language === 'zh-CN'
-  const rewritten = /quorate |--|historySize|command line/.test(text)
-    ? (isChinese ? CHINESE : ENGLISH).reduce((each, [pattern, replacement]) => each.replace(pattern, replacement), text)
-    : text
+  const rewritten = [
+    ...(/quorate |--|historySize|command line/.test(text) ? (isChinese ? CHINESE : ENGLISH) : []),
+    ...(isChinese && BLOCKER.test(text) ? CHINESE_BLOCKER : []),
+  ].reduce((each, [pattern, replacement]) => each.replace(pattern, replacement), text)
   // A Chinese text may quote an error or a reason of the console. A single word is a name.
   const translateQuoted = (run: string): string => (run.includes(' ') ? translateConsoleText(run, language) : run)
   return withErrnoWords(isChinese ? rewritten.replace(/[!-~][ -~’…]*[!-~]/g, translateQuoted) : rewritten, language)
