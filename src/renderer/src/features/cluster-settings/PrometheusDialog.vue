@@ -4,9 +4,10 @@ import { computed, reactive, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import { LABEL_SELECTOR, PROMETHEUS_URL, type PrometheusMemberMatch } from '../../../../contract/prometheus'
+import { diff } from '../../../../core/base'
 import { useConsole, useFailureFormatter, useFormat, useRequest, useSystem } from '../../composables'
 import { usePrometheusSources } from '../../composables/charts/prometheus-sources'
-import { Button, ConfirmDialog, Dialog, FailureNotice, Field, Switch, TextInput } from '../../ui'
+import { Button, ConfirmDialog, Dialog, FailureNotice, Field, Notice, Switch, TextInput } from '../../ui'
 
 const props = defineProps<{ cluster: ClusterInfo }>()
 const emit = defineEmits<{ close: [] }>()
@@ -17,7 +18,8 @@ const system = useSystem()
 const format = useFormat()
 const formatFailure = useFailureFormatter()
 const clusterId = props.cluster.id
-const configured = usePrometheusSources().of(clusterId)
+const sources = usePrometheusSources()
+const configured = sources.of(clusterId)
 const form = reactive({
   url: configured?.url ?? '',
   selector: configured?.selector ?? '',
@@ -79,8 +81,12 @@ function validate(): boolean {
   return !invalid.value.url && !invalid.value.selector
 }
 const isErasing = ref(false)
+const isStale = ref(false)
 async function finish(isRemoved: boolean): Promise<void> {
   isErasing.value = false
+  // The form replaces every field, so it would undo what somebody else has changed.
+  isStale.value = diff(configured, sources.of(clusterId)) !== undefined
+  if (isStale.value) return
   if ((isRemoved || validate()) && (await change.run(isRemoved))?.ok) emit('close')
 }
 function describeMember({ instances, isAmbiguous, sinceMs, metrics }: PrometheusMemberMatch): string {
@@ -130,6 +136,9 @@ function describeMember({ instances, isAmbiguous, sinceMs, metrics }: Prometheus
         /></Field>
       </div>
       <FailureNotice v-if="failure" :words="formatFailure(failure)" />
+      <Notice v-if="isStale" severity="warning" :title="t('failures.stale.text')">{{
+        t('failures.stale.hint')
+      }}</Notice>
       <dl v-else-if="check.value.value" class="found" role="status">
         <template v-for="(member, at) of check.value.value" :key="at"
           ><dt>{{ member.name }}</dt>

@@ -1,9 +1,10 @@
 <script setup lang="ts">
 /** Sets or removes the host access of a member. */
-import { computed, reactive } from 'vue'
+import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { serviceArguments, type Service } from '../../../../contract/operation-settings'
 import { RECEIVER_LIMITS } from '../../../../contract/receivers'
+import { diff } from '../../../../core/base'
 import { useClusters, useConsole, useFailureFormatter } from '../../composables'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import CommandLine from '../../components/shards/CommandLine.vue'
@@ -28,7 +29,7 @@ const OPTIONAL = [
 const { t } = useI18n()
 const formatFailure = useFailureFormatter()
 const client = useConsole()
-const { save, busy, failure } = useOperationSettings(props.clusterId)
+const { settings, reload, save, busy, failure } = useOperationSettings(props.clusterId)
 const form = reactive({
   ...(Object.fromEntries([...MAIN, ...OPTIONAL].map((name) => [name, ''])) as Record<keyof Service, string>),
   ...props.service,
@@ -45,7 +46,13 @@ const entered = computed((): Service => {
 })
 const clusterName = useClusters().byId(props.clusterId)?.name ?? props.clusterId
 
+const isStale = ref(false)
+
 async function set(service: Service | null): Promise<void> {
+  // The form replaces every field, so it would undo what somebody else has changed.
+  if (!(await reload())) return
+  isStale.value = diff(props.service ?? null, settings.value?.services[props.member.id] ?? null) !== undefined
+  if (isStale.value) return
   const input = { clusterId: props.clusterId, nodeId: props.member.id, service }
   // The desktop asks for approval in a dialog of its own, which a page cannot answer.
   if (await save(client.call('operations.setService', input, { timeoutMs: RECEIVER_LIMITS.consentTimeoutMs })))
@@ -93,6 +100,9 @@ function submit(): void {
         <CommandLine :words="['cluster', 'service', clusterName, member.id, ...serviceArguments(entered).flat()]" />
       </template>
       <FailureNotice v-else-if="failure" :words="formatFailure(failure)" />
+      <Notice v-if="isStale" severity="warning" :title="t('failures.stale.text')">{{
+        t('failures.stale.hint')
+      }}</Notice>
     </div>
     <template #foot>
       <Button @press="emit('close')">{{ t('ui.cancel') }}</Button>
