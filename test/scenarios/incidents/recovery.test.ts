@@ -1,6 +1,7 @@
 /** A failover from the failure to the end of its recovery: the title, the advice, and the alert on lost writes. */
 import { describe, expect, test, vi } from 'vitest'
 import { Occurrences } from '../../../src/main/console/functions/occurrences'
+import { alertLetter } from '../../../src/main/console/alerting/health/receivers/message'
 import { subjectsFor } from '../../../src/main/console/alerting/health/receivers/subjects'
 import { publicIncident } from '../../../src/main/public-json/records'
 import { bytes, Standbys } from './standbys'
@@ -98,6 +99,17 @@ describe('lost writes', () => {
     expect(subjects.filter(({ state }) => state === 'firing').map((each) => each.letter().labels['alertname'])).toEqual(
       ['data-lost'],
     )
+  })
+
+  test('are sent with a summary in the terms of the engine', () => {
+    const situation = { key: 'margin.follow', parameters: { count: 1 } }
+    const letters = losses(failOver(writing())).flatMap((alert) =>
+      ['redis', 'postgres'].map((kind) => alertLetter(alert, { language: 'en', cluster: 'orders', kind, situation })),
+    )
+    expect(letters.map(({ annotations }) => annotations['situation'])).toEqual([
+      '1 replica follows.',
+      '1 standby follows.',
+    ])
   })
 
   test('are recorded for functions although the rule is disabled', () => {

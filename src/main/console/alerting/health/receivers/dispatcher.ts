@@ -49,7 +49,9 @@ export interface DispatcherPorts {
   readonly secrets: SecretStore
   readonly nowMs: () => number
   /** Null if there is no such cluster. */
-  readonly cluster: (clusterId: string) => { readonly name: string; readonly isDeclared?: boolean } | null
+  readonly cluster: (
+    clusterId: string,
+  ) => { readonly name: string; readonly kind?: string; readonly isDeclared?: boolean } | null
   readonly isSandbox?: (clusterId: string) => boolean
   /** Returns the summary of a cluster, if it has been observed. */
   readonly summaryOf: (clusterId: string) => LocalizedMessage | undefined
@@ -219,7 +221,8 @@ export class Dispatcher {
   }
 
   private wordingOf(clusterId: string, language: ReportLanguage): Wording {
-    return { language, cluster: this.nameOf(clusterId), situation: this.ports.summaryOf(clusterId) }
+    const kind = this.ports.cluster(clusterId)?.kind
+    return { language, kind, cluster: this.nameOf(clusterId), situation: this.ports.summaryOf(clusterId) }
   }
 
   private send(

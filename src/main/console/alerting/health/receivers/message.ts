@@ -1,13 +1,14 @@
 /** What is queued about an alert or an incident, and its form for webhooks and commands. */
 import { createHash } from 'node:crypto'
 import * as v from 'valibot'
+import { inTermsOf } from '../../../../../contract/engines'
 import { diagnosisMessages, rootCauseOf } from '../../../../../contract/diagnosis'
 import { timeMs } from '../../../../../contract/fields'
 import { alertMembersOf, type AlertState } from '../../../../../contract/health'
 import { adviceKeysOf, titledMessagesOf, type Incident, type ReportLanguage } from '../../../../../contract/incidents'
 import { SEVERITIES, type Severity } from '../../../../../contract/receivers'
 import type { LocalizedMessage } from '../../../../../core/observe'
-import { notificationText } from '../../../platform/messages'
+import { notificationText, termsOf } from '../../../platform/messages'
 
 /** Go's zero time, used as `endsAt` of an unresolved alert. */
 const NO_END = '0001-01-01T00:00:00Z'
@@ -41,6 +42,8 @@ export interface Wording {
   /** The cluster's name, and its summary if it has been observed. */
   readonly cluster: string
   readonly situation?: LocalizedMessage | undefined
+  /** The id of its engine. */
+  readonly kind?: string | undefined
 }
 
 export const fingerprintOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16)
@@ -51,9 +54,10 @@ export const severityOf = ({ labels }: Letter): Severity =>
 function annotationsOf(
   [sentence, ...details]: readonly LocalizedMessage[],
   explanation: readonly string[],
-  { language, situation }: Wording,
+  { language, situation, kind }: Wording,
 ): Letter['annotations'] {
-  const format = (...messages: LocalizedMessage[]): string => notificationText(messages, language)
+  const format = (...messages: LocalizedMessage[]): string =>
+    inTermsOf(termsOf(kind), notificationText(messages, language))
   return {
     summary: sentence ? format(sentence) : '',
     description: format(...explanation.map((key) => ({ key, parameters: sentence?.parameters ?? {} }))),
