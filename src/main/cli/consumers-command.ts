@@ -5,19 +5,13 @@ import type { ConsoleClient } from '../../wire/client'
 import { publicConsumerGroups } from '../public-json/consumer-groups'
 import { consumedPartitionLines, consumerGroupLines } from './consumer-lines'
 import { EXIT } from './exit-codes'
-import { findCluster } from './find-cluster'
+import { findPolledCluster } from './find-cluster'
 import { dataOption, jsonOption } from './flags'
 import { withOperations } from './operations/commands'
 import { failed, printed, type Finish, type Outcome } from './outcome'
 
 async function showConsumers(client: ConsoleClient, cluster: string, group: string | undefined): Promise<Outcome> {
-  const status = await client.call('clusters.status', {})
-  const found = status.ok
-    ? findCluster(
-        status.value.clusters.map((each) => each.cluster),
-        cluster,
-      )
-    : status
+  const found = await findPolledCluster(client, cluster)
   if (!found.ok) return failed(found.error)
   const { id: clusterId, name } = found.value
   const view = await client.call('clusters.view', { clusterId })

@@ -1,6 +1,7 @@
 /** Resolves the cluster that a command names. */
 import type { ClusterInfo } from '../../contract/clusters'
 import { fail, lookUpCluster, ok, type Result } from '../../core/base'
+import type { ConsoleClient } from '../../wire/client'
 
 type Named = Pick<ClusterInfo, 'id' | 'name'> & Partial<Pick<ClusterInfo, 'isManaged'>>
 /** The kind of cluster that a command works on. */
@@ -38,4 +39,12 @@ export function findCluster<Cluster extends Named>(
     ? ` That cluster is ${kind === 'managed' ? 'attached' : 'managed'}.`
     : ''
   return fail('not-found', `There is no ${noun} ${called}.${otherKind}`, hint)
+}
+
+/** Unlike the list of clusters, it waits for the first polls of a console that has just started. */
+export async function findPolledCluster(client: ConsoleClient, name: string): Promise<Result<Named>> {
+  const status = await client.call('clusters.status', {})
+  if (!status.ok) return status
+  const clusters = status.value.clusters.map((each) => each.cluster)
+  return findCluster(clusters, name)
 }

@@ -9,7 +9,7 @@ import { inEnglish } from '../public-json/records'
 import { sessionsOfMembers, type SessionsOfMember } from '../public-json/sessions'
 import { columnLines } from './columns'
 import { EXIT } from './exit-codes'
-import { findCluster } from './find-cluster'
+import { findPolledCluster } from './find-cluster'
 import { dataOption, jsonOption } from './flags'
 import { withOperations } from './operations/commands'
 import { failed, printed, type Finish, type Outcome } from './outcome'
@@ -88,14 +88,7 @@ function memberLines(cluster: string, member: SessionsOfMember): string[] {
 }
 
 async function showSessions(client: ConsoleClient, cluster: string, member: string | undefined): Promise<Outcome> {
-  // Unlike the list of clusters, it waits for the first polls of a console that has just started.
-  const status = await client.call('clusters.status', {})
-  const found = status.ok
-    ? findCluster(
-        status.value.clusters.map((each) => each.cluster),
-        cluster,
-      )
-    : status
+  const found = await findPolledCluster(client, cluster)
   if (!found.ok) return failed(found.error)
   const { id: clusterId, name } = found.value
   const view = await client.call('clusters.view', { clusterId })

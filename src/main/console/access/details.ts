@@ -3,6 +3,7 @@ import type { AuditRecord } from '../../../contract/audit'
 import { fieldsOf, type Field } from '../../../contract/marks'
 import { KUBERNETES_SCHEME } from '../../../core/base'
 import type { Request } from '../../../wire/handlers'
+import { valueAt } from '../platform/resources/spec'
 
 const DETAILS_MAX = 32
 const CHARACTERS_MAX = 1_000
@@ -10,9 +11,6 @@ const PATH_CHARACTERS_MAX = 200
 
 export const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null
-
-const valueAt = (value: unknown, path: readonly string[]): unknown =>
-  path.reduce((parent, key) => (isObject(parent) ? parent[key] : undefined), value)
 
 export function textAt(value: unknown, path: string): string | undefined {
   const found = valueAt(value, path.split('.'))
