@@ -10,6 +10,7 @@ const STEADY = { forMs: 10_000, gapMs: 2_500 }
 /** By recording: the signal for lack of which the summary misses the stop. The engine's page says so too. */
 export const KNOWN_MISSES: Readonly<Record<string, string>> = {
   'consul.connection-limit': 'rejected connections of another address',
+  'kafka.connection-limit': 'rejected connections of another address',
   'nomad.connection-limit': 'rejected connections of another address',
   'nomad.slow-disks': "writes that wait for the leader's own disk",
 }
