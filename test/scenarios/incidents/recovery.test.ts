@@ -4,7 +4,7 @@ import { Occurrences } from '../../../src/main/console/functions/occurrences'
 import { alertLetter } from '../../../src/main/console/alerting/health/receivers/message'
 import { subjectsFor } from '../../../src/main/console/alerting/health/receivers/subjects'
 import { publicIncident } from '../../../src/main/public-json/records'
-import { bytes, Standbys } from './standbys'
+import { bytes, REFUSING, Standbys } from './standbys'
 
 const FORKED = { n3: { forkedAt: bytes(1_000) } }
 const PROMOTED = { primary: 'n3', timeline: 2n, groups: FORKED }
@@ -164,6 +164,13 @@ describe('a recovery', () => {
       .pass(30, { down: {}, groups: astray })
       .pass(5, { down: { n2: 'refused' } })
     expect(cluster.incidents()).toMatchObject([{ nodeIds: ['n1'] }, { nodeIds: ['n2'] }])
+  })
+
+  test('keeps an alert on the whole cluster that outlasts the outage by a poll', () => {
+    const cluster = new Standbys().pass(30, { down: { n1: 'refused', n2: 'refused', n3: 'refused' }, primary: null })
+    cluster.pass(30, { down: {}, says: { n2: { readings: [{ rule: REFUSING.code, about: null }] } } })
+    cluster.pass(2, { primary: 'n1', groups: { n2: { log: behind } } }).pass(90, { says: {}, groups: {} })
+    expect(cluster.cards()).toEqual([expect.stringMatching(/^over: /)])
   })
 
   test('that leaves writes stopped has the advice for that', () => {

@@ -36,7 +36,9 @@ export function findRecoveryFor(
     )
       return false
     if (isDemotionDue) return nodeIds.some((id) => back.includes(id))
-    return nodeIds.length > 0 ? nodeIds.every((id) => back.includes(id)) : hasOutageOf(record, snapshot)
+    if (nodeIds.length > 0) return nodeIds.every((id) => back.includes(id))
+    // Members are polled one by one, so an alert of the outage can outlast it.
+    return hasOutageOf(record, snapshot) || (symptom.stopsWrites === true && record.alertIds.includes(alert.id))
   })
 }
 
