@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process'
+import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { positionLabel } from '../../../src/core/observation'
 import { openCanary } from '../../../src/main/console/engines/drivers/patroni'
@@ -53,6 +54,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     ).toMatchObject({ code: 0 })
     await first.service.stop()
     expect(spawnSync('grep', ['-r', MONITOR.password, folder]).status).toBe(1)
+    rmSync(passwordFile)
 
     const { client } = await startConsole(folder)
     const clusterId = value(await client.call('clusters.list', {}))[0]?.id ?? ''

@@ -132,8 +132,10 @@ story('after a promotion the old primary goes on writing, and then cannot follow
   cluster.servers.file('p1/standby.signal', '')
   cluster.servers.restart('p1')
   await untilIssue(watched, /^p1 is left behind in timeline 1; p2 writes in timeline 2/)
-  const seen = await watched.untilSeen('p1 at the door of p2', ({ derivation }) =>
-    derivation.lag.some(({ name, flow }) => name === 'p1' && flow === 'startup'),
+  // p2 can list the WAL sender a poll before it is matched to its member.
+  const seen = await watched.untilSeen(
+    'p1 at the door of p2',
+    ({ derivation }) => derivation.lag.find(({ name }) => name === 'p1')?.flow === 'startup',
   )
   expect(seen.derivation.lag.map(({ bytes }) => isUnknown(bytes))).toEqual([true, true])
 })
@@ -263,6 +265,6 @@ story('a look at the one address that was given, while that server is down, clai
     '--password-file',
     cluster.servers.file('password', MONITOR.password),
   )
-  expect(stdout + stderr).toMatch(/specify the address of another member/i)
+  expect(stdout + stderr).toMatch(/give the address of another member/i)
   expect(stdout + stderr).not.toMatch(/Writes have stopped|Quorum lost/)
 })
