@@ -86,6 +86,11 @@ const PARTS = {
   },
   routing: { argv: vitest('--project=nightly', 'test/nightly/routing'), env: {} },
   service: { argv: vitest('--project=nightly', 'test/nightly/service'), env: {} },
+  upgrade: {
+    argv: vitest('--project=nightly', 'test/nightly/upgrade'),
+    env: { TEST_CONCURRENCY: '2' },
+    reporter: 'verbose',
+  },
   functions: { argv: vitest('--project=nightly', 'test/nightly/functions'), env: {} },
   shards: { argv: vitest('--project=nightly', 'test/nightly/shards'), env: {} },
   tuning: { argv: vitest('--project=nightly', 'test/nightly/tuning'), env: {} },

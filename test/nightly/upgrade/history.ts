@@ -1,0 +1,17 @@
+/** The previous release in git history. */
+import { spawnSync } from 'node:child_process'
+import path from 'node:path'
+
+export const COMMIT = '3dedc59e'
+export const ROOT = path.join(import.meta.dirname, '../../..')
+
+const git = (...argv: string[]) => spawnSync('git', argv, { cwd: ROOT, encoding: 'utf8' })
+
+export const hasHistory = git('cat-file', '-e', `${COMMIT}^{commit}`).status === 0
+if (!hasHistory) console.warn(`SKIPPED: the upgrade needs commit ${COMMIT}. Use a clone with the whole history.`)
+
+/** Returns a page of the manual as it was then, empty if it is new. Undefined for any other file. */
+export function previousPage(file: string): string | undefined {
+  const name = path.relative(ROOT, file)
+  return hasHistory && name.startsWith('docs/') ? git('show', `${COMMIT}:${name}`).stdout : undefined
+}
