@@ -278,9 +278,23 @@ export function createClient<C extends Contract>(connector: Connector): ClientOf
   return new Client(connector, true) as unknown as ClientOf<C>
 }
 
-/** A client that ends with its one connection. */
-export function clientOver(channel: Channel): ConsoleClient {
-  return new Client(async () => ok(channel), false) as unknown as ConsoleClient
+/** Every release answers a call that it lacks with this text. */
+const UNKNOWN_CALL = 'There is no call of this name.'
+
+export const outdatedServer = (version: string): Result<never> =>
+  fail('not-found', `The server runs Quorate ${version}, which does not support this.`, 'Upgrade the server.')
+
+/** A client that ends with its one connection. `outdated` is the result of a call that the other end lacks. */
+export function clientOver(channel: Channel, outdated?: Result<never>): ConsoleClient {
+  const client = new Client(async () => ok(channel), false) as unknown as ConsoleClient
+  if (outdated === undefined) return client
+  const call = client.call.bind(client)
+  return Object.assign(client, {
+    call: async (...request: Parameters<typeof call>) => {
+      const result = await call(...request)
+      return !result.ok && result.error.message === UNKNOWN_CALL ? outdated : result
+    },
+  })
 }
 
 /**

@@ -53,10 +53,13 @@ export async function connectToServer(): Promise<Result<ConsoleClient> | null> {
   // A pipe can be read only once.
   const secret = await (token ??= readToken(selected))
   if (!secret.ok) return secret
-  const [{ dialServer }, { clientOver }] = await Promise.all([import('../remote'), import('../../wire/client')])
+  const [{ dialServer }, { clientOver, outdatedServer }] = await Promise.all([
+    import('../remote'),
+    import('../../wire/client'),
+  ])
   const { url, caFile, version } = selected
   const dialed = await dialServer({ url, caFile, version, token: secret.value.trim() })
-  return dialed.ok ? ok(clientOver(dialed.value.channel)) : dialed
+  return dialed.ok ? ok(clientOver(dialed.value.channel, outdatedServer(dialed.value.version))) : dialed
 }
 
 /** Returns null if no server is selected and no console runs on the data directory. */

@@ -66,24 +66,13 @@ function readConnection(dataDirectory: string): Connection | null {
   }
 }
 
-/** Every release answers a call that it lacks with this text. */
-const UNKNOWN_CALL = 'There is no call of this name.'
-
 /** A console keeps running while Quorate is upgraded, and then lacks the calls of new commands. */
-function explainUnknownCalls(client: ConsoleClient, { pid, version }: Connection): ConsoleClient {
-  const call = client.call.bind(client)
-  const outdated = fail(
+const outdated = ({ pid, version }: Connection): Result<never> =>
+  fail(
     'outdated-console',
     `The running console (Quorate ${version}, process ${pid}) does not support this command.`,
     'Quit it, start the installed version, and repeat the command.',
   )
-  return Object.assign(client, {
-    call: async (...request: Parameters<typeof call>) => {
-      const result = await call(...request)
-      return !result.ok && result.error.message === UNKNOWN_CALL ? outdated : result
-    },
-  })
-}
 
 /** Returns null if no console runs on this data directory. */
 export function connectToConsole(dataDirectory: string): Promise<ConsoleClient | null> {
@@ -104,7 +93,7 @@ export function connectToConsole(dataDirectory: string): Promise<ConsoleClient |
     socket.once('connect', () => {
       clearTimeout(timer)
       socket.write(`${found.token}\n`)
-      resolve(explainUnknownCalls(clientOver(socketChannel(socket)), found))
+      resolve(clientOver(socketChannel(socket), outdated(found)))
     })
   })
 }

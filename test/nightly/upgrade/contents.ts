@@ -30,17 +30,19 @@ export async function addTokens({ site, expect }: Installation, issuer: BedConso
   const create = async (user: string) => String((await run(issuer, `token create ${user} --role admin`)).json['token'])
   const [valid, revoked] = [await create(name), await create(`former-${name}`)]
   await run(issuer, `token revoke former-${name}`)
-  const status = ({ host }: BedConsole, { directory }: Release, token: string) =>
+  const ask = ({ host }: BedConsole, { directory }: Release, token: string, command = 'status') =>
     host.exec(
-      `env QUORATE_TOKEN=${token} node ${cliIn(directory)} status ${CLUSTER} --server http://${LISTEN}/`.split(' '),
+      `env QUORATE_TOKEN=${token} node ${cliIn(directory)} ${command} ${CLUSTER} --server http://${LISTEN}/`.split(' '),
     )
   return async () => {
     for (const server of site.consoles) {
       for (const release of [PREVIOUS, CURRENT]) {
-        const ended = await status(server, release, valid)
+        const ended = await ask(server, release, valid)
         expect.soft(ended.code, `${release.version} on ${server.host.name}: ${outputOf(ended)}`).toBe(0)
       }
-      expect.soft((await status(server, CURRENT, revoked)).stderr).toMatch(/token/)
+      expect.soft((await ask(server, CURRENT, revoked)).stderr).toMatch(/token/)
+      if ((await server.call('system.status', {})).version === PREVIOUS.version)
+        expect.soft((await ask(server, CURRENT, valid, 'readiness')).stderr).toContain('Upgrade the server.')
     }
   }
 }

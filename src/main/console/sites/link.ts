@@ -2,7 +2,7 @@
 import { backoff, fail, ok, type Failure, type Result } from '../../../core/base'
 import type { KeyExchange } from '../../../core/observation'
 import type { Channel } from '../../../wire/channel'
-import { clientOver, type CallOptions } from '../../../wire/client'
+import { clientOver, outdatedServer, type CallOptions } from '../../../wire/client'
 import { fitsWithin } from '../../../wire/measure'
 import { fromSite } from './ids'
 
@@ -76,7 +76,7 @@ function openSession(
     channel.close()
   }
   channel.onClose(() => onEnd(reason))
-  const client = clientOver({
+  const checked: Dialled['channel'] = {
     ...channel,
     onMessage: (listener) =>
       channel.onMessage((message) => {
@@ -88,7 +88,8 @@ function openSession(
           end(MALFORMED)
         }
       }),
-  }) as unknown as UntypedClient
+  }
+  const client = clientOver(checked, outdatedServer(version)) as unknown as UntypedClient
   return {
     version,
     keyExchange,
