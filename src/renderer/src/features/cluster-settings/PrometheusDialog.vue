@@ -135,10 +135,10 @@ function describeMember({ instances, isAmbiguous, sinceMs, metrics }: Prometheus
           ><TextInput v-model="form.secret" type="password" autocomplete="off"
         /></Field>
       </div>
-      <FailureNotice v-if="failure" :words="formatFailure(failure)" />
       <Notice v-if="isStale" severity="warning" :title="t('failures.stale.text')">{{
         t('failures.stale.hint')
       }}</Notice>
+      <FailureNotice v-else-if="failure" :words="formatFailure(failure)" />
       <dl v-else-if="check.value.value" class="found" role="status">
         <template v-for="(member, at) of check.value.value" :key="at"
           ><dt>{{ member.name }}</dt>
