@@ -39,8 +39,8 @@ const followsSince = (cluster: ProcessCluster, nodeId: string, epoch: number): P
 
 /** `npm run nightly -- crashes` asks for more. */
 const CYCLES = Number(process.env['CRASHES'] ?? (ALL_VARIANTS ? 8 : 4))
-/** A cycle takes about a third of a second on a quiet machine. */
-const TIMEOUT_MS = 280_000 + 1_000 * CYCLES
+/** A cycle takes about a third of a second on a quiet machine, and over 1.5 s for PBFT on a slow one. */
+const TIMEOUT_MS = 280_000 + 2_000 * CYCLES
 
 describe.each([
   ['raft', 3],

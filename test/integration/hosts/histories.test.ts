@@ -19,6 +19,7 @@ const ROUNDS = process.env['HOSTS_ROUNDS']
 const PROTOCOLS: readonly ProtocolName[] = ROUNDS === undefined ? ['raft'] : ['raft', 'paxos', 'pbft']
 const ANSWERS = 200
 const BACK_TIMEOUT_MS = 60_000
+const TIMEOUT_MS = 240_000 + 60_000 * Number(ROUNDS ?? 1)
 
 interface Stage {
   readonly hosts: SshHosts
@@ -117,4 +118,5 @@ it.skipIf(!mayHaveHosts()).each(PROTOCOLS)(
     }
     expectLinearizable(`${protocol}-on-hosts`, await clients.end(), `seed ${seed}: ${told.join('; ')}`)
   },
+  TIMEOUT_MS,
 )
