@@ -16,7 +16,7 @@ it('evens a skewed load, then stops', { timeout: 300_000 }, async () => {
   const spread = async () => value(await client.call('tuning.advise', { clusterId })).advice.at(-1)
   const steps = async () =>
     value(await client.call('audit.list', { clusterId, limit: 100 })).filter(
-      ({ caller }) => caller === 'automatic rebalancing',
+      ({ caller, action }) => caller === 'automatic rebalancing' && action !== 'operations.ended',
     )
   await until('an even start', 60_000, async () => (await spread())?.verdict === 'fine')
   expect(await quorate('cluster', 'shards', 'shop', 'move', '0-899', '--to', '1')).toMatchObject({ code: 0 })
