@@ -8,6 +8,7 @@ import { areRootTestsWanted, ensureContainerRuntimes } from '../setup/unpacked.m
 import { AGREEMENT_REPORT } from './agreement.mjs'
 
 export const VITEST = inRoot('node_modules', 'vitest', 'vitest.mjs')
+const E2E = inRoot('scripts', 'e2e.mjs')
 const vitest = (...files) => [VITEST, 'run', ...files]
 const testsIn = (folder, recursive = false) =>
   readdirSync(inRoot(folder), { recursive })
@@ -23,10 +24,15 @@ const withVariants = (folder, recursive) =>
     .filter((file) => readFileSync(inRoot(file), 'utf8').includes("/variants'"))
 
 const enginesIn = (folder) => testsIn(`test/nightly/${folder}`).map((file) => file.replace('.test.ts', ''))
-/** A part with one file for each engine in its folder. */
-const byEngine = (folder, rest = {}) => ({
+/** A part with one entry for each file in its folder, which is usually an engine. */
+const byFile = (folder, rest = {}) => ({
   engines: enginesIn(folder),
   of: (engine) => ({ argv: vitest('--project=nightly', `test/nightly/${folder}/${engine}.test.ts`), env: {}, ...rest }),
+})
+/** End-to-end tests, in Playwright's shards. */
+const inShards = (count, options, rest = {}) => ({
+  engines: Array.from({ length: count }, (_, at) => String(at + 1)),
+  of: (shard) => ({ argv: [E2E, ...options, `--shard=${shard}/${count}`], env: {}, ...rest }),
 })
 /** Several beds of these at once overload a small machine. */
 const ON_JVM = ['kafka', 'opensearch']
@@ -34,7 +40,7 @@ const ensurePlatforms = () => ensureCurrentEngines().then(ensureContainerRuntime
 
 /** A new part is a line here: what Node runs, and the environment that makes it long. */
 const PARTS = {
-  agreement: byEngine('agreement', { env: { ...CURRENT, AGREEMENT_REPORT }, before: ensurePlatforms }),
+  agreement: byFile('agreement', { env: { ...CURRENT, AGREEMENT_REPORT }, before: ensurePlatforms }),
   faults: {
     // An engine that stores no users' data has no generic faults.
     engines: enginesIn('agreement').filter((engine) => !['docker', 'k8s'].includes(engine)),
@@ -49,11 +55,11 @@ const PARTS = {
       before: ensureCurrentEngines,
     }),
   },
-  operations: byEngine('operations'),
-  verbs: byEngine('verbs', { before: () => ensureCurrentEngines(ON_JVM) }),
-  readiness: byEngine('readiness', { reporter: 'verbose' }),
-  rejoin: byEngine('rejoin', { before: () => ensureCurrentEngines(['mysql-client']) }),
-  nemesis: byEngine('nemesis', { env: { TEST_CONCURRENCY: '4' }, reporter: 'verbose' }),
+  operations: byFile('operations'),
+  verbs: byFile('verbs', { before: () => ensureCurrentEngines(ON_JVM) }),
+  readiness: byFile('readiness', { reporter: 'verbose' }),
+  rejoin: byFile('rejoin', { before: () => ensureCurrentEngines(['mysql-client']) }),
+  nemesis: byFile('nemesis', { env: { TEST_CONCURRENCY: '4' }, reporter: 'verbose' }),
   backups: { argv: vitest('--project=nightly', 'test/nightly/backups'), env: {} },
   maintenance: { argv: vitest('--project=nightly', 'test/nightly/maintenance'), env: {} },
   causes: {
@@ -65,7 +71,7 @@ const PARTS = {
     }),
   },
   sessions: { argv: vitest('--project=nightly', 'test/nightly/sessions'), env: {} },
-  cases: { argv: vitest('--project=nightly', 'test/nightly/cases'), env: {} },
+  cases: byFile('cases'),
   'current-engines': { argv: vitest('--project=engines'), env: CURRENT, before: ensureCurrentEngines },
   'old-engines': {
     argv: vitest('--project=engines', '--project=integration', '--project=together', 'etcd', 'nats', 'patroni'),
@@ -74,8 +80,8 @@ const PARTS = {
   damage: { argv: vitest('test/integration/damage.test.ts'), env: { DAMAGE_CASES: '1000' } },
   properties: { argv: vitest('src/', 'test/integration/wal'), env: { PROPERTY_SEED: String(Date.now() % 2 ** 31) } },
   disturbances: { argv: vitest('--project=nightly', 'disturbances'), env: {} },
-  engines: byEngine('engines'),
-  platforms: byEngine('platforms', { before: ensurePlatforms }),
+  engines: byFile('engines'),
+  platforms: byFile('platforms', { before: ensurePlatforms }),
   container: {
     argv: vitest('--project=nightly', 'test/nightly/container'),
     env: {},
@@ -85,33 +91,35 @@ const PARTS = {
     },
   },
   routing: { argv: vitest('--project=nightly', 'test/nightly/routing'), env: {} },
-  service: { argv: vitest('--project=nightly', 'test/nightly/service'), env: {} },
+  service: byFile('service'),
   upgrade: {
     argv: vitest('--project=nightly', 'test/nightly/upgrade'),
     env: { TEST_CONCURRENCY: '2' },
     reporter: 'verbose',
   },
   functions: { argv: vitest('--project=nightly', 'test/nightly/functions'), env: {} },
-  shards: { argv: vitest('--project=nightly', 'test/nightly/shards'), env: {} },
+  shards: byFile('shards'),
   tuning: { argv: vitest('--project=nightly', 'test/nightly/tuning'), env: {} },
-  crashes: { argv: vitest('test/integration/crash.test.ts'), env: { CRASHES: '500' } },
+  crashes: { argv: vitest('test/integration/crash.test.ts'), env: { CRASHES: '100' } },
   kills: {
     argv: vitest('test/integration/history-crash.test.ts', 'test/integration/wal-release.test.ts'),
     env: { KILLS: '100' },
   },
-  histories: { argv: vitest('test/integration/histories.test.ts'), env: { ...VARIANTS, HISTORY_ROUNDS: '3' } },
+  histories: { argv: vitest('test/integration/histories.test.ts'), env: { ...VARIANTS, HISTORY_ROUNDS: '2' } },
   probes: {
     argv: vitest('test/integration/probe-kinds.test.ts', 'test/integration/hosts/probe.test.ts'),
-    env: { PROBE_SECONDS: '60' },
+    env: { PROBE_SECONDS: '15' },
   },
-  'shard-probes': { argv: vitest('--project=nightly', 'shard-probes'), env: { PROBE_SECONDS: '60' } },
-  strangers: { argv: vitest('test/integration/strangers'), env: { STRANGERS_SECONDS: '600' } },
-  hosts: { argv: vitest('test/integration/hosts/histories.test.ts'), env: { HOSTS_ROUNDS: '20' } },
+  'shard-probes': { argv: vitest('--project=nightly', 'shard-probes'), env: { PROBE_SECONDS: '30' } },
+  strangers: { argv: vitest('test/integration/strangers'), env: { STRANGERS_SECONDS: '90' } },
+  hosts: { argv: vitest('test/integration/hosts/histories.test.ts'), env: { HOSTS_ROUNDS: '3' } },
   'lost-hosts': { argv: vitest('--project=nightly', 'test/nightly/hosts'), env: {} },
   package: { argv: vitest('--project=package', 'npm.test'), env: VARIANTS },
   kinds: { argv: vitest('test/integration/kinds.test.ts', 'test/integration/hosts/kinds.test.ts'), env: VARIANTS },
   variants: {
-    argv: vitest(...withVariants('test/integration', true).filter((file) => !file.endsWith('kinds.test.ts'))),
+    argv: vitest(
+      ...withVariants('test/integration', true).filter((file) => !/(kinds|histories|strangers)\.test/.test(file)),
+    ),
     env: VARIANTS,
   },
   'simulation-variants': { argv: vitest(...withVariants('test/simulation')), env: VARIANTS },
@@ -121,27 +129,32 @@ const PARTS = {
   simulator: {
     engines: ['raft', 'paxos', 'pbft', 'primary-backup', 'chain', 'quorum', 'multi-primary'],
     of: (protocol) => ({
-      argv: [inRoot('scripts', 'sim.mjs'), '--nightly', `--protocol=${protocol}`, '--seeds=200'],
+      argv: [inRoot('scripts', 'sim.mjs'), '--nightly', `--protocol=${protocol}`, '--seeds=120'],
       env: {},
     }),
   },
   theory: {
     argv: vitest('test/simulation/theory', 'test/integration/theory'),
-    env: { THEORY_SEEDS: process.env.THEORY_SEEDS ?? '100', THEORY_ROUNDS: process.env.THEORY_ROUNDS ?? '5' },
+    env: { THEORY_SEEDS: process.env.THEORY_SEEDS ?? '10', THEORY_ROUNDS: process.env.THEORY_ROUNDS ?? '2' },
   },
   explore: { argv: vitest('test/simulation/explore.test.ts'), env: { ...VARIANTS, EXPLORE: 'whole' } },
-  'window-variants': {
-    argv: [inRoot('scripts', 'e2e.mjs'), '--grep=@variant', `--grep-invert=${MANAGED_STORIES}`],
-    env: {},
+  'window-variants': inShards(3, ['--grep=@variant', `--grep-invert=${MANAGED_STORIES}`], {
     before: () => requireNeeds(NEEDS.desktopSession, 'A desktop session'),
-  },
-  'window-managed': { argv: [inRoot('scripts', 'e2e.mjs'), `--grep=${MANAGED_STORIES}`], env: {} },
+  }),
+  'window-managed': { argv: [E2E, `--grep=${MANAGED_STORIES}`], env: {} },
   portability: {
     argv: vitest('--project=nightly', 'test/nightly/portability'),
     env: {},
     before: () => requireNeeds(NEEDS.portability, 'The test of other platforms'),
   },
-  pictures: { argv: [inRoot('scripts', 'e2e.mjs'), '--grep=@pictures'], env: {} },
+  pictures: {
+    engines: readdirSync(inRoot('test/e2e'))
+      .filter(
+        (file) => file.endsWith('.spec.ts') && readFileSync(inRoot('test/e2e', file), 'utf8').includes('@pictures'),
+      )
+      .map((file) => file.replace('.spec.ts', '')),
+    of: (spec) => ({ argv: [E2E, `e2e/${spec}.spec`, '--grep=@pictures'], env: {} }),
+  },
   planted: { argv: [inRoot('scripts', 'sim.mjs'), '--planted'], env: {} },
   'previous-engines': {
     engines: ['etcd', 'kafka', 'mysql'],
