@@ -268,7 +268,8 @@ test.skipIf(!hasKafka(PREVIOUS_VERSIONS.kafka) || !zooKeeperInstalled())(
     const { client, clusterId, untilSeen, untilFiring } = await watch(target)
     await untilSeen(
       'both partitions',
-      ({ derivation }) => derivation.totals?.total === 2 && derivation.margin.canLose === 1,
+      ({ derivation }) =>
+        derivation.totals?.total === 2 && derivation.writes === 'accepted' && derivation.margin.canLose === null,
     )
     const { id: on } = value(await client.call('engines.attach', { name: 'Store', target: store.target() }))
     await expect
