@@ -1,5 +1,5 @@
 /** Watching a Patroni cluster in failsafe mode, with default timings and thread pool, while its store is away. */
-import { describe, expect, test } from 'vitest'
+import { describe, test } from 'vitest'
 import { canRun, deploy, patroniWith } from '../../bed'
 import { until } from '../../integration/support/until'
 
@@ -7,7 +7,7 @@ const patroni = patroniWith({ failsafe_mode: true })
 const FAILSAFE_LOOPS = 3
 
 describe.skipIf(!canRun(patroni))('two consoles, a route, observe and plan stop no writes', () => {
-  test.concurrent.each(['kill', 'freeze'] as const)('%s the store', async (fault) => {
+  test.concurrent.for(['kill', 'freeze'] as const)('%s the store', async (fault, { expect }) => {
     await using site = await deploy(patroni, { consoles: 2 })
     const { bed, db, quorate } = site
     const failsafe = async () => bed.host('n1').run(`curl -s --noproxy '*' http://${db.endpoint('n1')}/failsafe`)

@@ -38,10 +38,12 @@ for (const { name, members, isInstalled, start } of KINDS) {
             target: { engine: id, endpoints: target.endpoints.slice(0, 1), tls: null, auth: null },
           }),
         )
-        expect(steps.at(-1), `as ${id}`).toMatchObject({
-          code: 'wrong-engine',
-          text: expect.stringContaining(own?.name ?? '?') as string,
-        })
+        expect(steps.at(-1), `as ${id}`).toMatchObject(
+          // A MariaDB is accepted at a mysql:// address, so only the login is missing.
+          own?.id === 'mariadb' && id === 'mysql'
+            ? { code: 'auth-failed' }
+            : { code: 'wrong-engine', text: expect.stringContaining(own?.name ?? '?') as string },
+        )
       }
 
       await cluster.breakOne()
