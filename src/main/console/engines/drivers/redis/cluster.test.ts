@@ -93,6 +93,13 @@ test('shards keep their names when slots move, and a primary that gives all away
   expect(shardsIn(await become(emptied))).toBe('223232')
 })
 
+test.each([FIRST_ID, 'f'.repeat(40)])('a replica that still follows an emptied primary moves too: %s', async (id) => {
+  const nodes = NODES.replaceAll(FIRST_ID, id)
+  const chained = nodes.replace(/27121 master - (.*) 0-5460/, `27121 slave ${SECOND_ID} $1`).replace(' 5461-', ' 0-')
+  const seen = await (await clusterOf(nodes)).become(chained)
+  expect([shardsIn(seen), seen.derivation.writes], seen.text).toEqual(['223232', 'accepted'])
+})
+
 test('a replica that becomes a primary with slots of its own makes a new shard', async () => {
   const grown = NODES.replace(/27124 slave \S+ (.*)/, '27124 master - $1 10000-10922').replace(
     '5461-10922',

@@ -87,7 +87,8 @@ function assignShards(nodes: readonly ClusterNode[], known: readonly KnownMember
   const storedShards = new Map(
     known.flatMap(({ id, notes }) => (notes?.['shard'] === undefined ? [] : [[id, notes['shard']] as const])),
   )
-  const replicasOf = ({ id }: ClusterNode): ClusterNode[] => nodes.filter(({ primaryId }) => primaryId === id)
+  const replicasOf = ({ id }: Pick<ClusterNode, 'id'>): ClusterNode[] =>
+    nodes.filter(({ primaryId }) => primaryId === id)
   const isInUse = (node: ClusterNode): boolean =>
     node.slots.length + node.migrating.length + replicasOf(node).length > 0
   const primaries = nodes
@@ -112,8 +113,9 @@ function assignShards(nodes: readonly ClusterNode[], known: readonly KnownMember
     while (taken.has(`shard-${number}`))
     assign(node, `shard-${number}`)
   }
-  for (const node of nodes)
-    if (node.primaryId !== null) assign(node, shards.get(node.primaryId) ?? storedShards.get(node.id))
+  // A replica may go on following a primary that has become a replica. The loop visits the entries that it adds.
+  for (const [id, shard] of shards) for (const node of replicasOf({ id })) assign(node, shard)
+  for (const node of nodes) if (node.primaryId !== null) assign(node, storedShards.get(node.id))
   return shards
 }
 
