@@ -91,7 +91,7 @@ describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
     await watched.untilSeen('the missing right', (seen) => codesIn(seen).includes('redis.right-missing'))
     await redis.cli(primary, 'acl', 'setuser', MONITOR.user, '+config|get')
     await redis.cli(primary, 'client', 'kill', 'user', MONITOR.user)
-    await watched.untilSaid(/^Writes have stopped.* 2 standbys, and 1 can confirm/)
+    await watched.untilSaid(/^Writes have stopped.* 2 replicas, and 1 can confirm/)
     expect(await redis.cli(primary, 'set', 'a', 'b')).toMatch(/^NOREPLICAS/)
     await redis.cli(replica, 'config', 'set', 'masterauth', ADMIN_PASSWORD)
     await watched.untilWell()
@@ -301,10 +301,10 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     await redis.replicate([cache])
     await redis.cli(sentinel, 'sentinel', 'monitor', 'cache', '127.0.0.1', portOf(cache), '1')
     expect(await refusalOf(redis.target())).toMatch(
-      /watches several primaries\. Add \?master=NAME .*(cache, shop|shop, cache)/,
+      /monitors several primaries\. Add \?master=NAME .*(cache, shop|shop, cache)/,
     )
     expect(await refusalOf(targetAt(sentinel, { options: { master: 'none' } }))).toContain(
-      'watches no primary called none',
+      'monitors no primary called none',
     )
 
     for (const name of redis.sentinels) await redis.cli(name, 'acl', 'deluser', MONITOR.user)
@@ -393,19 +393,12 @@ describe.skipIf(!redisInstalled())('Redis Cluster', () => {
     await redis.cli(first, 'cluster', 'setslot', '0', 'migrating', thirdId)
     await watched.untilSeen('the migration', (seen) => codesIn(seen).includes('redis.slots-moving'))
     await redis.cli(first, 'cluster', 'setslot', '0', 'stable')
-    await redis.cli(
-      first,
-      '--cluster',
-      'reshard',
-      first,
-      '--cluster-from',
-      firstId,
-      '--cluster-to',
-      thirdId,
-      '--cluster-slots',
-      '10',
-      '--cluster-yes',
-    )
+    const move = async (slots: string): Promise<void> => {
+      await redis.untilAll([first], /All nodes agree/, '--cluster', 'check', first)
+      const flags = ['--cluster-from', firstId, '--cluster-to', thirdId, '--cluster-slots', slots, '--cluster-yes']
+      await redis.cli(first, '--cluster', 'reshard', first, ...flags)
+    }
+    await move('10')
     const moved = await watched.untilSeen(
       'the new slots',
       (seen) => saidAt(seen, third)?.extras['slots'] === '0-9 10923-16383',
@@ -416,9 +409,7 @@ describe.skipIf(!redisInstalled())('Redis Cluster', () => {
     await watched.untilSeen('the refusal', ({ derivation }) => derivation.writes === 'partial')
     expect(await redis.cli(first, 'set', 'a', 'b')).toMatch(/^CLUSTERDOWN/)
     await redis.cli(first, 'cluster', 'addslotsrange', '10', '5460')
-    await redis.cli(third, 'cluster', 'bumpepoch')
-    await redis.cli(third, 'cluster', 'delslotsrange', '10', '5460')
-    await redis.cli(third, 'cluster', 'addslotsrange', '10', '5460')
+    await move('5451')
     await redis.beQuick()
     await watched.untilSaid(/^Writes go on\. 2 of 2 shards cannot lose a member.*majority of the 2 primaries/)
     expect(groupAt(await watched.untilWell(), first)).toMatchObject({ groupId: 'shard-3', role: 'replica' })
