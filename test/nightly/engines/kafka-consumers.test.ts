@@ -83,7 +83,7 @@ test.runIf(hasKafka())(
         ]),
       ])
     for (const protocol of PROTOCOLS) consume(protocol, false)
-    const { client, clusterId, see } = await watch(kafka.target())
+    const { client, clusterId, see, untilSeen, untilFiring } = await watch(kafka.target())
     value(await client.call('health.setRule', { clusterId, code: 'kafka.consumer-stalled', limit: 15_000 }))
     const found = async () => {
       const alerts = value(await client.call('health.list', { clusterId, resolvedSinceMs: 0, limit: 100 }))
@@ -114,6 +114,13 @@ test.runIf(hasKafka())(
       ['consumer', 'Stable', 1, 14],
       ['classic', 'Empty', 0, 12],
     ])
+
+    const coordinator = rows[0]?.coordinator.slice(-1) ?? ''
+    kafka.servers.pause(coordinator)
+    await untilSeen('a missing group', ({ moment }) => consumerGroupsOf(moment, { issues: [] }).rows.length < 3)
+    await untilFiring('node-failed')
+    expect.soft(await found()).toHaveLength(2)
+    kafka.servers.resume(coordinator)
 
     for (const protocol of PROTOCOLS) {
       process.kill(kafka.servers.pidOf(protocol) ?? NaN, 'SIGTERM')

@@ -16,7 +16,7 @@ import { createRates } from '../../polling/rates'
 import { censusOf, emptyCensus } from './census'
 import { KafkaClient } from './client'
 import type { Cluster, Peer } from './cluster'
-import { Consumers } from './consumers'
+import { consumerReadings, Consumers } from './consumers'
 import { relayedControllers } from './controller'
 import type { Features } from './features'
 import type { Identity } from './identify'
@@ -203,27 +203,26 @@ export class BrokerPolls {
       peerStatus: peerStatusOf(cluster, members),
       ...(consumers && { consumerGroups: consumers.list }),
       readings: [
-        ...(consumers?.readings ?? []),
+        ...consumerReadings(id, cluster),
         ...ownReadings(id, cluster, this.#watch.behindMs, dirs),
         ...clusterReadings(cluster, cluster.metadata ?? metadata, features, members, dirs),
       ],
-      storage: {
-        usedBytes: dirs?.fullest?.usedBytes ?? NOT_REPORTED,
-        inUseBytes: NOT_REPORTED,
-        quotaBytes: dirs?.fullest?.totalBytes ?? NOT_REPORTED,
-      },
+      storage: { usedBytes: dirs?.logBytes ?? NOT_REPORTED, inUseBytes: NOT_REPORTED, quotaBytes: NOT_REPORTED },
       metrics: compactMetricValues({
-        'kafka.records-in':
-          offsets !== null && own.sampled.length === own.replicas
-            ? this.#rates({ records: offsets.records }, offsets.atMs).records
-            : undefined,
-        'kafka.consumer-lag': consumers?.lag ?? undefined,
-        'kafka.leaders': own.leaders,
-        'kafka.not-preferred': own.notPreferred,
-        'kafka.under-replicated': own.underReplicated,
-        'kafka.at-minimum': knowsMinimums ? own.atMinimum : undefined,
-        'kafka.below-minimum': knowsMinimums ? own.belowMinimum : undefined,
-        'kafka.offline': census.leaderless,
+        // A count of only the visible partitions would pass for that of all.
+        ...(!this.#peer.hasHiddenTopics && {
+          'kafka.records-in':
+            offsets !== null && own.sampled.length === own.replicas
+              ? this.#rates({ records: offsets.records }, offsets.atMs).records
+              : undefined,
+          'kafka.consumer-lag': consumers?.lag ?? undefined,
+          'kafka.leaders': own.leaders,
+          'kafka.not-preferred': own.notPreferred,
+          'kafka.under-replicated': own.underReplicated,
+          'kafka.at-minimum': knowsMinimums ? own.atMinimum : undefined,
+          'kafka.below-minimum': knowsMinimums ? own.belowMinimum : undefined,
+          'kafka.offline': census.leaderless,
+        }),
         'kafka.metadata-lag': Math.floor(this.#watch.behindMs / 1_000) * 1_000,
         'kafka.log-bytes': Number(dirs?.logBytes),
         'kafka.disk': dirs?.fullest?.share,

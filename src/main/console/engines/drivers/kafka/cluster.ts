@@ -2,6 +2,7 @@
 import type { ConnectionError } from '../../connection/errors'
 import type { ConnectionConfig } from '../../engine'
 import type { KafkaClient } from './client'
+import { ConsumerAlerts } from './consumer-alerts'
 import { Minimums, type Metadata } from './metadata'
 import { Quorum } from './quorum'
 
@@ -23,6 +24,7 @@ export class Cluster {
   /** Since when no attempt has succeeded. */
   overdueSinceMs = Infinity
   readonly minimums = new Minimums()
+  readonly consumerAlerts = new ConsumerAlerts()
   readonly quorum = new Quorum(() => this.responding.length > 0)
   /** A broker responds at a given address but not at its advertised one, so the console is in another network. */
   isOutside = false

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { ConsumerAlerts } from './consumer-alerts'
 import { judgeGroup, type GroupMemory } from './consumer-lag'
 import type { Partition } from './metadata'
 
@@ -63,4 +64,13 @@ describe('a consumer group', () => {
   it('nears the end of retention only in a log that has been cut', () => {
     expect(watch()([0, 105], [200, 200], { starts: [0, 100] }).found).toBe('kafka.consumer-retention t-1 0.95')
   })
+})
+
+it('a stall stands while its coordinator is missing, and ends with a recovery or with the group', () => {
+  const [alerts, stall] = [new ConsumerAlerts(), { rule: 'kafka.consumer-stalled' } as const]
+  for (const group of ['deleted', 'recovered']) alerts.set(group, [stall], 0, 40_000)
+  expect(alerts.at(900_000, true)).toHaveLength(2)
+  alerts.set('recovered', [], 910_000, 40_000)
+  expect(alerts.at(910_000, false)).toHaveLength(1)
+  expect(alerts.at(950_000, false)).toEqual([])
 })

@@ -13,6 +13,8 @@ import { Task } from './task'
 const INTERVAL = { minMs: 4_000, perOffsetMs: 2.3, maxMs: 118_000 } as const
 /** What the observations of all brokers list together. */
 const LISTED_MAX = { groups: 1_000, partitions: 1_000, alerts: 200 } as const
+/** So many brokers carry the alerts of all groups, so that the failure of one interrupts none. */
+const CARRIERS = 3
 const LEADER_TIMEOUT_MS = 3_000
 /** How long a report outlasts reads that fail, as while a coordinator loads its groups. */
 const GRACE_MS = 30_000
@@ -22,7 +24,6 @@ const RETENTION_LAG_MIN = 1_000n
 
 export interface ConsumerReport {
   readonly list: ConsumerGroupList
-  readonly readings: readonly Reading[]
   /** Of all groups; null if it is not known for some. */
   readonly lag: number | null
 }
@@ -30,16 +31,22 @@ export interface ConsumerReport {
 /** By group. A stall outlasts a change of coordinator. */
 const memories = new WeakMap<Cluster, Map<string, GroupMemory>>()
 
-function reportOn(judged: JudgedGroup[], brokers: number): ConsumerReport {
+const mostUrgentFirst = (one: JudgedGroup, other: JudgedGroup): number =>
+  Math.sign(other.readings.length) - Math.sign(one.readings.length) ||
+  Number(other.memory.wasActive) - Number(one.memory.wasActive) ||
+  worstFirst(one.group, other.group)
+
+/** Returns those that the observation of this broker carries. */
+export function consumerReadings(id: string, { responding, metadata, consumerAlerts }: Cluster): Reading[] {
+  if (responding.indexOf(id) >= CARRIERS) return []
+  const offsets = metadata?.topics.get('__consumer_offsets')?.partitions ?? []
+  const lacksCoordinator = offsets.some(({ leaderId }) => !responding.includes(leaderId ?? ''))
+  return consumerAlerts.at(performance.now(), lacksCoordinator)
+}
+
+function reportOn(judged: readonly JudgedGroup[], brokers: number): ConsumerReport {
   const shareOf = (total: number): number => Math.ceil(total / brokers)
-  const worst = judged
-    .sort(
-      (one, other) =>
-        Math.sign(other.readings.length) - Math.sign(one.readings.length) ||
-        Number(other.memory.wasActive) - Number(one.memory.wasActive) ||
-        worstFirst(one.group, other.group),
-    )
-    .slice(0, shareOf(LISTED_MAX.groups))
+  const worst = judged.slice(0, shareOf(LISTED_MAX.groups))
   const partitionsMax = Math.ceil(shareOf(LISTED_MAX.partitions) / worst.length)
   const listed = worst.map(({ group }) => ({ ...group, partitions: group.partitions.slice(0, partitionsMax) }))
   return {
@@ -48,7 +55,6 @@ function reportOn(judged: JudgedGroup[], brokers: number): ConsumerReport {
       total: judged.length,
       atMs: Date.now(),
     },
-    readings: worst.slice(0, shareOf(LISTED_MAX.alerts)).flatMap(({ readings }) => readings),
     lag: judged.some(({ group }) => group.isLowerBound)
       ? null
       : judged.reduce((sum, { group }) => sum + (group.lag ?? 0), 0),
@@ -61,6 +67,7 @@ export class Consumers {
   readonly #cluster: Cluster
   #report: ConsumerReport | null = null
   #everyMs = 0
+  #readAtMs = Infinity
   /** How many brokers had a session at the last read. At first, the leaders are not all among them. */
   #peerCount = 0
   #overdueSinceMs = Infinity
@@ -99,17 +106,23 @@ export class Consumers {
     )
 
     const [nowMs, known] = [performance.now(), memories.get(this.#cluster) ?? new Map<string, GroupMemory>()]
+    const alerts = this.#cluster.consumerAlerts
     memories.set(this.#cluster, known)
-    for (const [name, { atMs }] of known) if (nowMs - atMs > FORGET_AFTER_MS) known.delete(name)
+    for (const [name, { atMs }] of known) if (nowMs - atMs > FORGET_AFTER_MS && !alerts.has(name)) known.delete(name)
     const judged = groups.map((group) => {
       const result = judgeGroup(group, { starts, ends }, known.get(group.name), nowMs)
       known.set(group.name, result.memory)
       return result
     })
     const brokers = Math.max(1, metadata.brokers.length)
-    this.#report = reportOn(judged, brokers)
+    this.#report = reportOn(judged.sort(mostUrgentFirst), brokers)
     this.#everyMs = Math.min(INTERVAL.maxMs, INTERVAL.minMs + INTERVAL.perOffsetMs * offsets.length * brokers)
     this.#overdueSinceMs = Infinity
+    // Polls may be rarer than reads are due.
+    const standsForMs = 2 * Math.max(this.#everyMs, nowMs - this.#readAtMs) + GRACE_MS
+    this.#readAtMs = nowMs
+    for (const [at, { group, readings }] of judged.entries())
+      alerts.set(group.name, at < LISTED_MAX.alerts / brokers ? readings : [], nowMs, standsForMs)
   }
 
   /** The partitions of a leader that does not respond are left out. */

@@ -81,6 +81,11 @@ describe('recorded clusters of one controller and two brokers', () => {
     expect([first.writes, first.text]).toEqual([writes, expect.stringMatching(text)])
   })
 
+  test('hidden partitions are not counted as none', async () => {
+    const [broker] = (await watch(recorded('3-no-acls'))).first.moment.observations
+    expect(broker?.metrics).not.toHaveProperty(['kafka.offline'])
+  })
+
   test('a load balancer only leads to the brokers', async () => {
     const recording = recorded('4-balancer')
     const { expected } = (await watch(recording)).first.moment

@@ -12,9 +12,7 @@ export interface LogDirs {
   readonly isDenied: boolean
   readonly failed: readonly string[]
   readonly logBytes: bigint | undefined
-  readonly fullest:
-    | { readonly path: string; readonly usedBytes: bigint; readonly totalBytes: bigint; readonly share: number }
-    | undefined
+  readonly fullest: { readonly path: string; readonly share: number } | undefined
   readonly hiddenTopics: readonly string[]
   readonly hiddenPartitions: readonly string[]
 }
@@ -54,12 +52,11 @@ export async function readLogDirs(client: KafkaClient, { topics }: Metadata): Pr
       .filter(({ totalBytes, usableBytes }) => totalBytes > 0n && usableBytes >= 0n)
       .map(({ logDir, totalBytes, usableBytes }) => ({
         path: logDir.slice(0, 300),
-        totalBytes,
-        usedBytes: totalBytes - usableBytes,
         share: 1 - Number(usableBytes) / Number(totalBytes),
       }))
       .sort((a, b) => b.share - a.share)[0],
-    hiddenTopics: [...hidden].sort(),
+    // Of the guessed names, only the first exists in nearly every cluster.
+    hiddenTopics: [...hidden].sort().slice(0, isDenied ? 1 : undefined),
     hiddenPartitions: stored.flatMap(({ name, partitions }) =>
       hidden.has(name) ? partitions.map(({ partitionIndex }) => partitionId(name, partitionIndex)) : [],
     ),

@@ -67,12 +67,12 @@ export async function logIn(
   open: () => RequestChannel,
 ): Promise<RequestChannel> {
   const { auth, options, tls } = access
-  if (auth === null) return negotiate(open(), endpoint)
   const given = options?.[MECHANISM_OPTION]?.toUpperCase() || undefined
   const choice =
     'Set sasl-mechanism to one that the listener offers. Quorate supports SCRAM-SHA-512, SCRAM-SHA-256 and PLAIN, or else a client certificate.'
   const candidates = MECHANISMS.filter((each) => each === (given ?? each))
   if (candidates.length === 0) throw loginError('This SASL mechanism is not supported.', choice)
+  if (auth === null) return negotiate(open(), endpoint)
   candidates.sort((a, b) => Number(b === accepted.get(auth)) - Number(a === accepted.get(auth)))
   let offered: readonly string[] | undefined
   let wasRejected = false
