@@ -151,8 +151,12 @@ agreement<Kafka>('Kafka', {
       says: /log directory of broker-3 has failed/,
       alerts: ['kafka.log-dir-failed', 'under-replicated'],
       passing: FAILOVER,
-      arrange: (cluster, watched) =>
-        hasten(watched).then(() => renameSync(secondDisk(cluster, 3), `${secondDisk(cluster, 3)}-gone`)),
+      async arrange(cluster, watched) {
+        await hasten(watched)
+        renameSync(secondDisk(cluster, 3), `${secondDisk(cluster, 3)}-gone`)
+        // Writes succeed until the broker notices. Then they hang for 30 s where it was a follower.
+        await watched.untilFiring('kafka.log-dir-failed')
+      },
     },
   ],
 })

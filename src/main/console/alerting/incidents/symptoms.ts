@@ -248,7 +248,10 @@ export function collectSymptoms(snapshot: IncidentSnapshot): Symptom[] {
     .filter((alert) => isSymptom(snapshot, alert))
     .map((alert) => alertSymptom(snapshot, alert))
   const order = ({ family, alert }: Symptom): number => (alert?.code === NOT_OBSERVED ? -1 : FAMILIES.indexOf(family))
-  return [...faultSymptoms(snapshot), ...alerts.sort((one, other) => order(one) - order(other))]
+  // An effect with a known cause marks that incident as disruptive, so that the other effects can join it.
+  const isExplained = (each: Symptom): number => Number(!isCause(each) && Boolean(each.relatedKeys?.length))
+  alerts.sort((one, other) => order(one) - order(other) || isExplained(other) - isExplained(one))
+  return [...faultSymptoms(snapshot), ...alerts]
 }
 
 /** True for a cause that says more than the others of its family. */
