@@ -42,13 +42,13 @@ export async function addTokens({ site, expect }: Installation, issuer: BedConso
       }
       expect.soft((await ask(server, CURRENT, revoked)).stderr).toMatch(/token/)
       if ((await server.call('system.status', {})).version === PREVIOUS.version)
-        expect.soft((await ask(server, CURRENT, valid, 'readiness')).stderr).toContain('Upgrade the server.')
+        expect.soft((await ask(server, CURRENT, valid, 'parameters')).stderr).toContain('Upgrade the server.')
     }
   }
 }
 
 /** A module that notes each new leader. */
-export async function addFunction(installation: Installation): Promise<Check> {
+async function addFunction(installation: Installation): Promise<Check> {
   const { site, expect, promoted } = installation
   const file = `${site.bed.directory}/leaders`
   const command = [`${DATA}/note.mjs`, file]
@@ -74,7 +74,7 @@ export async function addFunction(installation: Installation): Promise<Check> {
 }
 
 /** A second cluster, whose dead member has paged already. The check starts it, which must resolve that page. */
-export async function addFiringAlert(installation: Installation): Promise<Check> {
+async function addFiringAlert(installation: Installation): Promise<Check> {
   const { bed, consoles } = installation.site
   const db = new Database(bed, etcd)
   await etcd.start(db, () => [])
@@ -90,7 +90,7 @@ export async function addFiringAlert(installation: Installation): Promise<Check>
 }
 
 /** Settings, a rule and a silence, and all that the server has recorded until now. */
-export async function addRecords({ expect }: Installation, server: BedConsole): Promise<Check> {
+async function addRecords({ expect }: Installation, server: BedConsole): Promise<Check> {
   const clusterId = await server.clusterId()
   const toMs = Date.now() - 2_000
   await server.call('system.setSettings', { retentionDays: 77 })
@@ -126,7 +126,7 @@ export async function addRecords({ expect }: Installation, server: BedConsole): 
  * A managed cluster on the members' hosts, under a writer. It belongs to the server that is upgraded first, because a
  * restart of the previous release may page for it. The check uses the old agents, then upgrades them.
  */
-export async function addManagedCluster({ site, expect }: Installation, context: TestContext): Promise<Check> {
+async function addManagedCluster({ site, expect }: Installation, context: TestContext): Promise<Check> {
   const [{ bed }, quorate] = [site, site.consoles.at(-1) ?? site.quorate]
   // Quorate would download a Node for a host on which it finds none.
   const nvm = '~/.nvm/versions/node/test/bin'
@@ -169,5 +169,25 @@ export async function addManagedCluster({ site, expect }: Installation, context:
     await run(quorate, 'cluster upgrade west')
     await expect.poll(versions).toEqual(MEMBERS.map(() => CURRENT.version))
     expect.soft(await writer.finish()).toMatchObject({ lost: 0 })
+  }
+}
+
+/** Uses the previous release, with one switchover. Returns the end of the test, which makes another. */
+export async function addContents(installation: Installation, context: TestContext) {
+  const { quorate } = installation.site
+  const checkFunction = await addFunction(installation)
+  const checkTokens = await addTokens(installation, quorate, 'ada')
+  const upgradeAgents = await addManagedCluster(installation, context)
+  await installation.switchOver(quorate)
+  const resolveAlert = await addFiringAlert(installation)
+  const checkRecords = await addRecords(installation, quorate)
+  return async (active = quorate) => {
+    await installation.switchOver(active)
+    await upgradeAgents()
+    await checkRecords()
+    await checkTokens()
+    await checkFunction()
+    await installation.finish()
+    await resolveAlert()
   }
 }

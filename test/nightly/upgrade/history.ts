@@ -1,5 +1,6 @@
 /** The previous release in git history. */
 import { spawnSync } from 'node:child_process'
+import type * as fs from 'node:fs'
 import path from 'node:path'
 
 export const COMMIT = '3dedc59e'
@@ -15,3 +16,10 @@ export function previousPage(file: string): string | undefined {
   const name = path.relative(ROOT, file)
   return hasHistory && name.startsWith('docs/') ? git('show', `${COMMIT}:${name}`).stdout : undefined
 }
+
+/** A mock of `node:fs`. The bed takes its grants from the manual, and so gets those of the previous release. */
+export const withPreviousManual = (actual: typeof fs) => ({
+  ...actual,
+  readFileSync: (file: string, encoding: BufferEncoding) =>
+    previousPage(String(file)) ?? actual.readFileSync(file, encoding),
+})
