@@ -92,7 +92,7 @@ const PARTS = {
   },
   routing: { argv: vitest('--project=nightly', 'test/nightly/routing'), env: {} },
   service: byFile('service'),
-  upgrade: byEngine('upgrade', { env: { TEST_CONCURRENCY: '2' }, reporter: 'verbose' }),
+  upgrade: byFile('upgrade', { env: { TEST_CONCURRENCY: '2' }, reporter: 'verbose' }),
   functions: { argv: vitest('--project=nightly', 'test/nightly/functions'), env: {} },
   shards: byFile('shards'),
   tuning: { argv: vitest('--project=nightly', 'test/nightly/tuning'), env: {} },

@@ -47,7 +47,7 @@ export async function addTokens({ site, expect }: Installation, issuer: BedConso
   }
 }
 
-/** A module that notes each new leader. */
+/** A module that notes each new leader. A server that takes over repeats the current one, without `oldLeader`. */
 async function addFunction(installation: Installation): Promise<Check> {
   const { site, expect, promoted } = installation
   const file = `${site.bed.directory}/leaders`
@@ -56,7 +56,7 @@ async function addFunction(installation: Installation): Promise<Check> {
     host.write(
       'note.mjs',
       `import { appendFileSync } from 'node:fs'
-      export default ({ data }, { args: [file] }) => appendFileSync(file, data.newLeader.address + '\\n')`,
+      export default ({ data }, { args: [file] }) => data.oldLeader && appendFileSync(file, data.newLeader.address + '\\n')`,
     )
   if (site.consoles.length > 1)
     await addToFile(installation, 'functions', { name: 'note', on: ['leader.changed'], clusters: [CLUSTER], command })
