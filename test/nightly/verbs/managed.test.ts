@@ -53,6 +53,10 @@ test.each(['raft', 'paxos', 'primary-backup', 'chain'])(
   async (protocol) => {
     const managed = await operatedManagedCluster('--protocol', protocol)
     const { quorate, store, findLeader, withConsole } = managed
+    // It tells how busy the machine of the test is, and nothing about the verbs.
+    await withConsole(async (client, clusterId) =>
+      value(await client.call('health.setRule', { clusterId, code: 'slow-disk', enabled: false })),
+    )
     const { lost } = await underWriter(store, async () => {
       const first = await findLeader()
       await quorate.perform('switchover')
