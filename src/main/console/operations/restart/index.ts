@@ -3,6 +3,7 @@ import type { Translations } from '../../../../contract/engines'
 import type { Refusal } from '../../../../contract/operations'
 import type { Explanation } from '../../../../contract/plans'
 import { retry } from '../../platform/time/wait'
+import { allOwnCommands } from '../repair/own-commands'
 import {
   memberName,
   OperationError,
@@ -132,6 +133,7 @@ function sharedConditions<Control>(cluster: ClusterSnapshot, order: readonly str
       timeoutMs: 20_000,
       check: async (context) => (await Promise.all(order.map((id) => context.shell(id, 'true'))), null),
     },
+    ...allOwnCommands<Control>(cluster, order),
   ]
 }
 

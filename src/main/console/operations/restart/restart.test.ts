@@ -58,6 +58,17 @@ describe('the plan of a restart', () => {
     expect(plan(HEALTHY, { member: 'n2' }, unable)).toMatchObject({ code: 'not-offered' })
   })
 
+  test("is refused if a follower has the leader's host commands", async () => {
+    const check = (cluster: ClusterSnapshot) =>
+      plan(cluster, { member: 'n1' })
+        .conditions.find(({ code }) => code === 'own-commands')
+        ?.check({ shell: async () => ({ output: '' }) } as unknown as Context<unknown>)
+    expect(await check(HEALTHY)).toBeNull()
+    expect(await check({ ...HEALTHY, services: { ...HEALTHY.services, n1: HEALTHY.services['n2']! } })).toMatchObject({
+      message: { en: 'The host or the commands of n1 are those of n2.' },
+    })
+  })
+
   test.each([
     ['another member has failed', DEGRADED],
     [

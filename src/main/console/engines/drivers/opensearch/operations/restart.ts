@@ -2,7 +2,6 @@
 import * as v from 'valibot'
 import type { Explanation } from '../../../../../../contract/plans'
 import { listFirstNames } from '../../../../../../core/base'
-import { allOwnCommands } from '../../../../operations/repair/own-commands'
 import { restartVerb, type RestartHook } from '../../../../operations/restart'
 import { groupsLedBy, observationOf, responds } from '../../../../operations/restart/readiness'
 import { noSpareReason, SPARE_REPLICAS } from '../../../../operations/spare-replicas'
@@ -162,18 +161,13 @@ export const RESTART: typeof GENERIC = {
   plan(cluster, request, facts) {
     const procedure = GENERIC.plan(cluster, request, facts)
     if ('code' in procedure) return procedure
-    const ids = request.member === undefined ? cluster.moment.expected.map(({ id }) => id) : [request.member]
     return {
       ...procedure,
       undo: text(
         'A rollback restores shard allocation, and starts the node that is stopped. After a crash, the next console does that by itself.',
         '回滚会恢复分片分配并启动已停止的节点。控制台崩溃后，下一个控制台会自行完成。',
       ),
-      conditions: [
-        ...procedure.conditions,
-        ...allOwnCommands<Api>(cluster, ids),
-        spareReplicas(cluster, request.member),
-      ],
+      conditions: [...procedure.conditions, spareReplicas(cluster, request.member)],
       steps: procedure.steps.map(restoringOnFailure),
       async guard(context, step) {
         const { id, memberId, stopsMember } = step
