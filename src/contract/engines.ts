@@ -61,7 +61,7 @@ export interface EngineMetric {
   readonly whole: 'sum' | 'highest' | 'lowest'
   /** Set if it measures a resource that runs out. The outlook forecasts it. */
   readonly exhausted?: {
-    readonly kind: 'memory' | 'transaction-ids' | 'watermark'
+    readonly kind: 'memory' | 'transaction-ids' | 'watermark' | 'host-disk'
     readonly at: number
     /** The rule by which writes are refused then, or just before. */
     readonly rule: string

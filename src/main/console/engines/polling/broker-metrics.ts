@@ -18,14 +18,16 @@ type MetricRow = readonly [
   english: MetricTexts,
   chinese: MetricTexts,
   rule?: EngineMetric['rule'],
+  exhausted?: EngineMetric['exhausted'],
 ]
 
 export const defineBrokerMetrics = (rows: readonly MetricRow[]): EngineMetric[] =>
-  rows.map(([name, unit, whole, english, chinese, rule]) => ({
+  rows.map(([name, unit, whole, english, chinese, rule, exhausted]) => ({
     name,
     unit,
     whole,
     ...(rule && { rule }),
+    ...(exhausted && { exhausted }),
     translations: { en: { title: english[0], help: english[1] }, 'zh-CN': { title: chinese[0], help: chinese[1] } },
   }))
 

@@ -72,5 +72,6 @@ export const METRICS = defineBrokerMetrics([
     ['Disk used', 'The fullest disk with a log directory, from DescribeLogDirs.'],
     ['磁盘用量', '日志目录所在磁盘中最满的一块，来自 DescribeLogDirs。'],
     'kafka.disk-full',
+    { kind: 'host-disk', at: 1, rule: 'kafka.disk-full' },
   ],
 ])
