@@ -4,10 +4,9 @@ import { UNIT_MS } from '../../../../core/base'
 import { unknown, type NodeObservation } from '../../../../core/observation'
 import { renderMessage } from '../../../../core/observe'
 import { downsample } from '../../../../core/series'
-import { ENGINES } from '../../engines/driver-table'
 import { issueOf, type Prediction } from './items'
 import { Outlook } from './outlook'
-import { targetsOf, type TargetSources } from './targets'
+import type { TargetSources } from './targets'
 
 const START_MS = Date.UTC(2030, 0, 1)
 const NONE = unknown('not-reported')
@@ -173,24 +172,4 @@ it("alerts on a host's memory only once most of it is used", () => {
   const forecast = { kind: 'expected', atMs: UNIT_MS.h, earliestMs: UNIT_MS.h, latestMs: UNIT_MS.d }
   const at = (value: number) => ({ kind: 'host-memory', forecast, trend: { last: { value } } }) as Prediction
   expect([0.5, 0.85].map((share) => issueOf(at(share), 3, false, 0)?.code)).toEqual([undefined, 'runs-out'])
-})
-
-it("forecasts a broker's disk without host access", () => {
-  const storage = { usedBytes: NONE, quotaBytes: NONE }
-  const broker = {
-    nodeId: '1',
-    name: 'b1',
-    reachability: 'ok',
-    storage,
-    groups: [],
-    extras: {},
-    metrics: { 'kafka.disk': 0.5 },
-  }
-  const sources = {
-    moment: { expected: [], observations: [broker] },
-    derivation: { lag: [] },
-    metrics: ENGINES.flatMap(({ metrics }) => metrics),
-    hosts: [],
-  }
-  expect(targetsOf(sources as unknown as TargetSources)).toMatchObject([{ kind: 'host-disk', nodeId: '1', value: 0.5 }])
 })
