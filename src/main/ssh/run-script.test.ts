@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { PassThrough } from 'node:stream'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { ok } from '../../core/base'
+import { fail, ok } from '../../core/base'
 import type { Connection } from './connection'
 import { OUTPUT_CHARACTERS_MAX, runScript } from './run-script'
 
@@ -63,4 +63,16 @@ it('a lost connection is no exit code', async () => {
   const stream = new PassThrough().end('half')
   const connection = { run: () => Promise.resolve(ok({ stream, stderrTail: () => '' })) }
   await expect(runScript(connection, 'true', NEVER)).rejects.toThrow('connection was lost')
+})
+
+it('retries a refused session until an abort, and nothing that may have started', async () => {
+  const [run, deadline] = [vi.fn<Connection['run']>(hostWith('/bin/sh').run), new AbortController()]
+  run.mockResolvedValueOnce(fail('refused', 'Full.'))
+  expect(await runScript({ run }, 'echo ran', NEVER)).toEqual({ exitCode: 0, output: 'ran\n' })
+  run.mockResolvedValueOnce(fail('connection-lost', 'Lost.'))
+  await expect(runScript({ run }, ':', NEVER)).rejects.toThrow('Lost.')
+  run.mockResolvedValueOnce(fail('refused', 'Full.'))
+  const aborted = runScript({ run }, ':', deadline.signal)
+  deadline.abort()
+  await expect(aborted).rejects.toThrow('Full.')
 })

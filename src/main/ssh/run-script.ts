@@ -1,5 +1,6 @@
 /** Runs a shell script on an SSH host, and returns its exit code and the end of its output. */
 import { randomBytes } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Failure } from '../../core/base'
 import type { Connection, RemoteProcess } from './connection'
 import { shellQuote } from './shell'
@@ -12,6 +13,7 @@ export interface ScriptResult {
 export const OUTPUT_CHARACTERS_MAX = 16_384
 /** Room for a marker that is split between two chunks. */
 const MARKER_CHARACTERS_MAX = 64
+const REFUSAL_RETRIES = { count: 50, everyMs: 100 }
 
 /**
  * Frames the script's output with markers that carry the process group and the exit code, because a daemon that the
@@ -37,6 +39,21 @@ function lostError({ stderrTail }: RemoteProcess): Error {
   return new Error(`The connection was lost before the command ended. ${stderrTail()}`.trim())
 }
 
+/** A server refuses sessions beyond MaxSessions, 10 by default, until another ends. A refused script has not run. */
+async function launch(
+  connection: Pick<Connection, 'run'>,
+  script: string,
+  signal: AbortSignal,
+): Promise<RemoteProcess> {
+  for (let retries = 0; ; retries += 1) {
+    const started = await connection.run(script)
+    if (started.ok) return started.value
+    const mayRetry = started.error.code === 'refused' && retries < REFUSAL_RETRIES.count
+    if (mayRetry) await sleep(REFUSAL_RETRIES.everyMs)
+    if (!mayRetry || signal.aborted) throw sshError(started.error)
+  }
+}
+
 /** Throws if the connection is lost. An abort throws at once, and terminates the script unless it `isSpared`. */
 export async function runScript(
   connection: Pick<Connection, 'run'>,
@@ -47,9 +64,8 @@ export async function runScript(
   signal.throwIfAborted()
   const marker = randomBytes(12).toString('hex')
   const [began, ended] = [new RegExp(`${marker} began (\\d+)\n`), new RegExp(`${marker} ended (\\d+)\n`)]
-  const started = await connection.run(frame(script, marker))
-  if (!started.ok) throw sshError(started.error)
-  const { stream } = started.value
+  const started = await launch(connection, frame(script, marker), signal)
+  const { stream } = started
   return new Promise((resolve, reject) => {
     let output = ''
     let processGroup: string | undefined
@@ -77,7 +93,7 @@ export async function runScript(
       output = output.slice(-charactersMax - MARKER_CHARACTERS_MAX)
     })
     stream.once('close', () => {
-      reject(lostError(started.value))
+      reject(lostError(started))
       close()
     })
     if (signal.aborted) abort()
