@@ -86,7 +86,12 @@ test.skipIf(!hasRabbitMq())('RabbitMQ keeps every confirmed message', async () =
   const writing = (async () => {
     while (isRestarting) for (const node of NODES) confirmed += Number(await rabbit.publish(node, '/', 'orders'))
   })()
-  await restartAll(quorate, rabbit.servers, NODES).finally(() => (isRestarting = false))
+  await restartAll(quorate, rabbit.servers, NODES)
+    .catch((error: unknown) => {
+      for (const node of NODES) console.log(node, rabbit.servers.logOf(node).slice(-20_000))
+      throw error
+    })
+    .finally(() => (isRestarting = false))
   await writing
   expect(confirmed).toBeGreaterThan(0)
   await until('the count of messages', 60_000, async () => {
