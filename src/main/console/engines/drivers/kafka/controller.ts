@@ -15,6 +15,8 @@ import { SOFTWARE } from './login'
 import { hasRole, quorumGroupsOf } from './members'
 
 const WAIT_MS = 300
+/** The leader holds a fetch for up to 500 ms, so it may note one after its sender has died. */
+const LAST_FETCH_MS = 1_500
 const UNMEASURED = buildObservation({ rttMs: unknown('not-measured'), version: NOT_REPORTED, groups: [] })
 
 const listener = createSessionDriver(KAFKA, (connection) => {
@@ -66,9 +68,9 @@ export class ControllerPolls {
       isVouchedFor() && this.#isOpen === false ? null : this.#listener.poll(timeoutMs, known),
       quorum.untilCurrent(WAIT_MS),
     ])
+    const goneByMs = (cluster.failingSinceMs.get(id) ?? Infinity) + LAST_FETCH_MS
     if (direct?.ok) this.#isOpen = true
-    else if (this.#isOpen === undefined || quorum.hasHeardFrom(id, cluster.failingSinceMs.get(id) ?? Infinity))
-      this.#isOpen = false
+    else if (this.#isOpen === undefined || quorum.hasHeardFrom(id, goneByMs)) this.#isOpen = false
     // A listener that objects to the handshake runs.
     if (direct?.ok === false && direct.connectionError.step !== 'tls' && !isVouchedFor()) return direct
     cluster.onResponse(id)

@@ -145,7 +145,9 @@ describe('recorded clusters of one controller and two brokers', () => {
   test("a controller's closed listener is no failure while it leads", async () => {
     const { after, advance, kill } = await watch(recorded('4-healthy'))
     kill('1')
-    expect(await after(4, () => advance('2', '3'))).toMatchObject({ state: 'quorate', codes: [] })
+    // Its last fetch proves nothing yet.
+    expect((await after(2, () => advance('2', '3'))).codes).toContain('node-failed')
+    expect(await after(2, () => advance('2', '3'))).toMatchObject({ state: 'quorate', codes: [] })
   })
 
   test('a high watermark that rests behind the log end stops writes', async () => {
