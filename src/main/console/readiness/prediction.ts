@@ -86,8 +86,10 @@ function candidateOf(group: GroupProspect, member: MemberProspect, evidence: Evi
   // The engine does not know that this member would reject writes.
   const isTrap = ineligible?.reason === 'unhealthy' && findings.some(({ onPromotion }) => onPromotion === 'fails')
   const [canSucceed, mayBeChosen] = [member.canSucceed || isTrap, member.mayBeChosen || isTrap]
+  const wouldRefuseWrites = group.effect === 'min-isr' || group.effect === 'standbys'
   const isUnsafe =
-    ineligible?.isStalled ??
+    wouldRefuseWrites ||
+    ineligible?.isStalled === true ||
     findings.some(
       (each) =>
         each.onPromotion === 'fails' ||
