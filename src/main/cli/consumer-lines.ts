@@ -9,7 +9,7 @@ const rest = (more: number): string[] => (more > 0 ? [`… and ${formatCount(mor
 
 export const consumerGroupLines = ({ rows, omitted, silent }: ConsumerGroups, limit = rows.length): string[] => [
   ...(rows.length === 0
-    ? ['No consumer group is visible. Listing them needs the right to describe groups.']
+    ? [`No consumer group is visible.${silent.length > 0 ? '' : ' Listing them needs the right to describe groups.'}`]
     : columnLines([
         ['CONSUMER GROUP', 'STATE', 'MEMBERS', 'PARTITIONS', 'LAG', 'TREND', 'NO COMMIT FOR', 'COORDINATOR', 'ISSUE'],
         ...rows

@@ -70,7 +70,11 @@ useKeys(
 <template>
   <LoadingState v-if="!all" class="page" />
   <div v-else class="page">
-    <EmptyState v-if="all.rows.length === 0" :title="t('consumers.none')" :text="t('consumers.noneHint')" />
+    <EmptyState
+      v-if="all.rows.length === 0"
+      :title="t('consumers.none')"
+      :text="all.silent.length > 0 ? '' : t('consumers.noneHint')"
+    />
     <template v-else>
       <TextInput
         ref="field"
