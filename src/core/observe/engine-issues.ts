@@ -56,13 +56,20 @@ function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIs
   const found = new Map<string, HealthIssue>()
   const answeringCount = groupState.memberStates.filter((member) => member.answering).length
   for (const { id, name, answering, stale, observation } of groupState.memberStates) {
-    for (const [
-      reading,
-      { severity, limit, isEffect, stopsWrites, stopsSomeWrites, appendsDetail, namesConsumer, isLayout = false },
-    ] of !stale && observation !== null ? violatedRules(observation, groupState.thresholds) : []) {
+    if (stale || observation === null) continue
+    for (const [reading, definition] of violatedRules(observation, groupState.thresholds)) {
+      const {
+        severity,
+        limit,
+        stopsWrites,
+        stopsSomeWrites,
+        appendsDetail,
+        namesConsumer,
+        isLayout = false,
+      } = definition
       const { rule: code, value, about = id, subject = '', detail = '' } = reading
       if (isLayout !== areLayouts) continue
-      const stops = observation?.progress?.findings?.find(({ rule }) => rule === code)?.stops
+      const stops = observation.progress?.findings?.find(({ rule }) => rule === code)?.stops
       // A stall outlasts a failed poll.
       const isHeld = !answering && stops === 'all'
       if (!answering && !isHeld) continue
@@ -100,7 +107,8 @@ function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIs
         cause: `cause.${code}`,
         advice: `advice.${code}`,
         ...(limit && value !== undefined && { measure: { value, limit: limit.value, unit: limit.unit } }),
-        ...(isEffect && { isEffect }),
+        ...(definition.isEffect && { isEffect: true }),
+        ...(definition.concernsSpace && { concernsSpace: true }),
         ...((stopsWrites ?? isHeld) && { stopsWrites: true }),
         ...((stopsSomeWrites ?? stops === 'some') && { stopsSomeWrites: true }),
       })

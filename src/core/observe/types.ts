@@ -211,6 +211,8 @@ export interface HealthIssue {
   readonly measure?: { readonly value: number; readonly limit: number; readonly unit: LimitUnit | 'voters' }
   /** For an engine rule: it is often a consequence of another failure, and then belongs to that failure's incident. */
   readonly isEffect?: true
+  /** See `EngineLimit`. */
+  readonly concernsSpace?: true
   /** In a multi-group cluster: how many groups have this issue, and the worst of them. */
   readonly groups?: { readonly count: number; readonly worst: readonly string[] }
   /** The cluster, or some of its groups, refuse writes because of it. */
@@ -231,6 +233,8 @@ export interface EngineLimit {
   /** A reading above the value is an issue, or with `isLower` one below it. Null: every reading is. */
   readonly limit: { readonly value: number; readonly unit: LimitUnit; readonly isLower?: true } | null
   readonly isEffect?: true
+  /** A filling disk or quota violates it. All such issues of a cluster are one incident. */
+  readonly concernsSpace?: true
   /** While the rule is violated, the cluster rejects writes, although its groups have leaders. */
   readonly stopsWrites?: true
   /** While the rule is violated, the cluster rejects some writes, such as those to one database. */

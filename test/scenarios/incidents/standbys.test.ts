@@ -122,6 +122,20 @@ describe('blindness', () => {
   })
 })
 
+test.each([
+  ['opensearch', 'opensearch.watermark', 'opensearch.flood-stage'],
+  ['kafka', 'kafka.disk-full', 'kafka.log-dir-failed'],
+  ['rabbitmq', 'rabbitmq.disk', 'rabbitmq.disk-alarm'],
+] as const)('filling disks of %s are one incident, which names the worst stage', (engine, warning, failure) => {
+  const filling = { readings: [{ rule: warning, value: 0.9 }] }
+  const cluster = new Standbys(engine).pass(65, { says: { n2: filling } }).pass(65, { says: everyone(filling) })
+  expect(cluster.incidents()).toMatchObject([{ cause: warning }])
+  const notified = cluster.notified.length
+  cluster.pass(10, { says: everyone({ readings: [...filling.readings, { rule: failure }] }) })
+  expect(cluster.incidents()).toMatchObject([{ cause: failure, need: 'needs-you' }])
+  expect(cluster.notified.length).toBeGreaterThan(notified)
+})
+
 describe('refused writes', () => {
   const refusing = { n1: { readings: [{ rule: REFUSING.code }] } }
 

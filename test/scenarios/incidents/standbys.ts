@@ -36,8 +36,8 @@ export class Standbys extends Watching {
   /** Of the only member of the store; null if there is none. */
   store: Reachability | null = null
 
-  constructor() {
-    super('c1', expectedMembers(IDS), NOW, REFUSING.engine)
+  constructor(engine = REFUSING.engine) {
+    super('c1', expectedMembers(IDS), NOW, engine)
     this.pass(2)
   }
 

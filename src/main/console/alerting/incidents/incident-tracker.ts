@@ -220,8 +220,9 @@ export class IncidentTracker {
     if (alert?.phase === 'firing' && addUnique(record.alertIds, alert.id))
       addPart(record, { atMs: alert.firedAtMs ?? sinceMs, kind: 'alert', sentence: alert.sentence, alertId: alert.id })
     if (!symptom.isPresent || record.head.family === 'planned') return incident
-    // An unobserved member turned out to have failed. Later symptoms belong to that failure.
-    if (isUnobserved(record.head) && symptom.family === 'member')
+    const hasFilled = record.head.family === 'space' && rankOf(symptom) < record.head.rank
+    // An unobserved member turned out to have failed, or a disk has filled. Later symptoms belong to that failure.
+    if (hasFilled || (isUnobserved(record.head) && symptom.family === 'member'))
       Object.assign(record, { head: toDiagnosis(symptom), struckAtMs: sinceMs })
     else if (rankOf(symptom) < record.head.rank) record.head = toDiagnosis(symptom)
     else if (

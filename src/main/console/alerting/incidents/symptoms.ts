@@ -214,7 +214,7 @@ function alertSymptom(snapshot: IncidentSnapshot, alert: AlertState): Symptom {
     sinceMs,
     advice,
     likelyCause: alert.cause,
-    family: isFull ? 'space' : issue?.isEffect || isStall ? 'effect' : familyOf(code),
+    family: isFull || issue?.concernsSpace ? 'space' : issue?.isEffect || isStall ? 'effect' : familyOf(code),
     cause: isFull ? 'disk-full' : key.startsWith(PARTITION_KEY_PREFIX) ? 'partition' : code,
     nodeIds: [...(issue?.nodeIds ?? onHost ?? [nodeId, peerId].filter((id) => id !== null))],
     isConfirmed: alert.phase === 'firing',
@@ -258,10 +258,11 @@ export function collectSymptoms(snapshot: IncidentSnapshot): Symptom[] {
 const isSpecific = (cause: string): boolean =>
   sharedRule(cause)?.isSpecific ?? ['disk-full', 'partition', 'stepped-down'].includes(cause)
 
-export function rankOf({ faultId, family, cause, isConfirmed, isStall = false }: Symptom): number {
+export function rankOf({ faultId, family, cause, isConfirmed, isStall = false, alert }: Symptom): number {
   if (faultId !== undefined) return 0
-  const isWeak = !isConfirmed || family === 'effect'
-  return 2 * (1 + FAMILIES.indexOf(family) + (isWeak ? FAMILIES.length : 0)) - Number(isStall || isSpecific(cause))
+  const isWeak = !isConfirmed || family === 'effect' || cause === 'runs-out'
+  const saysMore = isStall || isSpecific(cause) || (family === 'space' && alert?.severity === 'critical')
+  return 2 * (1 + FAMILIES.indexOf(family) + (isWeak ? FAMILIES.length : 0)) - Number(saysMore)
 }
 
 export function toDiagnosis(symptom: Symptom): IncidentDiagnosis {

@@ -72,6 +72,7 @@ export function issueOf(prediction: Prediction, days: number, wasRaised: boolean
     sentence,
     cause: 'cause.runs-out',
     advice: `advice.runs-out.${kind}`,
+    ...(['quota', 'watermark', 'host-disk', 'host-inodes'].includes(kind) && { concernsSpace: true }),
     // The warning must come while there is still time to act.
     pendingForMsMax: Math.max(UNIT_MS.min, (forecast.atMs - nowMs) / 4),
     measure: { value: (forecast.atMs - nowMs) / UNIT_MS.d, limit: days, unit: 'days' },

@@ -98,6 +98,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'kafka.log-dir-failed',
+    concernsSpace: true,
     severity: 'critical',
     limit: null,
     pendingForMs: 0,
@@ -122,6 +123,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'kafka.disk-full',
+    concernsSpace: true,
     severity: 'warning',
     limit: { value: 0.85, unit: 'share' },
     pendingForMs: 10_000,

@@ -533,6 +533,7 @@ export const RULES: readonly EngineRule[] = [
   {
     ...WRITE_REJECTION,
     code: 'mariadb.disk-full',
+    concernsSpace: true,
     appendsDetail: true,
     translations: {
       en: {

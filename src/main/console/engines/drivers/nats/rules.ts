@@ -6,6 +6,7 @@ const COMMUNITY = 'Awesome Prometheus alerts, NATS'
 export const RULES: readonly EngineRule[] = [
   {
     code: 'nats.file-store-full',
+    concernsSpace: true,
     explains: ['no-leader'],
     severity: 'critical',
     limit: null,
@@ -237,6 +238,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'nats.file-store',
+    concernsSpace: true,
     replaces: 'quota',
     severity: 'warning',
     limit: { value: 0.8, unit: 'share' },

@@ -32,6 +32,7 @@ export const RULES: readonly EngineRule[] = [
   {
     ...OWN,
     code: 'opensearch.flood-stage',
+    concernsSpace: true,
     severity: 'critical',
     pendingForMs: 0,
     translations: {
@@ -95,6 +96,7 @@ export const RULES: readonly EngineRule[] = [
   {
     ...OWN,
     code: 'opensearch.creation-blocked',
+    concernsSpace: true,
     severity: 'warning',
     pendingForMs: 0,
     translations: {
@@ -200,6 +202,7 @@ export const RULES: readonly EngineRule[] = [
   {
     ...OWN,
     code: 'opensearch.watermark',
+    concernsSpace: true,
     severity: 'warning',
     pendingForMs: 60_000,
     translations: {

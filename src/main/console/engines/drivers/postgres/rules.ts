@@ -468,6 +468,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'postgres.disk-full',
+    concernsSpace: true,
     severity: 'critical',
     limit: null,
     pendingForMs: 0,

@@ -27,6 +27,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'rabbitmq.disk-alarm',
+    concernsSpace: true,
     severity: 'critical',
     limit: null,
     stopsWrites: true,
@@ -379,6 +380,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'rabbitmq.disk',
+    concernsSpace: true,
     severity: 'warning',
     limit: { value: 0.8, unit: 'share' },
     pendingForMs: 60_000,
