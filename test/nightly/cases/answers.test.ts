@@ -129,9 +129,8 @@ describe.skipIf(!canRun(postgres, sentinel)).concurrent('the answer', { timeout:
     await writeOn(writers.routed)
     expect((await writers.finish('n1')).routed.lost).toBe(0)
     await untilAnswer(site, 'n1')
-    expect((await quorate.cli('resolve', 'db', '--confirm', db.endpoint('n2'))).stdout).toContain(
-      'names another primary',
-    )
+    const refused = await quorate.cli('resolve', 'db', '--confirm', db.endpoint('n2'))
+    expect(refused.stdout, bed.logs()).toContain('names another primary')
   })
 
   test('is stale on the minority side, and follows the majority afterwards', async () => {

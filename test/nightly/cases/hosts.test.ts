@@ -104,8 +104,9 @@ describe.skipIf(!canRun(postgres, patroni, etcd, sentinel, mariadb, mongodb)).co
     for (const host of site.db.hosts) host.write('/etc/sudoers.d/ops', '')
     await quorate.succeed('cluster', 'service', engine.name, site.db.endpoint('n1'), '--none')
     const unprivileged = await detect(quorate, engine.name, site.db.endpoint('n1'))
-    expect(unprivileged.services).toMatchObject([
-      { runAs: expect.any(String), ...(engine === patroni && { dataDir: `${DATA}/pg` }) },
+    // The others run as root and name no port, so only privileges can tell their socket from sshd's.
+    expect(unprivileged.services.map(({ runAs, dataDir }) => ({ runAs, dataDir }))).toEqual([
+      engine === patroni ? { runAs: 'postgres', dataDir: `${DATA}/pg` } : {},
     ])
     expect(unprivileged.problems.map(({ hint }) => hint).join()).toContain('Add to sudoers: ops ')
   })
