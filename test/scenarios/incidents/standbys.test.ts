@@ -136,6 +136,14 @@ test.each([
   expect(cluster.notified.length).toBeGreaterThan(notified)
 })
 
+test.each([
+  [6, 1],
+  [30, 2],
+])('members that time out %i s apart make %i incidents', (seconds, count) => {
+  const cluster = new Standbys().pass(seconds, { down: { n2: 'timeout' } })
+  expect(cluster.pass(20, { down: { n2: 'timeout', n3: 'timeout' } }).cards()).toHaveLength(count)
+})
+
 describe('refused writes', () => {
   const refusing = { n1: { readings: [{ rule: REFUSING.code }] } }
 

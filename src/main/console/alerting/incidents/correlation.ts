@@ -111,6 +111,8 @@ function sharesCause(incident: TrackedIncident, symptom: Symptom): boolean {
   )
     return true
   if (head.stopsWrites && isCause(head) && isSimultaneous && isDisruptive(symptom)) return true
+  // Each member has its own timeout, so those that hang together are detected one after another.
+  if (symptom.cause === 'silent' && head.cause === 'silent' && isSoonAfter) return true
   // The effect was detected before its cause.
   if (head.family === 'effect')
     return (
