@@ -18,11 +18,18 @@ const SETTINGS = [
   '4lw.commands.whitelist=srvr,mntr,conf',
 ]
 
+/** The layout that ZooKeeper ships with. slf4j-simple prints no time. */
+const LOGGING = `log4j.rootLogger=INFO, out
+log4j.appender.out=org.apache.log4j.ConsoleAppender
+log4j.appender.out.layout=org.apache.log4j.PatternLayout
+log4j.appender.out.layout.ConversionPattern=%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - %m%n`
+
 export const zookeeper: Engine = {
   name: 'zookeeper',
   port: PORT,
   service: 'zookeeper',
   users: {},
+  otherNames: (member) => [`server.${member.slice(1)}`],
   isInstalled: zooKeeperInstalled,
   address: (db) => `zookeeper://${db.endpoints()}`,
   async start(db, settings) {
@@ -30,9 +37,11 @@ export const zookeeper: Engine = {
     for (const [at, host] of db.hosts.entries()) {
       host.write('myid', String(at + 1))
       host.write('zoo.cfg', [...SETTINGS, ...servers, ...settings(host.name)].join('\n'))
+      host.write('log4j.properties', LOGGING)
       // The heap has to hold a bulk load.
       await host.serve('zookeeper', [
-        ...JAVA,
+        ...JAVA.map((word) => word.replace('slf4j-simple.jar', 'slf4j-log4j12.jar:/usr/share/java/log4j-1.2.jar')),
+        `-Dlog4j.configuration=file:${DATA}/log4j.properties`,
         '-Xmx768m',
         'org.apache.zookeeper.server.quorum.QuorumPeerMain',
         `${DATA}/zoo.cfg`,
