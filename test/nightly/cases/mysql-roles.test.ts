@@ -75,7 +75,7 @@ describe.skipIf(!canRun(mariadb, mysql)).concurrent('roles', () => {
     await bed.heal()
     await expect.poll(show, SLOW).toContain('may have been promoted')
     await thaw()
-    await expect.poll(show, SLOW).toMatch(/a second (primary|leader)/)
+    await expect.poll(show, SLOW).toMatch(/n2 (has been promoted|accepts writes now), so/)
     expect(await db.query('n1', 'SELECT @@read_only')).toBe('1')
   })
 
