@@ -30,7 +30,7 @@ const { values } = parseArgs({
     members: { type: 'string', default: '1000' },
     real: { type: 'string', default: '20' },
     sizes: { type: 'string', default: '100,1000' },
-    minutes: { type: 'string', default: '10' },
+    minutes: { type: 'string', default: '2' },
     built: { type: 'boolean', default: false },
     profile: { type: 'boolean', default: false },
   },
