@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, st
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
-import { afterEach, beforeEach, describe, expect, test } from 'vitest'
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { fail, ok, type Result } from '../../core/base'
 import type { Channel } from '../../wire/channel'
 import type { ClientMessage } from '../../wire/messages'
@@ -103,6 +103,14 @@ describe('a console on a data directory', () => {
     expect(await connectToConsole(directory)).toBeNull()
     await start()
     expect(await connectToConsole(directory)).not.toBeNull()
+  })
+
+  test('is found by a command that stalls while it connects', async () => {
+    await start()
+    vi.useFakeTimers({ toFake: ['setTimeout'] })
+    const connecting = connectToConsole(directory)
+    vi.advanceTimersByTime(10_000).useRealTimers()
+    expect(await (await connecting)?.call('clusters.list', {})).toMatchObject({ ok: true })
   })
 
   test('in a folder with a long name', async () => {

@@ -16,9 +16,8 @@ import { createBlockless, readBlockless, removeBlockless } from './platform/data
 import { isDiskFull } from './platform/data-directory/durable-files'
 
 const LIMITS = {
-  /** Time allowed for a client to send the token. */
-  greetingTimeoutMs: 2_000,
-  connectTimeoutMs: 2_000,
+  /** For connecting, and for the token. On an overloaded machine, either process can stall for seconds. */
+  handshakeTimeoutMs: 30_000,
   callersMax: 16,
   /**
    * Maximum length of a UNIX domain socket path: sockaddr_un has 108 bytes on Linux and 104 on macOS, including the
@@ -82,7 +81,7 @@ export function connectToConsole(dataDirectory: string): Promise<ConsoleClient |
     const socket = connect(found.socket)
     const timer = setTimeout(() => {
       socket.destroy()
-    }, LIMITS.connectTimeoutMs)
+    }, LIMITS.handshakeTimeoutMs)
     socket.on('error', () => {
       socket.destroy()
     })
@@ -137,7 +136,7 @@ function isToken(line: string, token: string): boolean {
 function authenticate(socket: Socket, token: string, serve: CommandSocketOptions['serve']): void {
   const timer = setTimeout(() => {
     socket.destroy()
-  }, LIMITS.greetingTimeoutMs)
+  }, LIMITS.handshakeTimeoutMs)
   socket.once('close', () => {
     clearTimeout(timer)
   })
