@@ -1,10 +1,14 @@
 /** The `bootstrap` of a replication group. */
 import { isDown } from '../../../../../../core/observation'
 import { noResponse } from '../../../../operations/members'
+import type { Target } from '../../../../operations/repair/hook'
+import { readHost } from '../../../../operations/repair/host'
 import { ownCommandsCondition } from '../../../../operations/repair/own-commands'
 import { lastReportOf, type Preparation } from '../../../../operations/repair/start-role'
 import { provenCondition, startStep } from '../../../../operations/repair/steps'
-import { OperationError, text, type ClusterSnapshot } from '../../../../operations/verb'
+import { responds } from '../../../../operations/restart/readiness'
+import { OperationError, text, type ClusterSnapshot, type Step } from '../../../../operations/verb'
+import { waitUntil } from '../../../../platform/time/wait'
 import { permitted } from '../../mariadb/operations/accounts'
 import { bootstrapOf, repairFor } from '../../mariadb/operations/bootstrap'
 import type { MariadbContext, MariadbControl } from '../../mariadb/operations/control'
@@ -46,6 +50,20 @@ async function readPosition(context: MariadbContext, member: Member): Promise<st
 const countSeeds = async (context: MariadbContext, member: Member): Promise<number> =>
   (await readState(context, member)).server.group_replication_group_seeds.split(',').length
 
+/** A server that its host is starting already is waited for. It is then made read-only like any other that responds. */
+const unlessStarting = (target: Target, step: Step<MariadbControl>): Step<MariadbControl> =>
+  step.id === 'fence'
+    ? {
+        ...step,
+        async send(context) {
+          const isUp = async (): Promise<boolean> => responds((await context.observe()).moment, target.member.id)
+          const wait = { timeoutMs: START_TIMEOUT_MS, intervalMs: 1_000, signal: context.signal }
+          await waitUntil(async () => (await isUp()) || (await readHost(context, target, 'users')).trim() === '', wait)
+          if (!(await isUp())) await step.send?.(context)
+        },
+      }
+    : step
+
 /** With `mayFail`, a server that does not start is left out. */
 function starting(
   cluster: ClusterSnapshot,
@@ -64,7 +82,7 @@ function starting(
       ...(fenced ? [provenCondition<MariadbControl>(target), ...fenced.conditions] : []),
     ],
     steps: [
-      ...(fenced?.steps ?? []),
+      ...(fenced ? fenced.steps.map((step) => unlessStarting(target, step)) : []),
       {
         ...start,
         timeoutMs: START_TIMEOUT_MS,
