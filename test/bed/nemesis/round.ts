@@ -36,7 +36,10 @@ export class Round {
 
   async play(): Promise<History> {
     const site = this.#site
-    if (this.#draw.crashed) await site.bed.host(this.#draw.crashed).kill(site.db.engine.service)
+    const crashed = this.#draw.crashed ? site.bed.host(this.#draw.crashed) : null
+    await crashed?.kill(site.db.engine.service)
+    // PostgreSQL outlives its Patroni, and then needs `start`.
+    if (this.#draw.operation?.verb === 'rejoin' && site.db.engine.service === 'patroni') await crashed?.kill('postgres')
     const direct = await site.startWriter(undefined, PACE)
     const routed = site.consoles.length > 0 ? await site.startWriter(ROUTE.port, PACE) : null
     const writers = routed === null ? [direct] : [direct, routed]

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { canRun, DATA, deploy, patroni } from '../../bed'
+import { canRun, DATA, deploy, PATIENCE_MS, patroni } from '../../bed'
 import { FOLDERS } from '../../bed/engines/postgres'
 import { expectSaved, expectWhole, loseWrites, performOnce, REPAIR_LAYOUT } from '../../bed/rejoin'
 import { READ_WAL, untilOnIncident } from './support'
@@ -49,6 +49,18 @@ describe.runIf(canRun(patroni)).concurrent('Patroni', () => {
     await host.run('rmdir pg/lost+found')
     await performOnce(site, 'rejoin', 'n1', '--rebuild', '--accept-loss')
     await expectWhole(site, { writer, lost: [] })
+  })
+
+  it('leaves a PostgreSQL that has outlived it to start', async () => {
+    await using site = await deploy(engine, REPAIR_LAYOUT)
+    const writer = await site.startWriter()
+    await site.bed.host('n2').kill('patroni')
+    await expect
+      .poll(async () => (await site.quorate.plan('rejoin', 'n2')).stdout, { timeout: PATIENCE_MS })
+      .toContain('Use start first')
+    await site.quorate.perform('start', 'n2')
+    expect((await site.quorate.plan('rejoin', 'n2', '--rebuild')).plan?.canApply).toBe(true)
+    expect(await writer.finish()).toMatchObject({ lost: 0 })
   })
 
   it('saves them before start and reinitialize', async () => {

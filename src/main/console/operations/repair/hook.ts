@@ -4,6 +4,7 @@ import type { FoundWrites } from '../../../../contract/lost-writes'
 import type { ControlledService } from '../../../../contract/operation-settings'
 import type { Refusal } from '../../../../contract/operations'
 import type { Explanation } from '../../../../contract/plans'
+import type { NodeObservation } from '../../../../core/observation'
 import type { ClusterSnapshot, Condition, Context, Procedure, Step, VerbRequest } from '../verb'
 
 export interface Named {
@@ -71,6 +72,8 @@ export interface RepairHook<Control, RejoinFacts = unknown, StartFacts = unknown
   findLostWrites?(context: Context<Control>, repair: Rejoin): Promise<FoundWrites>
   /** Asked for a member that is down. It adds to the conditions and `afterStart` of the engine's restart hook. */
   readonly start?: {
+    /** True if the member responds, but not the process that its start command runs. */
+    isPartlyDown?(observation: NodeObservation): boolean
     inspect(context: Context<Control>, repair: Repair): Promise<StartFacts>
     plan(repair: Repair, facts: StartFacts): StartPart<Control> | Refusal
   }

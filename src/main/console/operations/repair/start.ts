@@ -1,4 +1,5 @@
 /** The verb `start` for any engine. The engine's hooks keep it from starting a second primary. */
+import type { ClusterMoment } from '../../../../core/observation'
 import type { RestartHook } from '../restart'
 import { firstReason, mergeConditions } from '../restart/hand-over'
 import { catchUp } from '../restart/member-steps'
@@ -13,6 +14,10 @@ interface Facts {
   readonly restart?: unknown
   readonly start?: unknown
 }
+
+const runs = <Control>(moment: ClusterMoment, memberId: string, hook?: RepairHook<Control>): boolean =>
+  responds(moment, memberId) &&
+  !moment.observations.some((each) => each.nodeId === memberId && hook?.start?.isPartlyDown?.(each))
 
 export const startVerb = <Control>(
   restartHook?: RestartHook<Control>,
@@ -31,7 +36,7 @@ export const startVerb = <Control>(
   whyNot: whyNoCommands,
   async inspect(context, cluster, request) {
     const repair = repairOf(cluster, request)
-    if ('code' in repair || responds(cluster.moment, repair.member.id)) return {}
+    if ('code' in repair || runs(cluster.moment, repair.member.id, hook)) return {}
     const [restart, start] = await Promise.all([
       restartHook?.inspect?.(context, cluster, repair.member.id),
       hook?.start?.inspect(context, repair),
@@ -42,7 +47,7 @@ export const startVerb = <Control>(
     const repair = repairOf(cluster, request)
     if ('code' in repair) return repair
     const [{ id, name }, { state, margin }] = [repair.member, cluster.derivation]
-    const isUp = responds(cluster.moment, id)
+    const isUp = runs(cluster.moment, id, hook)
     const own = isUp ? {} : (hook?.start?.plan(repair, facts.start) ?? {})
     if ('code' in own) return own
     const parts: StartPart<Control>[] = isUp ? [] : [restartHook?.(cluster, id, true, facts.restart) ?? {}, own]
@@ -73,7 +78,9 @@ export const startVerb = <Control>(
       isPersistent: true,
       steps: [
         ...parts.flatMap(({ beforeStart = [] }) => beforeStart),
-        ...(isUp ? [] : [startStep<Control>(repair)]),
+        ...(isUp
+          ? []
+          : [startStep<Control>(repair, async (context) => runs((await context.observe()).moment, id, hook))]),
         ...parts.flatMap(({ afterStart = [] }) => afterStart),
         ...(isUp || canCatchUp ? [catchUp(cluster, id, '', parts.findLast((each) => each.whyStuck)?.whyStuck)] : []),
       ],

@@ -1,6 +1,7 @@
 /** Patroni follows, rewinds and copies by itself as it starts. So a repair saves and sets aside while it is stopped. */
 import * as v from 'valibot'
 import type { Refusal } from '../../../../../../contract/operations'
+import type { NodeObservation } from '../../../../../../core/observation'
 import { planCopy, reportCopied, setAsideStep } from '../../../../operations/repair/replace-data'
 import type { Rejoin, RejoinPart, RepairHook, Target } from '../../../../operations/repair/hook'
 import { readHost, survey } from '../../../../operations/repair/host'
@@ -38,6 +39,17 @@ const PAUSED: Refusal = {
   message: text('Patroni is paused, so it would not start PostgreSQL.', 'Patroni 已暂停，不会启动 PostgreSQL。'),
   advice: text('Resume it first.', '请先恢复它。'),
 }
+const ORPHANED: Refusal = {
+  code: 'conditions-not-met',
+  message: text(
+    'Patroni does not respond, but its data directory is in use. Stopping Patroni may not stop that PostgreSQL.',
+    'Patroni 没有响应，但其数据目录仍在使用中。停止 Patroni 未必会停止该 PostgreSQL。',
+  ),
+  advice: text(
+    'Use start first: Patroni then manages it again. If Patroni hangs, stop the member.',
+    '请先执行 start：Patroni 随后会重新接管它。若 Patroni 已卡住，请停止该成员。',
+  ),
+}
 const NO_RATE: Refusal = {
   code: 'bad-argument',
   message: text(
@@ -49,6 +61,10 @@ const NO_RATE: Refusal = {
     '请在其配置的 postgresql.basebackup 下设置 max-rate。',
   ),
 }
+
+/** False for a primary without the lock: it may still take writes, which a starting Patroni would erase. */
+const lacksPatroni = ({ readings = [] }: NodeObservation): boolean =>
+  readings.some(({ rule }) => rule === 'patroni.api-silent')
 
 async function inspect(context: PatroniContext, repair: Rejoin): Promise<Facts> {
   const [files, { topology, statuses }] = await Promise.all([
@@ -115,6 +131,8 @@ function plan(repair: Rejoin, facts: Facts): RejoinPart<PatroniControl> | Refusa
   }
   if (isStreaming && !request.rebuild) return { summary: summaryOf(repair, facts, null), steps: [], hasCaughtUp }
   if (facts.isPaused) return PAUSED
+  const own = repair.cluster.moment.observations.find(({ nodeId }) => nodeId === member.id)
+  if (found.isInUse && own && (own.reachability === 'refused' || lacksPatroni(own))) return ORPHANED
   if (request.maxRate !== undefined) return NO_RATE
   const why = whyCopy(repair, facts, facts.usesRewind ? null : NO_REWIND)
   if (why && (facts.hasLinks || found.hasMounts)) return linksRefusal(repair, why, REINITIALIZE)
@@ -167,6 +185,7 @@ export const repairHook: RepairHook<PatroniControl, Facts, Rescue> = {
     return findLostWal(context, targetOf(repair, identity), history)
   },
   start: {
+    isPartlyDown: lacksPatroni,
     inspect: inspectRescue,
     plan(repair, rescue) {
       const { steps, ...checks } = planRescue(repair, rescue)
