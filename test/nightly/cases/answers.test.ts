@@ -123,6 +123,8 @@ describe.skipIf(!canRun(postgres, sentinel)).concurrent('the answer', { timeout:
       const claimants = [...endpoints, ...excluded.filter(({ reason }) => reason.key === 'resolve.member.claims')]
       return claimants.some(({ address }) => address === db.endpoint('n2'))
     })
+    // Only the promoting sentinel is cut off so far. The other would make n2 a replica again.
+    await bed.drop('n2', ['n1', 'n3'])
     await bed.host('n1').thaw('redis-server')
     const logs = () => ['n1', 'n3'].map((host) => bed.host(host).log('redis-sentinel')).join()
     await until('the abort', PATIENCE_MS, () => logs().includes('-failover-abort-slave-timeout'), logs)
