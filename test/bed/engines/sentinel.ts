@@ -87,6 +87,7 @@ export const sentinel: Engine = {
   keys: async (query) => (await query('smembers written')).split('\n'),
   connectionLimit: ['maxclients 40'],
   writeBulk: (query, key) => query(`set ${key} ${BULK}`),
-  lock: ['client pause 5000 write', 'client unpause'],
+  // Ends by itself within the second after which a pause is reported.
+  lock: ['client pause 900 write', 'client unpause'],
   backUp: (db) => db.bed.switch.run(`REDISCLI_AUTH=${PASSWORD} redis-cli -h n1 --rdb dump.rdb`),
 }
