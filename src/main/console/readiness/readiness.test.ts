@@ -64,12 +64,14 @@ test.each([
 })
 
 test.each([
-  ['on', { verdict: 'unsafe', differences: ['fsync-off'] }],
-  ['off', { verdict: 'works', differences: [] }],
-])('a successor without fsync, after a leader with fsync %s', (value, expected) => {
+  ['on', 'manual', { verdict: 'unsafe', differences: ['fsync-off'] }],
+  ['off', 'manual', { verdict: 'works', differences: [] }],
+  ['off', 'standbys', { verdict: 'unsafe', differences: [] }],
+  ['off', 'min-isr', { verdict: 'unsafe', differences: [] }],
+])('a successor without fsync, after a leader with fsync %s whose loss means %s', (value, effect, expected) => {
   const { findings } = judge(POSTGRES, cluster(withValues('fsync', value, 'off')))
   const members = ['n1', 'n2'].map((id) => ({ id, name: id, location: {}, canSucceed: true, mayBeChosen: true }))
-  const group = { leaderId: 'n1', effect: 'manual', members } as unknown as GroupProspect
+  const group = { leaderId: 'n1', effect, members } as unknown as GroupProspect
   const [failover] = predict([group], { findings, unread: [], durations: new Map(), lag: [], loss: undefined })
   expect(failover?.candidates).toMatchObject([expected])
 })
