@@ -25,6 +25,7 @@ class Cluster {
   readonly gateway = new Servers('etcd-gateway')
   endpoints: string[] = []
   auth: Target['auth'] = null
+  #writer: NodeJS.Timeout | undefined
   #release = (): Promise<void> => Promise.resolve()
 
   constructor(etcd: EtcdTestCluster) {
@@ -59,16 +60,19 @@ class Cluster {
     this.#release = await stallDisk(process?.pid ?? 0, this.etcd.walOf(name))
   }
 
+  async startWriter(rank: number): Promise<void> {
+    const url = `http://${(await this.at(rank)).endpoint}/v3/kv/put`
+    const put = () => fetch(url, { method: 'POST', body: '{"key":"YQ=="}', signal: AbortSignal.timeout(2_000) })
+    this.#writer = setInterval(() => void put().catch(() => null), 500)
+  }
+
   /** Delays every flush of every member, under a writer at one of them that gives up sooner. */
   async slowDown(writerRank: number): Promise<void> {
-    const url = `http://${(await this.at(writerRank)).endpoint}/v3/kv/put`
-    const put = () => fetch(url, { method: 'POST', body: '{"key":"YQ=="}', signal: AbortSignal.timeout(2_000) })
-    const writer = setInterval(() => void put().catch(() => null), 500)
+    await this.startWriter(writerRank)
     const releases = await Promise.all(
       this.etcd.members.map(({ process }) => stallDisk(process?.pid ?? 0, undefined, 2_900)),
     )
     this.#release = async () => {
-      clearInterval(writer)
       await Promise.all(releases.map((release) => release()))
     }
   }
@@ -99,6 +103,7 @@ class Cluster {
   }
 
   async restore(): Promise<void> {
+    clearInterval(this.#writer)
     await this.#release()
     for (const firewall of this.firewalls.values()) await firewall.open()
     for (const { name, process } of this.etcd.members) {
@@ -109,6 +114,7 @@ class Cluster {
   }
 
   async close(): Promise<void> {
+    clearInterval(this.#writer)
     await this.#release()
     for (const firewall of this.firewalls.values()) await firewall.shut()
     await Promise.all([this.gateway.close(), this.etcd.close()])
@@ -175,7 +181,8 @@ table(
     },
     {
       name: 'only the console cannot reach the leader',
-      arrange: (cluster) => cluster.hide(0),
+      // To its followers, an idle leader looks like one whose disk hangs.
+      arrange: (cluster) => cluster.startWriter(1).then(() => cluster.hide(0)),
       restore,
       writes: 'accepted',
       alerts: ['not-observed'],

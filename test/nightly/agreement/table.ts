@@ -7,7 +7,6 @@ import type { Target } from '../../../src/contract/engines'
 import type { Writes } from '../../../src/core/observation'
 import { observe } from '../../../src/main/cli/observe'
 import { expectOneIncident, watch, type Watched } from '../../integration/engines/support/watched'
-import { value } from '../../integration/support/console'
 import { temporaryFolder } from '../../integration/support/folders'
 import { until } from '../../integration/support/until'
 import { report } from './report'
@@ -90,13 +89,7 @@ async function compare<Cluster extends { target(): Target }>(
   const writes = row.unknownBecause === undefined ? row.writes : 'unknown'
   await eventually(async () => {
     const { derivation, sentence } = await watched.see()
-    const alerts = value(
-      await watched.client.call('health.list', {
-        clusterId: watched.clusterId,
-        resolvedSinceMs: sinceMs,
-        limit: 1_000,
-      }),
-    )
+    const alerts = await watched.alerts()
     return {
       writes: derivation.writes,
       canLose: derivation.margin.canLose,
@@ -115,7 +108,10 @@ async function compare<Cluster extends { target(): Target }>(
     sentence: expect.stringMatching(row.says ?? /./) as unknown,
     alerts: row.alerts.toSorted(),
   })
-  expect([...row.alerts, ...(row.passing ?? [])]).toEqual(expect.arrayContaining(await watched.firedSince(sinceMs)))
+  const allowed = [...row.alerts, ...(row.passing ?? [])]
+  expect(
+    (await watched.alerts()).filter(({ code, firedAtMs }) => (firedAtMs ?? 0) >= sinceMs && !allowed.includes(code)),
+  ).toEqual([])
   if (hasOneIncident && !row.hasSeveralFaults && row.alerts.length > 0) await expectOneIncident(watched, sinceMs)
 
   const { moment } = await watched.see()

@@ -71,6 +71,7 @@ export async function watch(target: Target) {
     client,
     clusterId,
     see,
+    alerts,
     untilSeen,
     incidentsSince,
     untilSaid: (sentence: RegExp) =>
