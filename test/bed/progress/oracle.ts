@@ -17,6 +17,7 @@ export const KNOWN_MISSES: Readonly<Record<string, string>> = {
 
 /** By recording: the signal for lack of which only the engine's own rules find the stop. Its page says so too. */
 const NEEDS_OWN_RULES: Readonly<Record<string, string>> = {
+  'galera.full-leader': 'a count of the writes that read_only rejects',
   'galera.one-way-cut': 'a count of the writes that read_only rejects',
   'opensearch.full-leader': 'writes that a block rejects, or that wait at a node outside the cluster',
   'opensearch.one-way-cut': 'writes that wait at a node outside the cluster',
