@@ -171,6 +171,11 @@ describe('the state in words', () => {
     expect(derive(moment, NOW).margin).toMatchObject({ answering: 2, agreeing: 2, canLose: 0, critical: ['n2', 'n3'] })
   })
 
+  test('a stale answer alerts only once that lasts', () => {
+    const moment = momentOf([responding('n1', { atMs: NOW - 4_000 }), leader('n2'), responding('n3')])
+    expect(derive(moment, NOW).issues).toMatchObject([{ code: 'quorum-at-risk', pendingForMsMin: 30_000 }])
+  })
+
   test('members are called by name', () => {
     const expected = [...expectedMembers(['n1', 'n2']), { id: 'ab12', name: 'tokyo', endpoint: 'x:1', voter: true }]
     const moment = momentOf(

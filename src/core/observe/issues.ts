@@ -276,6 +276,9 @@ function isOneWithoutLeader({ counted, leaderTerm, thresholds }: GroupState): bo
   )
 }
 
+/** A saturated console discards timeouts, so a short gap in a member's data may be the console's own. */
+const STALE_PENDING_MS = 30_000
+
 function quorumIssues({ groupState, state, margin, disagreements }: IssueInput): HealthIssue[] {
   const { clusterId } = groupState.moment
   const by = groupState.voters.filter((member) => member.answering).map((member) => member.id)
@@ -307,6 +310,7 @@ function quorumIssues({ groupState, state, margin, disagreements }: IssueInput):
     (unreachable === 0 && !others && (ineligibleMembers(groupState).size > 0 || hasFaultyMember(groupState)))
   )
     return []
+  const isOnlyStale = unreachable === 0 && !others && groupState.counted.some((each) => each.stale && each.observation)
   return [
     {
       key: 'quorum-at-risk',
@@ -324,6 +328,7 @@ function quorumIssues({ groupState, state, margin, disagreements }: IssueInput):
           : 'cause.members-missing',
       advice: 'advice.restore-members',
       measure,
+      ...(isOnlyStale && { pendingForMsMin: STALE_PENDING_MS }),
     },
   ]
 }
