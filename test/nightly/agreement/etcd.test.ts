@@ -171,6 +171,8 @@ table(
       arrange: async ({ etcd }) => Promise.all((await etcd.byRank()).slice(1).map(({ name }) => etcd.hang(name))),
       writes: 'refused',
       alerts: ['node-failed', 'quorum-lost'],
+      // The leader may step down before both polls have timed out.
+      passing: ['no-leader'],
     },
     {
       name: 'only the console cannot reach a follower',
