@@ -6,6 +6,7 @@ import { replay, type Claim } from './replay'
 export const STOPPED_MS = 30_000
 /** Writes are steady after this long without a longer gap. */
 const STEADY = { forMs: 10_000, gapMs: 2_500 }
+const SHORT_GAP_MS = 1_000
 
 /** By recording: the signal for lack of which the summary misses the stop. The engine's page says so too. */
 export const KNOWN_MISSES: Readonly<Record<string, string>> = {
@@ -36,12 +37,21 @@ export function isSteady(acknowledgedAtMs: readonly number[], atMs: number): boo
 export const hasStopped = ({ acknowledgedAtMs, triesFromMs = 0 }: Recording, { atMs }: Claim): boolean =>
   atMs - triesFromMs >= STOPPED_MS && !acknowledgedAtMs.some((each) => each <= atMs && each > atMs - STOPPED_MS)
 
+/** True in a gap such as a quick election leaves, and until the next polls can show its end. */
+const isInShortGap = ({ acknowledgedAtMs: times }: Recording, { atMs }: Claim): boolean =>
+  times.some((fromMs, at) => {
+    const untilMs = times[at + 1] ?? fromMs
+    return untilMs - fromMs > SHORT_GAP_MS && fromMs <= atMs && atMs <= untilMs + SHORT_GAP_MS
+  })
+
 function underFault(recording: Recording, claim: Claim): string[] {
   if (claim.writes === 'accepted' && hasStopped(recording, claim))
     return recording.name in KNOWN_MISSES ? [] : ['accepted, although no write succeeds']
   // A claim may be quicker than the end of a gap.
   const goesOn = [0, 2 * STEADY.gapMs].every((aheadMs) => isSteady(recording.acknowledgedAtMs, claim.atMs + aheadMs))
-  return claim.writes === 'refused' && goesOn ? ['refused, although writes succeed'] : []
+  return claim.writes === 'refused' && goesOn && !isInShortGap(recording, claim)
+    ? ['refused, although writes succeed']
+    : []
 }
 
 const whileHarmless = ({ writes, alerts }: Claim): string[] => [
