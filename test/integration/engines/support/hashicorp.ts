@@ -208,7 +208,7 @@ export class HashiCorpCluster {
   async #untilThreeVoters(route: string): Promise<void> {
     await until('three voters', PATIENCE_MS, async () => {
       const text = JSON.stringify(await this.api(await this.leader(), route))
-      return text.match(/"voter":true/gi)?.length === NAMES.length || delay(200, false)
+      return text.match(/"voter":true|"status":"(leader|voter)"/gi)?.length === NAMES.length || delay(200, false)
     })
   }
 
@@ -329,6 +329,6 @@ export class HashiCorpCluster {
       })
       Object.assign(this.tokens, { [role]: auth.client_token })
     }
-    await this.#untilThreeVoters('sys/storage/raft/configuration')
+    await this.#untilThreeVoters('sys/storage/raft/autopilot/state')
   }
 }
