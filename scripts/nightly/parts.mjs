@@ -34,8 +34,8 @@ const inShards = (count, options, rest = {}) => ({
   engines: Array.from({ length: count }, (_, at) => String(at + 1)),
   of: (shard) => ({ argv: [E2E, ...options, `--shard=${shard}/${count}`], env: {}, ...rest }),
 })
-/** Several beds of these at once overload a small machine. */
-const ON_JVM = ['kafka', 'opensearch']
+/** More beds of these at once overload a small machine. */
+const BEDS_MAX = { kafka: '1', opensearch: '1', rabbitmq: '2' }
 const ensurePlatforms = () => ensureCurrentEngines().then(ensureContainerRuntimes)
 
 /** A new part is a line here: what Node runs, and the environment that makes it long. */
@@ -50,13 +50,13 @@ const PARTS = {
         ...CURRENT,
         AGREEMENT_REPORT,
         BED_DRIVERS: engine,
-        ...(ON_JVM.includes(engine) && { TEST_CONCURRENCY: '1' }),
+        ...(engine in BEDS_MAX && { TEST_CONCURRENCY: BEDS_MAX[engine] }),
       },
       before: ensureCurrentEngines,
     }),
   },
   operations: byFile('operations'),
-  verbs: byFile('verbs', { before: () => ensureCurrentEngines(ON_JVM) }),
+  verbs: byFile('verbs', { before: () => ensureCurrentEngines(['kafka', 'opensearch']) }),
   readiness: byFile('readiness', { reporter: 'verbose' }),
   rejoin: byFile('rejoin', { before: () => ensureCurrentEngines(['mysql-client']) }),
   nemesis: byFile('nemesis', { env: { TEST_CONCURRENCY: '4' }, reporter: 'verbose' }),
