@@ -46,7 +46,8 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
     },
   },
   'write-lock': {
-    causes: ['write-lock'],
+    // The sessions show fsyncLockWorker as the blocker, and may be read before the log.
+    causes: ['write-lock', 'lock'],
     engines: ['mongodb'],
     async begin({ db }, { name }) {
       const [take = '', release = ''] = db.engine.lock ?? []
