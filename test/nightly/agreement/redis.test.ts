@@ -236,6 +236,19 @@ agreement<Replication>('Redis replication', {
       fail: promoteByHand,
     },
     {
+      name: 'a replica hangs while the console is saturated',
+      async arrange(redis, watched) {
+        // The console runs in this process, and a blocked event loop counts as busy.
+        const timer = setInterval(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20))
+        onTestFinished(() => clearInterval(timer))
+        redis.pause(at(redis, 1))
+        await watched.untilFiring('node-failed')
+        clearInterval(timer)
+      },
+      writes: 'accepted',
+      alerts: ['node-failed'],
+    },
+    {
       name: 'FAILOVER waits for a replica that hangs',
       async arrange(redis) {
         redis.pause(at(redis, 1))

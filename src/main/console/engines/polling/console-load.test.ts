@@ -2,7 +2,7 @@ import { performance } from 'node:perf_hooks'
 import { afterEach, expect, test, vi } from 'vitest'
 import { createOverloadTimeouts, discountingOwnLoad } from './console-load'
 
-afterEach(() => void vi.restoreAllMocks())
+afterEach(() => void vi.restoreAllMocks().useRealTimers())
 
 function poll(outcome, active, idle) {
   vi.spyOn(performance, 'eventLoopUtilization').mockReturnValue({ active, idle, utilization: active / (active + idle) })
@@ -31,6 +31,16 @@ test.each([
     expect((await poll({ ok: false, connectionError: { reachability } }, active, idle)).isEvidence).toBe(is)
   },
 )
+
+test.each([
+  [10, false],
+  [60, true],
+])('a timeout after %i turns of a saturated event loop is evidence: %s', async (turns, is) => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  const polled = poll({ ok: false, connectionError: { reachability: 'timeout' } }, 7_500, 0)
+  for (let turn = 0; turn < turns; turn += 1) vi.advanceTimersToNextTimer()
+  expect([(await polled).isEvidence, vi.getTimerCount()]).toEqual([is, 0])
+})
 
 test('a response that lacks its member list is evidence unless the console used up its time', async () => {
   const progress = { requests: [{ name: 'MemberList', error: 'Deadline exceeded' }] }

@@ -40,18 +40,25 @@ export function createOverloadTimeouts(): (timeoutMs: number) => number {
   }
 }
 
+/** A poll that the event loop has come back to this often, at least this far apart, has had time for a whole login. */
+const ENOUGH_TURNS = { count: 30, everyMs: 100 } as const
+
 /**
- * If the console was saturated during `poll`, a long RTT becomes unknown. A timeout is then no evidence, nor is a
- * response that ran out of time before the member list.
+ * If the console was saturated during `poll`, a long RTT becomes unknown. A timeout is then evidence only after enough
+ * turns of the event loop, and a response that ran out of time before the member list is none.
  */
 export async function discountingOwnLoad(
   timeoutMs: number,
   poll: () => Promise<PollResult>,
 ): Promise<{ readonly outcome: PollResult; readonly isEvidence: boolean }> {
   const explains = watchOwnLoad()
-  const outcome = await poll()
-  if (!outcome.ok)
-    return { outcome, isEvidence: outcome.connectionError.reachability !== 'timeout' || !explains(timeoutMs) }
+  let turns = 0
+  const timer = setInterval(() => (turns += 1), ENOUGH_TURNS.everyMs).unref()
+  const outcome = await poll().finally(() => clearInterval(timer))
+  if (!outcome.ok) {
+    const isInDoubt = outcome.connectionError.reachability === 'timeout' && turns < ENOUGH_TURNS.count
+    return { outcome, isEvidence: !isInDoubt || !explains(timeoutMs) }
+  }
   const { response } = outcome
   const hasFailedRequest = response.progress?.requests?.some(({ error }) => error !== null)
   if (hasFailedRequest && response.members === null && explains(timeoutMs)) return { outcome, isEvidence: false }

@@ -62,6 +62,20 @@ function clusterOf(
   }
 }
 
+test('a member that has timed out does not go stale while its next poll waits', async () => {
+  const answers = { 'a:1': says('a') }
+  const { cluster, clock } = clusterOf(['a:1'], answers)
+  await cluster.discover()
+  const timeout = new DriverError({ ...connectionRefusedError('a:1'), reachability: 'timeout' })
+  Object.defineProperty(answers, 'a:1', { get: () => Promise.reject(timeout) })
+  await cluster.observeAll()
+  const waiting = cluster.observeAll()
+  clock.nowMs += 7_000
+  const next = cluster.observeAll()
+  expect(cluster.moment().observations).toMatchObject([{ reachability: 'timeout', atMs: 7_000 }])
+  await Promise.all([waiting, next])
+})
+
 test('hints lead from member to member; one that leads nowhere, or to another cluster, is not shown and is tried seldom', async () => {
   const { cluster, asked, clock, seen } = clusterOf(['a:1'], {
     'a:1': says('a', { hints: ['b:1', 'none:1', 'x:1', 'no endpoint'] }),

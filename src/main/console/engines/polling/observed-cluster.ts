@@ -10,6 +10,7 @@ import {
   type ProgressFacts,
   type Reading,
 } from '../../../../core/observation'
+import { DEFAULT_THRESHOLDS } from '../../../../core/observe'
 import { ProgressTracker } from '../../../../core/progress'
 import { withPodManager } from '../managers/pod-marks'
 import { createOverloadTimeouts, discountingOwnLoad } from './console-load'
@@ -355,10 +356,25 @@ export class ObservedCluster {
   #observe(target: PollTarget): Promise<NodeObservation> {
     this.#quick.requirePublishing(target.nodeId)
     const running = this.#inFlight.get(target.nodeId)
-    if (running !== undefined) return running
+    if (running !== undefined) {
+      this.#renewTimeout(target.nodeId)
+      return running
+    }
     const pending = this.#poll(target).finally(() => this.#inFlight.delete(target.nodeId))
     this.#inFlight.set(target.nodeId, pending)
     return pending
+  }
+
+  /** Under load a poll may wait until the last timeout is stale, which would end the member's alerts. */
+  #renewTimeout(nodeId: string): void {
+    const [last, atMs] = [this.#latest.get(nodeId), this.#options.nowMs()]
+    if (!this.#closed && last?.reachability === 'timeout' && atMs - last.atMs > DEFAULT_THRESHOLDS.staleAfterMs)
+      this.#publish({ ...last, atMs })
+  }
+
+  #publish(observation: NodeObservation): void {
+    this.#latest.set(observation.nodeId, observation)
+    this.#options.onObservation?.(observation)
   }
 
   async #poll(target: PollTarget): Promise<NodeObservation> {
@@ -388,10 +404,7 @@ export class ObservedCluster {
     const facts = outcome.ok ? outcome.response.progress : undefined
     this.#options.onPoll?.(polled, facts)
     const observation = this.#progress.judge(polled, facts)
-    this.#quick.receive(observation, () => {
-      this.#latest.set(observation.nodeId, observation)
-      this.#options.onObservation?.(observation)
-    })
+    this.#quick.receive(observation, () => this.#publish(observation))
     return observation
   }
 
