@@ -59,7 +59,7 @@ hashiCorpAgreement('vault', [
     writes: 'accepted',
     canLose: 1,
     alerts: [],
-    // The active node does not respond while it restores, and the standbys then reconnect.
-    passing: ['node-failed', 'no-leader'],
+    // The active node does not respond while it restores.
+    passing: ['node-failed'],
   },
 ])
