@@ -40,12 +40,12 @@ export function createOverloadTimeouts(): (timeoutMs: number) => number {
   }
 }
 
-/** A poll that the event loop has come back to this often, at least this far apart, has had time for a whole login. */
+/** This many event loop iterations, at least this far apart, give a poll time for a whole login. */
 const ENOUGH_TURNS = { count: 30, everyMs: 100 } as const
 
 /**
- * If the console was saturated during `poll`, a long RTT becomes unknown. A timeout is then evidence only after enough
- * turns of the event loop, and a response that ran out of time before the member list is none.
+ * If the console was saturated during `poll`, a long RTT becomes unknown. A timeout then counts only after enough event
+ * loop iterations, and a response whose request for the member list timed out is discarded.
  */
 export async function discountingOwnLoad(
   timeoutMs: number,
