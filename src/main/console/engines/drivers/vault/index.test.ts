@@ -102,6 +102,29 @@ test.each([{ leader: null }, { isConnected: false, leader: 'n3' }])(
   },
 )
 
+test('after a stall of the active node, the standbys count until their next heartbeat is overdue', async () => {
+  const { change, observe } = await start()
+  await observe()
+  const now = performance.now.bind(performance)
+  let skippedMs = 0
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + skippedMs)
+  onTestFinished(() => clock.mockRestore())
+  const agreeingAfterStall = async () => {
+    change(['n1'], { isUnreadable: true })
+    await observe()
+    skippedMs += 7_000
+    change(['n1'], { isUnreadable: false })
+    change(['n2', 'n3'], { isConnected: false })
+    await observe()
+    return (await observe()).margin.agreeing
+  }
+  expect(await agreeingAfterStall()).toBe(3)
+  change(['n2'], { isConnected: true })
+  skippedMs += 7_000
+  expect((await observe()).margin.agreeing).toBe(2)
+  expect(await agreeingAfterStall()).toBeLessThan(2)
+})
+
 test('an expired token raises an alert, and hides no member', async () => {
   const { change, observe } = await start()
   await observe()

@@ -28,6 +28,7 @@ import {
   vitalsOf,
 } from '../hashicorp/raft'
 import { VAULT } from './description'
+import { heartbeatsOf } from './heartbeats'
 import { API_ADDRESS, CLUSTER_ID, identify, membersAtHost, namedLeader, raftAddressOf } from './identity'
 import { createPendingWrites } from './pending-writes'
 import { CANARY_PATH } from './product'
@@ -105,12 +106,16 @@ class VaultSession implements Session {
   }
 
   async read(known: readonly KnownMember[]): Promise<MemberResponse> {
+    const heartbeats = heartbeatsOf(this.#connection.access)
+    heartbeats.onPoll(this.#endpoint)
     const request = await timed(() => this.#api.getWithoutToken('sys/health'))
     if (request.value.status === 404) throw this.#api.wrongEngine(request.value, 'sys/health')
     const health = parseBody(healthSchema, request.value)
     if (!health.initialized && health.version === '') throw new Error(this.#api.describe(request.value))
     this.#expectMember(health, known)
     const leader = health.sealed ? null : await this.#readLeader(known)
+    heartbeats.onResponse(this.#endpoint, leader)
+    if (heartbeats.isPending(leader)) delete health.ha_connection_healthy
     const report = buildObservation({
       rttMs: request.rttMs,
       version: health.version || NOT_REPORTED,
