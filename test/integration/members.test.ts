@@ -311,7 +311,8 @@ test.each(variants('paxos', 'raft'))(
 
 test('a PBFT cluster of the console: a liar is a fault in force, seen by the others, counted as lost, and undone', async () => {
   const data = temporaryFolder()
-  const { client, logged } = await startConsole(data)
+  // Only a primary's equivocation leaves proof, so no timeout may change the view before it lies.
+  const { client, logged } = await startCalmConsole(data)
   const { id, engine } = await createCluster(client, 4, 'Generals', 'pbft')
   expect(engine).toBe('PBFT')
   const quorate = await untilState(client, id, 'quorate')
