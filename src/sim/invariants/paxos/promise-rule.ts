@@ -1,4 +1,4 @@
-import type { Accepted, PaxosMachine } from '../../../core/paxos'
+import { decodeHardState, type Accepted, type PaxosMachine } from '../../../core/paxos'
 import type { Invariant, NodeView } from '../../invariant'
 import { FactCursor, named } from './value'
 
@@ -31,6 +31,9 @@ export const promiseRule: Invariant<PaxosMachine> = {
           if ((fact.kind === 'accepted' || fact.kind === 'chosen') && fact.entry.ballot > now) {
             return `${node.id} holds ${named(fact.entry)}, and has promised no more than ballot ${now}.`
           }
+          if (fact.kind === 'promised' && promiseInSnapshot(node.machine) < fact.ballot) {
+            return `${node.id} has promised ballot ${fact.ballot}, which a snapshot would not keep.`
+          }
           if (fact.kind === 'granted' && fact.asked < fact.promised) {
             return `${node.id} accepts in ballot ${fact.asked}, and has promised ballot ${fact.promised}.`
           }
@@ -43,6 +46,10 @@ export const promiseRule: Invariant<PaxosMachine> = {
     }
   },
 }
+
+/** A restart seldom shows its loss, because every later record repeats the ballot. */
+const promiseInSnapshot = (machine: PaxosMachine): number =>
+  Math.max(0, ...machine.hardRecords().map(({ payload }) => decodeHardState(payload)?.promised ?? 0))
 
 function rememberedBy(node: NodeView<PaxosMachine>, { promised, accepted }: Answered): string | null {
   const { inspect } = node.machine
