@@ -15,6 +15,7 @@ const testsIn = (folder, recursive = false) =>
     .filter((file) => file.endsWith('.test.ts'))
     .sort()
 
+const PROTOCOLS = ['raft', 'paxos', 'pbft', 'primary-backup', 'chain', 'quorum', 'multi-primary']
 const CURRENT = { ENGINE_VERSIONS: process.env.ENGINE_VERSIONS ?? 'current' }
 /** See test/variants.ts. */
 const VARIANTS = { VARIANTS: 'all' }
@@ -123,7 +124,7 @@ const PARTS = {
   rekey: { argv: vitest('src/main/ssh/transport/rekey.test.ts'), env: { REKEY_MEBIBYTES: '3200' } },
   keeper: { argv: vitest('src/main/console/hosts/remote/hostile.test.ts'), env: { KEEPER_FRAMES: '10000000' } },
   simulator: {
-    engines: ['raft', 'paxos', 'pbft', 'primary-backup', 'chain', 'quorum', 'multi-primary'],
+    engines: PROTOCOLS,
     of: (protocol) => ({
       argv: [inRoot('scripts', 'sim.mjs'), '--nightly', `--protocol=${protocol}`, '--seeds=120'],
       env: {},
@@ -151,7 +152,10 @@ const PARTS = {
       .map((file) => file.replace('.spec.ts', '')),
     of: (spec) => ({ argv: [E2E, `e2e/${spec}.spec`, '--grep=@pictures'], env: {} }),
   },
-  planted: { argv: [inRoot('scripts', 'sim.mjs'), '--planted'], env: {} },
+  planted: {
+    engines: PROTOCOLS,
+    of: (protocol) => ({ argv: [inRoot('scripts', 'sim.mjs'), '--planted', `--protocol=${protocol}`], env: {} }),
+  },
   'previous-engines': {
     engines: ['etcd', 'kafka', 'mysql'],
     of: (engine) => ({
