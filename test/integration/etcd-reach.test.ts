@@ -296,6 +296,14 @@ describe.skipIf(!etcdInstalled())('etcd with users', () => {
     auth: { user: 'root', password },
   })
 
+  /** etcd's bcrypt may outlast the first poll. The login then goes on in the background. */
+  const expectLoggedIn = ({ engines }: ReturnType<typeof testDomain>, clusterId: string) =>
+    until('all members to accept the login', 30_000, async () => {
+      const states = (await engines.observeAll(clusterId)).map((each) => each.reachability)
+      expect(states).not.toContain('auth-failed')
+      return states.join() === 'ok,ok,ok'
+    })
+
   test('the right password', async () => {
     const outcome = await outcomeOf(target('s3cret-root'))
     expect(outcome.code).toBe('ok')
@@ -325,11 +333,7 @@ describe.skipIf(!etcdInstalled())('etcd with users', () => {
     expect(JSON.stringify(first.disk.content)).not.toContain('s3cret-root')
     const second = testDomain(TEST_SECRET_STORE, first.disk)
     await second.engines.resume()
-    expect((await second.engines.observeAll(attached.value.id)).map((each) => each.reachability)).toEqual([
-      'ok',
-      'ok',
-      'ok',
-    ])
+    await expectLoggedIn(second, attached.value.id)
     second.engines.close()
     expect([...first.logged, ...second.logged].join()).not.toContain('s3cret-root')
   })
@@ -357,7 +361,7 @@ describe.skipIf(!etcdInstalled())('etcd with users', () => {
     expect(
       await second.engines.handlers['engines.authenticate']({ clusterId, target: target('s3cret-root') }, CONTEXT),
     ).toEqual({ ok: true, value: null })
-    expect((await second.engines.observeAll(clusterId)).map((each) => each.reachability)).toEqual(['ok', 'ok', 'ok'])
+    await expectLoggedIn(second, clusterId)
     second.engines.close()
   })
 

@@ -34,8 +34,8 @@ export function statusUnavailableError(endpoint: string, authFailure: StatusAuth
         'unreachable',
         'unknown',
         'auth',
-        `${endpoint} responds, but issues no token: a login needs a quorum.`,
-        `Bring the other members back, or ${alternative}.`,
+        `${endpoint} responds, but issues no token yet: the login is slow, or there is no quorum.`,
+        `Bring back any members that are down, or ${alternative}.`,
       )
 }
 
