@@ -93,9 +93,11 @@ export function reignOf(observation: NodeObservation): {
   readonly leaderId: string | null
 } {
   const [group] = observation.groups
-  if (group === undefined || isUnknown(group.role) || isUnknown(group.fence) || isUnknown(group.leaderId))
+  if (group === undefined || isUnknown(group.role) || isUnknown(group.leaderId))
     throw new Error('a node knows its own role')
-  return { role: group.role, term: Number(group.fence.value), leaderId: group.leaderId }
+  // A new Paxos member has no ballot until the first prepare reaches it.
+  if (isUnknown(group.fence) && group.role === 'leader') throw new Error('a leader knows its epoch')
+  return { role: group.role, term: isUnknown(group.fence) ? 0 : Number(group.fence.value), leaderId: group.leaderId }
 }
 
 export function leaderAmong(observations: readonly NodeObservation[], afterTerm = -1): Reign | undefined {
