@@ -47,7 +47,7 @@ export const promiseRule: Invariant<PaxosMachine> = {
   },
 }
 
-/** A restart seldom shows its loss, because every later record repeats the ballot. */
+/** The promised ballot in the hard state of a snapshot. On recovery, later log records usually mask its loss. */
 const promiseInSnapshot = (machine: PaxosMachine): number =>
   Math.max(0, ...machine.hardRecords().map(({ payload }) => decodeHardState(payload)?.promised ?? 0))
 
