@@ -125,6 +125,10 @@ describe.skipIf(!hasMariadb())('MariaDB', () => {
     await expectBlocked(quorate, failover, 'primary-failed: not-met', 'still hears')
     const { lost } = await underWriter(store, async () => {
       await mariadb.servers.kill('m1')
+      const unwitnessed = await quorate.readyPlan(...failover.split(' '))
+      for (const name of ['m2', 'm3']) mariadb.servers.pause(name)
+      expect(blockersOf((await quorate.apply(unwitnessed)).plan)).toContain('primary-failed: unknown')
+      for (const name of ['m2', 'm3']) mariadb.servers.resume(name)
       const plan = await quorate.readyPlan(...failover.split(' '))
       expect(plan.loss).toMatch(/was at 0-1-\d+ when it last responded/)
       expect(blockersOf((await quorate.plan('failover')).plan)).toEqual([

@@ -67,6 +67,10 @@ describe.skipIf(!redisInstalled()).each(VERSIONS)('$name', ({ programs }) => {
     expect(blockersOf((await quorate.plan(...failover, '--to', primary)).plan)).toEqual(['primary-failed: not-met'])
     await underWriter(store, async () => {
       await redis.kill(replica)
+      const unwitnessed = await quorate.readyPlan(...failover)
+      redis.pause(primary)
+      expect(blockersOf((await quorate.apply(unwitnessed)).plan)).toContain('primary-failed: unknown')
+      redis.resume(primary)
       await quorate.readyPlan(...failover)
       expect(blockersOf((await quorate.plan('failover')).plan)).toEqual([
         'loss-accepted: not-met',

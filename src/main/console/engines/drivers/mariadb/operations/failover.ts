@@ -5,7 +5,7 @@ import type { Explanation } from '../../../../../../contract/plans'
 import { isUnknown, type NodeObservation } from '../../../../../../core/observation'
 import { commandFailure } from '../../../../operations/command-failure'
 import { FENCED, fencedCondition } from '../../../../operations/fenced-condition'
-import { namesOf } from '../../../../operations/members'
+import { namesOf, noResponse } from '../../../../operations/members'
 import { joined, memberName, OperationError, text } from '../../../../operations/verb'
 import type { ClusterSnapshot, Verb, VerbRequest } from '../../../../operations/verb'
 import { isIoRunning } from '../channels'
@@ -167,7 +167,10 @@ async function whyNotFailed(
     const state = states[i + 1]
     return state && isPromoted(each, state)
   })
-  return promoted ? secondPrimary(promoted) : null
+  if (promoted) return secondPrimary(promoted)
+  // If only the console is cut off, all are silent and the primary is healthy.
+  if (!states[0]) throw noResponse(candidate.name)
+  return null
 }
 
 async function whyNotBest(

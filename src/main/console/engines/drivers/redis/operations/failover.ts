@@ -3,7 +3,7 @@ import type { Explanation } from '../../../../../../contract/plans'
 import { present } from '../../../../../../core/base'
 import { managerOf } from '../../../../../../core/observation'
 import { FENCED, fencedCondition } from '../../../../operations/fenced-condition'
-import { askOrFail, askOrNull } from '../../../../operations/members'
+import { askOrFail, askOrNull, noResponse } from '../../../../operations/members'
 import {
   memberName,
   OperationError,
@@ -61,14 +61,18 @@ async function hears(control: RedisControl, primaryId: string): Promise<boolean>
 async function whyNotFailed(
   context: RedisContext,
   primary: Member,
-  replicas: readonly Member[],
+  replicas: readonly [candidate: Member, ...siblings: Member[]],
 ): Promise<Explanation | null> {
   const [info, ...heard] = await Promise.all([
     askOrNull(context, primary, (control) => control.info()),
     ...replicas.map((replica) => askOrNull(context, replica, (control) => hears(control, primary.id))),
   ])
   const hearing = replicas.find((_, i) => heard[i] === true)
-  if (hearing === undefined && info === null) return null
+  if (hearing === undefined && info === null) {
+    // If only the console is cut off, all are silent and the primary is healthy.
+    if (heard[0] === null) throw noResponse(replicas[0].name)
+    return null
+  }
   return {
     message: hearing
       ? text(`${hearing.name} still hears ${primary.name}.`, `${hearing.name} 仍能收到 ${primary.name} 的消息。`)
