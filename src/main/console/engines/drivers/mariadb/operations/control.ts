@@ -104,6 +104,7 @@ export class MariadbControl {
   readonly #cancels: Link
   readonly #commands: Link
   readonly #reads: Link
+  readonly #unsentReads = new Map<string, Promise<unknown>>()
 
   constructor(endpoint: string, access: ControlConfig, dialect = MARIADB_DIALECT) {
     this.endpoint = endpoint
@@ -118,9 +119,20 @@ export class MariadbControl {
     this.#reads = new Link(endpoint, { ...access, auth: access.monitoringAuth, mayChange: false }, dialect)
   }
 
-  /** Reads with the monitoring login, and never waits behind a command. */
+  /**
+   * Reads with the monitoring login, and never waits behind a command. Equal reads that are not yet sent share one
+   * query: a plan's conditions all read the state at once, and in turn would time out on a distant member.
+   */
   read(sql: string): Promise<unknown> {
-    return this.#reads.use(({ client }) => client.query(sql))
+    const unsent = this.#unsentReads.get(sql)
+    if (unsent) return unsent
+    const forget = (): void => void (this.#unsentReads.get(sql) === result && this.#unsentReads.delete(sql))
+    const result = this.#reads.use(({ client }) => {
+      forget()
+      return client.query(sql)
+    })
+    this.#unsentReads.set(sql, result)
+    return result.finally(forget)
   }
 
   /** Reads with the login for changes. */
