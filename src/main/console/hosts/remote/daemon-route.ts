@@ -18,6 +18,8 @@ export class DaemonRoute implements Route {
   private readonly findSshBreak: Route['findBreak']
   private client: ClientOf<HostDaemonContract> | null = null
   private ping: Promise<boolean> | null = null
+  /** The break of SSH behind each failure of the client. It remains the cause until the client has tried again. */
+  private readonly causes = new WeakMap<Failure, SshRouteFailure>()
 
   constructor(host: string, findSshBreak: Route['findBreak']) {
     this.host = host
@@ -37,7 +39,10 @@ export class DaemonRoute implements Route {
       this.findSshBreak((2 * ms) / 3),
       awaitWithin(responded, (2 * ms) / 3),
     ])
-    return hasResponded ? null : (found ?? { ...this.failure(), code: 'not-reached', host: this.host })
+    if (hasResponded) return null
+    const failure = this.failure()
+    if (found !== null) this.causes.set(failure, found)
+    return this.causes.get(failure) ?? { ...failure, code: 'not-reached', host: this.host }
   }
 
   private failure(): Failure {
