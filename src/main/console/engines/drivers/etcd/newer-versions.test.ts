@@ -106,7 +106,7 @@ describe('where Status takes a token', () => {
     loseQuorum(mock)
     const seen = await observer(targetOf(mock))()
     expect(seen).toMatchObject({ state: 'no-quorum', writes: 'refused', margin: { answering: 1, voters: 3 } })
-    expect(seen.told).toContain('because a login needs a quorum')
+    expect(seen.told).toContain('the login lacks a quorum')
     expect(await runConnectionTest(ENGINE, targetOf(mock), Date.now, null)).toMatchObject({ value: { failure: null } })
   })
 

@@ -273,15 +273,16 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'No token available',
-        message: 'Quorate gets no token from {reporters}, because a login needs a quorum. It reads /metrics instead.',
+        message:
+          'Quorate gets no token from {reporters}: the login lacks a quorum, or is too slow. It reads /metrics instead.',
         cause: 'etcd commits each login through Raft. This does not mean that the password is wrong.',
-        advice: 'Bring the quorum back. Quorate then logs in automatically.',
+        advice: 'Check the quorum and the load. Quorate retries the login automatically.',
       },
       'zh-CN': {
         title: '无法获得令牌',
-        message: '登录需要法定人数，因此 Quorate 无法从 {reporters} 获得令牌，改为读取 /metrics。',
+        message: '登录缺少法定人数或过慢，因此 Quorate 无法从 {reporters} 获得令牌，改为读取 /metrics。',
         cause: 'etcd 通过 Raft 提交每次登录。这并不说明密码有误。',
-        advice: '恢复法定人数，之后 Quorate 会自行登录。',
+        advice: '请检查法定人数和负载。Quorate 会自行重试登录。',
       },
     },
   },
