@@ -126,9 +126,10 @@ describe.skipIf(!hasMariadb())('MariaDB', () => {
     const { lost } = await underWriter(store, async () => {
       await mariadb.servers.kill('m1')
       const unwitnessed = await quorate.readyPlan(...failover.split(' '))
-      for (const name of ['m2', 'm3']) mariadb.servers.pause(name)
+      const candidate = `m${unwitnessed.candidate?.memberId}`
+      mariadb.servers.pause(candidate)
       expect(blockersOf((await quorate.apply(unwitnessed)).plan)).toContain('primary-failed: unknown')
-      for (const name of ['m2', 'm3']) mariadb.servers.resume(name)
+      mariadb.servers.resume(candidate)
       const plan = await quorate.readyPlan(...failover.split(' '))
       expect(plan.loss).toMatch(/was at 0-1-\d+ when it last responded/)
       expect(blockersOf((await quorate.plan('failover')).plan)).toEqual([
