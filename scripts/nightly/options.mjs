@@ -29,10 +29,13 @@ export const listParts = (entries) =>
 /** A word is a part, an entry, or an engine that narrows the named parts. */
 function select(words, entries) {
   const ofPart = (word) => entries.filter(({ part }) => part === word || (word === 'agreement' && part === 'faults'))
-  const engines = words.filter((word) => words.flatMap(ofPart).some(({ engine }) => engine === word))
+  // A part may have an engine of its own name, which is then meant by the second mention.
+  const isEngine = (word, at) =>
+    words.some((part, i) => (part !== word || i < at) && ofPart(part).some(({ engine }) => engine === word))
+  const engines = words.filter(isEngine)
   const isChosen = ({ engine }) => engine === undefined || engines.length === 0 || engines.includes(engine)
   const selected = words
-    .filter((word) => !engines.includes(word))
+    .filter((word, at) => !isEngine(word, at))
     .flatMap((word) => {
       const found = [...entries.filter(({ name }) => name === word), ...ofPart(word).filter(isChosen)]
       if (found.length > 0) return found

@@ -36,6 +36,8 @@ test.each([
   ['agreement etcd', ['agreement/etcd', 'faults/etcd']],
   ['agreement k8s damage', ['agreement/k8s', 'damage']],
   ['verbs/etcd verbs/etcd', ['verbs/etcd']],
+  ['pictures readme', ['pictures/readme']],
+  ['pictures pictures', ['pictures/pictures']],
   ['previous-engines', ['previous-engines/etcd', 'previous-engines/kafka', 'previous-engines/mysql']],
 ])('selects %s', (line, names) => expect(parse(line).entries.map(({ name }) => name)).toEqual(names))
 
