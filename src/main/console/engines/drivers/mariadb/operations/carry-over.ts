@@ -102,8 +102,8 @@ export function eventWarnings({ name, server }: Server, events: readonly string[
   return [
     events === null
       ? text(
-          `Events stay disabled on ${name}, and could not be listed. The check needs GRANT EVENT ON *.*.`,
-          `${name} 上的事件将保持禁用，但无法列出这些事件。此检查需要 GRANT EVENT ON *.*。`,
+          `Events stay disabled on ${name}, and could not be listed. The check timed out, or needs GRANT EVENT ON *.*.`,
+          `${name} 上的事件将保持禁用，但无法列出这些事件。此检查超时，或需要 GRANT EVENT ON *.*。`,
         )
       : text(
           `These events will not run until you enable them on ${name} with ALTER EVENT … ENABLE, and event_scheduler is ON: ${shortList(events)}.`,

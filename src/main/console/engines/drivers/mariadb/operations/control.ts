@@ -22,7 +22,7 @@ const OPERATION_LOCK = 'quorate-operation'
 /** Each session that changes something holds a lock of its own. Unlike its id, no later session has that name. */
 const SESSION_LOCK = /^quorate-[\da-f]{24}$/
 /** The server ends a read that nobody awaits any more. */
-const READ_TIMEOUT_MS = 5_000
+export const READ_TIMEOUT_MS = 5_000
 
 export const quote = (value: string): string => escape(value)
 

@@ -6,7 +6,7 @@ import { askOrNull } from '../../../../operations/members'
 import { text } from '../../../../operations/verb'
 import { FIELDS, rows, variableRowsSchema } from '../responses'
 import { holdsAny, IS_WRITING } from './accounts'
-import type { MariadbContext, MariadbControl } from './control'
+import { READ_TIMEOUT_MS, type MariadbContext, type MariadbControl } from './control'
 import { queryColumn, type Member } from './state'
 
 export const LONG_WRITE_SECONDS = 2
@@ -35,7 +35,7 @@ export const readOrNull = <Value>(
   context: MariadbContext,
   member: Member,
   read: (control: MariadbControl) => Promise<Value>,
-): Promise<Value | null> => askOrNull(context, member, read).catch(() => null)
+): Promise<Value | null> => askOrNull(context, member, read, READ_TIMEOUT_MS).catch(() => null)
 
 /** Statements may hold secrets, so only their sessions are named. */
 export async function transactionWarnings(context: MariadbContext, member: Member): Promise<Translations[]> {
@@ -46,8 +46,8 @@ export async function transactionWarnings(context: MariadbContext, member: Membe
   if (found === null)
     return [
       text(
-        `Open write transactions on ${name} could not be listed, and would be aborted. The check needs GRANT PROCESS ON *.*.`,
-        `无法列出 ${name} 上未提交的写事务，它们将被中止。此检查需要 GRANT PROCESS ON *.*。`,
+        `Open write transactions on ${name} could not be listed, and would be aborted. The check timed out, or needs GRANT PROCESS ON *.*.`,
+        `无法列出 ${name} 上未提交的写事务，它们将被中止。此检查超时，或需要 GRANT PROCESS ON *.*。`,
       ),
     ]
   if (found.length === 0) return []
@@ -76,8 +76,8 @@ export async function volatileTableWarnings(context: MariadbContext, member: Mem
   const warnings = [
     tables === null &&
       text(
-        'A restart empties MEMORY tables, which could not be listed. The check needs GRANT SHOW VIEW ON *.*.',
-        '重启会清空 MEMORY 表，但无法列出这些表。此检查需要 GRANT SHOW VIEW ON *.*。',
+        'A restart empties MEMORY tables, which could not be listed. The check timed out, or needs GRANT SHOW VIEW ON *.*.',
+        '重启会清空 MEMORY 表，但无法列出这些表。此检查超时，或需要 GRANT SHOW VIEW ON *.*。',
       ),
     list !== '' &&
       text(
