@@ -1,8 +1,11 @@
 import { spawn } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import path from 'node:path'
 import { Duplex } from 'node:stream'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { hostedMembersOf } from '../../../contract/hosts'
-import { ok } from '../../../core/base'
+import { fail, ok } from '../../../core/base'
 import { MemberHosts } from './member-hosts'
 import { UsedHosts } from './used-hosts'
 
@@ -61,4 +64,27 @@ it.skipIf(process.platform !== 'linux')("counts a member's host, but neither a j
     },
     { name: 'bastion', diskShare: null, memoryShare: null, clock: null },
   ])
+})
+
+it('knows the route to a host with each connection attempt, also if its configuration was unreadable before', async () => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'quorate-hosts-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const sshConfig = path.join(folder, 'config')
+  const routes: unknown[] = []
+  const connect = async () => fail('timeout', 'No response.')
+  const used: UsedHosts = new UsedHosts({
+    nowMs: Date.now,
+    onStep: () => routes.push(used.list()[0]?.via),
+    network: () => ({ connect, isConnected: () => false }),
+    clusters: () => [{ id: 'c', paused: false }],
+    stateOf: () => null,
+    targetOf: () => ({ via: 'db1', sshConfig }),
+  } as never)
+  onTestFinished(() => used.close())
+  used.watch(() => undefined)
+  await vi.waitUntil(() => routes.length > 0, 20_000)
+  writeFileSync(sshConfig, 'Host db1\n  ProxyJump bastion\n')
+  used.retryAll()
+  await vi.waitUntil(() => routes.length > 1, 20_000)
+  expect(routes.slice(0, 2)).toEqual([[], ['bastion']])
 })

@@ -160,7 +160,7 @@ export class UsedHosts {
   /** Returns false if no cluster uses the host. */
   retry(host: Pick<HostUsage, 'name' | 'sshConfig'>): boolean {
     const entry = this.entries.get(keyOf(host))
-    if (entry !== undefined) this.resolveEntry(entry)
+    if (entry !== undefined) void this.resolveEntry(entry)
     entry?.reader.retry()
     return entry !== undefined
   }
@@ -252,7 +252,8 @@ export class UsedHosts {
             for (const member of hosted) attached?.onHostResponse(member)
         },
         connect: async () => {
-          const connection = await network(sshConfig).connect(name)
+          // A connected host must not be listed without its address and jump hosts.
+          const [connection] = await Promise.all([network(sshConfig).connect(name), this.resolveEntry(entry)])
           // A failure along the route is otherwise reported only for the jump host.
           if (!connection.ok) onStep(name, traceStep('channel', connection, ''))
           return connection
@@ -260,17 +261,15 @@ export class UsedHosts {
       }),
     }
     this.entries.set(key, entry)
-    this.resolveEntry(entry)
+    if (usage.isIdle) void this.stagger().then(() => this.resolveEntry(entry))
     return entry
   }
 
-  private resolveEntry(entry: Entry): void {
+  private async resolveEntry(entry: Entry): Promise<void> {
     const { name, sshConfig = null } = entry.usage
-    void this.stagger().then(async () => {
-      const known = await findHost(name, sshConfig)
-      entry.known = { ...known, via: await resolveJumpChain(known.via, sshConfig) }
-      this.schedulePublish()
-    })
+    const known = await findHost(name, sshConfig)
+    entry.known = { ...known, via: await resolveJumpChain(known.via, sshConfig) }
+    this.schedulePublish()
   }
 
   private schedulePublish(): void {
