@@ -109,25 +109,6 @@ const HANDFUL = [
   ...PLANTED_CLIENT_BUGS.map(({ id }) => id),
 ]
 
-/** The search begins at the seed that caught a rare bug last time. */
-const CAUGHT_BY: Readonly<Record<string, number>> = {
-  'raft/lease-from-answer': 30,
-  'raft/first-of-several-configurations': 5,
-  'raft/new-begin-not-heeded': 7,
-  'paxos/accepts-below-promise': 3,
-  'paxos/own-promise-not-heeded': 97,
-  'paxos/adopts-first-reported': 187,
-  'quorum/no-write-back': 10,
-  'client/resend-under-new-number': 7,
-  'client/earlier-requests-given-up': 11,
-  'client/number-shared-by-open-requests': 3,
-  'client/unanswered-taken-for-failed': 7,
-  'client/write-leaves-no-position': 3,
-  'client/first-answer-believed': 3,
-  'client/position-lost-at-move': 71,
-  'client/resend-at-next-owner': 17,
-}
-
 describe('planted bugs', () => {
   it('have names of their own', () => {
     expect(new Set(PLANTED_BUGS.map((bug) => bug.id)).size).toBe(PLANTED_BUGS.length)
@@ -139,7 +120,7 @@ describe('planted bugs', () => {
     if (bug === undefined) throw new Error(`${id} is no planted bug`)
     plant(id)
     const overrides = aimingAt(bug.profile)
-    const isCaught = Array.from({ length: PLANTED_SEEDS_MAX }, (_, i) => (CAUGHT_BY[id] ?? 1) + i).some(
+    const isCaught = Array.from({ length: PLANTED_SEEDS_MAX }, (_, i) => (bug.firstSeed ?? 1) + i).some(
       (seed) => runSeed(bug.protocol, seed, overrides, false).violation !== null,
     )
     expect(isCaught).toBe(true)

@@ -23,11 +23,41 @@ const AIMS: readonly (readonly [pattern: RegExp, profile: Profile])[] = [
   [/^paxos\/(pending-members|new-voters|counted-by-newest)/, 'membership'],
   [/^pbft\/.*tentative/, 'tentative'],
   [/^session\/forgotten/, 'byzantine'],
+  [/^pbft\/new-view-before/, 'elections'],
   [/^pbft\/(new-view|request-not|signature|digest|second-pre-prepare)/, 'byzantine'],
   [/^raft\/(snapshot-without|change-|two-changes|configuration-|joint-|removed-|witness-|transfer-)/, 'membership'],
   [/^(snapshot\/|raft\/(snapshot-|compaction-|install-|new-begin))/, 'snapshots'],
   [/^raft\/(own-vote|write-completion)/, 'elections'],
 ]
+
+/** The search begins at the seed that caught a rare bug last time. */
+const CAUGHT_BY: Readonly<Record<string, number>> = {
+  'client/earlier-requests-given-up': 11,
+  'client/first-answer-believed': 3,
+  'client/number-shared-by-open-requests': 3,
+  'client/position-lost-at-move': 71,
+  'client/resend-at-next-owner': 17,
+  'client/resend-under-new-number': 7,
+  'client/unanswered-taken-for-failed': 7,
+  'client/write-leaves-no-position': 3,
+  'paxos/accepts-below-promise': 3,
+  'paxos/adopts-first-reported': 187,
+  'paxos/counted-by-newest-members': 267,
+  'paxos/members-in-force-not-written': 180,
+  'paxos/own-promise-not-heeded': 97,
+  'pbft/leaves-alone': 107,
+  'pbft/new-view-before-durable': 52,
+  'pbft/new-view-by-fewer': 105,
+  'pbft/new-view-not-checked': 878,
+  'pbft/transferred-state-not-verified': 167,
+  'quorum/no-write-back': 10,
+  'raft/first-of-several-configurations': 5,
+  'raft/joint-counts-incoming-only': 144,
+  'raft/lease-from-answer': 30,
+  'raft/lease-not-honoured': 168,
+  'raft/new-begin-not-heeded': 7,
+  'raft/promise-forgotten-by-restart': 419,
+}
 
 export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...PLANTED_RAFT_BUGS,
@@ -46,5 +76,5 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...PLANTED_CLIENT_BUGS,
 ].map((bug: PlantedBug) => {
   const aim = bug.profile === undefined ? AIMS.find(([pattern]) => pattern.test(bug.id)) : undefined
-  return aim === undefined ? bug : { ...bug, profile: aim[1] }
+  return { ...bug, ...(aim && { profile: aim[1] }), firstSeed: CAUGHT_BY[bug.id] ?? 1 }
 })

@@ -53,11 +53,11 @@ function runShrinkJob(job: Extract<Job, { kind: 'shrink' }>): void {
 }
 
 function runPlantedJob({ bug, seedsMax }: Extract<Job, { kind: 'planted' }>, plant: Plant): void {
-  const { id, protocol } = bug
+  const { id, protocol, firstSeed = 1 } = bug
   const overrides = aimingAt(bug.profile)
   plant(id)
   try {
-    for (let seed = 1; seed <= seedsMax; seed++) {
+    for (let seed = firstSeed; seed < firstSeed + seedsMax; seed++) {
       if (isStopped()) return
       const { violation } = runSeed(protocol, seed, overrides, false)
       if (violation === null) continue

@@ -12,6 +12,8 @@ export interface PlantedBug {
   readonly violates: string
   /** The profile used to search for it; the default swarm if absent. */
   readonly profile?: Aim
+  /** Where the search begins. Default: 1. */
+  readonly firstSeed?: number
 }
 
 export type Job =
@@ -52,7 +54,7 @@ export interface PlantedOutcome {
   readonly protocol: ProtocolName
   readonly caught: boolean
   readonly invariant: string | null
-  /** The first seed that exposed the bug, or the number of seeds tried if it was not caught. */
+  /** The seed that exposed the bug, or the number of seeds tried if it was not caught. */
   readonly seeds: number
 }
 
