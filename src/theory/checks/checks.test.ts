@@ -79,6 +79,14 @@ const oneWay = (from: string, to: string): Observed => {
   return observe(scriptedPlan({ ...STORY, faults: [fault] }, 1), [LINK])
 }
 
+/** The first write is read after a later one has ended. */
+const readLate = (outcome: ScriptedOperation['outcome']): Observed => ({
+  ...NOTHING,
+  operations: told(WRITE, ['Ann', 'write', 'x', 2], ['Ben', 'read', 'x', 1]).operations.map((each, i) =>
+    i === 0 ? { ...each, outcome } : each,
+  ),
+})
+
 const CASES: readonly (readonly [Check, Observed, Observed])[] = [
   [{ name: 'linearizable' }, told(WRITE, ['Ben', 'read', 'x', 1]), told(WRITE, ['Ben', 'read', 'x', null])],
   [{ name: 'available' }, told(WRITE), told(WRITE, ['Ben', 'read', 'x', undefined])],
@@ -96,6 +104,7 @@ const CASES: readonly (readonly [Check, Observed, Observed])[] = [
     told(WRITE, ['Ben', 'write', 'x', 2], ['Cy', 'read', 'x', [1, 2]]),
     told(WRITE, ['Ben', 'write', 'x', 2], ['Cy', 'read', 'x', 2]),
   ],
+  [{ name: 'sees-finished-writes' }, readLate('unknown'), readLate('fail')],
   [
     { name: 'sees-finished-writes' },
     told(['Ben', 'read', 'x', null], WRITE, ['Ben', 'read', 'x', 1]),

@@ -192,11 +192,13 @@ export function nothingLost(observed: Observed): Judged {
 
 /**
  * For a key with one writer, whose values rise: no read is older than a write that had ended before it began (a regular
- * register, Lamport 1986).
+ * register, Lamport 1986). A write without an answer never ends, so it may take effect after later ones.
  */
 export function seesFinishedWrites(observed: Observed): Judged {
   const [reads, writes] = [done(observed, 'read'), done(observed, 'write')]
+  const unanswered = observed.operations.filter(({ f, outcome }) => f === 'write' && outcome === 'unknown')
   for (const read of reads) {
+    if (unanswered.some(({ key, input }) => key === read.key && input === read.output)) continue
     const missed = writes.findLast(
       (write) => write.key === read.key && write.completed < read.invoked && Number(write.input) > Number(read.output),
     )
