@@ -222,3 +222,19 @@ describe.skipIf(!etcdInstalled())('etcd', () => {
     expect({ lost, fewest }).toEqual({ lost: 0, fewest: 2 })
   })
 })
+
+test.skipIf(!etcdInstalled())('a crash of the new leader just after a switchover is a failover', async () => {
+  const { etcd, quorate, byRank } = await operatedEtcd()
+  const [, second = ''] = await byRank()
+  await quorate.perform('switchover', '--to', second)
+  const polledByMs = Date.now() + 2_000
+  await until(
+    'some more polls',
+    60_000,
+    async () => JSON.parse((await quorate.cli('observe', CLUSTER)).stdout).atMs > polledByMs,
+  )
+  await etcd.kill(second)
+  const output = async (...argv: string[]) => (await quorate.cli(...argv)).stdout
+  await expect.poll(() => output('incidents'), { timeout: 40_000, interval: 1_000 }).toMatch(/"leaderlessMs": ?[1-9]/)
+  expect(await output('events', CLUSTER)).toContain('node-down')
+})

@@ -32,6 +32,7 @@ import type { ExpiryClock } from '../platform/time/clock'
 import { Health, type AlertPersistence, type AlertTransition, type Sharing } from './health'
 import {
   explainsIssues,
+  hasSettled,
   Incidents,
   isHandingOver,
   startingMemberIds,
@@ -192,6 +193,8 @@ export class Evaluator {
     )
     const [progress, firing] = [isFaulted ? undefined : this.runs.get(clusterId), () => this.firingKeys(clusterId)]
     const isOperating = progress !== undefined && explainsIssues(progress, derivation, firing())
+    if (progress !== undefined && hasSettled(progress, moment.observations, derivation, firing()))
+      this.runs.set(clusterId, { ...progress, isSettled: true })
     // Members are expected to go down while their cluster is deliberately stopped, so no events are recorded.
     if (!this.ports.cluster(clusterId)?.paused)
       this.ports.recorder.recordEvents(

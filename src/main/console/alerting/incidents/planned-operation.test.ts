@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Run } from '../../../../contract/plans'
 import type { HealthIssue } from '../../../../core/observe'
-import { explainsIssues, isHandingOver, unexpectedIssues } from './planned-operation'
+import { explainsIssues, hasSettled, isHandingOver, unexpectedIssues } from './planned-operation'
 import { SwitchoverTracker } from './switchover'
 
 const failed = (nodeId: string) => ({ key: nodeId, code: 'node-failed', nodeId }) as HealthIssue
@@ -23,6 +23,19 @@ test.each([
 ])('whether a run explains the issues if %s', (_name, run, atMs, nodeId, explains) => {
   expect(explainsIssues({ run, changedAtMs: 0 }, { atMs, issues: [failed(nodeId)] }, new Set())).toBe(explains)
 })
+
+test.each([
+  ['done', 1, [], true],
+  ['running', 1, [], false],
+  ['done', 0, [], false],
+  ['done', 1, [failed('n1')], false],
+] as const)(
+  'a run that is %s, with a poll %d ms later and the issues %j, has settled: %s',
+  (state, atMs, issues, is) => {
+    const progress = { run: restart(state), changedAtMs: 0 }
+    expect(hasSettled(progress, [{ atMs }], { atMs, issues, writes: 'accepted' }, new Set())).toBe(is)
+  },
+)
 
 test('lost data, and alerts that already fire, are never expected', () => {
   const lost = { key: 'lost', code: 'data-lost' } as HealthIssue
