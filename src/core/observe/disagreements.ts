@@ -49,6 +49,8 @@ export function disagreementsOf(groupState: GroupState): Disagreement[] {
     const list = membersText(groupState, group)
     if (!isUnknown(list)) addReport(members, list, id)
     if (isUnknown(group.fence) || !isOrderedEpoch(group.fence) || group.followsUnnamed === true) continue
+    // A node that joins or leaves reports an earlier view, and accepts no writes in it.
+    if (group.rule === 'last-view' && group.role === 'learner') continue
     const views: ReportersByValue = epochsByKind.get(group.fence.kind) ?? new Map<string, string[]>()
     addReport(views, epochLabel(group.fence), id)
     epochsByKind.set(group.fence.kind, views)

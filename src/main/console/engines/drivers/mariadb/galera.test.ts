@@ -63,6 +63,14 @@ test('a member that wakes up still claims Primary and Synced in view 3, and does
   )
 })
 
+test('an earlier view is a disagreement only in a node that is ready for queries', () => {
+  const codes = (wsrep_ready: string) =>
+    deriveFrom(member(1, OF_TWO), member(2, OF_TWO), member(3, { wsrep_ready })).codes
+  expect(codes('ON')).toContain('members-disagree')
+  expect(codes('OFF')).toContain('mariadb.not-ready')
+  expect(codes('OFF')).not.toContain('members-disagree')
+})
+
 test('2^64 - 1 is no view', () => {
   const cut = deriveFrom(member(1, OF_TWO), member(2, OF_TWO), member(3, NON_PRIMARY))
   expect(cut).toMatchObject({ state: 'at-risk', fence: { value: { value: 4n } } })
