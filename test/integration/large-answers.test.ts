@@ -4,9 +4,9 @@ import { expect, onTestFinished, test } from 'vitest'
 import { write } from '../../src/runtime/client'
 import { leaderAmong, testCluster, waitForLeader } from './support/cluster'
 import { clientOf } from './support/soundness'
+import { until } from './support/until'
 
 const TIMEOUT_MS = 30_000
-const READ_TIMEOUT_MS = 5_000
 const VALUE = new Uint8Array(250_000).fill(7)
 
 /**
@@ -38,8 +38,12 @@ test.each([
       expect(
         await write(opened.value, { kind: 'put', key: 'large', value: VALUE }, performance.now() + TIMEOUT_MS),
       ).toEqual({ kind: 'done' })
+      // A quorum has answered. A view change that the rest of this write causes is not the reads' doing.
+      await until('the write to end on all members', TIMEOUT_MS, async () =>
+        (await cluster.observeAll()).every(({ extras }) => extras['proposalsWaiting'] === 0),
+      )
       const reign = await waitForLeader(cluster)
-      const answers = await Promise.all(Array.from({ length: reads }, () => client.get('large', READ_TIMEOUT_MS)))
+      const answers = await Promise.all(Array.from({ length: reads }, () => client.get('large', TIMEOUT_MS)))
       expect(answers.filter((answer) => answer.ok && answer.value?.length === VALUE.length)).toHaveLength(reads)
       expect(leaderAmong(await cluster.observeAll())).toEqual(reign)
     } finally {

@@ -5,7 +5,7 @@
  * makes safe. No single member is believed in anything: not in an answer, not in a refusal.
  */
 import { backoff, assert } from '../base'
-import { ReplyQuorum } from '../pbft'
+import { ReplyQuorum, retransmitFactor } from '../pbft'
 import type { ClientReply } from '../wire'
 import { Connections } from './connections'
 import { CLIENT_LIMITS } from './limits'
@@ -56,6 +56,9 @@ function sourceOf({ replies }: Asking): Source {
   return { by: replies.agreeing(), position: null, ageMs: 0 }
 }
 
+const repeatDelayMs = (payload: Uint8Array, repeats: number): number =>
+  backoff(CLIENT_LIMITS.repeatMsMin * retransmitFactor(payload.length), repeats, CLIENT_LIMITS.repeatMsMax)
+
 export interface QuorumClientOptions extends ClientOptions {
   readonly signCommand?: ((command: Uint8Array) => Uint8Array) | undefined
 }
@@ -104,7 +107,7 @@ export class QuorumClient implements OperationClient {
       owing: new Set(),
       sent: false,
       repeats: 0,
-      repeatAtMs: this.nowMs() + CLIENT_LIMITS.repeatMsMin,
+      repeatAtMs: this.nowMs() + repeatDelayMs(payload, 0),
       finished: false,
     }
     this.all.add(asking)
@@ -201,7 +204,7 @@ export class QuorumClient implements OperationClient {
 
   /** Those that owe an answer are asked again; where answers differ too much to decide, all are. */
   private repeat(asking: Asking): void {
-    asking.repeatAtMs = this.nowMs() + backoff(CLIENT_LIMITS.repeatMsMin, asking.repeats, CLIENT_LIMITS.repeatMsMax)
+    asking.repeatAtMs = this.nowMs() + repeatDelayMs(asking.payload, asking.repeats)
     if (asking.sent && !asking.operation.repeatable) return
     if (asking.sent) asking.repeats += 1
     if (asking.replies.isSplit) {

@@ -1,6 +1,6 @@
 export { decodeFrame, encodeBody, encodeStatement, encodeStatementFrame } from './codec'
 export { LiarMachine, type Behaviour } from './liar'
-export { REQUEST_WINDOW } from './limits'
+export { REQUEST_WINDOW, retransmitFactor } from './limits'
 export { PbftMachine } from './machine'
 export { provenLiar } from './proof'
 export { liarProtocol, pbftProtocol } from './protocol'

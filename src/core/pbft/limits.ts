@@ -48,6 +48,11 @@ export const REQUEST_ELECTIONS_MAX = 200
 /** A statement is sent again when a status shows it missing after this many heartbeats. */
 export const RETRANSMIT_HEARTBEATS = 2
 /**
+ * Multiplies the retransmission interval of a request. Each copy is hashed and verified, so frequent copies of a large
+ * request would leave busy replicas no time to order it.
+ */
+export const retransmitFactor = (bytes: number): number => 1 + Math.floor(bytes / (32 * 1024))
+/**
  * A state transfer that has not moved for this many heartbeats goes on from another source; doubled like the next one.
  */
 export const TRANSFER_STALL_HEARTBEATS = 6

@@ -4,7 +4,7 @@
 import { ByteWriter, type Random } from '../base'
 import { decodeBatch, encodeBatch, ITEM_OVERHEAD_BYTES, makeItem } from './batch'
 import { askAgain } from './execution'
-import { BATCH_ITEMS_MAX, REQUEST_ELECTIONS_MAX, RETRANSMIT_HEARTBEATS } from './limits'
+import { BATCH_ITEMS_MAX, REQUEST_ELECTIONS_MAX, RETRANSMIT_HEARTBEATS, retransmitFactor } from './limits'
 import { isAuthentic } from './ordering'
 import type { PendingRequest } from './request-pool'
 import type { PbftState } from './state'
@@ -92,14 +92,11 @@ export function passOn(state: PbftState): void {
  */
 export function passOnAgain(state: PbftState): void {
   if (state.phase !== 'active' || state.isBehind) return
-  const age = RETRANSMIT_HEARTBEATS * state.config.timing.heartbeatTicks
-  const due = [...state.pool.values()].filter(
-    (request) => !request.isAssigned && request.sentAtTick !== null && state.ticks - request.sentAtTick >= age,
-  )
+  const due = [...state.pool.values()].filter((request) => isDue(state, request))
   // The oldest request goes first: the primary may have room for one batch only.
   const oldest = state.pool.oldest()
   if (oldest === null || due.length === 0) return
-  if (due[0] !== oldest) due.unshift(oldest)
+  if (due[0] !== oldest && backoffOf(state, oldest) === 1) due.unshift(oldest)
   const backups = state.group.replicas.map((_, i) => i).filter((i) => i !== state.me && i !== state.primary)
   sendRequests(
     state,
@@ -107,6 +104,15 @@ export function passOnAgain(state: PbftState): void {
     backups,
   )
   if (!state.isPrimary) sendRequests(state, due, [state.primary])
+}
+
+/** Only this node's own requests back off: a liar must not be able to make the primary look idle. */
+const backoffOf = (state: PbftState, { source, item }: PendingRequest): number =>
+  source === state.me ? retransmitFactor(item.data.length) : 1
+
+function isDue(state: PbftState, request: PendingRequest): boolean {
+  const intervalTicks = RETRANSMIT_HEARTBEATS * state.config.timing.heartbeatTicks * backoffOf(state, request)
+  return !request.isAssigned && request.sentAtTick !== null && state.ticks - request.sentAtTick >= intervalTicks
 }
 
 function sendRequests(state: PbftState, requests: readonly PendingRequest[], to: readonly number[]): void {
