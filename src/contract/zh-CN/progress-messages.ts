@@ -1,7 +1,7 @@
 export default {
   'evidence.commits': '{agoMs}前观察到提交。',
   'evidence.canary': '已由金丝雀写入确认。',
-  'evidence.idle': '未观察到提交，也未发现障碍。',
+  'evidence.idle': '未观察到提交，也没有写入受阻的迹象。',
   'evidence.obstacle': '近期未观察到提交。',
   'evidence.unseen': '未发现障碍。Quorate 无法观察到提交。',
   'writes.blocked': '部分写入被阻塞。',

@@ -17,7 +17,7 @@ export const PROGRESS_MESSAGE_PARAMETERS = {
 export const PROGRESS_MESSAGES_EN = {
   'evidence.commits': 'Commits seen {agoMs} ago.',
   'evidence.canary': 'Confirmed by the canary.',
-  'evidence.idle': 'No commit seen, and no obstacle.',
+  'evidence.idle': 'No commit seen, and no sign that writes are blocked.',
   'evidence.obstacle': 'No recent commit seen.',
   'evidence.unseen': 'No obstacle seen. Commits are not visible to Quorate.',
   'writes.blocked': 'Some writes are blocked.',
