@@ -102,7 +102,7 @@ export function alertRulesPage(): string {
   })
   return page(
     'Alert rules',
-    'An alert fires once its issue has lasted for the pending time, and resolves once it has been gone for the resolve time. These are the defaults, which you can [change](../guide/alerts.md#tune-the-rules).',
+    'An alert fires once its issue has lasted for the pending time, and resolves once it has been gone for the resolve time. These are the defaults, which you can [change](../guide/alerts.md#tune-the-rules). `quorum-at-risk` waits at least 30 s when its only evidence is late polls.',
     '## Shared rules',
     table(
       ['Rule', 'Meaning', ...TIMING],
