@@ -142,7 +142,7 @@ li > article {
 }
 .row {
   display: grid;
-  grid-template-columns: auto 88px minmax(0, 1fr) minmax(0, 4fr) 56px 124px;
+  grid-template-columns: auto 88px minmax(0, 1fr) minmax(0, 4fr) 88px 124px;
   align-items: center;
   gap: var(--space-2);
   width: 100%;
