@@ -20,10 +20,13 @@ export function noSpareReason(groupIds: readonly string[]): Explanation | null {
     [...new Set([...[...families.values()].flatMap((ids) => ids.slice(0, 1)), ...sorted])],
     NAMES_MAX,
   )
+  // The waiver also covers the groups that are not named.
+  const [total, totalZh] =
+    sorted.length > NAMES_MAX ? [` (${sorted.length} in all)`, `（共 ${sorted.length} 个）`] : ['', '']
   return {
     message: text(
-      `No spare replica: ${names}. Writes there stop while one replica is down.`,
-      `没有多余副本：${names}。任一副本停止期间，其写入都会中断。`,
+      `No spare replica: ${names}${total}. Writes there stop while one replica is down.`,
+      `没有多余副本：${names}${totalZh}。任一副本停止期间，其写入都会中断。`,
     ),
     advice: text(
       'Add replicas, or accept that with --waive spare-replicas',
