@@ -203,6 +203,8 @@ export const CONSOLE_MESSAGES = {
   'advice.loss-on-disk':
     'Rejoin the former primary through Quorate, which saves the lost writes first. Starting it in another way may erase them.',
   'advice.loss-saved': 'Review the saved writes, and repeat those that still matter.',
+  'incident.loss.split':
+    '{name} then ran as a second primary. Any write that it accepted meanwhile is missing on {leader}.',
   'incident.loss.idle': 'No client was seen to write in that part of the log.',
   'incident.loss.unacknowledged': 'A failover lost writes, and nobody has acknowledged that.',
   'cause.failover-loss': 'The new primary was promoted before it had received all writes of the former one.',

@@ -182,6 +182,7 @@ export default {
   'incident.found.gone': '丢失的写入（如有）已无法找回：它们在 {host} 上已被清除，且没有已知的副本。',
   'advice.loss-on-disk': '请通过 Quorate 让原主节点重新加入，这会先保存丢失的写入。以其他方式启动它可能清除这些写入。',
   'advice.loss-saved': '请检查已保存的写入，并重做仍然需要的部分。',
+  'incident.loss.split': '此后 {name} 作为第二个主节点运行过。它在此期间若接受了写入，{leader} 上都没有。',
   'incident.loss.idle': '未发现客户端在这段日志中写入。',
   'incident.loss.unacknowledged': '一次故障转移丢失了写入，尚无人确认。',
   'cause.failover-loss': '新主节点在收到原主节点的全部写入之前就被提升。',

@@ -242,6 +242,44 @@ describe('lost writes', () => {
     ).toContain('at least 1 KiB of log that n1 had written and n3 lacks, as seen while both were primary.')
   })
 
+  describe('of a former primary that comes back as a second one', () => {
+    const split = (forkedAt = bytes(1_000)) =>
+      ({
+        down: {},
+        groups: {
+          n1: { role: 'primary', leaderId: 'n1', fence: { kind: 'pg-timeline', value: 1n } },
+          n3: { forkedAt },
+        },
+      }) as const
+    const commit = (agoMs = 0) => ({ says: { n1: { progress: { committedAtMs: Date.now() - agoMs } } } })
+    const LOST = 'lost at least 1 transaction that n1 had committed and n3 lacks, as seen while both were primary.'
+
+    test('are not ruled out, and the split brain repeats no verdict', () => {
+      const cluster = failOver(new Standbys())
+      cluster.pass(10, { ...split(), ...commit() }).pass(20, WELL)
+      expect(cluster.cards()).toEqual([
+        `over: ${FAILOVER} n1 then ran as a second primary. Any write that it accepted meanwhile is missing on n3.`,
+        expect.stringMatching(/^over: n1, n3 each accept writes as primary[^:]*$/),
+      ])
+      expect(firing(cluster)).not.toContain('data-lost')
+    })
+
+    test.each([0, 120])('raise data-lost once it commits, %i s later', (seconds) => {
+      const cluster = failOver(new Standbys()).pass(seconds).pass(2, split())
+      cluster.pass(2, commit()).pass(20, WELL)
+      expect(cluster.cards()[0]).toContain(LOST)
+      expect(cluster.incidents()[0]?.lostWrites).toMatchObject([{ ...ids, verdict: 'lost', atLeast: 1 }])
+      expect(firing(cluster).filter((code) => code === 'data-lost')).toHaveLength(1)
+    })
+
+    test('stay lost, although its heartbeats were missing too', () => {
+      const cluster = new Standbys()
+      failOver(cluster.pass(2, commit(60_000)).pass(1, { written: bytes(1_014) })).pass(2, split())
+      expect(cluster.cards()[0]).toContain('No client was seen to write')
+      expect(cluster.pass(2, commit()).pass(2, WELL).cards()[0]).toContain(LOST)
+    })
+  })
+
   test('nor if the console never saw the former primary', () => {
     const cluster = new Standbys().pass(5, { down: { n1: 'refused' }, primary: null })
     cluster.restart(1_000)

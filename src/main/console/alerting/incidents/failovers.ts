@@ -290,6 +290,34 @@ export const issueOfLoss = (clusterId: string, loss: RecordedLoss): HealthIssue 
   advice: adviceOnLoss(loss),
 })
 
+/**
+ * Records that the former primary is back as a second primary. A restart makes its log position incomparable, so only
+ * a commit proves a loss. One that the first poll shows may predate the failover.
+ */
+export function noteSplitBrain(loss: RecordedLoss, snapshot: IncidentSnapshot): void {
+  const { formerPrimaryId, newPrimaryId } = loss.finding
+  const former = snapshot.moment.observations.find(({ nodeId }) => nodeId === formerPrimaryId)
+  if (former === undefined || former.atMs <= loss.atMs || loss.formerPrimary === 'rejoined' || wasLossPolled(loss))
+    return
+  const ids = [former.nodeId, newPrimaryId]
+  const isSplit = snapshot.derivation.issues.some(
+    ({ code, nodeIds }) => code === 'two-primaries' && ids.every((id) => nodeIds?.includes(id)),
+  )
+  if (!isSplit) return
+  const names = { name: memberName(snapshot, former.nodeId), leader: memberName(snapshot, newPrimaryId) }
+  loss.split ??= { sinceMs: former.atMs, sentence: incidentMessage('incident.loss.split', names) }
+  if ((former.progress?.committedAtMs ?? -Infinity) <= loss.split.sinceMs) return
+  loss.finding = {
+    ...loss.finding,
+    verdict: 'lost',
+    atLeast: 1,
+    unit: 'entries',
+    seenBeforeMs: loss.finding.seenBeforeMs ?? 0,
+  }
+  loss.sentence = incidentMessage('incident.loss.entries', { ...names, count: 1, seenKey: 'incident.loss.seen-after' })
+  loss.isIdle = false
+}
+
 export function noteRejoin(loss: RecordedLoss, { moment }: IncidentSnapshot): void {
   if (loss.formerPrimary === 'rejoined') return
   const { groupId, formerPrimaryId, newPrimaryId } = loss.finding

@@ -29,7 +29,15 @@ import {
 } from './incident-record'
 import { refreshDiagnosis } from './diagnosis'
 import { findRecoveryFor, RecoveryTracker } from './recovery'
-import { FailoverTracker, assessLostWrites, wasLossPolled, issueOfLoss, noteRejoin, type Failover } from './failovers'
+import {
+  FailoverTracker,
+  assessLostWrites,
+  wasLossPolled,
+  issueOfLoss,
+  noteRejoin,
+  noteSplitBrain,
+  type Failover,
+} from './failovers'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { describeOutcome, LeaderTermTracker, countWritableGroups } from './leader-terms'
 import { endOutage, endLeaderlessPeriod, recordUnobservedTime, recordWriteRefusal } from './outages'
@@ -150,7 +158,11 @@ export class IncidentTracker {
     for (const incident of this.open()) this.updateLifecycle(incident, snapshot, previousMs)
     this.failovers.step(snapshot, isPlanned || snapshot.isHandingOver === true)
     for (const failover of this.failovers.recent) this.recordLostWrites(failover, snapshot)
-    for (const { record } of this.incidents) for (const loss of record.losses ?? []) noteRejoin(loss, snapshot)
+    for (const { record } of this.incidents)
+      for (const loss of record.losses ?? []) {
+        noteRejoin(loss, snapshot)
+        noteSplitBrain(loss, snapshot)
+      }
     this.updateAttention(snapshot)
   }
 
@@ -327,10 +339,9 @@ export class IncidentTracker {
     const loss = assessLostWrites(snapshot, failover)
     if (loss === null) return
     const { record } =
+      incidents.find((each) => each.record.losses?.some(isSameFailover)) ??
       incidents.findLast(
-        (each) =>
-          each.record.losses?.some(isSameFailover) === true ||
-          (isLatest && (each.record === takeover || involvesFormerPrimary(each) || isSplit(each))),
+        (each) => isLatest && (each.record === takeover || involvesFormerPrimary(each) || isSplit(each)),
       ) ??
       this.openForLoss(failover, { atMs, ...loss }, snapshot) ??
       {}
@@ -339,8 +350,9 @@ export class IncidentTracker {
     const known = record.losses?.find(isSameFailover)
     if (known === undefined) record.losses = [...(record.losses ?? []), { atMs, ...loss }].slice(0, LIMITS.lossesMax)
     else if (
-      (wasLossPolled(loss) && !wasLossPolled(known)) ||
-      (loss.finding.atLeast ?? -1) > (known.finding.atLeast ?? -1) * (from?.failedAtMs === null ? 2 : 1)
+      wasLossPolled(loss) === wasLossPolled(known)
+        ? (loss.finding.atLeast ?? -1) > (known.finding.atLeast ?? -1) * (from?.failedAtMs === null ? 2 : 1)
+        : wasLossPolled(loss)
     )
       Object.assign(known, loss)
   }

@@ -1,6 +1,7 @@
 /** What the former primary's own files add to a loss. Pure. */
 import type { WritesOnHost } from '../../../../contract/lost-writes'
 import { formatBytes, type LocalizedMessage } from '../../../../core/observe'
+import { wasLossPolled } from './failovers'
 import { incidentMessage, type RecordedLoss } from './incident-record'
 
 /** A saved copy stays. Writes that were counted, and are no longer there, are erased. */
@@ -20,8 +21,13 @@ export function mergeWrites(known: WritesOnHost | undefined, found: WritesOnHost
 }
 
 /** A count replaces the statement that none is known. */
-export function describeLoss({ sentence, finding, isIdle, onHost }: RecordedLoss): LocalizedMessage[] {
-  const seen = [sentence, ...(isIdle && !onHost?.count ? [incidentMessage('incident.loss.idle')] : [])]
+export function describeLoss(loss: RecordedLoss): LocalizedMessage[] {
+  const { sentence, finding, isIdle, split, onHost } = loss
+  const seen = [
+    sentence,
+    ...(isIdle && !onHost?.count ? [incidentMessage('incident.loss.idle')] : []),
+    ...(split && !wasLossPolled(loss) ? [split.sentence] : []),
+  ]
   if (onHost === undefined) return seen
   const { state, count, unit, host, path = '', fromMs, toMs = fromMs } = onHost
   return [
