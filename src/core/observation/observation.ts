@@ -633,6 +633,8 @@ export interface ClusterMoment {
   readonly peerStatus?: NodeObservation['peerStatus']
   /** In the moment of a single group of a multi-group cluster: the members that the watchers would not promote. */
   readonly ineligible?: readonly Ineligibility[]
+  /** In a moment from which the watchers' group was left out: the primary that a majority of them names. */
+  readonly namedPrimaryId?: string | undefined
 }
 
 /** Builds the observation of a member that did not respond. */

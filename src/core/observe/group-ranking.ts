@@ -17,14 +17,7 @@ import {
   type EvaluatedGroup,
   type GroupVerdict,
 } from './group-table'
-import {
-  controlsIsr,
-  GROUPS_SHOWN_MAX,
-  ineligibleByWatchers,
-  leaderOf,
-  isWritableKind,
-  hasSeveralGroups,
-} from './groups'
+import { controlsIsr, GROUPS_SHOWN_MAX, reportOfWatchers, leaderOf, isWritableKind, hasSeveralGroups } from './groups'
 import { isLinkSuspect } from './partition'
 import { isEmptyShard, placementAt, shardTableAt } from './shards/rows'
 import type { ClusterState, GroupCondition, AttentionLevel, Thresholds } from './types'
@@ -100,7 +93,7 @@ function contextKey(moment: ClusterMoment, { staleAfterMs, lowAvailabilityShare,
       ),
     ],
   )
-  return JSON.stringify([lowAvailabilityShare, rulesOff, expected, memberStatuses, ineligibleByWatchers(moment)])
+  return JSON.stringify([lowAvailabilityShare, rulesOff, expected, memberStatuses, reportOfWatchers(moment)])
 }
 
 /**

@@ -13,7 +13,7 @@ import {
   type NodeObservation,
   type PlacementObservation,
 } from '../observation'
-import { ineligibleByWatchers, dataGroups } from './groups'
+import { dataGroups, reportOfWatchers } from './groups'
 import { isrSignatureOf, newestIsrReport, type IsrCondition, type IsrReport } from './isr'
 import { distanceBehind } from './lag-readings'
 import { advanceDataLossState, INITIAL_DATA_LOSS_STATE, type DataLossState } from './data-loss'
@@ -126,12 +126,11 @@ export function groupMomentOf(moment: ClusterMoment, row: GroupRow): ClusterMome
     })
   const isRunning = row.isOfShards === true && moment.observations.some(({ reachability }) => reachability === 'ok')
   const peerStatus = observations.every(({ reachability }) => reachability === 'ok') ? {} : peerStatusIn(moment)
-  const ineligible = row.kind === 'data' ? ineligibleByWatchers(moment) : []
   return {
     ...moment,
     expected: [...known, ...named],
     observations,
-    ...(ineligible.length > 0 && { ineligible }),
+    ...(row.kind === 'data' && reportOfWatchers(moment)),
     ...(Object.keys(peerStatus).length > 0 && { peerStatus }),
     ...((row.kind === 'watchers' || isRunning) && {
       outsiders: moment.expected.filter(({ id }) => !row.ids.includes(id)),

@@ -1,5 +1,11 @@
 /** The replication groups of a cluster: one, one with its configuration group, or several (queues, shards, streams). */
-import type { ClusterMoment, GroupKind, GroupObservation, Ineligibility, NodeObservation } from '../observation'
+import {
+  knownOr,
+  type ClusterMoment,
+  type GroupKind,
+  type GroupObservation,
+  type NodeObservation,
+} from '../observation'
 import type { ClusterDerivation } from './types'
 
 /** The most groups that a derivation and a view include. They are the worst ones. */
@@ -74,12 +80,22 @@ export function hasSeveralGroups(moment: ClusterMoment): boolean {
   )
 }
 
-/** Returns the moment with only what members report about themselves and their links. */
+/** Returns the moment with only what members report about themselves and their links, and whom the watchers name. */
 export const withoutGroups = (moment: ClusterMoment): ClusterMoment => ({
   ...moment,
+  namedPrimaryId: reportOfWatchers(moment).namedPrimaryId,
   observations: moment.observations.map((each) => ({ ...each, groups: [] })),
 })
 
-/** Returns the data members that the watchers would not promote. A watcher belongs to no other group. */
-export const ineligibleByWatchers = ({ observations }: ClusterMoment): readonly Ineligibility[] =>
-  observations.flatMap(({ groups: [group] }) => (group?.kind === 'watchers' ? (group.ineligible ?? []) : []))
+/** Returns what the watchers report about the data members. A watcher belongs to no other group. */
+export function reportOfWatchers({
+  observations,
+}: ClusterMoment): Pick<ClusterMoment, 'ineligible' | 'namedPrimaryId'> {
+  const reports = observations.flatMap(({ groups: [group] }) => (group?.kind === 'watchers' ? [group] : []))
+  const ineligible = reports.flatMap((each) => each.ineligible ?? [])
+  const total = Math.max(reports.length, ...reports.map(({ members }) => knownOr(members, []).length))
+  const namedPrimaryId = reports
+    .flatMap(({ leaderId }) => knownOr(leaderId, null) ?? [])
+    .find((id, _at, named) => 2 * named.filter((each) => each === id).length > total)
+  return { ...(ineligible.length > 0 && { ineligible }), namedPrimaryId }
+}

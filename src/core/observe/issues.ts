@@ -42,9 +42,10 @@ const CAUSE_OF: Readonly<Partial<Record<Reachability | 'no-secret', string>>> = 
 }
 
 function nodeFailed({ groupState }: IssueInput): HealthIssue[] {
-  // Without automatic failover, nothing prevents an old primary from accepting writes again.
+  // An old primary accepts writes again: for good without automatic failover, and under watchers until they demote it.
   const advice =
-    groupState.rule === 'primary' && failoverModeOf(groupState) !== 'automatic'
+    groupState.moment.namedPrimaryId !== undefined ||
+    (groupState.rule === 'primary' && failoverModeOf(groupState) !== 'automatic')
       ? 'advice.check-old-primary'
       : 'advice.check-node'
   return groupState.memberStates.flatMap((member) => {

@@ -169,14 +169,24 @@ function twoPrimaries(groupState: GroupState): HealthIssue[] {
       !isUnknown(group.fence) &&
       compareEpochs(group.fence, later) === -1,
   )
-  const content =
+  // A restarted primary has no epoch under watchers.
+  const named = primaries.find(({ id }) => id === groupState.moment.namedPrimaryId)
+  const [sentence, advice] =
     old?.group && later
-      ? membersMessage('issue.two-primaries.one-old', primaries, {
-          name: old.name,
-          ...epochParameters(old.group.fence),
-          later: epochParameters(later).fence,
-        })
-      : membersMessage('issue.two-primaries.alike', primaries)
+      ? [
+          membersMessage('issue.two-primaries.one-old', primaries, {
+            name: old.name,
+            ...epochParameters(old.group.fence),
+            later: epochParameters(later).fence,
+          }),
+          'advice.stop-old-primary',
+        ]
+      : named
+        ? [
+            membersMessage('issue.two-primaries.one-named', primaries, { leader: named.name }),
+            'advice.keep-named-primary',
+          ]
+        : [membersMessage('issue.two-primaries.alike', primaries), 'advice.choose-primary']
   return [
     {
       key: 'two-primaries',
@@ -185,9 +195,9 @@ function twoPrimaries(groupState: GroupState): HealthIssue[] {
       clusterId: groupState.moment.clusterId,
       nodeIds: ids,
       by: ids,
-      sentence: content,
+      sentence,
       cause: 'cause.old-primary',
-      advice: old === undefined ? 'advice.choose-primary' : 'advice.stop-old-primary',
+      advice,
     },
   ]
 }

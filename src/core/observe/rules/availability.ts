@@ -162,10 +162,14 @@ export const AVAILABILITY_RULES = [
         'issue.two-primaries.views': '{names} accept writes in separate views. Their data is diverging.',
         'issue.two-primaries.one-old':
           '{names} each accept writes as primary. {name} is still in {fenceKey} {fence}, which {fenceKey} {later} has replaced.',
+        'issue.two-primaries.one-named':
+          '{names} each accept writes as primary. Their data is diverging, and the sentinels name {leader}.',
         'cause.old-primary': 'Another member was promoted, and the old primary was not stopped or has started again.',
         'cause.two-views': 'A part of the cluster was started as a cluster of its own while the rest kept running.',
         'advice.stop-old-primary':
           'Stop writes to the old primary immediately. Keep a copy of its data, then rewind or rebuild it to follow the new one.',
+        'advice.keep-named-primary':
+          'Stop writes to the one that the sentinels do not name, and copy its data now. They will make it a replica, which erases those writes.',
         'advice.keep-one-view':
           'Stop writes to one part immediately. Keep a copy of its data, then let its members join the other part with empty data directories.',
       },
@@ -176,9 +180,12 @@ export const AVAILABILITY_RULES = [
         'issue.two-primaries.views': '{names} 在彼此分离的视图中接受写入，数据正在分叉。',
         'issue.two-primaries.one-old':
           '{names} 都在作为主节点接受写入。{name} 仍处于已被{fenceKey} {later} 取代的{fenceKey} {fence}。',
+        'issue.two-primaries.one-named': '{names} 都在作为主节点接受写入，数据正在分叉；哨兵认定的主节点是 {leader}。',
         'cause.old-primary': '另一成员已被提升，而旧主节点未被停止或已重新启动。',
         'cause.two-views': '集群的一部分被单独引导启动，而其余部分仍在运行。',
         'advice.stop-old-primary': '立即停止向旧主节点写入。保留其数据副本，再通过回退或重建让它跟随新主节点。',
+        'advice.keep-named-primary':
+          '停止向哨兵未认定的那个节点写入，并立即复制其数据。哨兵会将它变为副本，这会抹掉那些写入。',
         'advice.keep-one-view': '立即停止向其中一部分写入。保留其数据副本，再让其成员以空数据目录加入另一部分。',
       },
     },

@@ -116,13 +116,14 @@ describe('writes', () => {
     ])
   })
 
-  test('an old primary that cannot save is no split brain', async () => {
+  /** The first `count` sentinels have promoted 27002. */
+  async function afterFailover(count: number) {
     const plays = withSentinels()
     const look = attached(at(27_011), plays)
     await look()
     const hellos = HELLOS.map((hello) => ({ ...hello, primary: at(27_002), epoch: 1n }))
     const replicas = [withFields(WATCHED, { flags: 's_down,slave' }), ...REPLICAS.slice(1)]
-    for (const index of [0, 1, 2])
+    for (let index = 0; index < count; index += 1)
       plays.set(
         at(27_011 + index),
         sentinel(index, {
@@ -134,13 +135,41 @@ describe('writes', () => {
           replicas,
         }),
       )
+    plays
+      .set(at(27_002), server(withFields(REPLICA, { role: 'master' }), hellos))
+      .set(at(27_003), server(withFields(OTHER_REPLICA, { master_port: '27002' }), hellos))
+    return { plays, look, hellos }
+  }
+
+  test('a dead old primary is not simply to be started', async () => {
+    const { plays, look } = await afterFailover(3)
+    plays.delete(at(27_001))
+    expect((await look()).derivation.issues).toContainEqual(
+      expect.objectContaining({ code: 'node-failed', advice: 'advice.check-old-primary' }),
+    )
+  })
+
+  test.each([
+    [3, 'advice.keep-named-primary', 'the sentinels name 127.0.0.1:27002.'],
+    [1, 'advice.choose-primary', 'Their data is diverging.'],
+  ])(
+    'a restarted old primary is told from the new one only by a majority: %i sentinels',
+    async (count, advice, says) => {
+      const { plays, look, hellos } = await afterFailover(count)
+      for (let index = count; index < 3; index += 1) plays.delete(at(27_011 + index))
+      plays.set(at(27_001), server(withFields(PRIMARY, { slave0: '', slave1: '' }), hellos))
+      const seen = await look()
+      expect(seen.text).toContain(says)
+      expect(seen.derivation.issues).toContainEqual(expect.objectContaining({ code: 'two-primaries', advice }))
+    },
+  )
+
+  test('an old primary that cannot save is no split brain', async () => {
+    const { plays, look, hellos } = await afterFailover(3)
     plays.set(
       at(27_001),
       server(withFields(PRIMARY, { ...UNSAVED, slave0: '', slave1: '' }), hellos, { isPingRefused: true }),
     )
-    plays
-      .set(at(27_002), server(withFields(REPLICA, { role: 'master' }), hellos))
-      .set(at(27_003), server(withFields(OTHER_REPLICA, { master_port: '27002' }), hellos))
     const seen = await look()
     expect(seen.text).toMatch(/^Writes go on\. 127.0.0.1:27002 leads/)
     expect(seen.codes).not.toContain('two-primaries')
