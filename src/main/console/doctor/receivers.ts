@@ -21,7 +21,7 @@ function isExecutable(program: string): Promise<boolean> {
 
 /** `target` is undefined for a declared receiver, if the configuration file was not given. */
 export async function checkReceiver(
-  { name, deliveredAtMs, failure, isDown }: LastDelivery,
+  { id, name, deliveredAtMs, failure, isDown }: LastDelivery,
   target: StoredTarget | undefined,
   { secrets, isLive }: { readonly secrets: SecretStore; readonly isLive: boolean },
 ): Promise<Finding> {
@@ -35,10 +35,10 @@ export async function checkReceiver(
       return finding('secrets', 'critical', 'doctor.receiver-secret', { reason: resolved.error.message }, name)
   }
   if (failure !== null) {
-    const parameters = { date: utcMinute(failure.atMs), reason: failure.reason, hint: failure.hint }
+    const parameters = { id, date: utcMinute(failure.atMs), reason: failure.reason, hint: failure.hint }
     return finding('receiver', isDown ? 'critical' : 'warning', 'doctor.not-delivered', parameters, name)
   }
   return deliveredAtMs === null
-    ? finding('receiver', 'unknown', 'doctor.never-delivered', {}, name)
+    ? finding('receiver', 'unknown', 'doctor.never-delivered', { id }, name)
     : finding('receiver', 'ok', 'doctor.delivered', { date: utcMinute(deliveredAtMs) }, name)
 }
