@@ -77,7 +77,12 @@ export function classifyGrpcError(
     connectionError('unreachable', 'unknown', step, message, hint)
   if (/^etcdserver: /.test(details))
     return definite(failed(`${endpoint} responds with an error: ${details}.`, 'See the log of that member.'))
+  // grpc-js appends this label even without a note.
+  const reason = (details || error.message).replace(/\.? Resolution note: *$/, '')
   return ambiguous(
-    failed(`The request to ${endpoint} failed: ${details || error.message}.`, 'Check that etcd runs there.'),
+    failed(
+      `The request to ${endpoint} failed: ${reason}.`,
+      'Check that etcd runs there, and that this is its client port, not its peer port.',
+    ),
   )
 }

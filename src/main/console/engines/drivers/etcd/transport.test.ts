@@ -99,6 +99,14 @@ describe('why it failed', () => {
     })
   })
 
+  test('a protocol error points at the peer port', () => {
+    const error = grpc(Code.UNAVAILABLE, 'Last error: Protocol error. Resolution note: ')
+    expect(classifyGrpcError('a:1', error, 'status', 1_000)).toMatchObject({
+      message: 'The request to a:1 failed: Last error: Protocol error.',
+      hint: expect.stringContaining('peer port'),
+    })
+  })
+
   test('a port that speaks HTTP explains a failed question', () => {
     const failure = classifyGrpcError('a:1', grpc(Code.UNAVAILABLE, 'Connection dropped'), 'status', 1_000)
     expect(
