@@ -57,7 +57,7 @@ async function finish(isOn: boolean): Promise<void> {
     </div>
     <ConfirmDialog
       v-model:open="isErasing"
-      :title="t('resources.erase.title')"
+      :title="t('canary.erase')"
       :description="t('resources.erase.text')"
       :confirm="t('canary.off')"
       @confirm="finish(false)"

@@ -85,6 +85,10 @@ const { run: readConnection, value: connection } = useRequest(() =>
   client.call('engines.target', { clusterId: props.cluster.id }),
 )
 watch(activeDialog, (open) => open ?? (isManaged.value || readConnection()), { immediate: true })
+const { run: readCanary, value: canary } = useRequest(() =>
+  client.call('canary.status', { clusterId: props.cluster.id }),
+)
+watch([activeDialog, engine], ([open]) => open ?? (engine.value?.canaryTarget && readCanary()), { immediate: true })
 const { settings, reload } = useOperationSettings(props.cluster.id)
 void reload()
 const connectionText = computed(() => {
@@ -117,7 +121,11 @@ const sections = computed(() => {
       isAttached && { id: 'credentials', text: t('clusterSettings.credentials.edit'), value: connectionText.value },
       isAttached && { id: 'address', text: t('attach.member.add') },
       isAttached && { id: 'depends', text: t('depends.menu') },
-      engine.value?.canaryTarget !== undefined && { id: 'canary', text: t('canary.menu') },
+      engine.value?.canaryTarget !== undefined && {
+        id: 'canary',
+        text: t('canary.menu'),
+        value: canary.value?.isOn ? t('canary.isOn') : null,
+      },
       sources.engines.includes(kind) && { id: 'prometheus', text: t('prometheus.menu'), value: sources.of(id)?.url },
     ],
     cluster: [
