@@ -25,6 +25,11 @@ function focusFirst(event: Event): void {
     content.querySelector<HTMLElement>('.q-dialog-body :is(input, select, textarea)')
   ;(field ?? content).focus()
 }
+/** The focus trap wraps only from the first control, not from the dialog itself. */
+function focusLast({ currentTarget: content }: Event): void {
+  if (content instanceof HTMLElement)
+    [...content.querySelectorAll<HTMLElement>('button:not([disabled])')].at(-1)?.focus()
+}
 const pressedOutside = (event: Event): void => {
   if (props.stays) event.preventDefault()
 }
@@ -41,6 +46,7 @@ const pressedOutside = (event: Event): void => {
         :aria-describedby="description ? undefined : ''"
         tabindex="-1"
         @open-auto-focus="focusFirst"
+        @keydown.shift.tab.self.prevent="focusLast"
         @interact-outside="pressedOutside"
       >
         <div class="q-dialog-head">

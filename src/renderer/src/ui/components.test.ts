@@ -4,6 +4,7 @@ import { h, nextTick, shallowRef } from 'vue'
 import {
   ConfirmDialog,
   DataTable,
+  Dialog,
   EpochChip,
   FormattedNumber,
   KeyHint,
@@ -136,6 +137,14 @@ describe('DataTable', () => {
     await wrapper.findAll('tbody tr')[1]?.trigger('keydown', { key: 'Enter' })
     expect(opened).toEqual([rows[1]])
   })
+})
+
+it('Shift+Tab leads from a dialog without fields to its last button', async () => {
+  const wrapper = inRoot(() => h(Dialog, { open: true, title: 'Switch over' }, { foot: () => h('button', 'Apply') }))
+  await expect.poll(() => document.activeElement?.role).toBe('dialog')
+  document.activeElement?.dispatchEvent(new KeyboardEvent('keydown', { key: 'Tab', shiftKey: true }))
+  expect(document.activeElement?.textContent).toBe('Apply')
+  wrapper.unmount()
 })
 
 describe('ConfirmDialog', () => {
