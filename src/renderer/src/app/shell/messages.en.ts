@@ -212,7 +212,7 @@ export default {
     on: 'Enable',
     again: 'Use these credentials',
     off: 'Disable',
-    erase: 'Disable the canary, and delete its password?',
+    erase: 'Disable the canary, and delete its credentials?',
     isOn: 'The canary is enabled.',
     inMemory: 'Its credentials are held in memory until Quorate exits.',
   },

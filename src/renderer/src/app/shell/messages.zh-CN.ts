@@ -198,7 +198,7 @@ export default {
     on: '启用',
     again: '使用此凭据',
     off: '停用',
-    erase: '停用金丝雀写入，并删除其密码？',
+    erase: '停用金丝雀写入，并删除其凭据？',
     isOn: '金丝雀写入已启用。',
     inMemory: '其凭据只保存在内存中，直到 Quorate 退出。',
   },
