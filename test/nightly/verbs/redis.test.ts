@@ -48,11 +48,16 @@ describe.skipIf(!redisInstalled()).each(VERSIONS)('$name', ({ programs }) => {
       for (const to of [replica, primary]) await quorate.perform('switchover', '--to', to)
     })
     expect({ lost, primary: await findPrimary() }).toEqual({ lost: 0, primary })
+    // A node learns another's new role only from that node's ping, which may take half the node timeout.
+    const id = (await redis.cli(replica, 'cluster', 'myid')).trim()
+    await expect
+      .poll(() => redis.cli(primary, 'cluster', 'nodes'), { timeout: 60_000 })
+      .toMatch(new RegExp(`^${id} \\S+ slave `, 'm'))
     await redis.cli(replica, 'config', 'set', 'cluster-node-timeout', '120000')
     await quorate.restart()
     const isSpaced = !(await redis.cli(replica, 'info', 'server')).includes('valkey_version')
-    const { plan } = await quorate.plan('switchover', '--to', replica)
-    expect(blockersOf(plan)).toEqual(isSpaced ? ['election-allowed: not-met'] : [])
+    const again = await quorate.plan('switchover', '--to', replica)
+    expect(blockersOf(again.plan), outputOf(again)).toEqual(isSpaced ? ['election-allowed: not-met'] : [])
   })
 
   test('Cluster: a switchover, and a failover once the primary is dead', async () => {
