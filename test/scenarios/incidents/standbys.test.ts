@@ -243,20 +243,19 @@ describe('lost writes', () => {
   })
 
   describe('of a former primary that comes back as a second one', () => {
-    const split = (forkedAt = bytes(1_000)) =>
-      ({
-        down: {},
-        groups: {
-          n1: { role: 'primary', leaderId: 'n1', fence: { kind: 'pg-timeline', value: 1n } },
-          n3: { forkedAt },
-        },
-      }) as const
+    const SPLIT = {
+      down: {},
+      groups: {
+        n1: { role: 'primary', leaderId: 'n1', fence: { kind: 'pg-timeline', value: 1n } },
+        n3: { forkedAt: bytes(1_000) },
+      },
+    } as const
     const commit = (agoMs = 0) => ({ says: { n1: { progress: { committedAtMs: Date.now() - agoMs } } } })
     const LOST = 'lost at least 1 transaction that n1 had committed and n3 lacks, as seen while both were primary.'
 
     test('are not ruled out, and the split brain repeats no verdict', () => {
       const cluster = failOver(new Standbys())
-      cluster.pass(10, { ...split(), ...commit() }).pass(20, WELL)
+      cluster.pass(10, { ...SPLIT, ...commit() }).pass(20, WELL)
       expect(cluster.cards()).toEqual([
         `over: ${FAILOVER} n1 then ran as a second primary. Any write that it accepted meanwhile is missing on n3.`,
         expect.stringMatching(/^over: n1, n3 each accept writes as primary[^:]*$/),
@@ -265,7 +264,7 @@ describe('lost writes', () => {
     })
 
     test.each([0, 120])('raise data-lost once it commits, %i s later', (seconds) => {
-      const cluster = failOver(new Standbys()).pass(seconds).pass(2, split())
+      const cluster = failOver(new Standbys()).pass(seconds).pass(2, SPLIT)
       cluster.pass(2, commit()).pass(20, WELL)
       expect(cluster.cards()[0]).toContain(LOST)
       expect(cluster.incidents()[0]?.lostWrites).toMatchObject([{ ...ids, verdict: 'lost', atLeast: 1 }])
@@ -274,7 +273,7 @@ describe('lost writes', () => {
 
     test('stay lost, although its heartbeats were missing too', () => {
       const cluster = new Standbys()
-      failOver(cluster.pass(2, commit(60_000)).pass(1, { written: bytes(1_014) })).pass(2, split())
+      failOver(cluster.pass(2, commit(60_000)).pass(1, { written: bytes(1_014) })).pass(2, SPLIT)
       expect(cluster.cards()[0]).toContain('No client was seen to write')
       expect(cluster.pass(2, commit()).pass(2, WELL).cards()[0]).toContain(LOST)
     })

@@ -49,7 +49,7 @@ const loss = v.object({
   isIdle: v.exactOptional(v.boolean()),
   /** What has become of the former primary. Omitted while it is down. */
   formerPrimary: v.exactOptional(v.picklist(['running', 'rejoined'])),
-  /** Set once the former primary has accepted writes beside the new one: when that was first seen, and a warning. */
+  /** Set once the former primary has been writable beside the new one: when that was first seen, and a warning. */
   split: v.exactOptional(v.object({ sinceMs: number, sentence })),
   onHost: v.exactOptional(writesOnHostSchema),
   /** Set once the loss is reported; null if the rule was disabled. */

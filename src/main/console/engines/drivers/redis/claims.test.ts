@@ -153,7 +153,7 @@ describe('writes', () => {
     [3, 'advice.keep-named-primary', 'the sentinels name 127.0.0.1:27002.'],
     [1, 'advice.choose-primary', 'Their data is diverging.'],
   ])(
-    'a restarted old primary is told from the new one only by a majority: %i sentinels',
+    'a split brain names the new primary only if a majority of the sentinels does: %i of 3',
     async (count, advice, says) => {
       const { plays, look, hellos } = await afterFailover(count)
       for (let index = count; index < 3; index += 1) plays.delete(at(27_011 + index))
